@@ -2,13 +2,14 @@
  * When Paxos terminates: "If enough of the system (proposer, acceptors, and communication network) is working properly, liveness
  * can therefore be achieved by electing a single distinguished proposer" (section 2.4). Here p1 is distinguished.
  */
+
 import type { Predicate, System } from '../model-check/index.ts';
 import type { ActorId } from './ballot.ts';
+import { predicate } from './clause.ts';
 import { plural, type Topology } from './configuration.ts';
 import { factsOf, type RoleState } from './facts.ts';
 import type { Message } from './message.ts';
 import type { PaxosEvent, PaxosProperty, PaxosStep } from './properties.ts';
-import type { Proposal } from './proposal.ts';
 import type { ProposerState } from './proposer.ts';
 
 type PaxosSystem = System<RoleState, Message, PaxosEvent>;
@@ -31,9 +32,7 @@ export function patient(system: PaxosSystem, proposers: readonly ActorId[] = [DI
  * forever. Nothing is required of the other proposers, which may do anything at any time, or stop.
  */
 export function isDue({ role, actor, event }: PaxosStep): boolean {
-  if (event.type === 'receive' && event.message.type === 'prepare')
-    return event.message.from === DISTINGUISHED;
-  if (event.type === 'receive' && event.message.type === 'accept')
+  if (event.type === 'receive' && ['prepare', 'accept'].includes(event.message.type))
     return event.message.from === DISTINGUISHED;
   return role !== 'proposer' || actor === DISTINGUISHED;
 }
@@ -41,13 +40,10 @@ export function isDue({ role, actor, event }: PaxosStep): boolean {
 /** A value is chosen, and every learner has learned one. */
 export function decided(topology: Topology): Predicate<RoleState, Message> {
   const { chosen, learned } = factsOf(topology);
-  return {
-    facts: [chosen, learned],
-    holds: (...seen) => {
-      const [proposals, learners] = seen as [Proposal[], { value: string | null }[]];
-      return proposals.length > 0 && learners.every(({ value }) => value !== null);
-    },
-  };
+  return predicate(
+    [chosen, learned],
+    (proposals, learners) => proposals.length > 0 && learners.every(({ value }) => value !== null),
+  );
 }
 
 /** The system in which p1 is distinguished, with the property that a value is chosen eventually. */

@@ -61,6 +61,19 @@ export function restrictedTo<S, M extends Envelope, E>(
   };
 }
 
+/** Makes a function that replaces some rules of one role; each keeps its name and its place. */
+export const replacingRules =
+  <Roles extends Record<Name, { readonly rules: object }>, Name extends keyof Roles>(name: Name) =>
+  (roles: Roles, rules: Roles[Name]['rules']): Roles => ({
+    ...roles,
+    [name]: { ...roles[name], rules: { ...roles[name].rules, ...rules } },
+  });
+
+/** All rules of a role, each changed. */
+export function mapRules<R>(rules: Readonly<Record<string, R>>, change: (rule: R, name: string) => R) {
+  return Object.fromEntries(Object.entries(rules).map(([name, rule]) => [name, change(rule, name)]));
+}
+
 /** The roles with another durable part of the state of one of them. */
 export function withDurable<Roles extends object, Name extends keyof Roles>(
   roles: Roles,
@@ -89,5 +102,31 @@ export function rewriting<C, S, E, M>(
   return (context, state, event) => {
     const effect = rule?.(context, state, event);
     return effect && { ...effect, send: effect.send.map((message) => rewrite(message, effect.state)) };
+  };
+}
+
+/** The same rule, which sees other values in some fields of its state, and leaves these fields unchanged. */
+export function assuming<C, S extends object, E, M>(
+  rule: Rule<C, S, E, M> | undefined,
+  fields: (state: S) => NoInfer<Partial<S>>,
+): Rule<C, S, E, M> {
+  return (context, state, event) => {
+    const assumed = fields(state);
+    const effect = rule?.(context, { ...state, ...assumed }, event);
+    const real = Object.entries(state).filter(([field]) => field in assumed);
+    return effect && { ...effect, state: { ...effect.state, ...Object.fromEntries(real) } };
+  };
+}
+
+/** The same rule, which sees other values in some fields of a message of one type, and ignores all other events. */
+export function misreading<C, S, E extends { type: string }, M extends { type: string }, T extends M['type']>(
+  rule: Rule<C, S, E, M> | undefined,
+  type: T,
+  fields: (message: Extract<M, { type: T }>, state: S) => NoInfer<Partial<Extract<M, { type: T }>>>,
+): Rule<C, S, E, M> {
+  return (context, state, event) => {
+    const { message } = event as { message?: Extract<M, { type: T }> };
+    if (message?.type !== type) return undefined;
+    return rule?.(context, state, { ...event, message: { ...message, ...fields(message, state) } });
   };
 }

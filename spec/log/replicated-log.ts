@@ -155,7 +155,7 @@ function claims(topology: LogTopology, { decided, exhausted }: Decider): LogClai
       kind: 'requirement',
       statement:
         'A replica never learns that a value has been decided in a slot unless it actually has been.',
-      notApplicable: replicas.length === 0 ? 'needs at least 1 replica' : undefined,
+      notApplicable: needs(replicas.length >= 1, 'at least 1 replica'),
       clauses: slots.map((slot) =>
         clause([learnedIn(slot), decidedIn(slot)], (learned, values) => {
           const wrong = learned.find(({ value }) => value !== null && !values.includes(value));
@@ -200,7 +200,7 @@ function coverageGoals(
     {
       name: 'all-applied',
       statement: 'all replicas have applied every slot',
-      notApplicable: replicas.length === 0 ? 'needs at least 1 replica' : undefined,
+      notApplicable: needs(replicas.length >= 1, 'at least 1 replica'),
       state: predicate([applied], (views) => views.every((view) => view.applied === slots.length)),
     },
     {
@@ -214,7 +214,7 @@ function coverageGoals(
     {
       name: 'crashed-after-deciding',
       statement: `a process that has had a part in a decision crashes${unrepaired ? ', and is never repaired' : ''}`,
-      notApplicable: crashes === 0 ? 'needs at least 1 crash' : undefined,
+      notApplicable: needs(crashes >= 1, 'at least 1 crash'),
       step: ({ event, before }) =>
         event.type === 'crash' && before.sent.some(({ type }) => type === 'accepted' || type === 'decision'),
     },

@@ -1,4 +1,5 @@
 import type { ActorId } from '../ballot.ts';
+import { clause } from '../clause.ts';
 import type { Topology } from '../configuration.ts';
 import { factsOf } from '../facts.ts';
 import { type LearnerRule, learns, votesWith } from '../learner.ts';
@@ -39,12 +40,7 @@ function learnersAgree(topology: Topology): PaxosProperty {
     name: 'learners-by-value-agree',
     kind: 'lemma',
     statement: 'No two values each have the votes of a phase 2 quorum, votes of different ballots added up.',
-    clauses: [
-      {
-        facts: [factsOf(topology).votes],
-        check: check as (...values: readonly unknown[]) => string | undefined,
-      },
-    ],
+    clauses: [clause([factsOf(topology).votes], check)],
   };
 }
 

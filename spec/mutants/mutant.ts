@@ -1,9 +1,7 @@
 import type { z } from 'zod';
-import type { AcceptorRule } from '../acceptor.ts';
 import type { ActorId } from '../ballot.ts';
 import type { PaxosConfiguration, Topology } from '../configuration.ts';
-import type { LearnerRule } from '../learner.ts';
-import type { MutantOf } from '../mutant.ts';
+import { type MutantOf, replacingRules } from '../mutant.ts';
 import type { PaxosProperty } from '../properties.ts';
 import { highest, type Value } from '../proposal.ts';
 import { type ProposerRule, type ProposerState, promisesWith } from '../proposer.ts';
@@ -23,20 +21,9 @@ export interface Mutant extends MutantOf<Bounds> {
   readonly statements?: (topology: Topology) => readonly PaxosProperty[];
 }
 
-/** The roles with some rules of the acceptor replaced; each keeps its name and its place. */
-export function withAcceptor(roles: Roles, rules: Record<string, AcceptorRule>): Roles {
-  return { ...roles, acceptor: { ...roles.acceptor, rules: { ...roles.acceptor.rules, ...rules } } };
-}
-
-/** The roles with some rules of the proposer replaced. */
-export function withProposer(roles: Roles, rules: Record<string, ProposerRule>): Roles {
-  return { ...roles, proposer: { ...roles.proposer, rules: { ...roles.proposer.rules, ...rules } } };
-}
-
-/** The roles with some rules of the learner replaced. */
-export function withLearner(roles: Roles, rules: Record<string, LearnerRule>): Roles {
-  return { ...roles, learner: { ...roles.learner, rules: { ...roles.learner.rules, ...rules } } };
-}
+export const withAcceptor = replacingRules<Roles, 'acceptor'>('acceptor');
+export const withProposer = replacingRules<Roles, 'proposer'>('proposer');
+export const withLearner = replacingRules<Roles, 'learner'>('learner');
 
 /** What phase 2a does, in parts that a mutant may replace one at a time. */
 export interface Phase2a {
@@ -50,7 +37,7 @@ export interface Phase2a {
   readonly to: (promises: ProposerState['promises'], acceptors: readonly ActorId[]) => readonly ActorId[];
 }
 
-/** Phase 2a as it should be (`spec/proposer.ts` is where it is read; a test holds the two against one another). */
+/** Phase 2a as it should be (a test compares it with `spec/proposer.ts`). */
 const right: Phase2a = {
   collects: promisesWith,
   suffice: (promises, { phase1 }) => includesQuorum(phase1, Object.keys(promises)),

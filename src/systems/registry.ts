@@ -56,27 +56,25 @@ function entry<C>(
   summary: string,
   configuration: z.ZodObject & z.ZodType<C>,
   build: (configuration: C) => AnySystem,
-  broken: readonly NamedMutant[] = [],
+  mutants: readonly NamedMutant[] = [],
 ): NamedSystem {
-  return {
-    name,
-    summary,
-    configuration,
-    mutants: broken,
-    build: (input) => build(configuration.parse(input)),
-  };
+  return { name, summary, configuration, mutants, build: (input) => build(configuration.parse(input)) };
 }
 
-/** Mutants of a system. Where nothing else demonstrates them, all runs in the smallest configuration do. */
+/**
+ * The mutants of a system. By default each is demonstrated by all runs of its smallest configuration.
+ *
+ * @param build validates the configuration
+ */
 function namedMutants<M extends MutantOf<Record<string, unknown>>>(
   all: readonly M[],
-  build: (configuration: unknown, mutant: M) => AnySystem,
+  build: (configuration: M['smallest'], mutant: M) => AnySystem,
   demonstration = (mutant: M) => build(mutant.smallest, mutant),
 ): NamedMutant[] {
   return all.map((mutant) => ({
     ...mutant,
     hasQuorums: 'quorums' in mutant,
-    build: (configuration) => build(configuration, mutant),
+    build: (configuration) => build(configuration as M['smallest'], mutant),
     demonstration: () => demonstration(mutant),
   }));
 }
@@ -86,47 +84,35 @@ export const systems: readonly NamedSystem[] = [
     'paxos',
     'single-decree Paxos: proposers, acceptors, learners',
     PaxosConfiguration,
-    (configuration) => paxos(configuration),
-    namedMutants(
-      mutants,
-      (configuration, mutant) => mutated(PaxosConfiguration.parse(configuration), mutant),
-      demonstration,
-    ),
+    paxos,
+    namedMutants(mutants, mutated, demonstration),
   ),
   entry(
     'multi-paxos',
     'Multi-Paxos, a replicated log: leaders, acceptors, replicas of a state machine',
     MultiPaxosConfiguration,
-    (configuration) => multiPaxos(configuration),
-    namedMutants(logMutants, (configuration, mutant) =>
-      logMutated(MultiPaxosConfiguration.parse(configuration), mutant),
-    ),
+    multiPaxos,
+    namedMutants(logMutants, logMutated),
   ),
   entry(
     'replicated-log',
     'a replicated log over whatever decides: one server, single-decree Paxos in a row, or Multi-Paxos',
     ReplicatedLogConfiguration,
-    (configuration) => replicatedLog(configuration),
+    replicatedLog,
   ),
   entry(
     'locks',
     'locks with leases over a replicated log: clients and nodes with clocks of different rates',
     LocksConfiguration,
-    (configuration) => locks(configuration),
-    namedMutants(lockMutants, (configuration, { rules }) =>
-      locks(LocksConfiguration.parse(configuration), rules),
-    ),
+    locks,
+    namedMutants(lockMutants, (configuration, { rules }) => locks(configuration, rules)),
   ),
   entry(
     'raft',
     'Raft: servers that elect a leader, which replicates its log',
     RaftConfiguration,
-    (configuration) => raft(configuration),
-    namedMutants(
-      raftMutants,
-      (configuration, mutant) => raftMutated(RaftConfiguration.parse(configuration), mutant),
-      raftDemonstration,
-    ),
+    raft,
+    namedMutants(raftMutants, raftMutated, raftDemonstration),
   ),
   entry(
     'lamport-paxos',
@@ -148,7 +134,7 @@ export interface Recipe {
   readonly system: string;
   readonly configuration: Record<string, unknown>;
   readonly mutant: string | null;
-  /** Whether to look only at the runs that the gallery demonstrates the mutant by, if it names some. */
+  /** Whether to explore only the runs that demonstrate the mutant in the gallery, if it names some. */
   readonly demonstration?: boolean;
 }
 
@@ -162,13 +148,13 @@ export function findSystem(name: string, place: Place): NamedSystem {
 
 const namesOf = (all: readonly { readonly name: string }[]) => all.map(({ name }) => name);
 
-/** The one that is meant by a name, in any letter case. */
+/** Finds an item by its name, in any letter case. */
 function named<T extends { readonly name: string }>(all: readonly T[], written: unknown): T | undefined {
   const name = typeof written === 'string' ? nameMeant(written, namesOf(all)) : undefined;
   return all.find((each) => each.name === name);
 }
 
-/** A system and a mutant under their own names, where such are meant. */
+/** The canonical names of a system and a mutant; unknown names are returned unchanged. */
 export function namesMeant(
   system: unknown,
   mutant: unknown,
@@ -217,7 +203,7 @@ export function findMutant(system: unknown, name: unknown): NamedMutant | undefi
   return kind?.toLowerCase() === 'upgrade' ? upgradeBetween(found, versions) : named(found.mutants, name);
 }
 
-/** Actors that are those of mutants, each as `a3=NAME`; a name alone is that of all others, which else are ours. */
+/** Mutants for single actors, each as `a3=NAME`. A bare name applies to all other actors; without one these are correct. */
 function mixtureOf(system: NamedSystem, texts: readonly string[]): NamedMutant | undefined {
   const parts = texts.map((text) => {
     const [name = '', actor] = text.split('=').reverse();

@@ -45,7 +45,7 @@ export interface Decider {
 }
 
 /** What is left of a process that has stopped permanently; what it sent stays sent. */
-export const Down = z.strictObject({ down: z.literal(true) });
+const Down = z.strictObject({ down: z.literal(true) });
 
 /** Whether a process has stopped permanently. */
 export function isDown(state: object): boolean {

@@ -1,7 +1,10 @@
 /** A lock service over a log that decides, with clocks whose rates differ within a bound. That the log decides is checked elsewhere. */
+
 import { z } from 'zod';
 import type { Actor, Envelope, Fact, JointStep, LocalStep, System } from '../../../model-check/index.ts';
+import { clause, needs } from '../../clause.ts';
 import { count, names, plural } from '../../configuration.ts';
+import { NETWORK } from '../../coverage.ts';
 import type { LockCommand } from './machine.ts';
 import {
   type ClientState,
@@ -296,7 +299,7 @@ export function locks(given: z.input<typeof LocksConfiguration>, rules: LockRule
       `${plural(clients.length, 'client')} and ${plural(nodes.length, 'node')}; leases of ${lease} ticks, for which clients ask up to ${attempts.join(', ')} times`,
       `${plural(most, 'unit')} of time, in each of which a clock advances by ${RATES.slow} or ${RATES.fast} ticks`,
       'any node may propose the end of a lease, at any time after it is over',
-      'every order, delay, duplication and loss of messages (any message sent may be received at any later time, often or never)',
+      NETWORK,
     ],
     actors: [
       time([...clients, ...nodes], most),
@@ -311,15 +314,11 @@ export function locks(given: z.input<typeof LocksConfiguration>, rules: LockRule
         kind: 'requirement',
         statement:
           'At most one client takes itself for the holder of the lock, as long as the rates of clocks differ by no more than the bound.',
-        notApplicable: clients.length < 2 ? 'needs at least 2 clients' : undefined,
+        notApplicable: needs(clients.length >= 2, 'at least 2 clients'),
         clauses: [
-          {
-            facts: [holders],
-            check: (found) =>
-              (found as string[]).length > 1
-                ? `${(found as string[]).join(' and ')} both take themselves for the holder`
-                : undefined,
-          },
+          clause([holders], (found) =>
+            found.length > 1 ? `${found.join(' and ')} both take themselves for the holder` : undefined,
+          ),
         ],
       },
       {
@@ -328,15 +327,12 @@ export function locks(given: z.input<typeof LocksConfiguration>, rules: LockRule
         statement:
           'No two leases have the same token, whatever the clocks do, and a later lease has a higher one.',
         clauses: [
-          {
-            facts: [tokens],
-            check: (found) => {
-              const known = (found as (number | null)[]).filter((token) => token !== null);
-              return new Set(known).size < known.length
-                ? `two clients have the tokens ${known.join(', ')}`
-                : undefined;
-            },
-          },
+          clause([tokens], (found) => {
+            const known = found.filter((token) => token !== null);
+            return new Set(known).size < known.length
+              ? `two clients have the tokens ${known.join(', ')}`
+              : undefined;
+          }),
         ],
         step: ({ rule, before, after }) => {
           if (rule !== 'apply') return undefined;
@@ -353,7 +349,7 @@ export function locks(given: z.input<typeof LocksConfiguration>, rules: LockRule
       {
         name: 'taken-over',
         statement: 'a client holds the lock after the lease of another has ended',
-        notApplicable: clients.length < 2 ? 'needs at least 2 clients' : undefined,
+        notApplicable: needs(clients.length >= 2, 'at least 2 clients'),
         step: ({ rule, before, after }) =>
           rule === 'answer' &&
           (before.state as ClientState).token === null &&

@@ -1,4 +1,4 @@
-import { overwriting } from '../../mutant.ts';
+import { assuming, overwriting } from '../../mutant.ts';
 import type { LogMessage } from '../message.ts';
 import { logRoles } from '../multi-paxos.ts';
 import { acceptRequests } from '../requests.ts';
@@ -57,11 +57,9 @@ const suppliesNewest = supplying((from, to, after, state) => {
 });
 
 /** Takes the last slot that it has truncated for one that it still has. */
-const suppliesAllButLast: ReplicaRule = (context, state, event) => {
-  const truncated = Math.max(0, state.truncated - 1);
-  const effect = logRoles.replica.rules['supply']?.(context, { ...state, truncated }, event);
-  return effect && { ...effect, state };
-};
+const suppliesAllButLast = assuming(logRoles.replica.rules['supply'], ({ truncated }) => ({
+  truncated: Math.max(0, truncated - 1),
+}));
 
 const catchingUp = { leaders: 1, replicas: 2, catchUp: true };
 

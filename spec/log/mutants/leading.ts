@@ -1,5 +1,5 @@
 import { compareBallots } from '../../ballot.ts';
-import { overwriting, rewriting } from '../../mutant.ts';
+import { assuming, overwriting, rewriting } from '../../mutant.ts';
 import { logRoles } from '../multi-paxos.ts';
 import type { LeaderContext, LeaderRule, LogAcceptorRule, ReplicaRule } from '../states.ts';
 import { type LogMutant, withAcceptor, withLeader, withReplica } from './mutant.ts';
@@ -31,11 +31,7 @@ const waitsForNext = rewriting(rule('read-index'), (message) =>
 );
 
 /** Takes a read whatever it has proposed. */
-const readsAnyway: LeaderRule = (context, state, event) => {
-  const effect = rule('read')(context, { ...state, proposed: [], reported: [] }, event);
-  const { proposed, reported } = state;
-  return effect && { ...effect, state: { ...effect.state, proposed, reported } };
-};
+const readsAnyway = assuming(rule('read'), () => ({ proposed: [], reported: [] }));
 
 /** Proposes again what was reported in its first slot, and waits for that to be decided. */
 const oneReportAtATime: LeaderRule = (context, state, event) =>

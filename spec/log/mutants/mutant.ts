@@ -1,12 +1,12 @@
 import type { z } from 'zod';
-import { asMutant, type MutantOf } from '../../mutant.ts';
+import { asMutant, type MutantOf, replacingRules } from '../../mutant.ts';
 import type { Value } from '../../proposal.ts';
 import { includesQuorum } from '../../quorum.ts';
 import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../configuration.ts';
 import type { Slot, SlotProposal } from '../entry.ts';
 import { firstOpen, leads, logPromisesWith } from '../leader.ts';
 import { type LogRoles, logRoles, type MultiPaxosSystem, multiPaxos } from '../multi-paxos.ts';
-import type { LeaderRule, LeaderState, LogAcceptorRule, ReplicaRule } from '../states.ts';
+import type { LeaderRule, LeaderState, ReplicaRule } from '../states.ts';
 
 /** A mutant of Multi-Paxos: the same roles with one rule, or the durable part of a state, replaced. */
 export interface LogMutant extends MutantOf<z.input<typeof MultiPaxosConfiguration>> {
@@ -22,17 +22,9 @@ export function logMutated(
   return asMutant(multiPaxos(configuration, mutant.roles(logRoles, logTopologyOf(configuration))), mutant);
 }
 
-export function withAcceptor(roles: LogRoles, rules: Record<string, LogAcceptorRule>): LogRoles {
-  return { ...roles, acceptor: { ...roles.acceptor, rules: { ...roles.acceptor.rules, ...rules } } };
-}
-
-export function withLeader(roles: LogRoles, rules: Record<string, LeaderRule>): LogRoles {
-  return { ...roles, leader: { ...roles.leader, rules: { ...roles.leader.rules, ...rules } } };
-}
-
-export function withReplica(roles: LogRoles, rules: Record<string, ReplicaRule>): LogRoles {
-  return { ...roles, replica: { ...roles.replica, rules: { ...roles.replica.rules, ...rules } } };
-}
+export const withAcceptor = replacingRules<LogRoles, 'acceptor'>('acceptor');
+export const withLeader = replacingRules<LogRoles, 'leader'>('leader');
+export const withReplica = replacingRules<LogRoles, 'replica'>('replica');
 
 /** The roles with the same change in both rules by which a replica learns. */
 export function withLearning(roles: LogRoles, change: (rule: ReplicaRule) => ReplicaRule): LogRoles {

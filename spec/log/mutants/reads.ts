@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { compareBallots } from '../../ballot.ts';
-import { overwriting, rewriting } from '../../mutant.ts';
+import { misreading, overwriting, rewriting } from '../../mutant.ts';
 import { includesQuorum, meetsEvery } from '../../quorum.ts';
 import { journal } from '../journal.ts';
 import type { LogMessage } from '../message.ts';
@@ -90,11 +90,7 @@ const confirmsAlways: LogAcceptorRule = ({ id }, state, { message }) => {
   return { state, send: [{ type: 'confirmed', from: id, to: [from], ballot, client, number }] };
 };
 
-const answersAtOnce: ReplicaRule = (context, state, event) => {
-  if (event.type !== 'receive' || event.message.type !== 'read-index') return undefined;
-  const { message } = event;
-  return answer(journal)(context, state, { ...event, message: { ...message, index: 0 } });
-};
+const answersAtOnce = misreading(answer(journal), 'read-index', () => ({ index: 0 }));
 
 /** Replies to a command with what the state is now, whether it took effect now or before. */
 const repliesWithCurrentState = (rule: ReplicaRule) =>

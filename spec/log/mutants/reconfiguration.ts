@@ -1,43 +1,22 @@
-import { withDurable } from '../../mutant.ts';
+import { mapRules, withDurable } from '../../mutant.ts';
 import { includesQuorum } from '../../quorum.ts';
+import type { Rule } from '../../role.ts';
 import { journal } from '../journal.ts';
 import { firstOpen, highestReported, leads, logPromisesWith } from '../leader.ts';
 import { type LogRoles, logRoles } from '../multi-paxos.ts';
 import { askedFrom } from '../requests.ts';
 import { install } from '../snapshots.ts';
-import {
-  type LeaderContext,
-  type LeaderRule,
-  LeaderState,
-  type ReplicaContext,
-  type ReplicaRule,
-} from '../states.ts';
+import { type LeaderRule, LeaderState, type ReplicaRule } from '../states.ts';
 import { type LogMutant, withLeader, withReplica } from './mutant.ts';
-
-/** The same rules, with a wrong idea of the acceptors. */
-function rulesWith<C, S, E, O>(
-  rules: Readonly<Record<string, (context: C, state: S, event: E) => O>>,
-  believed: (context: C, state: S) => C,
-) {
-  return Object.fromEntries(
-    Object.entries(rules).map(([name, rule]) => [
-      name,
-      (context: C, state: S, event: E) => rule(believed(context, state), state, event),
-    ]),
-  );
-}
 
 /** A change is in force in the next slot, for leaders and replicas alike. */
 function atOnce(roles: LogRoles): LogRoles {
-  const leaders = rulesWith(roles.leader.rules, (context: LeaderContext) => ({
-    ...context,
-    changesAfter: 1,
-  }));
-  const replicas = rulesWith(roles.replica.rules, (context: ReplicaContext) => ({
-    ...context,
-    changesAfter: 1,
-  }));
-  return withReplica(withLeader(roles, leaders), replicas);
+  const hasty =
+    <C, S, E, M>(rule: Rule<C, S, E, M>): Rule<C, S, E, M> =>
+    (context, state, event) =>
+      rule({ ...context, changesAfter: 1 }, state, event);
+  const { leader, replica } = roles;
+  return withReplica(withLeader(roles, mapRules(leader.rules, hasty)), mapRules(replica.rules, hasty));
 }
 
 /** Leads when the acceptors of the last slots of its window have promised. */

@@ -1,4 +1,4 @@
-import { overwriting, withDurable } from '../../mutant.ts';
+import { assuming, misreading, overwriting, withDurable } from '../../mutant.ts';
 import { logRoles } from '../multi-paxos.ts';
 import { type LeaderRule, type LogAcceptorRule, LogAcceptorState, type ReplicaRule } from '../states.ts';
 import { type LogMutant, withAcceptor, withLeader, withReplica } from './mutant.ts';
@@ -11,15 +11,9 @@ const rightTruncate = logRoles.replica.rules['truncate'] as ReplicaRule;
 const rightInstall = logRoles.replica.rules['install'] as ReplicaRule;
 
 /** "Nothing accepted" in slots of which it has forgotten what was. */
-const silent1b: LogAcceptorRule = (context, state, event) => {
-  const effect = right1b(context, { ...state, truncated: 0 }, event);
-  return effect && { ...effect, state: { ...effect.state, truncated: state.truncated } };
-};
+const silent1b = assuming(right1b, () => ({ truncated: 0 }));
 
-const acceptsAnywhere: LogAcceptorRule = (context, state, event) => {
-  const effect = right2b(context, { ...state, truncated: 0 }, event);
-  return effect && { ...effect, state: { ...effect.state, truncated: state.truncated } };
-};
+const acceptsAnywhere = assuming(right2b, () => ({ truncated: 0 }));
 
 const forgetsEverything = overwriting(rightForget, () => ({ promised: null }));
 
@@ -40,10 +34,7 @@ const truncatesWhatItKnows: ReplicaRule = (context, state, event) => {
 
 const truncatesOneMore = overwriting(rightTruncate, (_, { truncated }) => ({ truncated: truncated + 1 }));
 
-const installsWithoutSessions: ReplicaRule = (context, state, event) => {
-  if (event.type !== 'receive' || event.message.type !== 'snapshot') return undefined;
-  return rightInstall(context, state, { ...event, message: { ...event.message, sessions: {} } });
-};
+const installsWithoutSessions = misreading(rightInstall, 'snapshot', () => ({ sessions: {} }));
 
 /** Goes back to an older snapshot. What it has forgotten meanwhile it does not get back. */
 const installsOlder: ReplicaRule = (context, state, event) => {

@@ -1,3 +1,4 @@
+import { assuming, misreading } from '../../mutant.ts';
 import { lead, vote } from '../election.ts';
 import { server } from '../server.ts';
 import { type ServerRule, ServerState } from '../states.ts';
@@ -8,23 +9,15 @@ const votesAgain: ServerRule = (context, state, event) =>
   vote(context, state.role === 'follower' ? { ...state, vote: null } : state, event);
 
 /** Votes as if its own log were empty. */
-const comparesNothing: ServerRule = (context, state, event) => {
-  const effect = vote(context, { ...state, log: [] }, event);
-  return effect && { ...effect, state: { ...effect.state, log: state.log } };
-};
+const comparesNothing = assuming(vote, () => ({ log: [] }));
 
 /** Votes as if the last entries of both logs were of one term. */
-const comparesLengths: ServerRule = (context, state, event) => {
-  if (event.type !== 'receive' || event.message.type !== 'request-vote') return undefined;
-  const lastTerm = state.log.at(-1)?.term ?? 0;
-  return vote(context, state, { ...event, message: { ...event.message, lastTerm } });
-};
+const comparesLengths = misreading(vote, 'request-vote', (_, { log }) => ({
+  lastTerm: log.at(-1)?.term ?? 0,
+}));
 
 /** Takes any vote for one of its present term. */
-const countsOldVotes: ServerRule = (context, state, event) =>
-  event.type === 'receive' && event.message.type === 'vote'
-    ? lead(context, state, { ...event, message: { ...event.message, term: state.term } })
-    : undefined;
+const countsOldVotes = misreading(lead, 'vote', (_, { term }) => ({ term }));
 
 /** Begins to lead with what it knows to be committed. */
 const rollsBack: ServerRule = (context, state, event) =>

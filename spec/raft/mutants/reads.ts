@@ -1,3 +1,4 @@
+import { mapRules } from '../../mutant.ts';
 import { confirmRead, query } from '../extensions/reads.ts';
 import { Term } from '../log.ts';
 import { server } from '../server.ts';
@@ -33,12 +34,8 @@ function notSavingTermIn(forgetful: string): ServerRole {
       if (!effect || effect.state.term === before.term) return effect;
       return { ...effect, state: { ...effect.state, savedTerm: effect.state.term } };
     };
-  const rules = Object.entries(server.rules).map(([name, rule]) => [
-    name,
-    name === forgetful ? rule : saving(rule),
-  ]);
   return {
-    ...withRules(Object.fromEntries(rules)),
+    ...withRules(mapRules(server.rules, (rule, name) => (name === forgetful ? rule : saving(rule)))),
     state,
     initial: state.parse({ ...server.initial, savedTerm: 0 }),
     durable: state

@@ -1,3 +1,4 @@
+import { misreading } from '../../mutant.ts';
 import { termAt } from '../log.ts';
 import type { Append } from '../message.ts';
 import { answerTo, append, catchUp, commit, replicated } from '../replication.ts';
@@ -9,14 +10,6 @@ const onSuccess =
   (rule: ServerRule): ServerRule =>
   (context, state, event) =>
     answerTo(state, event)?.success ? rule(context, state, event) : undefined;
-
-/** The rule of a follower that reads a request, or its own state, as something else. */
-const reading =
-  (read: (message: Append, state: ServerState) => Partial<Append>): ServerRule =>
-  (context, state, event) =>
-    event.type === 'receive' && event.message.type === 'append'
-      ? append(context, state, { ...event, message: { ...event.message, ...read(event.message, state) } })
-      : undefined;
 
 /** Obeys a leader of an older term as if it were still in it. */
 const acceptsOld: ServerRule = (context, state, event) => {
@@ -71,7 +64,9 @@ export const replication: readonly RaftMutant[] = [
     who: 'akka-raft (#32).',
     source: 'https://github.com/ktoso/akka-raft/issues/32',
     server: withRules({
-      append: reading((message, { log }) => ({ prevTerm: termAt(log, message.prevIndex) })),
+      append: misreading(append, 'append', (message, { log }) => ({
+        prevTerm: termAt(log, message.prevIndex),
+      })),
     }),
     smallest: { campaigns: [1, 1, 0], entries: 2 },
   },
@@ -81,7 +76,7 @@ export const replication: readonly RaftMutant[] = [
     who: 'C5 (#43): a request without entries was answered before it was looked at.',
     source: 'https://github.com/cloud-software-foundation/c5/issues/43',
     server: withRules({
-      append: reading(({ prevIndex, prevTerm, entries }, { log }) => ({
+      append: misreading(append, 'append', ({ prevIndex, prevTerm, entries }, { log }) => ({
         prevTerm: entries.length === 0 ? termAt(log, prevIndex) : prevTerm,
       })),
     }),

@@ -1,3 +1,4 @@
+import { assuming } from '../../mutant.ts';
 import { vote } from '../election.ts';
 import { installSnapshot } from '../extensions/snapshots.ts';
 import type { ServerRule } from '../states.ts';
@@ -14,10 +15,9 @@ const retainsNothing: ServerRule = (context, state, event) => {
   return { ...effect, state: { ...effect.state, log: effect.state.log.slice(0, effect.state.commit) } };
 };
 
-const comparesRemainder: ServerRule = (context, state, event) => {
-  const effect = vote(context, state.snapshot === state.log.length ? { ...state, log: [] } : state, event);
-  return effect && { ...effect, state: { ...effect.state, log: state.log } };
-};
+const comparesRemainder = assuming(vote, ({ snapshot, log }) => ({
+  log: snapshot === log.length ? [] : log,
+}));
 
 /** Mistakes with snapshots. */
 export const snapshots: readonly RaftMutant[] = [
