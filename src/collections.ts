@@ -31,6 +31,12 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
 export const uniqueBy = <T>(items: Iterable<T>, keyOf: (item: T) => unknown): T[] =>
   [...groupBy(items, keyOf).values()].map(([first]) => first as T);
 
+/** An object with the same keys, and each value transformed. */
+export const mapValues = <T, U>(
+  object: Readonly<Record<string, T>>,
+  map: (value: T) => U,
+): Record<string, U> => Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value)]));
+
 /** For optional fields, which may be absent but not undefined. */
 export function withoutUndefined<T extends object>(fields: T) {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined);

@@ -2,7 +2,9 @@
  * Keys that expire. Whether and when a key has expired is no answer of any client, so it is an operation of its own, without an answer: it may
  * take effect at any time after the duration has passed, or never.
  */
+
 import type { Operation } from './format.ts';
+import { firstIndex } from './places.ts';
 
 /** The operations, with the expiry of each key that was written with a `ttl`. */
 export function withExpiries(operations: readonly Operation[]): readonly Operation[] {
@@ -17,15 +19,8 @@ export function withExpiries(operations: readonly Operation[]): readonly Operati
     const line = typeof begun === 'number' ? firstFrom(moments, begun + ttl) : invoked + 1;
     if (line === undefined) return [];
     const expiry = { op: 'expire' as const, key, lease: invoked };
-    return [
-      {
-        client: `expiry of line ${invoked}`,
-        command: expiry,
-        invoked: line - 0.5,
-        returned: null,
-        reply: null,
-      },
-    ];
+    const client = `expiry of line ${invoked}`;
+    return [{ client, command: expiry, invoked: line - 0.5, returned: null, reply: null }];
   });
   const named = operations.map((each) =>
     leased.includes(each)
@@ -65,12 +60,5 @@ function momentsOf(operations: readonly Operation[]): Moment[] {
 }
 
 /** The first line at a time, or later. */
-function firstFrom(moments: readonly Moment[], time: number): number | undefined {
-  let [from, to] = [0, moments.length];
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (moments[middle]!.time < time) from = middle + 1;
-    else to = middle;
-  }
-  return moments[from]?.line;
-}
+const firstFrom = (moments: readonly Moment[], time: number) =>
+  moments[firstIndex(moments, (moment) => moment.time >= time)]?.line;

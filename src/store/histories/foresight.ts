@@ -4,8 +4,8 @@ import { getOrAdd } from '../../collections.ts';
 import type { Window } from './event-list.ts';
 import type { HistoryCommand, Operation } from './format.ts';
 import { keysOf } from './operations.ts';
-import { firstAfter, type Interval, nextAfter } from './places.ts';
-import { readsOf } from './values.ts';
+import { type Interval, nextAfter, nextInvoked } from './places.ts';
+import { type KeyAndValue, readsOf } from './values.ts';
 
 /** A read that was answered. */
 interface Read extends Interval {
@@ -43,7 +43,7 @@ export class Foresight {
   private readonly operations: readonly Operation[];
   private readonly keys = new Map<string, Key>();
   /** By operation. */
-  private readonly found: readonly (readonly (readonly [key: string, value: string | null])[])[];
+  private readonly found: readonly (readonly KeyAndValue[])[];
   private readonly places: readonly Interval[];
 
   /**
@@ -76,12 +76,10 @@ export class Foresight {
   }
 
   private known(key: string): Key {
-    const known = this.keys.get(key) ?? {
+    return getOrAdd(this.keys, key, () => ({
       ...{ reads: [], appends: [], overwrites: [] },
       ...{ readsOf: new Map(), writesOf: new Map(), isNamed: true },
-    };
-    this.keys.set(key, known);
-    return known;
+    }));
   }
 
   /** What is pending at a key; null if that excludes nothing. */
@@ -97,7 +95,7 @@ export class Foresight {
       if (keysOf(operation).includes(key)) writes.add(writeOf(operation, key));
     }
     if (writes.has('anything')) return null;
-    const next = nextRead(known.reads, place);
+    const next = nextInvoked(known.reads, place);
     if (next) reads.push(next);
     const values = [...writes].flatMap((write) => (typeof write === 'object' && write ? [write.value] : []));
     return { known, values: new Set(values), more: writes.has('more'), reads, place };
@@ -112,7 +110,7 @@ export function allows(
   value: string | null,
 ): boolean {
   if (before === value) return true;
-  const lost = nextRead(known.readsOf.get(before) ?? [], place);
+  const lost = nextInvoked(known.readsOf.get(before) ?? [], place);
   return (lost ? [...reads, lost] : reads).every((read) => {
     if (read.operation === operation || read.value === value || values.has(read.value)) return true;
     const later = known.isNamed ? (known.writesOf.get(read.value) ?? []) : known.overwrites;
@@ -122,11 +120,8 @@ export function allows(
   });
 }
 
-const nextRead = (reads: readonly Read[], place: number) =>
-  reads[firstAfter(reads, place, ({ invoked }) => invoked)];
-
 /** What an operation has found at keys, given its answer. */
-function foundBy(operation: Operation): (readonly [key: string, value: string | null])[] {
+function foundBy(operation: Operation): KeyAndValue[] {
   const { command, reply } = operation;
   if (command.op === 'compare-and-set' && reply !== null && !('refused' in reply))
     return [[command.key, command.expected]];

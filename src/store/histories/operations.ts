@@ -23,9 +23,7 @@ export interface Operations {
  */
 export function operationsOf(lines: readonly HistoryLine[], place?: (line: number) => string): Operations {
   const pairing = new Pairing(place);
-  lines.forEach((line, index) => {
-    pairing.add(line, index + 1);
-  });
+  for (const [index, line] of lines.entries()) pairing.add(line, index + 1);
   return pairing.end();
 }
 
@@ -44,8 +42,8 @@ export class Pairing {
   /** Adds what a line says, which comes after all others. @throws InputError */
   add(line: HistoryLine, at: number): void {
     const { client, type, time } = line;
-    const under = this.open.get(client);
-    if ((type === 'invoke') !== (under === undefined)) throw this.outOfTurn(line, at, under);
+    const pending = this.open.get(client);
+    if ((type === 'invoke') !== (pending === undefined)) throw this.outOfTurn(line, at, pending);
     if (type === 'invoke') {
       const times = time === undefined ? {} : { times: [time, undefined] as const };
       const { command } = line;
@@ -54,14 +52,14 @@ export class Pairing {
       return;
     }
     this.open.delete(client);
-    const begun = this.operations[under!]!;
+    const begun = this.operations[pending!]!;
     const times = time === undefined ? {} : { times: [begun.times?.[0], time] as const };
     if (type === 'return') {
       const reply = replyTo(begun.command, line.reply);
-      this.operations[under!] = { ...begun, returned: at, reply, ...times };
+      this.operations[pending!] = { ...begun, returned: at, reply, ...times };
     }
     if (type !== 'fail') return;
-    this.operations[under!] = null;
+    this.operations[pending!] = null;
     this.failures.push({ ...begun, returned: at });
   }
 
@@ -70,11 +68,11 @@ export class Pairing {
     return { operations: this.operations.filter((each) => each !== null), failed: failures.length, failures };
   }
 
-  private outOfTurn({ type, client }: HistoryLine, at: number, under: number | undefined): InputError {
+  private outOfTurn({ type, client }: HistoryLine, at: number, pending: number | undefined): InputError {
     const expected =
-      under === undefined
+      pending === undefined
         ? 'expected that it has invoked something before'
-        : `expected the end of its operation of line ${this.operations[under]!.invoked} first`;
+        : `expected the end of its operation of line ${this.operations[pending]!.invoked} first`;
     return new InputError(`${this.place(at)}: "${type}" of client ${JSON.stringify(client)}: ${expected}`);
   }
 }

@@ -1,6 +1,8 @@
 /** A picture of a history that no order explains: one HTML file, which needs nothing else. */
+
 import type { KeyValues } from '../../../spec/log/key-value.ts';
 import { cut } from '../../brief.ts';
+import { getOrAdd } from '../../collections.ts';
 import { escapeXml } from '../../escape.ts';
 import type { Operation, Violation } from './format.ts';
 import { apply } from './models/machine.ts';
@@ -60,7 +62,7 @@ function moments(drawn: readonly Drawn[]): Map<Drawn, number> {
   let now = 0;
   for (const each of inOrder) {
     now = Math.max(now, each.from);
-    columns.set(now, [...(columns.get(now) ?? []), each]);
+    getOrAdd(columns, now, () => []).push(each);
   }
   return new Map(
     [...columns].flatMap(([column, here]) =>

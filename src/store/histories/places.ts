@@ -6,12 +6,12 @@ export interface Interval {
   readonly returned: number;
 }
 
-/** The index of the first of some items, in ascending order, that is after a place. */
-export function firstAfter<T>(items: readonly T[], place: number, placeOf: (item: T) => number): number {
+/** Binary search: the index of the first item that passes a test, which all later ones pass, too. */
+export function firstIndex<T>(items: readonly T[], passes: (item: T) => boolean): number {
   let [from, to] = [0, items.length];
   while (from < to) {
     const middle = (from + to) >> 1;
-    if (placeOf(items[middle]!) > place) to = middle;
+    if (passes(items[middle]!)) to = middle;
     else from = middle + 1;
   }
   return from;
@@ -19,4 +19,8 @@ export function firstAfter<T>(items: readonly T[], place: number, placeOf: (item
 
 /** The first of some places, in ascending order, that is after another; Infinity if there is none. */
 export const nextAfter = (places: readonly number[], place: number) =>
-  places[firstAfter(places, place, (each) => each)] ?? Infinity;
+  places[firstIndex(places, (each) => each > place)] ?? Infinity;
+
+/** The first of some intervals, in the order of their invocations, that is invoked after a place. */
+export const nextInvoked = <T extends Interval>(intervals: readonly T[], place: number): T | undefined =>
+  intervals[firstIndex(intervals, ({ invoked }) => invoked > place)];

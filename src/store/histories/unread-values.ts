@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../collections.ts';
 import type { HistoryReply, Operation } from './format.ts';
 
 /** That the answer of an operation may be any but some, in place of the one that it has. */
@@ -25,8 +26,7 @@ export function withoutUnreadValues(operations: readonly Operation[], free?: Any
     // The right answer says no more than that the write was done.
     const same: Operation = isValue ? { ...operation, reply: { done: true } } : operation;
     if (kept.has(command.value) || readers.reads(command.key, command.value, invoked)) return same;
-    const value = first.get(command.key) ?? command.value;
-    first.set(command.key, value);
+    const value = getOrAdd(first, command.key, () => command.value);
     return { ...same, command: { ...command, value } };
   });
 }
@@ -63,7 +63,7 @@ class Readers {
 
   private add(key: string, value: string | null | undefined, until: number): void {
     if (value === null || value === undefined) return;
-    const lines = this.lines.get(key) ?? new Map<string, number>();
-    this.lines.set(key, lines.set(value, Math.max(until, lines.get(value) ?? 0)));
+    const lines = getOrAdd(this.lines, key, () => new Map());
+    lines.set(value, Math.max(until, lines.get(value) ?? 0));
   }
 }

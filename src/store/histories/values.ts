@@ -3,7 +3,7 @@ import type { KeyValues } from '../../../spec/log/key-value.ts';
 import type { HistoryCommand, Operation, Violation } from './format.ts';
 import type { Operations } from './operations.ts';
 
-type KeyAndValue = readonly [key: string, value: string | null];
+export type KeyAndValue = readonly [key: string, value: string | null];
 
 /** What a command stores if it takes effect, as far as that does not depend on what is there. */
 function writesOf(command: HistoryCommand): KeyAndValue[] {

@@ -1,21 +1,19 @@
 /** The HTTP server of a node: health, state and metrics, and requests that take the key of the cluster. */
+
 import { createServer, type Server } from 'node:http';
-import { listen, type Warn } from '../net/listen.ts';
+import { listen } from '../net/listen.ts';
 import type { Address } from '../net/transport.ts';
+import type { Log } from '../node/interfaces.ts';
 import { change, MEMBERS } from './members.ts';
 import { metricsOf } from './metrics.ts';
 import { Permits } from './permit.ts';
-import { type Seen, statusOf } from './status.ts';
+import { type NodeParts, statusOf } from './status.ts';
 import { backupOrRestore, STORE } from './store.ts';
 
-export interface HttpServer {
-  close(): Promise<void>;
-}
-
 /** Serves `/health` (200 if the node serves, else 503), `/status`, `/metrics`, `/members` and `/store`; rejects if it cannot listen. */
-export async function serveHttp(address: Address, seen: Seen, warn?: Warn): Promise<HttpServer> {
-  const registry = metricsOf(seen);
-  const permits = new Permits(seen.config);
+export async function serveHttp(address: Address, parts: NodeParts, warn?: Log) {
+  const registry = metricsOf(parts);
+  const permits = new Permits(parts.config);
   const server: Server = createServer((request, response) => {
     const send = (status: number, type: string, body: string) =>
       response.writeHead(status, { 'content-type': type }).end(body);
@@ -24,23 +22,23 @@ export async function serveHttp(address: Address, seen: Seen, warn?: Warn): Prom
       else send(status, 'text/plain', `${error.message}\n`);
     };
     if (request.url === STORE) {
-      backupOrRestore(seen, permits, request, response).catch(fail(400));
+      backupOrRestore(parts, permits, request, response).catch(fail(400));
       return response;
     }
     if (request.method === 'POST' && request.url === MEMBERS) {
-      change(seen, request).then(([status, text]) => send(status, 'text/plain', `${text}\n`), fail(400));
+      change(parts, request).then(([status, text]) => send(status, 'text/plain', `${text}\n`), fail(400));
       return response;
     }
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return response.writeHead(405, { allow: 'GET, HEAD' }).end('only GET and HEAD\n');
     switch (request.url) {
       case '/health': {
-        const { leader, serving } = statusOf(seen);
+        const { leader, serving } = statusOf(parts);
         if (serving) return send(200, 'text/plain', 'ok\n');
         return send(503, 'text/plain', leader === null ? 'no leader\n' : 'no majority\n');
       }
       case '/status':
-        return send(200, 'application/json', `${JSON.stringify(statusOf(seen))}\n`);
+        return send(200, 'application/json', `${JSON.stringify(statusOf(parts))}\n`);
       case '/metrics':
         registry.metrics().then((text) => send(200, registry.contentType, text), fail(500));
         return response;
@@ -51,7 +49,7 @@ export async function serveHttp(address: Address, seen: Seen, warn?: Warn): Prom
   await listen(server, address, warn);
   return {
     close: () =>
-      new Promise((resolve) => {
+      new Promise<void>((resolve) => {
         server.close(() => resolve());
         server.closeAllConnections();
       }),

@@ -9,7 +9,7 @@ import { LIMITS } from '../resp/reader.ts';
 import { LONGEST_KEY } from '../resp/words.ts';
 import { BackupEntry, backupOf } from '../storage/backup.ts';
 import type { Permits } from './permit.ts';
-import type { Seen } from './status.ts';
+import type { NodeParts } from './status.ts';
 
 export const STORE = '/store';
 
@@ -35,7 +35,7 @@ export type Added =
 
 /** Answers a request: 401 without a permit; 503 with an unknown outcome, after which the client may try again. */
 export async function backupOrRestore(
-  { runtime, config, level }: Seen,
+  { runtime, config, level }: NodeParts,
   permits: Permits,
   request: IncomingMessage,
   response: ServerResponse,

@@ -1,15 +1,13 @@
 import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Log } from '../node/interfaces.ts';
 import type { Address } from './connection.ts';
 
 /** A server cannot listen on its address. A later start may succeed. */
 export class AddressError extends Error {
   override name = 'AddressError';
 }
-
-/** Logs a warning. */
-export type Warn = (what: string, details: Readonly<Record<string, unknown>>) => void;
 
 /** At boot a service may start before the machine has its address, or can resolve a name. */
 const NOT_YET = new Set(['EADDRNOTAVAIL', 'ENOTFOUND', 'EAI_AGAIN']);
@@ -21,7 +19,7 @@ const ATTEMPTS = { pause: 500, most: 20 };
  *
  * @throws AddressError if it is not available in time, or the port is in use or reserved
  */
-export async function listen(server: Server, address: Address, warn: Warn = () => {}): Promise<void> {
+export async function listen(server: Server, address: Address, warn: Log = () => {}): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const error = await tryToListen(server, address);
     if (!error) break;

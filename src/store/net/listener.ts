@@ -1,7 +1,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
+import type { Log } from '../node/interfaces.ts';
 import type { Address } from './connection.ts';
-import { listen, type Warn } from './listen.ts';
+import { listen } from './listen.ts';
 
 /** A TCP server, with TLS if it has certificates. */
 export class Listener {
@@ -20,7 +21,7 @@ export class Listener {
       .on('tlsClientError', (_error: Error, socket: Socket) => socket.destroy());
   }
 
-  listen(address: Address, warn?: Warn): Promise<void> {
+  listen(address: Address, warn?: Log): Promise<void> {
     return listen(this.server, address, warn);
   }
 

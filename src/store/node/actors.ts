@@ -28,8 +28,7 @@ export function clientOf(node: NodeId, name: string): ActorId {
 
 /** The node that hosts an actor; null if the name is none of ours. */
 export function nodeOf(actor: ActorId): NodeId | null {
-  const [, number] =
-    /^(?:[apr]([1-9]\d{0,5})|c([1-9]\d{0,5})-\w+)$/.exec(actor)?.filter((part) => part !== undefined) ?? [];
+  const [, role, number = role] = /^(?:[apr]([1-9]\d{0,5})|c([1-9]\d{0,5})-\w+)$/.exec(actor) ?? [];
   return number === undefined ? null : `n${number}`;
 }
 

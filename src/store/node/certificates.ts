@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
+import { mapValues } from '../../collections.ts';
 import { InputError } from '../../input-error.ts';
 
 /**
@@ -9,7 +10,7 @@ import { InputError } from '../../input-error.ts';
  * @throws InputError if a file cannot be read, or does not fit the others
  */
 export function readCertificates<T extends { cert: string; key: string; ca?: string }>(files: T): T {
-  const read = Object.fromEntries(Object.entries(files).map(([name, path]) => [name, textOf(path)])) as T;
+  const read = mapValues<string, string>(files, textOf) as T;
   const { cert, key, ca } = read;
   attempt(`${files.cert}: expected a certificate`, () => createSecureContext({ cert }));
   attempt(`${files.key}: expected the key of ${files.cert}`, () => createSecureContext({ cert, key }));

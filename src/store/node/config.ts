@@ -1,5 +1,6 @@
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { z } from 'zod';
+import { mapValues } from '../../collections.ts';
 import { inputError, kindOf, preview } from '../../input-error.ts';
 import { readJson } from '../../read-input.ts';
 import { Addresses, NodeId } from './interfaces.ts';
@@ -69,14 +70,7 @@ export function readConfig(file: string): NodeConfig {
   if (!parsed.success)
     throw inputError(parsed.error, input, (path) => [file, ...path.map(String)].join(': '), shown);
   const absolute = (path: string) => (isAbsolute(path) ? path : resolve(dirname(file), path));
-  return { ...parsed.data, data: absolute(parsed.data.data), tls: mapFiles(parsed.data.tls, absolute) };
-}
-
-function mapFiles(tls: NodeConfig['tls'], absolute: (path: string) => string): NodeConfig['tls'] {
-  const each = <T extends Record<string, string>>(files: T) =>
-    Object.fromEntries(Object.entries(files).map(([name, path]) => [name, absolute(path)])) as T;
-  return {
-    ...(tls.peers ? { peers: each(tls.peers) } : {}),
-    ...(tls.clients ? { clients: each(tls.clients) } : {}),
-  };
+  const { data, tls } = parsed.data;
+  const resolved = mapValues(tls, (files) => files && mapValues(files, absolute)) as NodeConfig['tls'];
+  return { ...parsed.data, data: absolute(data), tls: resolved };
 }

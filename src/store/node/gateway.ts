@@ -214,14 +214,10 @@ export class Gateway {
       session.kind === 'query'
         ? { refused: 'there is no leader' }
         : { unknown: 'no answer in time; the command may have taken effect, or may yet' };
-    for (const { done } of this.leave(session)) done(answer);
-  }
-
-  private leave(session: Session): readonly Request[] {
-    const { batch } = session;
+    const requests = session.batch.map((request) => this.forget(request));
     session.batch = [];
     session.sent = [];
-    return batch.map((request) => this.forget(request));
+    for (const { done } of requests) done(answer);
   }
 
   private forget(request: Request): Request {

@@ -2,7 +2,7 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { withoutUndefined } from '../../collections.ts';
+import { mapValues, withoutUndefined } from '../../collections.ts';
 import { InputError } from '../../input-error.ts';
 import { replyLengths } from '../../systems/store/machine.ts';
 import type { StoreState } from '../../systems/store/state.ts';
@@ -79,8 +79,8 @@ export async function runNode(
     const all = Object.keys(nodes).sort();
     // Nodes with different initial members, or different times at which changes are in force, must not communicate: their majorities need not intersect.
     const { changesAfter } = settings;
-    const whole = `${cluster} of ${first.join(', ')}${changesAfter === CHANGES_AFTER ? '' : `, changes after ${changesAfter}`}`;
-    const storage = await openStorage({ folder: config.data, cluster: whole, node: self, firstStart });
+    const identity = `${cluster} of ${first.join(', ')}${changesAfter === CHANGES_AFTER ? '' : `, changes after ${changesAfter}`}`;
+    const storage = await openStorage({ folder: config.data, cluster: identity, node: self, firstStart });
     closing.push(() => storage.close());
     if (firstStart && !storage.isNew)
       throw new StorageError(
@@ -101,10 +101,10 @@ export async function runNode(
     const records = new PeerRecords(storage.id, join(config.data, 'peers.json'), storage.isNew);
     const transport = await openTransport({
       self,
-      cluster: whole,
+      cluster: identity,
       key,
       listen: addressOf(own.peer),
-      peers: Object.fromEntries(Object.entries(nodes).map(([id, { peer }]) => [id, addressOf(peer)])),
+      peers: mapValues(nodes, ({ peer }) => addressOf(peer)),
       records,
       ...(peerTls ? { tls: peerTls } : {}),
       refused: (peer, reason) => failed(new InputError(`${peer} refuses this node: ${reason}`)),
@@ -132,13 +132,13 @@ export async function runNode(
       execute: (commands, done) => runtime.execute(commands, done),
       replyLengths: (commands) => replyLengths(runtime.states().replica.machine as StoreState, commands),
       memory: settings.clientBytes,
-      warn: (what, details) => log.warn(details, what),
+      warn: logs.warn,
       ...(clientTls ? { tls: clientTls } : {}),
     });
     closing.push(() => clients.close());
     if (own.http) {
-      const seen = { runtime, transport, clients, config, level };
-      const http = await serveHttp(addressOf(own.http), seen, logs.warn);
+      const parts = { runtime, transport, clients, config, level };
+      const http = await serveHttp(addressOf(own.http), parts, logs.warn);
       closing.push(() => http.close());
     }
     let stopping: Promise<void> | null = null;

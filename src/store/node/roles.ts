@@ -1,7 +1,9 @@
 /** The roles that a node hosts, and their contexts. */
+
 import { logAcceptor } from '../../../spec/log/acceptor.ts';
 import { leader } from '../../../spec/log/leader.ts';
 import type { LogMessage, LogReceive } from '../../../spec/log/message.ts';
+import type { LogRoles } from '../../../spec/log/multi-paxos.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import type {
@@ -14,7 +16,6 @@ import type {
   ReplicaEvent,
   ReplicaState,
 } from '../../../spec/log/states.ts';
-import type { Role } from '../../../spec/role.ts';
 import { type StoredMachine, store } from '../../systems/store/machine.ts';
 import type { Durable } from '../storage/rows.ts';
 import { actorOf, type ClusterActors, clusterActors } from './actors.ts';
@@ -24,10 +25,7 @@ import type { Observe } from './observe.ts';
 import { BACK_OFF, type Settings } from './settings.ts';
 
 /** The roles of a node; mutants put others in their place. */
-export interface NodeRoles {
-  readonly acceptor: Role<LogAcceptorContext, LogAcceptorState, LogReceive, LogMessage>;
-  readonly leader: Role<LeaderContext, LeaderState, LeaderEvent, LogMessage>;
-  readonly replica: Role<ReplicaContext, ReplicaState, ReplicaEvent, LogMessage>;
+export interface NodeRoles extends Omit<LogRoles, 'client'> {
   /** The replicated state machine. */
   readonly machine: StoredMachine<StateMachine['initial']>;
 }

@@ -26,6 +26,10 @@ export class Scheduler {
     }
   }
 
+  after(milliseconds: number, call: () => void): void {
+    this.at(this.now + milliseconds, call);
+  }
+
   /** Makes the next call; false if there is none. */
   step(): boolean {
     const { heap } = this;

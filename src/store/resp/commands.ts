@@ -2,9 +2,9 @@
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import { isLong } from '../../systems/store/long.ts';
 import { encodeLeft, readExpire } from './expiry.ts';
-import { bulk, failure, list, none, ok, whole } from './reply.ts';
+import { bulk, encodeNumber, failure, integer, list, nil, ok } from './reply.ts';
+import type { Encode } from './request.ts';
 import { conditionOf, durationOf, readSet } from './set.ts';
-import type { Encode } from './understood.ts';
 import { integerOf, keyOf, Refused, wrongArity } from './words.ts';
 
 export interface KeyCommand {
@@ -21,7 +21,7 @@ export interface KeyCommand {
 const allKeys = (words: readonly string[]) => words.map(keyOf);
 const at = (words: readonly string[], place: number) => words[place] as string;
 
-const encodeCount: Encode = (reply) => whole(Number(reply));
+const encodeCount: Encode = (reply) => integer(Number(reply));
 
 /** By name. */
 export const keyCommands: Readonly<Record<string, KeyCommand>> = {
@@ -31,10 +31,7 @@ export const keyCommands: Readonly<Record<string, KeyCommand>> = {
   psetex: command(4, ['write'], [1, 1, 1], (words) => setFor(words, 1, 'psetex')),
   setnx: {
     ...command(3, ['write', 'fast'], [1, 1, 1], (words) => readSet([...words, 'NX'])),
-    encode: (reply) => {
-      const isError = typeof reply === 'object' && reply !== null && 'error' in reply;
-      return isError ? failure(reply.error) : whole(reply === null ? 0 : 1);
-    },
+    encode: encodeNumber,
   },
   del: command(-2, ['write'], [1, -1, 1], del),
   unlink: command(-2, ['write', 'fast'], [1, -1, 1], del),
@@ -120,10 +117,9 @@ export function fits(arity: number, words: number): boolean {
 
 /** The usual reply in the Redis protocol. */
 export const encodeReply: Encode = (reply, { command: { op }, protocol }) => {
-  if (reply === null) return none(protocol);
-  if (typeof reply === 'number') return whole(reply);
-  if (typeof reply === 'string') return op === 'incr' || op === 'add' ? whole(reply) : bulk(reply);
-  if (Array.isArray(reply))
-    return list(reply.map((value) => (value === null ? none(protocol) : bulk(value))));
+  if (reply === null) return nil(protocol);
+  if (typeof reply === 'number') return integer(reply);
+  if (typeof reply === 'string') return op === 'incr' || op === 'add' ? integer(reply) : bulk(reply);
+  if (Array.isArray(reply)) return list(reply.map((value) => (value === null ? nil(protocol) : bulk(value))));
   return 'error' in reply ? failure(reply.error) : ok;
 };

@@ -1,20 +1,19 @@
 import type { Socket } from 'node:net';
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { LONGEST_REPLY } from '../../systems/store/commands.ts';
+import { LONGEST_REPLY, type StoreCommand } from '../../systems/store/commands.ts';
 import type { Answer } from '../node/gateway.ts';
 import type { Holder, Memory } from './memory.ts';
 import { nextPortion } from './portion.ts';
 import { HttpRequest, ProtocolError, RequestReader } from './reader.ts';
 import { failure } from './reply.ts';
+import { commandsOf, type ParsedRequest, replyTo } from './request.ts';
 import type { Session } from './session.ts';
-import { commandsOf, replyTo, type Understood } from './understood.ts';
 import { Refused } from './words.ts';
 
 /** The functions of the server for its connections. */
-export interface Around {
+export interface ServerHooks {
   readonly execute: (commands: readonly StoreCommand[], done: (answer: Answer) => void) => void;
   /** `execute` for commands with long replies that replicas keep: one after the other. */
-  readonly executeInTurn: Around['execute'];
+  readonly executeInTurn: ServerHooks['execute'];
   /** The approximate lengths of the replies to some commands, in bytes. */
   readonly replyLengths: (commands: readonly StoreCommand[]) => readonly number[];
   readonly memory: Memory;
@@ -41,10 +40,10 @@ const TOO_LONG = failure(
 export class Connection implements Holder {
   private readonly socket: Socket;
   private readonly session: Session;
-  private readonly around: Around;
+  private readonly server: ServerHooks;
   private readonly reader = new RequestReader();
   /** Parsed requests without an answer, and their bytes. */
-  private asked: Understood[] = [];
+  private pending: ParsedRequest[] = [];
   private bytes = 0;
   /** Replies that are not written yet, and their bytes. */
   private output = '';
@@ -58,10 +57,10 @@ export class Connection implements Holder {
   /** Whether the client has ended its side. */
   private ended = false;
 
-  constructor(socket: Socket, session: Session, around: Around) {
+  constructor(socket: Socket, session: Session, server: ServerHooks) {
     this.socket = socket;
     this.session = session;
-    this.around = around;
+    this.server = server;
     socket
       .on('error', () => {})
       .on('data', (chunk: Buffer) => {
@@ -83,9 +82,9 @@ export class Connection implements Holder {
         this.proceed();
       })
       .on('close', () => {
-        around.memory.update(this, 0, true);
+        server.memory.update(this, 0, true);
         const unwatch = session.unwatch();
-        if (unwatch) around.execute([unwatch], () => {});
+        if (unwatch) server.execute([unwatch], () => {});
       });
   }
 
@@ -93,7 +92,7 @@ export class Connection implements Holder {
     // It waits for the store.
     if (this.busy) return false;
     this.socket.destroy();
-    this.around.released(bytes);
+    this.server.released(bytes);
     return true;
   }
 
@@ -107,8 +106,8 @@ export class Connection implements Holder {
   private proceed(): void {
     const { socket } = this;
     while (this.isReady) {
-      if (this.asked.length === 0) this.take();
-      if (this.asked.length === 0) break;
+      if (this.pending.length === 0) this.take();
+      if (this.pending.length === 0) break;
       this.perform();
     }
     this.updateMemory();
@@ -122,40 +121,40 @@ export class Connection implements Holder {
     const { reader, session, bytes, replyBytes, socket, progressed } = this;
     this.progressed = false;
     if (!socket.destroyed)
-      this.around.memory.update(this, reader.held + session.bytes + bytes + replyBytes, progressed);
+      this.server.memory.update(this, reader.held + session.bytes + bytes + replyBytes, progressed);
   }
 
   private take(): void {
     this.bytes = 0;
-    while (this.asked.length < PIPELINE.requests && this.bytes < PIPELINE.bytes && !this.over) {
+    while (this.pending.length < PIPELINE.requests && this.bytes < PIPELINE.bytes && !this.over) {
       try {
         const words = this.reader.read();
         if (words === undefined) break;
         this.progressed = true;
         for (const word of words) this.bytes += word.length;
-        const understood = this.session.understand(words);
-        this.asked.push(understood);
-        this.over = 'quits' in understood;
+        const request = this.session.parse(words);
+        this.pending.push(request);
+        this.over = 'quits' in request;
       } catch (error) {
         if (!(error instanceof Refused || error instanceof ProtocolError)) throw error;
-        this.around.counts.refused++;
-        this.asked.push({ reply: this.refuse(error) });
+        this.server.counts.refused++;
+        this.pending.push({ reply: this.refuse(error) });
       }
     }
-    this.around.counts.requests += this.asked.length;
+    this.server.counts.requests += this.pending.length;
   }
 
   /** Answers an invalid request, which ends the connection, or a refused one. */
   private refuse(error: Refused | ProtocolError): string {
     if (error instanceof Refused) return failure(error.message);
     this.over = true;
-    this.around.refused(error);
+    this.server.refused(error);
     return error instanceof HttpRequest ? '' : failure(`ERR Protocol error: ${error.message}`);
   }
 
   private perform(): void {
-    const { execute, executeInTurn, replyLengths, memory } = this.around;
-    const requests = this.asked.map(commandsOf);
+    const { execute, executeInTurn, replyLengths, memory } = this.server;
+    const requests = this.pending.map(commandsOf);
     const { count, bytes, long } = nextPortion(requests, replyLengths);
     const portion = requests.slice(0, count);
     const commands = portion.flat();
@@ -197,7 +196,7 @@ export class Connection implements Holder {
       for (const [at, { length }] of portion.entries()) {
         left -= length;
         if (left < 0) break;
-        texts.push(replyTo(this.asked[at]!, replies));
+        texts.push(replyTo(this.pending[at]!, replies));
       }
       // Only a transaction can have more replies than fit into one answer.
       this.write(texts.length > 0 ? texts : [TOO_LONG]);
@@ -205,14 +204,14 @@ export class Connection implements Holder {
       const text = failure(
         'refused' in answer ? `TRYAGAIN nothing was done: ${answer.refused}` : `UNKNOWN ${answer.unknown}`,
       );
-      this.write(this.asked.slice(0, portion.length).map((each) => ('reply' in each ? each.reply : text)));
+      this.write(this.pending.slice(0, portion.length).map((each) => ('reply' in each ? each.reply : text)));
     }
   }
 
   /** Replies to the first request. */
   private write(replies: readonly string[]): void {
-    this.asked = this.asked.slice(replies.length);
-    if (this.asked.length === 0) this.bytes = 0;
+    this.pending = this.pending.slice(replies.length);
+    if (this.pending.length === 0) this.bytes = 0;
     this.progressed = true;
     this.output = this.socket.writable ? replies.join('') : '';
     this.replyBytes = this.output.length;

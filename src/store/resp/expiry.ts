@@ -1,8 +1,8 @@
 /** The commands about the expiry of keys. */
 import type { StoreCommand } from '../../systems/store/commands.ts';
-import { whole } from './reply.ts';
+import { integer } from './reply.ts';
+import type { Encode } from './request.ts';
 import { millisecondsIn } from './set.ts';
-import type { Encode } from './understood.ts';
 import { keyOf, Refused } from './words.ts';
 
 /** `EXPIRE key seconds [NX | XX]`, or in milliseconds. A duration of 0 or less removes the key. */
@@ -27,12 +27,12 @@ export function readExpire(words: readonly string[], unit: 1 | 1000, name: strin
 /** The reply to PTTL, or to TTL: -2 for an absent key, -1 for one that does not expire. */
 export function encodeLeft(unit: 1 | 1000): Encode {
   return (reply, { command, left }) => {
-    if (reply === null) return whole(-2);
+    if (reply === null) return integer(-2);
     const [number, lasts] = (reply as readonly string[]).map(Number);
-    if (number === undefined) return whole(-1);
+    if (number === undefined) return integer(-1);
     const known = 'key' in command ? left(command.key) : undefined;
     // The replica of this node may not have applied the lease yet.
     const milliseconds = known?.number === number ? known.left : (lasts as number);
-    return whole(Math.round(milliseconds / unit));
+    return integer(Math.round(milliseconds / unit));
   };
 }

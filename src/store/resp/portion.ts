@@ -1,6 +1,5 @@
 /** Splits a pipeline into portions that are executed together. */
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { isQuery, LONGEST_REPLY } from '../../systems/store/commands.ts';
+import { isQuery, LONGEST_REPLY, type StoreCommand } from '../../systems/store/commands.ts';
 
 /** Bytes of short replies to a portion with writes, at most. Several such portions may be one command of the log. */
 const SHORT = 32 * 1024;

@@ -90,7 +90,10 @@ export class RequestReader {
   private next(): string[] | undefined {
     if (this.missing === 0 && !this.begin()) return undefined;
     while (this.missing > 0) if (!this.argument()) return undefined;
-    return this.complete();
+    const { found } = this;
+    this.found = [];
+    this.size = 0;
+    return found;
   }
 
   private join(): void {
@@ -147,13 +150,6 @@ export class RequestReader {
     this.needed = 1;
     this.missing--;
     return true;
-  }
-
-  private complete(): string[] {
-    const { found } = this;
-    this.found = [];
-    this.size = 0;
-    return found;
   }
 
   /** The next line, without its end; undefined if it is incomplete. */

@@ -5,16 +5,16 @@
 import { createHash } from 'node:crypto';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import type { StoreReply } from '../../systems/store/reply.ts';
-import { failure, whole } from './reply.ts';
+import { encodeNumber, integer } from './reply.ts';
+import type { ReplyContext } from './request.ts';
 import { durationOf, millisecondsIn } from './set.ts';
-import type { Asked } from './understood.ts';
 import { keyOf, Refused } from './words.ts';
 
 interface Call {
   readonly key: string;
   readonly args: readonly string[];
   /** The time that is left of the key's lease. */
-  readonly rest: ReturnType<Asked['left']>;
+  readonly rest: ReturnType<ReplyContext['left']>;
 }
 
 type Script = (call: Call) => {
@@ -86,7 +86,7 @@ const scripts: Readonly<Record<string, Script>> = {
   // redsync for Go: release, which tells an absent key from another value. (Its extend is above.)
   '1a65d4bdf6625125dd08de6637e0ef18127aef31': (call) => ({
     ...release(call),
-    encode: (reply) => whole(reply === null ? -1 : Number(reply)),
+    encode: (reply) => integer(reply === null ? -1 : Number(reply)),
   }),
 };
 
@@ -137,17 +137,12 @@ export class Scripts {
    *
    * @throws Refused for an unknown script, or for other than one key
    */
-  call(name: string, [count, key, ...args]: readonly string[], left: Asked['left']) {
+  call(name: string, [count, key, ...args]: readonly string[], left: ReplyContext['left']) {
     const script = this.loaded.get(name.toLowerCase());
     if (!script) throw new Refused('NOSCRIPT No matching script. Please use EVAL.');
     if (count !== '1' || key === undefined)
       throw new Refused(`ERR a script with ${count} keys: expected a lock of one key`);
-    const { command, encode = numberOf } = script({ key: keyOf(key), args, rest: left(key) });
+    const { command, encode = encodeNumber } = script({ key: keyOf(key), args, rest: left(key) });
     return { command, encode };
   }
-}
-
-function numberOf(reply: StoreReply): string {
-  if (typeof reply === 'object' && reply !== null && 'error' in reply) return failure(reply.error);
-  return whole(typeof reply === 'number' ? reply : Number(reply !== null));
 }

@@ -1,23 +1,24 @@
 /** The server for clients, with the Redis protocol. */
+
 import type { Socket } from 'node:net';
 import { Listener } from '../net/listener.ts';
 import type { Address, Tls } from '../net/transport.ts';
-import { type Around, Connection } from './connection.ts';
+import type { Log } from '../node/interfaces.ts';
+import { Connection, type ServerHooks } from './connection.ts';
 import { Memory } from './memory.ts';
 import { HttpRequest } from './reader.ts';
 import { failure } from './reply.ts';
 import { Scripts } from './scripts.ts';
 import { type Server, Session } from './session.ts';
 
-export interface ClientServerOptions extends Server, Pick<Around, 'execute' | 'replyLengths'> {
+export interface ClientServerOptions extends Server, Pick<ServerHooks, 'execute' | 'replyLengths'> {
   readonly listen: Address;
   readonly tls?: Pick<Tls, 'cert' | 'key'>;
   /** The memory limit of all connections, in bytes. */
   readonly memory: number;
   /** The limit of connections. */
   readonly connections?: number;
-  /** Logs a warning. */
-  readonly warn?: (what: string, details: object) => void;
+  readonly warn?: Log;
 }
 
 const HTTP_REQUEST =
@@ -111,7 +112,7 @@ export class ClientServer {
     });
   }
 
-  private executeInTurn(...[commands, done]: Parameters<Around['execute']>): void {
+  private executeInTurn(...[commands, done]: Parameters<ServerHooks['execute']>): void {
     const begin = () =>
       this.options.execute(commands, (answer) => {
         this.turns.shift();
@@ -121,7 +122,7 @@ export class ClientServer {
     if (this.turns.push(begin) === 1) begin();
   }
 
-  private warn(what: string, details: object): void {
+  private warn(what: string, details: Parameters<Log>[1]): void {
     const now = performance.now();
     if (now - (this.warnedAt.get(what) ?? Number.NEGATIVE_INFINITY) < WARN_EVERY) return;
     this.warnedAt.set(what, now);

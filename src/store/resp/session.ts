@@ -5,20 +5,20 @@ import { encodeReply, fits, type KeyCommand, keyCommands } from './commands.ts';
 import {
   bulk,
   failure,
+  integer,
   list,
-  noList,
-  none,
+  nil,
+  nilList,
   ok,
   type Protocol,
   set,
   simple,
   table,
   text,
-  whole,
 } from './reply.ts';
+import { commandsOf, type Encode, type ParsedRequest, type ReplyContext } from './request.ts';
 import { Scripts } from './scripts.ts';
 import { Transaction } from './transaction.ts';
-import { type Asked, commandsOf, type Encode, type Understood } from './understood.ts';
 import { keyOf, Refused, wrongArity } from './words.ts';
 
 /** The common settings of a server's connections. */
@@ -30,14 +30,14 @@ export interface Server {
   readonly info: () => string;
   /** The version of the protocol between nodes that all of them are known to have: it tells which commands they execute. */
   readonly level: () => number;
-  readonly left: Asked['left'];
+  readonly left: ReplyContext['left'];
 }
 
 export class Session {
   protocol: Protocol = 2;
   private readonly server: Server;
   private readonly id: number;
-  private trusted: boolean;
+  private authenticated: boolean;
   private name = '';
   /** The transaction between MULTI and EXEC or DISCARD. */
   private transaction: Transaction | null = null;
@@ -50,7 +50,7 @@ export class Session {
     this.server = server;
     this.id = id;
     this.scripts = scripts;
-    this.trusted = server.password === undefined;
+    this.authenticated = server.password === undefined;
   }
 
   /** Whether there is no password. */
@@ -68,12 +68,12 @@ export class Session {
    *
    * @throws Refused with the error to reply
    */
-  understand(words: readonly string[]): Understood {
+  parse(words: readonly string[]): ParsedRequest {
     try {
       const [word = '', ...rest] = words;
-      const { atOnce, understand } = this.find(word, rest);
-      if (!this.transaction || atOnce) return understand();
-      this.transaction.add(words, understand);
+      const { atOnce, parse } = this.find(word, rest);
+      if (!this.transaction || atOnce) return parse();
+      this.transaction.add(words, parse);
       return { reply: simple('QUEUED') };
     } catch (error) {
       this.transaction?.abort();
@@ -84,22 +84,26 @@ export class Session {
   private find(word: string, rest: readonly string[]) {
     const name = word.toLowerCase();
     const own = Object.hasOwn(connectionCommands, name) ? connectionCommands[name] : undefined;
-    if (!this.trusted && !own?.early) throw new Refused('NOAUTH Authentication required.');
+    if (!this.authenticated && !own?.noAuth) throw new Refused('NOAUTH Authentication required.');
     const onKeys = Object.hasOwn(keyCommands, name) ? keyCommands[name] : undefined;
     const known = own ?? onKeys;
     if (!known)
       throw new Refused(`ERR unknown command '${word.slice(0, 64)}': not supported; COMMAND lists what is`);
     if (!fits(known.arity, rest.length + 1)) throw wrongArity(name);
-    if (own) return { atOnce: own.atOnce, understand: () => own.run(this, rest) };
-    return { understand: this.reading(name, onKeys!, rest) };
+    if (own) return { atOnce: own.atOnce, parse: () => own.run(this, rest) };
+    return { parse: this.parseKeyCommand(name, onKeys!, rest) };
   }
 
   /** Reads a command; one with a wrong argument is refused when it is executed, so that the others of a transaction are executed, as in Redis. */
-  private reading(name: string, { read, encode }: KeyCommand, rest: readonly string[]): () => Understood {
+  private parseKeyCommand(
+    name: string,
+    { read, encode }: KeyCommand,
+    rest: readonly string[],
+  ): () => ParsedRequest {
     try {
       const command = read(rest);
-      this.refuseEarly(name, command);
-      return () => this.ask(command, encode);
+      this.refuseUntilUpgraded(name, command);
+      return () => this.forStore(command, encode);
     } catch (error) {
       if (!(error instanceof Refused) || !this.transaction || error.message.startsWith('TRYAGAIN'))
         throw error;
@@ -110,22 +114,22 @@ export class Session {
   }
 
   /** Refuses a command that some nodes may not know. */
-  private refuseEarly(name: string, command: StoreCommand): void {
+  private refuseUntilUpgraded(name: string, command: StoreCommand): void {
     if (sinceOf(command) > this.server.level())
       throw new Refused(`TRYAGAIN '${name}' waits until all nodes are known to be upgraded`);
   }
 
-  private ask(command: StoreCommand, encode: Encode = encodeReply): Understood {
-    const asked: Asked = { command, protocol: this.protocol, left: this.server.left };
-    return { command, encode: (reply) => encode(reply, asked) };
+  private forStore(command: StoreCommand, encode: Encode = encodeReply): ParsedRequest {
+    const context: ReplyContext = { command, protocol: this.protocol, left: this.server.left };
+    return { command, encode: (reply) => encode(reply, context) };
   }
 
-  watch(keys: readonly string[]): Understood {
+  watch(keys: readonly string[]): ParsedRequest {
     if (this.transaction) return { reply: failure('ERR WATCH inside MULTI is not allowed') };
     const command: StoreCommand = { op: 'watch', client: this.watcher, keys: keys.map(keyOf) };
-    this.refuseEarly('watch', command);
+    this.refuseUntilUpgraded('watch', command);
     this.watched = [...new Set([...this.watched, ...keys])];
-    return this.ask(command);
+    return this.forStore(command);
   }
 
   /** The command that ends all watches; undefined if there are none. */
@@ -136,18 +140,18 @@ export class Session {
   }
 
   /** The same reply, whether or not there are watches to end before. */
-  unwatching(reply: string): Understood {
+  unwatching(reply: string): ParsedRequest {
     const command = this.unwatch();
     return command ? { command, encode: () => reply } : { reply };
   }
 
-  evaluate(name: string, words: readonly string[]): Understood {
+  evaluate(name: string, words: readonly string[]): ParsedRequest {
     const { command, encode } = this.scripts.call(name, words, this.server.left);
-    this.refuseEarly('eval', command);
-    return this.ask(command, encode);
+    this.refuseUntilUpgraded('eval', command);
+    return this.forStore(command, encode);
   }
 
-  script([word = '', ...words]: readonly string[]): Understood {
+  script([word = '', ...words]: readonly string[]): ParsedRequest {
     const name = word.toLowerCase();
     const [text = ''] = words;
     if ((name === 'load' && words.length !== 1) || (name === 'exists' && words.length === 0))
@@ -156,7 +160,7 @@ export class Session {
       case 'load':
         return { reply: bulk(this.scripts.load(text)) };
       case 'exists':
-        return { reply: list(words.map((sum) => whole(Number(this.scripts.has(sum))))) };
+        return { reply: list(words.map((sum) => integer(Number(this.scripts.has(sum))))) };
       case 'flush':
         this.scripts.clear();
         return { reply: ok };
@@ -165,13 +169,13 @@ export class Session {
     }
   }
 
-  multi(): Understood {
+  multi(): ParsedRequest {
     if (this.transaction) return { reply: failure('ERR MULTI calls can not be nested') };
     this.transaction = new Transaction();
     return { reply: ok };
   }
 
-  exec(): Understood {
+  exec(): ParsedRequest {
     const transaction = this.endTransaction('EXEC');
     if (transaction.isAborted)
       return this.unwatching(failure('EXECABORT Transaction discarded because of previous errors.'));
@@ -179,10 +183,10 @@ export class Session {
     const parts = transaction.execute();
     if (!guard) return { transaction: parts };
     const guards = parts.flatMap(commandsOf).length;
-    return { transaction: parts, guard: { ...guard, guards }, otherwise: noList(this.protocol) };
+    return { transaction: parts, guard: { ...guard, guards }, otherwise: nilList(this.protocol) };
   }
 
-  discard(): Understood {
+  discard(): ParsedRequest {
     this.endTransaction('DISCARD');
     return this.unwatching(ok);
   }
@@ -204,11 +208,11 @@ export class Session {
       expected !== undefined && timingSafeEqual(sum(password), sum(Buffer.from(expected).toString('latin1')));
     if (!right || user !== 'default')
       throw new Refused('WRONGPASS invalid username-password pair or user is disabled.');
-    this.trusted = true;
+    this.authenticated = true;
   }
 
   /** HELLO: a version of the protocol, a password and a name, all at once. */
-  hello(words: readonly string[]): Understood {
+  hello(words: readonly string[]): ParsedRequest {
     const [version, ...options] = words;
     if (version !== undefined && version !== '2' && version !== '3')
       throw new Refused('NOPROTO unsupported protocol version');
@@ -221,7 +225,7 @@ export class Session {
       // It may be the end of a password with a space.
       else throw new Refused('ERR Syntax error in HELLO option');
     }
-    if (!this.trusted)
+    if (!this.authenticated)
       throw new Refused(
         'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time',
       );
@@ -230,8 +234,8 @@ export class Session {
     const entries = [
       ['server', bulk('synod')],
       ['version', bulk(this.server.version)],
-      ['proto', whole(this.protocol)],
-      ['id', whole(this.id)],
+      ['proto', integer(this.protocol)],
+      ['id', integer(this.id)],
       ['mode', bulk('standalone')],
       ['role', bulk('master')],
       ['modules', list([])],
@@ -239,7 +243,7 @@ export class Session {
     return { reply: table(this.protocol, entries) };
   }
 
-  client([word = '', ...rest]: readonly string[]): Understood {
+  client([word = '', ...rest]: readonly string[]): ParsedRequest {
     switch (word.toLowerCase()) {
       // For statistics by client, which this server does not have.
       case 'setinfo':
@@ -250,16 +254,16 @@ export class Session {
         this.name = nameOf(rest[0] as string);
         return { reply: ok };
       case 'getname':
-        return { reply: this.name === '' ? none(this.protocol) : bulk(this.name) };
+        return { reply: this.name === '' ? nil(this.protocol) : bulk(this.name) };
       case 'id':
-        return { reply: whole(this.id) };
+        return { reply: integer(this.id) };
       default:
         throw new Refused(`ERR unknown subcommand '${word.slice(0, 64)}' of CLIENT: not supported`);
     }
   }
 
   /** All sections, or those with some names. */
-  info(names: readonly string[]): Understood {
+  info(names: readonly string[]): ParsedRequest {
     const wanted = new Set(names.map((name) => name.toLowerCase()));
     const isAll = wanted.size === 0 || ['all', 'default', 'everything'].some((name) => wanted.has(name));
     const sections = this.server.info().split(/^(?=# )/m);
@@ -279,10 +283,10 @@ function nameOf(word: string): string {
 interface ConnectionCommand {
   readonly arity: number;
   /** Allowed before the password. */
-  readonly early?: true;
+  readonly noAuth?: true;
   /** Not queued in a transaction. */
   readonly atOnce?: true;
-  readonly run: (session: Session, words: readonly string[]) => Understood;
+  readonly run: (session: Session, words: readonly string[]) => ParsedRequest;
 }
 
 const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
@@ -296,7 +300,7 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
   echo: { arity: 2, run: (_session, [word = '']) => ({ reply: bulk(word) }) },
   auth: {
     arity: -2,
-    early: true,
+    noAuth: true,
     run: (session, words) => {
       if (words.length > 2) throw new Refused('ERR syntax error');
       if (words.length === 1 && session.isOpenToAll)
@@ -308,7 +312,7 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
       return { reply: ok };
     },
   },
-  hello: { arity: -1, early: true, run: (session, words) => session.hello(words) },
+  hello: { arity: -1, noAuth: true, run: (session, words) => session.hello(words) },
   client: { arity: -2, run: (session, words) => session.client(words) },
   info: { arity: -1, run: (session, names) => session.info(names) },
   command: { arity: -1, run: (session, words) => ({ reply: commandReply(session.protocol, words) }) },
@@ -320,10 +324,7 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
     },
   },
   watch: { arity: -2, atOnce: true, run: (session, keys) => session.watch(keys) },
-  unwatch: {
-    arity: 1,
-    run: (session) => session.unwatching(ok),
-  },
+  unwatch: { arity: 1, run: (session) => session.unwatching(ok) },
   eval: {
     arity: -3,
     run: (session, [text = '', ...words]) => session.evaluate(session.scripts.load(text), words),
@@ -333,22 +334,19 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
   multi: { arity: 1, atOnce: true, run: (session) => session.multi() },
   exec: { arity: 1, atOnce: true, run: (session) => session.exec() },
   discard: { arity: 1, atOnce: true, run: (session) => session.discard() },
-  quit: { arity: -1, early: true, atOnce: true, run: () => ({ reply: ok, quits: true }) },
+  quit: { arity: -1, noAuth: true, atOnce: true, run: () => ({ reply: ok, quits: true }) },
 };
 
+type Described = Pick<KeyCommand, 'arity'> & Partial<KeyCommand>;
+
 function commandReply(protocol: Protocol, [word, ...names]: readonly string[]): string {
-  const own = Object.entries(connectionCommands).map(
-    ([name, { arity }]) => [name, arity, ['fast'], [0, 0, 0]] as const,
-  );
-  const onKeys = Object.entries(keyCommands).map(
-    ([name, { arity, flags, keys }]) => [name, arity, flags, keys] as const,
-  );
+  const commands = Object.entries<Described>({ ...keyCommands, ...connectionCommands });
   const described = new Map(
-    [...onKeys, ...own].map(([name, arity, flags, keys]) => [
+    commands.map(([name, { arity, flags = ['fast'], keys = [0, 0, 0] }]) => [
       name,
       // The last four are details of access lists, clusters and subcommands. There are none, but clients expect ten elements.
       list([
-        ...[bulk(name), whole(arity), set(protocol, flags.map(simple)), ...keys.map(whole)],
+        ...[bulk(name), integer(arity), set(protocol, flags.map(simple)), ...keys.map(integer)],
         ...Array.from({ length: 4 }, () => set(protocol, [])),
       ]),
     ]),
@@ -357,11 +355,11 @@ function commandReply(protocol: Protocol, [word, ...names]: readonly string[]): 
     case undefined:
       return list([...described.values()]);
     case 'count':
-      return whole(described.size);
+      return integer(described.size);
     case 'docs':
       return table(protocol, []);
     case 'info':
-      return list(names.map((name) => described.get(name.toLowerCase()) ?? none(protocol)));
+      return list(names.map((name) => described.get(name.toLowerCase()) ?? nil(protocol)));
     default:
       throw new Refused(`ERR unknown subcommand '${word?.slice(0, 64)}' of COMMAND: not supported`);
   }

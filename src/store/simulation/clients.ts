@@ -26,11 +26,7 @@ export class Clients {
   private busy = 0;
 
   /** @param before called with the node before each request */
-  constructor(
-    scheduler: Scheduler,
-    hosts: ReadonlyMap<NodeId, Host>,
-    before: (host: Host) => void = () => {},
-  ) {
+  constructor(scheduler: Scheduler, hosts: ReadonlyMap<NodeId, Host>, before: (host: Host) => void) {
     this.before = before;
     this.scheduler = scheduler;
     this.hosts = hosts;
@@ -55,7 +51,7 @@ export class Clients {
   }
 
   private invokeNext([first, ...rest]: readonly ClientRequest[]): void {
-    if (first) this.scheduler.at(this.scheduler.now + first.pause, () => this.invoke(first, rest));
+    if (first) this.scheduler.after(first.pause, () => this.invoke(first, rest));
     else this.busy -= 1;
   }
 
@@ -65,7 +61,7 @@ export class Clients {
     const inTurn = [...hosts.slice(request.first), ...hosts.slice(0, request.first)];
     const host = inTurn.find(({ runtime }) => runtime !== null);
     if (!host) {
-      this.scheduler.at(this.scheduler.now + RETRY, () => this.invoke(request, rest));
+      this.scheduler.after(RETRY, () => this.invoke(request, rest));
       return;
     }
     let open = true;
@@ -85,7 +81,7 @@ export class Clients {
     });
     this.before(host);
     host.enter(() => host.runtime?.execute([command], end));
-    this.scheduler.at(this.scheduler.now + TIMEOUT, () => end({ unknown: 'it takes too long' }));
+    this.scheduler.after(TIMEOUT, () => end({ unknown: 'it takes too long' }));
   }
 
   private write(client: string, { command }: ClientRequest, answer: Answer): void {

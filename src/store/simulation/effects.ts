@@ -22,7 +22,7 @@ export const EFFECTS = {
 } as const;
 
 export type Effect = keyof typeof EFFECTS;
-export type Effects = Readonly<Record<Effect, number>>;
+export type Effects = Record<Effect, number>;
 
 /** Counts one, or several, of an effect. */
 export type Count = (effect: Effect, times?: number) => void;
@@ -30,7 +30,5 @@ export type Count = (effect: Effect, times?: number) => void;
 /** Each effect with a number. */
 export function effectsBy(numberOf: (effect: Effect) => number): Effects {
   const effects = Object.keys(EFFECTS) as Effect[];
-  return Object.fromEntries(
-    effects.map((effect) => [effect, numberOf(effect)] as const),
-  ) as unknown as Effects;
+  return Object.fromEntries(effects.map((effect) => [effect, numberOf(effect)])) as Effects;
 }

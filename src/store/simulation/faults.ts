@@ -82,7 +82,7 @@ export class Faults {
     first?.crashAt(io, () => {
       for (const host of hosts) host.crash(keeps);
       if (damages) first.disk.damage();
-      scheduler.at(scheduler.now + lasts, () => {
+      scheduler.after(lasts, () => {
         for (const host of hosts) host.start();
       });
     });

@@ -1,5 +1,4 @@
-import type { NodeId, PeerMessage, World } from '../node/interfaces.ts';
-import { StorageError } from '../node/interfaces.ts';
+import { type NodeId, type PeerMessage, StorageError, type World } from '../node/interfaces.ts';
 import { type NodeOptions, type Runtime, startNode } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';
@@ -63,7 +62,7 @@ export class Host {
     const failed = (error: Error) => this.failed(life, error);
     startNode({ ...this.environment.options(this.id), id: this.id, failed }, this.world(life)).then(
       (runtime) => {
-        if (this.life === life && this.up) this.runtime = runtime;
+        if (this.isAlive(life)) this.runtime = runtime;
       },
       (error: unknown) => this.failed(life, error),
     );
@@ -118,7 +117,7 @@ export class Host {
 
   /** `lose`, a millisecond later. */
   loseSoon(peer: NodeId): void {
-    this.environment.scheduler.at(this.environment.scheduler.now + 1, () => this.lose(peer));
+    this.environment.scheduler.after(1, () => this.lose(peer));
   }
 
   private isAlive(life: number): boolean {
@@ -169,7 +168,7 @@ export class Host {
     this.die('stop');
     this.refused = / damaged$/.test(error.message);
     if (this.refused) this.environment.count('refused');
-    else this.environment.scheduler.at(this.environment.scheduler.now + 100, () => this.start());
+    else this.environment.scheduler.after(100, () => this.start());
   }
 
   private world(life: number): World {
@@ -177,7 +176,7 @@ export class Host {
     const chance = new Chance(seed, 1000 * Number(this.id.slice(1)) + this.life);
     const { disk } = this;
     const later = (milliseconds: number, call: () => void) =>
-      scheduler.at(scheduler.now + milliseconds, () => this.within(life, call));
+      scheduler.after(milliseconds, () => this.within(life, call));
     let [time, read] = [chance.between(0, 1e6), scheduler.now];
     const now = () => {
       time += (scheduler.now - read) * this.rate;

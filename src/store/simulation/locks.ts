@@ -1,4 +1,4 @@
-/** Clients of a lock with a lease, of whom no two may take themselves for the holder at the same time. */
+/** Clients of a lock with a lease, no two of which may believe that they hold it at the same time. */
 import { isDeepStrictEqual } from 'node:util';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import type { Answer } from '../node/gateway.ts';
@@ -11,7 +11,7 @@ import type { Host } from './host.ts';
 const LASTS = 200;
 /** How much faster than a client's clock a node's may be. */
 export const DRIFT = 0.1;
-/** For how long a client takes itself for the holder, on its own clock, from its request on. */
+/** For how long a client believes that it holds the lock, on its own clock, from its request on. */
 const HOLDS = LASTS / (1 + DRIFT);
 
 const CLIENTS = 4;
@@ -63,7 +63,7 @@ export class LockClients {
       return;
     }
     const next = () => this.attempt(client, number + 1);
-    this.later(this.chance.between(0, LASTS), () => {
+    this.scheduler.after(this.chance.between(0, LASTS), () => {
       const value = `${client}.${number}`;
       const until = this.scheduler.now + HOLDS;
       this.ask({ op: 'put', key: KEY, value, if: 'absent', lasts: LASTS }, (answer) => {
@@ -82,11 +82,11 @@ export class LockClients {
     this.acquired++;
     const left = holder.until - now;
     const end = this.chance.oneOf(['expires', 'released', 'renewed'] as const);
-    if (end === 'expires') this.later(left, next);
+    if (end === 'expires') this.scheduler.after(left, next);
     else if (end === 'renewed')
-      this.later(left * this.chance.between(0.8, 1), () => this.renew(holder, next));
+      this.scheduler.after(left * this.chance.between(0.8, 1), () => this.renew(holder, next));
     else
-      this.later(this.chance.between(0, left), () => {
+      this.scheduler.after(this.chance.between(0, left), () => {
         if (this.holder === holder) this.holder = null;
         this.ask({ op: 'remove', key: KEY, if: { equals: holder.value } }, next);
       });
@@ -98,7 +98,7 @@ export class LockClients {
     this.ask({ op: 'lease', key: KEY, lasts: LASTS, if: { equals: value } }, (answer) => {
       const isRenewed = 'replies' in answer && answer.replies[0] === 1 && this.scheduler.now < until;
       if (isRenewed) this.hold({ value, until: renewed }, next);
-      else this.later(until - this.scheduler.now, next);
+      else this.scheduler.after(until - this.scheduler.now, next);
     });
   }
 
@@ -111,10 +111,6 @@ export class LockClients {
     };
     const host = this.chance.oneOf(this.hosts);
     host.enter(() => host.runtime?.execute([command], end));
-    this.later(TIMEOUT, () => end({ unknown: 'it takes too long' }));
-  }
-
-  private later(milliseconds: number, call: () => void): void {
-    this.scheduler.at(this.scheduler.now + milliseconds, call);
+    this.scheduler.after(TIMEOUT, () => end({ unknown: 'it takes too long' }));
   }
 }

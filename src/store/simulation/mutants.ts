@@ -1,8 +1,10 @@
 /** Mistakes in the roles of a node, or in the code around them: a simulation must notice each. */
+
 import type { LogMessage } from '../../../spec/log/message.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { applied } from '../../../spec/log/state-machine.ts';
 import type { LeaderRule, ReplicaRule } from '../../../spec/log/states.ts';
+import { mapRules, replacingRules } from '../../../spec/mutant.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import { decode, encodeCommands } from '../../systems/store/encoding.ts';
 import { store } from '../../systems/store/machine.ts';
@@ -21,18 +23,12 @@ export interface RuntimeMutant {
   readonly discards?: boolean;
 }
 
-function withLeader(rules: Record<string, LeaderRule>): NodeRoles {
-  const { leader } = nodeRoles;
-  return { ...nodeRoles, leader: { ...leader, rules: { ...leader.rules, ...rules } } };
-}
+const withLeader = replacingRules<NodeRoles, 'leader'>('leader');
 
-/** Each rule of the replica with a mistake. */
+/** The same mistake in each rule of the replica. */
 function withReplica(wrongly: (rule: ReplicaRule) => ReplicaRule): NodeRoles {
   const { replica } = nodeRoles;
-  const rules = Object.fromEntries(
-    Object.entries(replica.rules).map(([name, rule]) => [name, wrongly(rule)] as const),
-  );
-  return { ...nodeRoles, replica: { ...replica, rules } };
+  return { ...nodeRoles, replica: { ...replica, rules: mapRules(replica.rules, wrongly) } };
 }
 
 const rightRead = nodeRoles.leader.rules['read'] as LeaderRule;
@@ -118,7 +114,7 @@ const mistakes: Readonly<Record<RuntimeMutantName, Omit<RuntimeMutant, 'name'>>>
   },
   'reads-without-a-quorum': {
     breaks: 'A leader hands a read over without waiting for a quorum to confirm that it leads.',
-    roles: withLeader({ read: readsAtOnce }),
+    roles: withLeader(nodeRoles, { read: readsAtOnce }),
   },
   'apply-over-a-gap': {
     breaks: 'A replica applies what is decided at once, although it does not know what comes before.',

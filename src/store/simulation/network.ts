@@ -38,7 +38,7 @@ export class Network {
       const late = this.chance.between(0.2, 1.2) + this.chance.unit() * this.delay;
       if (this.delay > 0) this.count('delayed');
       if (this.chance.happens(this.loss)) this.count('lost');
-      else this.scheduler.at(this.scheduler.now + late, () => this.arrive(from, to, text, number));
+      else this.scheduler.after(late, () => this.arrive(from, to, text, number));
     }
   }
 

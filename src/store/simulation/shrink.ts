@@ -1,22 +1,17 @@
 import type { Plan } from './plan.ts';
 
-/** A plan that still fails with fewer faults and operations, and the number of plans tried. */
-export interface Shrunk {
-  readonly plan: Plan;
-  readonly tried: number;
-}
-
 /**
  * Shrinks a failing plan by delta debugging (Zeller and Hildebrandt, Simplifying and isolating failure-inducing input, 2002): leaves out half
  * of the faults at first, then smaller parts, down to single ones; then operations likewise.
  *
  * @param most plans tried at most
+ * @returns a plan that still fails, and the number of plans tried
  */
 export async function shrink(
   plan: Plan,
   fails: (plan: Plan) => Promise<boolean>,
   most = 300,
-): Promise<Shrunk> {
+): Promise<{ readonly plan: Plan; readonly tried: number }> {
   let best = plan;
   let tried = 0;
   const without = async <K extends 'faults' | 'requests'>(part: K): Promise<void> => {

@@ -62,12 +62,7 @@ export interface Outcome {
   /** The SHA-256 of all events, in their order. */
   readonly digest: string;
   readonly milliseconds: number;
-  readonly count: {
-    readonly messages: number;
-    readonly writes: number;
-    readonly starts: number;
-    readonly slots: number;
-  };
+  readonly count: Readonly<Record<'messages' | 'writes' | 'starts' | 'slots', number>>;
   /** The effects of the faults. */
   readonly effects: Effects;
 }
@@ -87,7 +82,7 @@ class Simulation {
   private readonly clients: Clients;
   private readonly locks: LockClients;
   private readonly faults: Faults;
-  private readonly effects = new Map<Effect, number>();
+  private readonly effects = effectsBy(() => 0);
   private readonly trace = createHash('sha256');
   private readonly discards: boolean;
   private readonly discarded = new Set<string>();
@@ -261,7 +256,7 @@ class Simulation {
   }
 
   private count(effect: Effect, times = 1): void {
-    this.effects.set(effect, (this.effects.get(effect) ?? 0) + times);
+    this.effects[effect] += times;
   }
 
   private note(what: string, ...rest: readonly (string | number)[]): void {
@@ -285,7 +280,7 @@ class Simulation {
         starts: notes.start,
         slots: chosen.size,
       },
-      effects: effectsBy((effect) => effects.get(effect) ?? 0),
+      effects,
     };
   }
 }

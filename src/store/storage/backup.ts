@@ -3,7 +3,7 @@
  * its value, and the milliseconds of its lease if it has one, and the last a checksum.
  */
 import { createHash } from 'node:crypto';
-import { setImmediate as turnOfOthers } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { z } from 'zod';
 import type { ReplicaState } from '../../../spec/log/states.ts';
 import { InputError, parseInput } from '../../input-error.ts';
@@ -49,7 +49,7 @@ export async function* backupOf(
     sum.update(chunk);
     yield chunk;
     chunk = '';
-    await turnOfOthers();
+    await yieldToEventLoop();
   }
   yield `${chunk}${JSON.stringify({ sha256: sum.update(chunk).digest('hex') })}\n`;
 }

@@ -9,7 +9,7 @@ import { hash, randomBytes } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { mkdir, open as openFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { setImmediate as turnOfOthers } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { ClassicLevel } from 'classic-level';
 import { z } from 'zod';
 import { syncFolder } from '../../sync-folder.ts';
@@ -323,7 +323,7 @@ export class LevelStorage implements Storage {
         length = 0;
       }
       taken++;
-      if (taken % ROWS_AT_ONCE === 0) await turnOfOthers();
+      if (taken % ROWS_AT_ONCE === 0) await yieldToEventLoop();
     }
     await this.put(batch, { ...this.head, write, rows, sum });
   }

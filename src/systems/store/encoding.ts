@@ -1,6 +1,8 @@
 /** Commands and replies of the store as they are in the log. */
+
 import { z } from 'zod';
 import { preview } from '../../input-error.ts';
+import { tryParseJson } from '../../json.ts';
 import { commands, StoreCommand } from './commands.ts';
 import { StoreReply } from './reply.ts';
 
@@ -28,21 +30,13 @@ export class UnknownCommand extends Error {
  * @throws UnknownCommand for a command of a later version: since other nodes execute it, this one must not ignore it
  */
 export function decode(operation: string): readonly StoreCommand[] {
-  const given = arrayIn(operation);
+  const given = [tryParseJson(operation) ?? []].flat();
   const parsed = Commands.safeParse(given);
   if (parsed.success) return parsed.data;
   const ops = given.map((command) => Object(command).op).filter((op) => typeof op === 'string');
-  const stranger = ops.find((op) => !Object.hasOwn(commands, op));
-  if (stranger === undefined) return [];
+  const unknown = ops.find((op) => !Object.hasOwn(commands, op));
+  if (unknown === undefined) return [];
   throw new UnknownCommand(
-    `the log has the command ${preview(stranger)}, which this version does not know: start a later one`,
+    `the log has the command ${preview(unknown)}, which this version does not know: start a later one`,
   );
-}
-
-function arrayIn(text: string): readonly unknown[] {
-  try {
-    return [JSON.parse(text)].flat();
-  } catch {
-    return [];
-  }
 }

@@ -3,6 +3,7 @@
  * state can be as large as memory, and each step remains cheap. It is a hash trie (Bagwell, "Ideal Hash Trees", 2001), whose
  * shape depends only on its entries.
  */
+import { memoize } from '../../collections.ts';
 
 /** Entries sorted by key; `null` is the empty map. */
 export type StringMap = null | { readonly entries: readonly Entry[] } | Branch;
@@ -43,24 +44,17 @@ const PER_ENTRY = 150;
 
 /** The approximate memory of the entries in bytes, memoized by node. */
 export function bytesOf(map: StringMap): number {
-  if (map === null) return 0;
-  const known = bytesKnown.get(map);
-  if (known !== undefined) return known;
-  const bytes = isList(map)
+  return map === null ? 0 : bytesOfNode(map);
+}
+
+const bytesOfNode = memoize((map: NonNullable<StringMap>): number =>
+  isList(map)
     ? map.entries.reduce((sum, [key, value]) => sum + key.length + value.length + PER_ENTRY, 0)
-    : map.children.reduce((sum, child) => sum + bytesOf(child), 0);
-  bytesKnown.set(map, bytes);
-  return bytes;
-}
-const bytesKnown = new WeakMap<object, number>();
+    : map.children.reduce((sum, child) => sum + bytesOf(child), 0),
+);
 
-/** The value of a key, or null. */
-export function lookUp(map: StringMap, key: string): string | null {
-  return valueIn(map, key, 0);
-}
-
-/** The value of a key in a subtree at some depth. */
-function valueIn(map: StringMap, key: string, from: number): string | null {
+/** The value of a key, or null. `from` is the depth of the map, if it is a subtree. */
+export function lookUp(map: StringMap, key: string, from = 0): string | null {
   let at = map;
   if (at !== null && !isList(at)) {
     const code = hash(key);
@@ -126,8 +120,8 @@ export function* differences(
     }
     return;
   }
-  for (const [key, value] of entriesOf(after)) if (valueIn(before, key, depth) !== value) yield [key, value];
-  for (const [key] of entriesOf(before)) if (valueIn(after, key, depth) === null) yield [key, null];
+  for (const [key, value] of entriesOf(after)) if (lookUp(before, key, depth) !== value) yield [key, value];
+  for (const [key] of entriesOf(before)) if (lookUp(after, key, depth) === null) yield [key, null];
 }
 
 /** Whether a value from outside is a valid map, in the shape that its entries determine. */

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { PROTOCOL } from '../../../src/store/net/handshake.ts';
 import { encodeReply } from '../../../src/store/resp/commands.ts';
 import { ProtocolError, RequestReader } from '../../../src/store/resp/reader.ts';
+import { type ReplyContext, replyTo } from '../../../src/store/resp/request.ts';
 import { Session } from '../../../src/store/resp/session.ts';
-import { type Asked, replyTo } from '../../../src/store/resp/understood.ts';
 import { Refused } from '../../../src/store/resp/words.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { budget } from '../../budget.ts';
@@ -121,7 +121,7 @@ describe('a session', () => {
     );
   const reply = (of: Session, ...words: string[]) => {
     try {
-      const understood = of.understand(words);
+      const understood = of.parse(words);
       return 'command' in understood ? understood.command : replyTo(understood, [][Symbol.iterator]());
     } catch (error) {
       if (error instanceof Refused) return error.message;
@@ -279,7 +279,7 @@ describe('a session', () => {
     const encode = (
       command: StoreCommand,
       of: Parameters<typeof encodeReply>[0],
-      protocol: Asked['protocol'],
+      protocol: ReplyContext['protocol'],
     ) => encodeReply(of, { command, protocol, left: () => undefined });
     expect([encode(get, null, 2), encode(get, null, 3), encode(get, 'v', 2)]).toEqual([
       '$-1\r\n',
