@@ -1,4 +1,4 @@
-/** Long values in few words, without going through all of them. */
+/** Truncates long values for display, without traversing all of them. */
 
 /** A text of at most `most` characters; where it is cut, there is a mark. */
 export function cut(text: string, most: number, mark = '...'): string {

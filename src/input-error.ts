@@ -80,14 +80,11 @@ export function kindOf(value: unknown): string {
 
 /** A value as an error message shows it: its JSON, cut short. */
 export function preview(value: unknown): string {
-  return value === undefined ? 'nothing' : (json(value) ?? Object.prototype.toString.call(value));
-}
-
-function json(value: unknown): string | undefined {
+  if (value === undefined) return 'nothing';
   try {
-    return briefJson(value, 80);
+    return briefJson(value, 80) ?? Object.prototype.toString.call(value);
   } catch {
-    return undefined;
+    return Object.prototype.toString.call(value);
   }
 }
 
@@ -97,7 +94,7 @@ export function oneLine(text: string): string {
   return lines.filter((line) => line !== '').join(' ');
 }
 
-/** What was thrown, in words; anything can be. */
+/** The message of an exception, which need not be an Error. */
 export function thrown(error: unknown): string {
   return error instanceof Error ? error.message : `it throws ${preview(error)}`;
 }

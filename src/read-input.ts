@@ -108,7 +108,7 @@ async function* textOf(path: string): AsyncGenerator<Buffer> {
   yield Buffer.from(decoder.decode());
 }
 
-/** Looks at the first two bytes, or more, and gives them back with the rest. */
+/** Reads at least two bytes of a stream without consuming them. */
 async function peek(stream: AsyncIterable<Buffer>) {
   const rest = stream[Symbol.asyncIterator]();
   let start = Buffer.alloc(0);

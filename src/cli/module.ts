@@ -14,7 +14,7 @@ export function isModulePath(name: string): boolean {
   return /[\\/]/.test(name) || /\.[cm]?[jt]s$/.test(name);
 }
 
-/** A module must say more than a call of the checker, which may only count states. */
+/** Stricter than for a call of the checker, which may only count states. */
 const { actors, properties } = SystemForm.shape;
 const LooksLikeSystem = SystemForm.extend({
   actors: actors.min(1, { error: 'expected at least one actor' }).check(({ value, issues }) => {
@@ -51,7 +51,7 @@ export async function loadModule(path: string, mutant: string | null = null): Pr
     );
   }
   const plain = plainSystem(system as AnySystem);
-  // Programs are asked again by processes of their own.
+  // Calls of external programs are repeated in separate processes.
   const hasPrograms = programsAmong(plain.actors).length > 0;
   if (plain.crashes?.budget && !hasPrograms && !plain.actors.some(({ restart }) => restart))
     throw new InputError(
@@ -85,7 +85,7 @@ async function importModule(path: string, file: string): Promise<Record<string, 
   try {
     return (await import(pathToFileURL(file).href)) as Record<string, unknown>;
   } catch (error) {
-    if (codeOf(error) === 'ERR_UNKNOWN_FILE_EXTENSION') {
+    if ((error as NodeJS.ErrnoException | null)?.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
       throw new InputError(
         `${path}: Node ${process.versions.node} does not load TypeScript: expected a .js or .mjs module, or Node 22.18 or newer`,
       );
@@ -96,11 +96,7 @@ async function importModule(path: string, file: string): Promise<Record<string, 
   }
 }
 
-function codeOf(error: unknown): unknown {
-  return typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
-}
-
-/** Runs what calls the functions of a system. What a user's own module throws there is reported as its fault. */
+/** Runs code that calls the functions of a system. An exception in a user's module is reported as bad input. */
 export async function withModuleErrors<T>(name: string, run: () => Promise<T> | T): Promise<T> {
   try {
     return await run();
@@ -108,12 +104,10 @@ export async function withModuleErrors<T>(name: string, run: () => Promise<T> | 
     if (!isModulePath(name)) throw error;
     const cause = error instanceof SystemError ? error.cause : error;
     const line = lineIn(resolve(name), cause);
-    if (error instanceof SystemError)
-      throw new InputError(`${name}${line === undefined ? '' : `: line ${line}`}: ${error.message}`);
+    const place = line === undefined ? name : `${name}: line ${line}`;
+    if (error instanceof SystemError) throw new InputError(`${place}: ${error.message}`);
     if (error instanceof InputError || (error instanceof Error && line === undefined)) throw error;
-    throw new InputError(
-      `${name}${line === undefined ? '' : `: line ${line}`}: ${thrown(error)}: expected functions that do not throw`,
-    );
+    throw new InputError(`${place}: ${thrown(error)}: expected functions that do not throw`);
   }
 }
 

@@ -11,7 +11,7 @@ import {
   SYSTEMS_WITH_ROLE,
 } from './run-options.ts';
 
-/** What an option may need, or be in conflict with: by which option it is there, if it is, and which would say so. */
+/** What options may require or conflict with. `by`: the option that has enabled it, if any. `expected`: how to enable it. */
 type Contexts = Partial<Record<Context, { readonly by: string | undefined; readonly expected: string }>>;
 
 /** @param isModule whether it is known only when a module is loaded if external programs play in it */
@@ -81,15 +81,11 @@ export function refuseExternalPrograms(
 
 /** A saved run has its own bounds. */
 export function refuseWithResume(asked: Record<string, unknown>, place: Place): void {
-  const resuming = Object.entries<RunOption>(runOptions).flatMap(([name, { resumes }]) =>
-    resumes ? [name] : [],
-  );
+  const resuming = Object.keys(runOptions).filter((name) => 'resumes' in runOptions[name as RunOptionName]);
   const stray = Object.keys(asked).find((name) => !resuming.includes(name));
   if (stray === undefined) return;
+  const allowed = resuming.filter((name) => name !== 'resume').map(flagName);
   throw new InputError(
-    `${place([stray])}: ${preview(asked[stray])}: the saved run has its own: expected with --resume only ${resuming
-      .filter((name) => name !== 'resume')
-      .map(flagName)
-      .join(', ')}`,
+    `${place([stray])}: ${preview(asked[stray])}: the saved run has its own: expected with --resume only ${allowed.join(', ')}`,
   );
 }

@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync, statfsSync, unlinkSync, writeSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disk, Extent } from '../../model-check/index.ts';
+import { getOrAdd } from '../collections.ts';
 import { InputError } from '../input-error.ts';
 
 /** Bytes that are left to other programs. */
@@ -43,9 +44,7 @@ export class TemporaryDisk implements Disk {
   }
 
   free(extent: Extent): void {
-    const others = this.freed.get(extent.words) ?? [];
-    others.push(extent);
-    this.freed.set(extent.words, others);
+    getOrAdd(this.freed, extent.words, () => []).push(extent);
   }
 
   close(): void {

@@ -1,8 +1,7 @@
 import type { Command } from 'commander';
-import { MultiPaxosConfiguration, PaxosConfiguration, RaftConfiguration } from '../../spec/index.ts';
 import { DEFAULT_BOUNDS } from '../conformance/traces/bounds.ts';
 import type { LazyAction } from './action.ts';
-import { checkOptions } from './options.ts';
+import { recordOptions } from './options.ts';
 
 const CHECK_EXAMPLES = `
 Examples:
@@ -18,15 +17,6 @@ Example:
   synod trace record paxos --learners 1 --crashes 1 --seed 7 --steps 40 > run.jsonl
 
 Exit status: 0 written, 2 bad input.`;
-
-/** The options of `synod trace record`: those of the configuration, and which walk. */
-const recordOptions = checkOptions.filter(
-  (option) =>
-    Object.hasOwn(PaxosConfiguration.shape, option.attributeName()) ||
-    Object.hasOwn(MultiPaxosConfiguration.shape, option.attributeName()) ||
-    Object.hasOwn(RaftConfiguration.shape, option.attributeName()) ||
-    ['mutant', 'seed', 'steps', 'itf'].includes(option.attributeName()),
-);
 
 /** Adds `synod trace`. */
 export function addTraceCommands(synod: Command, lazy: LazyAction): void {

@@ -12,15 +12,11 @@ import { type BackupEntry, type BackupHeader, checkBackup, entriesIn } from '../
 import { syncFolder } from '../../sync-folder.ts';
 import { digits } from '../../words.ts';
 import { refuseUnwritable, targetOf } from '../files.ts';
-import { progressLine } from '../report/progress.ts';
+import { type OutputOptions, withProgress } from '../report/progress.ts';
 import { print, printJson } from '../report/terminal.ts';
-import { bestInformed, survey } from '../survey.ts';
+import { mostUpToDate, survey } from '../survey.ts';
 
-interface BackupOptions {
-  readonly config: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
-}
+type BackupOptions = OutputOptions & { readonly config: string };
 
 /** A failure that is not caused by bad input. */
 class Failed extends Error {}
@@ -59,7 +55,7 @@ async function storeOf(config: NodeConfig): Promise<Response> {
   const [first] = answers
     .filter(({ status }) => status !== null)
     .sort((a, b) => (b.status?.applied ?? 0) - (a.status?.applied ?? 0));
-  if (!first) throw new Failed(`no node answers: ${answers.map(({ problem }) => problem)[0]}`);
+  if (!first) throw new Failed(`no node answers: ${answers[0]?.problem}`);
   const answer = await fetchPermitted(config, `http://${first.http}${STORE}`, 'GET').catch((error: Error) => {
     throw new Failed(`${first.id}: ${error.message}`);
   });
@@ -101,8 +97,8 @@ export function runRestore(file: string, options: BackupOptions): Promise<number
       note(`${digits(done)} of ${digits(header.keys)} keys`);
     }
     const more = keys - header.keys;
-    const besides = more > 0 ? `; the store has ${digits(more)} more` : '';
-    return { header, text: `${summary(header)}: restored${besides}` };
+    const extra = more > 0 ? `; the store has ${digits(more)} more` : '';
+    return { header, text: `${summary(header)}: restored${extra}` };
   });
 }
 
@@ -128,7 +124,7 @@ async function* batchesOf(file: string): AsyncGenerator<Batch> {
 /** Adds entries through any node. Retrying is safe: existing keys are only compared. */
 async function add(config: NodeConfig, batch: Batch): Promise<Added> {
   for (const end = Date.now() + TIMEOUT; ; await sleep(200)) {
-    const node = bestInformed(await survey(config));
+    const node = mostUpToDate(await survey(config));
     const answer =
       node &&
       (await fetchPermitted(config, `http://${node.http}${STORE}`, 'POST', JSON.stringify(batch)).catch(
@@ -146,23 +142,15 @@ const summary = ({ keys, cluster, slot }: BackupHeader) =>
 
 /** Runs a backup or a restore, and prints its outcome. */
 async function outcome(
-  { json = false, quiet = false }: BackupOptions,
+  options: BackupOptions,
   perform: (note: (text: string) => void) => Promise<{ header: BackupHeader; text: string }>,
 ): Promise<number> {
-  const progress = progressLine(quiet || json);
-  const say = (done: boolean, text: string, header?: BackupHeader) => {
-    progress.end();
-    if (json) printJson({ done, text, ...header });
-    else print(`${done ? '✓' : '✗'} ${text}`);
-    return done ? 0 : 1;
-  };
-  try {
-    const { header, text } = await perform((text) => progress.note(text));
-    return say(true, text, header);
-  } catch (error) {
-    if (error instanceof Failed) return say(false, error.message);
+  const { header, text } = await withProgress(options, ({ note }) => perform(note)).catch((error) => {
+    if (error instanceof Failed) return { header: undefined, text: error.message };
     throw error;
-  } finally {
-    progress.end();
-  }
+  });
+  const done = header !== undefined;
+  if (options.json) printJson({ done, text, ...header });
+  else print(`${done ? '✓' : '✗'} ${text}`);
+  return done ? 0 : 1;
 }

@@ -4,6 +4,7 @@ import { closeSync, existsSync, openSync, readSync, writeFileSync } from 'node:f
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { names } from '../../../spec/configuration.ts';
 import { InputError } from '../../input-error.ts';
 import { shellQuote } from '../../shell-quote.ts';
 import { readConfig } from '../../store/node/config.ts';
@@ -12,7 +13,7 @@ import { countOf } from '../../words.ts';
 import { makeFolder } from '../files.ts';
 import { parseInteger } from '../quantities.ts';
 import { print, printError } from '../report/terminal.ts';
-import { ask } from '../survey.ts';
+import { fetchStatus } from '../survey.ts';
 
 interface ClusterOptions {
   readonly nodes: string;
@@ -38,7 +39,9 @@ interface Local {
 export async function runCluster({ nodes, folder, port, trace = false }: ClusterOptions): Promise<number> {
   const size = parseInteger('--nodes', nodes, 1, 9);
   const first = parseInteger('--port', port, 1024, 65_000);
-  const locals = existsSync(folder) ? known(folder, size) : await create(folder, size, first);
+  const ids = names('n', size);
+  if (!existsSync(folder)) await create(folder, ids, first);
+  const locals = localsIn(folder, ids);
   const children = locals.map(({ id, config, firstStart }) => {
     const recorded = trace ? ['--trace', join(folder, `${id}.trace.jsonl`)] : [];
     const args = [...process.execArgv, process.argv[1] as string, 'node', '--config', config, ...recorded];
@@ -62,8 +65,7 @@ export async function runCluster({ nodes, folder, port, trace = false }: Cluster
 }
 
 /** Writes the configurations of a new cluster: three ports for each node. */
-async function create(folder: string, size: number, first: number): Promise<Local[]> {
-  const ids = Array.from({ length: size }, (_, at) => `n${at + 1}`);
+async function create(folder: string, ids: readonly string[], first: number): Promise<void> {
   const at = (id: string, by: number) => `127.0.0.1:${first + by + Number(id.slice(1)) - 1}`;
   const nodes = Object.fromEntries(
     ids.map((id) => [id, { client: at(id, 0), peer: at(id, 100), http: at(id, 200) }]),
@@ -72,12 +74,10 @@ async function create(folder: string, size: number, first: number): Promise<Loca
     await refuseUsed(address);
   const common = { cluster: `local-${randomBytes(4).toString('hex')}`, key: randomBytes(32).toString('hex') };
   makeFolder('--folder', folder, 0o700);
-  return ids.map((id) => {
-    const config = join(folder, `${id}.json`);
+  for (const id of ids) {
     const text = `${JSON.stringify({ ...common, node: id, data: id, nodes }, null, 2)}\n`;
-    writeFileSync(config, text, { mode: 0o600 });
-    return { id, config, firstStart: true, ...(nodes[id] as { client: string; http: string }) };
-  });
+    writeFileSync(join(folder, `${id}.json`), text, { mode: 0o600 });
+  }
 }
 
 /** @throws InputError if another process listens on an address */
@@ -92,9 +92,9 @@ async function refuseUsed(address: string): Promise<void> {
   });
 }
 
-/** The nodes of a cluster that was started before. */
-function known(folder: string, size: number): Local[] {
-  const ids = Array.from({ length: size }, (_, at) => `n${at + 1}`);
+/** The nodes that the configurations in a folder describe. */
+function localsIn(folder: string, ids: readonly string[]): Local[] {
+  const size = ids.length;
   if (!existsSync(join(folder, 'n1.json')))
     throw new InputError(
       `${folder}: exists, but has no cluster: expected a new folder, or one of synod cluster`,
@@ -103,17 +103,18 @@ function known(folder: string, size: number): Local[] {
     const config = join(folder, `${id}.json`);
     if (!existsSync(config) || existsSync(join(folder, `n${size + 1}.json`)))
       throw new InputError(`${folder}: has a cluster of another size than ${size}`);
-    const firstStart =
-      !existsSync(join(folder, id, 'identity.json')) && !hasTakenPart(join(folder, `${id}.log`));
-    return { id, config, firstStart, ...addresses(config, id) };
+    const firstStart = !existsSync(join(folder, id, 'identity.json')) && !hasRun(join(folder, `${id}.log`));
+    const { client, http } = readConfig(config).nodes[id] ?? {};
+    if (client !== undefined && http !== undefined) return { id, config, firstStart, client, http };
+    throw new InputError(`${config}: nodes: ${id}: expected the addresses client and http`);
   });
 }
 
 /** Bytes of a log that are searched; a longer log means that the node has run. */
 const BEGINNING = 2 ** 20;
 
-/** Whether a node has said so in its log: one that has, and whose data is gone, has lost its votes. */
-function hasTakenPart(log: string): boolean {
+/** Whether the log of a node shows that it has run. If so and its data is gone, it has lost its votes. */
+function hasRun(log: string): boolean {
   if (!existsSync(log)) return false;
   const file = openSync(log, 'r');
   const begins = Buffer.alloc(BEGINNING);
@@ -122,18 +123,12 @@ function hasTakenPart(log: string): boolean {
   return begins.includes('"the node takes part"') || length === BEGINNING;
 }
 
-function addresses(config: string, id: string): { client: string; http: string } {
-  const { client, http } = readConfig(config).nodes[id] ?? {};
-  if (client !== undefined && http !== undefined) return { client, http };
-  throw new InputError(`${config}: nodes: ${id}: expected the addresses client and http`);
-}
-
 const isRunning = ({ exitCode, signalCode }: ChildProcess) => exitCode === null && signalCode === null;
 
 /** Waits until each node has ended, or serves; without a majority, until it answers. Returns those that run. */
 async function ready(locals: readonly Local[], children: readonly ChildProcess[]): Promise<Local[]> {
   for (;;) {
-    const statuses = await Promise.all(locals.map(({ id, http }) => ask(id, http)));
+    const statuses = await Promise.all(locals.map(({ id, http }) => fetchStatus(id, http)));
     const running = locals.filter((_, at) => isRunning(children[at] as ChildProcess));
     const hasMajority = 2 * running.length > locals.length;
     const isReady = (local: Local) => {
@@ -162,7 +157,7 @@ function howTo(running: readonly Local[], size: number, folder: string): string[
   ];
 }
 
-/** The exit status of a node that has ended; an end that nobody has asked for is reported. */
+/** The exit status of a node that has ended; an unexpected exit is reported. */
 function ended(
   child: ChildProcess,
   { id, config }: Local,

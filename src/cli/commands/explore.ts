@@ -5,7 +5,6 @@ import { InputError, preview } from '../../input-error.ts';
 import { type Link, linkText } from '../../runs/link.ts';
 import { replay, runText } from '../../runs/stepping.ts';
 import type { AnySystem, Recipe } from '../../systems/registry.ts';
-import type { Served } from '../explorer/serve.ts';
 import { siteFolder } from '../explorer/site.ts';
 import { isModulePath } from '../module.ts';
 import { note, print } from '../report/terminal.ts';
@@ -20,11 +19,10 @@ export async function runExplore({ port = '0', open }: { port?: string; open: bo
     throw new InputError(
       `--port: ${preview(port)}: expected a number from 0 (any port that is free) to 65535`,
     );
-  const served = await serveSite(parsed.data);
-  const url = `${served.url}/explorer.html`;
-  print(`${url}  (Ctrl-C ends it)`);
-  if (open) showInBrowser(url);
-  await untilInterrupted(served);
+  await serveExplorer(parsed.data, (url) => {
+    print(`${url}  (Ctrl-C ends it)`);
+    if (open) showInBrowser(url);
+  });
   return 0;
 }
 
@@ -44,15 +42,12 @@ export async function openInExplorer(
   system: AnySystem,
   recipe: Recipe,
 ): Promise<void> {
-  if (!counterexample) {
-    note('--open: there is no counterexample to open');
-    return;
-  }
-  const served = await serveSite(0);
-  const url = `${served.url}/explorer.html#${linkText(linkTo(counterexample.steps, system, recipe))}`;
-  note(url, '(Ctrl-C ends it)');
-  showInBrowser(url);
-  await untilInterrupted(served);
+  if (!counterexample) return note('--open: there is no counterexample to open');
+  const link = linkText(linkTo(counterexample.steps, system, recipe));
+  await serveExplorer(0, (url) => {
+    note(`${url}#${link}`, '(Ctrl-C ends it)');
+    showInBrowser(`${url}#${link}`);
+  });
 }
 
 /** The link to the run of a report, in the system that a recipe builds. */
@@ -71,24 +66,25 @@ function linkTo(
     question: {
       system: name,
       ...(mutant === null ? {} : { mutant }),
-      // Whoever names no bounds gets those that the mutant comes with, and the runs that the gallery names.
+      // Without bounds, the explorer takes the mutant's own, and the runs that the gallery names.
       ...(demonstration ? {} : { configuration }),
     },
     run: runText(run, places),
   };
 }
 
-async function serveSite(port: number): Promise<Served> {
+/** Serves the site until SIGINT or SIGTERM. `started` is called with the URL of the explorer. */
+async function serveExplorer(port: number, started: (url: string) => void): Promise<void> {
   const folder = siteFolder();
   // No other command needs a server, nor waits for one to be loaded.
   const { serve } = await import('../explorer/serve.ts');
-  try {
-    return await serve(folder, port);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
+  const served = await serve(folder, port).catch(({ code }: NodeJS.ErrnoException) => {
     const problem = code === 'EADDRINUSE' ? 'is already in use' : `cannot be used (${code})`;
     throw new InputError(`--port: ${port}: ${problem}: expected a free port`);
-  }
+  });
+  started(`${served.url}/explorer.html`);
+  await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+  await served.close();
 }
 
 /** Opens a URL in the user's browser. Failure is ignored: the URL has been printed. */
@@ -101,11 +97,4 @@ function showInBrowser(url: string): void {
   spawn(opener, [...args, url], { stdio: 'ignore', detached: true })
     .on('error', () => {})
     .unref();
-}
-
-async function untilInterrupted(served: Served): Promise<void> {
-  await new Promise<void>((interrupted) => {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted());
-  });
-  await served.close();
 }

@@ -4,7 +4,7 @@ import { colors as pc } from '../report/colors.ts';
 import { print, printJson } from '../report/terminal.ts';
 
 /** Everything that can be named on the command line. */
-export function catalogue() {
+function catalogue() {
   const built = systems.map(({ name, configuration, build }) => ({
     name,
     system: build(configuration.parse({})),

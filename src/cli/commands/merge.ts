@@ -3,7 +3,7 @@ import { InputError, parseInput } from '../../input-error.ts';
 import { readJsonLines } from '../../read-input.ts';
 import { placeIn } from '../files.ts';
 import { STATUS } from '../report/output.ts';
-import { printSimulation } from '../report/print-simulation.ts';
+import { printReport } from '../report/print.ts';
 import { print, printJson } from '../report/terminal.ts';
 import { systemOf } from './replay.ts';
 
@@ -20,7 +20,7 @@ export async function runMerge(
   const isModule = report.configuration['module'] !== undefined;
   const showing = isModule ? {} : await systemOf(report, placeIn(places[0] as string));
   if (json) printJson(report);
-  else print(printSimulation(report, showing));
+  else print(printReport(report, showing));
   return STATUS[report.verdict];
 }
 

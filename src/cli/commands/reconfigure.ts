@@ -7,26 +7,23 @@ import { type NodeConfig, readConfig } from '../../store/node/config.ts';
 import { Addresses, NodeId } from '../../store/node/interfaces.ts';
 import type { Wanted } from '../../store/node/members.ts';
 import { parseInteger } from '../quantities.ts';
-import { progressLine } from '../report/progress.ts';
+import { type OutputOptions, progressLine } from '../report/progress.ts';
 import { print, printJson } from '../report/terminal.ts';
-import { type Asked, ask, bestInformed, survey } from '../survey.ts';
+import { fetchStatus, mostUpToDate, type StatusResult, survey } from '../survey.ts';
 
-interface ReconfigureOptions {
+interface ReconfigureOptions extends OutputOptions {
   readonly config: string;
   readonly timeout: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
 }
 
 /** In milliseconds. A request is retried since it may be lost. */
 const POLL_INTERVAL = 100;
 const RETRY_INTERVAL = 1000;
 
-/** The time is over. */
 class TimedOut extends Error {}
 
 /**
- * `synod reconfigure add n4=PEER,CLIENT,HTTP`: a node that has just been started for the first time receives what is chosen until it has caught up, and then votes.
+ * `synod reconfigure add n4=PEER,CLIENT,HTTP`: a new node joins as a non-voter, catches up, and then votes.
  *
  * @returns the exit status: 0 it is in force, 1 it cannot be, 3 it is not known to be in time
  */
@@ -36,24 +33,24 @@ export function runAdd(text: string, options: ReconfigureOptions): Promise<numbe
     const present = await change.members();
     if (present.voters.includes(id)) return `${id} votes already`;
     if (!Object.hasOwn(present.nodes, id)) {
-      const known = await ask(id, at.http);
+      const known = await fetchStatus(id, at.http);
       if (known.status === null)
         throw new InputError(`${id}: ${known.problem}: expected it to run, started with --first-start`);
       if (known.status.cluster !== change.config.cluster || known.status.id !== id)
         throw new InputError(
           `${at.http}: node ${known.status.id} of cluster ${known.status.cluster} answers; expected ${id} of ${change.config.cluster}`,
         );
-      const { level = 1 } = (await change.informed()).status;
+      const { level = 1 } = (await change.latest()).status;
       if ((known.status.protocol ?? 1) < level)
         throw new InputError(
           `${id}: it has an earlier version than the cluster, some of whose commands it does not know: start a later one`,
         );
       await change.to(({ voters, nodes }) => ({ voters, nodes: { ...nodes, [id]: at } }), `${id} joins`);
     }
-    const { applied } = (await change.informed()).status;
+    const { applied } = (await change.latest()).status;
     await change.until(
       `${id} catches up`,
-      async () => ((await ask(id, at.http)).status?.stored ?? 0) >= applied,
+      async () => ((await fetchStatus(id, at.http)).status?.stored ?? 0) >= applied,
     );
     await change.to(
       ({ voters, nodes }) => ({ voters: [...voters, id].sort(), nodes }),
@@ -61,14 +58,14 @@ export function runAdd(text: string, options: ReconfigureOptions): Promise<numbe
     );
     await change.until(
       `${id} applies the change`,
-      async () => (await ask(id, at.http)).status?.part === 'votes',
+      async () => (await fetchStatus(id, at.http)).status?.part === 'votes',
     );
     return `${id} votes`;
   });
 }
 
 /**
- * `synod reconfigure remove n3`: a node votes no more, and then is not needed any more.
+ * `synod reconfigure remove n3`: removes a node from the voters and the members.
  *
  * @returns the exit status: as of runAdd
  */
@@ -136,7 +133,7 @@ async function run(
   }
 }
 
-/** It cannot be done. */
+/** The cluster rejects the change. */
 class Refused extends Error {}
 
 type Members = NodeStatus['members'];
@@ -145,15 +142,15 @@ type Step = (members: Omit<Wanted, 'after'>) => Omit<Wanted, 'after'>;
 /** A change of a cluster that runs, step by step; each waits for the one before to be in force. */
 class Change {
   readonly config: NodeConfig;
-  /** The nodes as they were seen last, and all that were ever among them. */
+  /** The latest known membership, and the names of all past and present members. */
   last: Members | undefined;
   readonly named = new Set<NodeId>();
   private readonly end: number;
   private readonly note: (text: string) => void;
 
-  constructor(config: NodeConfig, patience: number, note: (text: string) => void) {
+  constructor(config: NodeConfig, timeout: number, note: (text: string) => void) {
     this.config = config;
-    this.end = Date.now() + patience;
+    this.end = Date.now() + timeout;
     this.note = note;
     for (const id of config.first ?? Object.keys(config.nodes)) this.named.add(id);
   }
@@ -169,9 +166,9 @@ class Change {
     }
   }
 
-  /** What one of the nodes says that knows of the last change. @throws TimedOut if nobody answers */
-  async informed(): Promise<Asked & { readonly status: NodeStatus }> {
-    const found = await this.until('a node answers', async () => bestInformed(await survey(this.config)));
+  /** The status of a node with the latest membership. @throws TimedOut if no node answers */
+  async latest(): Promise<StatusResult & { readonly status: NodeStatus }> {
+    const found = await this.until('a node answers', async () => mostUpToDate(await survey(this.config)));
     this.last = found.status.members;
     for (const id of Object.keys(this.last.nodes)) this.named.add(id);
     return found;
@@ -180,23 +177,23 @@ class Change {
   /** The nodes, when no change is in progress. */
   async members(): Promise<Members> {
     return await this.until('a change in progress', async () => {
-      const { members } = (await this.informed()).status;
+      const { members } = (await this.latest()).status;
       return members.inForce && members;
     });
   }
 
-  /** Asks for a step until it is in force. @throws Refused if it cannot be, or others change something else */
+  /** Requests a step until it is in force. @throws Refused if it is rejected, or after a concurrent change */
   async to(step: Step, what: string): Promise<void> {
     const present = await this.members();
-    const next = step({ voters: [...present.voters], nodes: this.placed(present) });
+    const next = step({ voters: [...present.voters], nodes: this.addresses(present) });
     const wanted: Wanted = { ...next, after: present.since };
-    let askedAt = 0;
+    let requestedAt = 0;
     await this.until(what, async () => {
-      const informed = await this.informed();
-      const { members } = informed.status;
-      if (members.since === present.since && Date.now() - askedAt >= RETRY_INTERVAL) {
-        askedAt = Date.now();
-        await this.ask(informed, wanted);
+      const latest = await this.latest();
+      const { members } = latest.status;
+      if (members.since === present.since && Date.now() - requestedAt >= RETRY_INTERVAL) {
+        requestedAt = Date.now();
+        await this.request(latest, wanted);
       }
       if (members.since === present.since) return false;
       const names = ({ voters, nodes }: Pick<Members, 'voters' | 'nodes'>) =>
@@ -206,7 +203,7 @@ class Change {
     });
   }
 
-  /** Whether a majority of those who vote now has on disk all that others have voted for. */
+  /** Whether a majority of the new voters has stored all slots of the old ones. */
   private async isTransferred({ voters, from }: Members): Promise<boolean> {
     const answers = await survey(this.config);
     const stored = answers.filter(
@@ -215,8 +212,8 @@ class Change {
     return stored.length * 2 > voters.length;
   }
 
-  /** Where all nodes are: what the log does not say the configuration does. */
-  private placed({ nodes }: Members): Record<NodeId, Addresses> {
+  /** The addresses of all nodes: from the log, or else from the configuration. */
+  private addresses({ nodes }: Members): Record<NodeId, Addresses> {
     const at = (id: NodeId, listed: Addresses | null): Addresses => {
       const place = listed ?? this.config.nodes[id];
       if (place) return place;
@@ -225,7 +222,7 @@ class Change {
     return Object.fromEntries(Object.entries(nodes).map(([id, listed]) => [id, at(id, listed)]));
   }
 
-  private async ask({ http }: Asked, wanted: Wanted): Promise<void> {
+  private async request({ http }: StatusResult, wanted: Wanted): Promise<void> {
     const { key, cluster } = this.config;
     const body = JSON.stringify(wanted);
     const answer = await fetchFromNode(`http://${http}${MEMBERS}`, {
@@ -236,8 +233,8 @@ class Change {
     }).catch(() => undefined);
     const text = (await answer?.text().catch(() => ''))?.trim();
     if (answer?.status === 401) throw new InputError('key: expected the key of the cluster that runs');
-    // It has changed since it was looked at, or is about to: that is seen next.
-    const passing = /under way|meanwhile/.test(text ?? '');
-    if (answer && answer.status >= 400 && !passing) throw new Refused(text ?? `status ${answer.status}`);
+    // A concurrent change: the next poll shows it. Released nodes send these words.
+    const isTransient = /under way|meanwhile/.test(text ?? '');
+    if (answer && answer.status >= 400 && !isTransient) throw new Refused(text ?? `status ${answer.status}`);
   }
 }

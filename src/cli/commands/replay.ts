@@ -41,7 +41,7 @@ type Replayable = z.infer<typeof Replayable>;
 
 /**
  * `synod replay`: takes a saved counterexample through the real transition functions, step by step and without the engine's
- * tables, and asks the property about the end. Returns the exit status: 1 if the violation is confirmed.
+ * tables, and evaluates the property at the end. Returns the exit status: 1 if the violation is confirmed.
  */
 export async function runReplay(file: string, { json = false }: { json?: boolean }): Promise<number> {
   const content = readJson(file);
@@ -54,13 +54,9 @@ export async function runReplay(file: string, { json = false }: { json?: boolean
   return await withModuleErrors(typeof module === 'string' ? module : report.system, () => {
     const replayed = replay(system, report.counterexample, place);
     const { property, length, facts } = replayed;
-    const text = [
-      ...printCounterexample(replayed, system, ''),
-      '',
-      `replayed ${countOf(length, 'step')} on the current specification: ${property} is violated`,
-    ];
+    const summary = `replayed ${countOf(length, 'step')} on the current specification: ${property} is violated`;
     if (json) printJson({ replayed: length, violated: property, facts });
-    else print(text);
+    else print(printCounterexample(replayed, system, ''), '', summary);
     return 1;
   });
 }

@@ -14,13 +14,13 @@ import { digits } from '../../words.ts';
 import { refuseUnwritable, writeWhole } from '../files.ts';
 import { parseInteger } from '../quantities.ts';
 import { bad, good, open } from '../report/print.ts';
+import { interruptibly, type OutputOptions } from '../report/progress.ts';
 import { print, printJson } from '../report/terminal.ts';
-import { interruptibly } from './check.ts';
 import { writePage } from './history.ts';
 
 const STATUS = { clean: 0, violated: 1, incomplete: 3 } as const;
 
-export interface SimulateOptions {
+interface SimulateOptions extends OutputOptions {
   readonly seed: string;
   readonly seeds: string;
   readonly nodes?: string;
@@ -29,43 +29,17 @@ export interface SimulateOptions {
   readonly shrink: boolean;
   readonly history?: string;
   readonly html?: string;
-  readonly json?: boolean;
-  readonly quiet?: boolean;
 }
 
 /** `synod simulate`. Returns the exit status. */
 export async function runSimulate(options: SimulateOptions): Promise<number> {
-  const { json = false, quiet = false } = options;
-  const { history, html } = options;
+  const { json, history, html } = options;
   if (history !== undefined) refuseUnwritable(history);
   if (html !== undefined) refuseUnwritable(html, history === undefined ? [] : [history]);
-  const asked = {
-    seed: parseInteger('--seed', options.seed, 0, Number.MAX_SAFE_INTEGER - 1e6),
-    seeds: parseInteger('--seeds', options.seeds, 1, 1e6),
-    nodes: options.nodes === undefined ? undefined : parseInteger('--nodes', options.nodes, 1, 9),
-    operations: parseInteger('--operations', options.operations, 1, 10_000),
-    mutant: mutantOf(options.mutant),
-  };
-  const { report, failed } = await interruptibly({ json, quiet }, async (signal, progress) => {
-    const tally = new Tally(asked.seed, asked.mutant);
-    for (let seed = asked.seed; seed < asked.seed + asked.seeds && !signal.aborted; seed++) {
-      const plan = planOf(seed, asked);
-      const outcome = await simulatePlan(plan, asked.mutant);
-      tally.add(outcome, plan);
-      progress.note(`${digits(tally.seeds)} of ${digits(asked.seeds)} seeds`);
-      if (!outcome.wrong) continue;
-      if (outcome.wrong.what === UNDECIDED) {
-        tally.undecided.push(seed);
-        continue;
-      }
-      const same = async (smaller: Plan) =>
-        !signal.aborted && (await simulatePlan(smaller, asked.mutant)).wrong?.what === outcome.wrong?.what;
-      const shrunk = options.shrink ? await shrink(plan, same) : { plan, tried: 0 };
-      const last = await simulatePlan(shrunk.plan, asked.mutant);
-      return { report: tally.report(asked.seeds, { outcome, last, ...shrunk }), failed: last.history };
-    }
-    return { report: tally.report(asked.seeds, null), failed: null };
-  });
+  const request = requestOf(options);
+  const { report, failed } = await interruptibly(options, (signal, progress) =>
+    simulateSeeds(request, signal, progress.note),
+  );
   if (json) printJson(report);
   else print(printed(report));
   if (failed && history !== undefined) writeWhole(history, textOf(failed));
@@ -76,6 +50,18 @@ export async function runSimulate(options: SimulateOptions): Promise<number> {
   return STATUS[report.verdict];
 }
 
+function requestOf(options: SimulateOptions) {
+  return {
+    seed: parseInteger('--seed', options.seed, 0, Number.MAX_SAFE_INTEGER - 1e6),
+    seeds: parseInteger('--seeds', options.seeds, 1, 1e6),
+    nodes: options.nodes === undefined ? undefined : parseInteger('--nodes', options.nodes, 1, 9),
+    operations: parseInteger('--operations', options.operations, 1, 10_000),
+    mutant: mutantOf(options.mutant),
+    shrinks: options.shrink,
+  };
+}
+type Request = ReturnType<typeof requestOf>;
+
 function mutantOf(name: string | undefined): RuntimeMutant | undefined {
   const mutant = runtimeMutants.find((each) => each.name === name);
   if (mutant || name === undefined) return mutant;
@@ -83,64 +69,57 @@ function mutantOf(name: string | undefined): RuntimeMutant | undefined {
   throw new InputError(`--mutant: ${preview(name)}: expected ${names}`);
 }
 
-interface Failure {
-  readonly outcome: Outcome;
-  readonly last: Outcome;
-  readonly plan: Plan;
-  readonly tried: number;
+/** Simulates seeds until one fails. `failed` is the history of its shrunk plan. */
+async function simulateSeeds(request: Request, signal: AbortSignal, note: (text: string) => void) {
+  const totals = { seeds: 0, operations: 0, milliseconds: 0, messages: 0, writes: 0, starts: 0, slots: 0 };
+  const effects = effectsBy(() => 0);
+  const digests = createHash('sha256');
+  const undecided: number[] = [];
+  let found: Awaited<ReturnType<typeof failureOf>> | undefined;
+  for (let seed = request.seed; totals.seeds < request.seeds && !found && !signal.aborted; seed++) {
+    const plan = planOf(seed, request);
+    const outcome = await simulatePlan(plan, request.mutant);
+    const { milliseconds, count, digest, wrong } = outcome;
+    addTo(totals, { seeds: 1, operations: plan.requests.length, milliseconds, ...count });
+    addTo(effects, outcome.effects);
+    digests.update(`${digest}\n`);
+    note(`${digits(totals.seeds)} of ${digits(request.seeds)} seeds`);
+    if (wrong?.what === UNDECIDED) undecided.push(seed);
+    else if (wrong) found = await failureOf(plan, outcome, request, signal);
+  }
+  const isComplete = totals.seeds === request.seeds && undecided.length === 0;
+  const report: NodeSimulationReport = {
+    verdict: found ? 'violated' : isComplete ? 'clean' : 'incomplete',
+    mutant: request.mutant?.name ?? null,
+    seed: request.seed,
+    ...totals,
+    effects,
+    digest: digests.digest('hex'),
+    undecided,
+    failure: found?.failure ?? null,
+  };
+  return { report, failed: found?.history };
 }
 
-/** Sums over seeds. */
-class Tally {
-  seeds = 0;
-  readonly undecided: number[] = [];
-  private readonly seed: number;
-  private readonly mutant: RuntimeMutant | undefined;
-  private readonly digests = createHash('sha256');
-  private operations = 0;
-  private milliseconds = 0;
-  private readonly count = { messages: 0, writes: 0, starts: 0, slots: 0 };
-  private effects = effectsBy(() => 0);
+function addTo<K extends string>(sums: Record<K, number>, more: Record<NoInfer<K>, number>): void {
+  for (const name in sums) sums[name] += more[name];
+}
 
-  constructor(seed: number, mutant: RuntimeMutant | undefined) {
-    this.seed = seed;
-    this.mutant = mutant;
-  }
-
-  add({ digest, milliseconds, count, effects }: Outcome, { requests }: Plan): void {
-    this.seeds += 1;
-    this.digests.update(`${digest}\n`);
-    this.operations += requests.length;
-    this.milliseconds += milliseconds;
-    for (const name of Object.keys(count) as (keyof Outcome['count'])[]) this.count[name] += count[name];
-    const before = this.effects;
-    this.effects = effectsBy((effect) => before[effect] + effects[effect]);
-  }
-
-  report(wanted: number, failure: Failure | null): NodeSimulationReport {
-    const isWhole = this.seeds === wanted && this.undecided.length === 0;
-    return {
-      verdict: failure ? 'violated' : isWhole ? 'clean' : 'incomplete',
-      mutant: this.mutant?.name ?? null,
-      seed: this.seed,
-      seeds: this.seeds,
-      operations: this.operations,
-      milliseconds: this.milliseconds,
-      ...this.count,
-      effects: this.effects,
-      digest: this.digests.digest('hex'),
-      undecided: this.undecided,
-      failure: failure && {
-        seed: failure.plan.seed,
-        ...failure.last.wrong!,
-        digest: failure.outcome.digest,
-        nodes: failure.plan.nodes,
-        faults: failure.plan.faults.map((fault) => JSON.parse(JSON.stringify(fault))),
-        operations: failure.plan.requests.length,
-        tried: failure.tried,
-      },
-    };
-  }
+/** Shrinks a failing plan, and runs the result. */
+async function failureOf(
+  failing: Plan,
+  { wrong, digest }: Outcome,
+  { mutant, shrinks }: Request,
+  signal: AbortSignal,
+) {
+  const failsAlike = async (smaller: Plan) =>
+    !signal.aborted && (await simulatePlan(smaller, mutant)).wrong?.what === wrong?.what;
+  const { plan, tried } = shrinks ? await shrink(failing, failsAlike) : { plan: failing, tried: 0 };
+  const last = await simulatePlan(plan, mutant);
+  const { seed, nodes, requests } = plan;
+  const faults = JSON.parse(JSON.stringify(plan.faults));
+  const failure = { seed, ...last.wrong!, digest, nodes, faults, operations: requests.length, tried };
+  return { failure, history: last.history };
 }
 
 function printed(report: NodeSimulationReport): string[] {

@@ -18,9 +18,10 @@ import { placeIn, writeWhole } from '../files.ts';
 import { count } from '../quantities.ts';
 import { colors as pc } from '../report/colors.ts';
 import { STATUS } from '../report/output.ts';
+import { interruptibly } from '../report/progress.ts';
 import { print, printJson } from '../report/terminal.ts';
 import { checkRequest } from '../request.ts';
-import { interruptibly, systemOf } from './check.ts';
+import { systemOf } from './check.ts';
 
 const integer = z
   .string()
@@ -79,13 +80,13 @@ type TraceOptions = z.infer<typeof TraceOptions>;
 /** `synod trace check`. Returns the exit status. */
 export async function runTraceCheck(files: readonly string[], given: unknown): Promise<number> {
   const options = parseInput(TraceOptions, given, (path) => `--${path.join('.')}`);
-  const report = await checked(files, options);
+  const report = await checkFiles(files, options);
   if (options.json) printJson(report);
   else print(printTrace(report));
   return STATUS[report.verdict];
 }
 
-async function checked(files: readonly string[], options: TraceOptions): Promise<TraceReport> {
+async function checkFiles(files: readonly string[], options: TraceOptions): Promise<TraceReport> {
   const { bridge, skew, remember, attempts, map } = options;
   const bounds = withoutUndefined({ bridge, skew, remember, attempts });
   const mapping = map === undefined ? undefined : parseInput(TraceMapping, readJson(map), placeIn(map));
@@ -96,12 +97,12 @@ async function checked(files: readonly string[], options: TraceOptions): Promise
     throw new InputError(
       `--${unused}: ${options[unused]}: expected none, as a trace of Raft has no hidden steps`,
     );
-  if (raft) return await explained(files, options, raft.checker(bounds), raft.lines);
+  if (raft) return await checkLines(files, options, raft.checker(bounds), raft.lines);
   const { participants, lines } = openTrace(sources);
-  return await explained(files, options, new TraceChecker(participants, bounds), lines);
+  return await checkLines(files, options, new TraceChecker(participants, bounds), lines);
 }
 
-/** What decides about the lines of a trace, one after the other. */
+/** A checker that is fed the lines of a trace. */
 interface Checker<L> {
   feed(line: L): void;
   readonly isEmpty: boolean;
@@ -109,7 +110,7 @@ interface Checker<L> {
   finish(stopped?: string): TraceReport;
 }
 
-async function explained<L extends { readonly number: number }>(
+async function checkLines<L extends { readonly number: number }>(
   files: readonly string[],
   options: TraceOptions,
   checker: Checker<L>,
@@ -137,7 +138,7 @@ async function explained<L extends { readonly number: number }>(
 }
 
 /** The lines of a report for a person to read. */
-export function printTrace(report: TraceReport): string[] {
+function printTrace(report: TraceReport): string[] {
   const { system, lines, explained, bridged, refusal, contradictions, stopped } = report;
   const hidden = bridged.first.map(({ beforeLine, step }) => `  before ${beforeLine}: ${step}`);
   const more = bridged.steps - bridged.first.length;

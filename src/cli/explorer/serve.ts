@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
@@ -19,8 +20,8 @@ export interface Served {
 }
 
 /**
- * Serves the files of a folder to this machine alone, at a port (0: any that is free). What may be asked for is listed once, at
- * the beginning, so that no path leads out of the folder.
+ * Serves the files of a folder to this machine alone, at a port (0: any that is free). The files are listed once, at
+ * the start, so that no path leads out of the folder.
  *
  * @throws Error of Node if the port cannot be used (`EADDRINUSE`, `EACCES`)
  */
@@ -32,9 +33,7 @@ export async function serve(folder: string, port = 0): Promise<Served> {
     else if (file === undefined) await send(response, 404, files.get('/404.html'));
     else await send(response, 200, file);
   });
-  await new Promise<void>((listening, failed) => {
-    server.once('error', failed).listen(port, '127.0.0.1', listening);
-  });
+  await once(server.listen(port, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     close: () =>

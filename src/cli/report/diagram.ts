@@ -12,35 +12,25 @@ export function mermaid({ property, steps, facts }: Counterexample, system: AnyS
   const lanes = system.actors.map(({ name }) => name).filter((name) => involved.has(name));
   const ids = new Map(lanes.map((name, at) => [name, isPlain(name) ? name : `lane${at + 1}`]));
   const id = (name: string) => ids.get(name) ?? name;
-  const over = [...new Set([lanes[0], lanes[lanes.length - 1]])].flatMap((name) =>
-    name === undefined ? [] : id(name),
-  );
+  const over = [...new Set([...lanes.slice(0, 1), ...lanes.slice(-1)])].map(id).join();
   const parts = steps.map((step) => [arrow(step, system, id), note(step, id)].filter((line) => line !== ''));
   const shown = lastThatFit(parts);
   const omitted = parts.length - shown.length;
   const lines = [
+    'autonumber',
+    ...lanes.map((name) => `participant ${id(name)}${isPlain(name) ? '' : ` as ${escaped(name)}`}`),
     ...(omitted === 0
       ? []
-      : [
-          `Note over ${over.join()}: the first ${omitted} of ${parts.length} steps have no room in a diagram`,
-        ]),
+      : [`Note over ${over}: the first ${omitted} of ${parts.length} steps have no room in a diagram`]),
     ...shown.flat(),
+    ...(lanes.length === 0 ? [] : [`Note over ${over}: ${escaped(`${property} is violated: ${facts}`)}`]),
   ];
-  return [
-    'sequenceDiagram',
-    '  autonumber',
-    ...lanes.map((name) => `  participant ${id(name)}${isPlain(name) ? '' : ` as ${said(name)}`}`),
-    ...lines.map((line) => `  ${line}`),
-    ...(over.length === 0
-      ? []
-      : [`  Note over ${over.join()}: ${said(`${property} is violated: ${facts}`)}`]),
-    '',
-  ].join('\n');
+  return `sequenceDiagram\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 
 /** Characters of a text that are shown: no diagram has room for more. */
 const LONGEST = 500;
-const said = (text: string) => escapeMermaid(cut(text, LONGEST));
+const escaped = (text: string) => escapeMermaid(cut(text, LONGEST));
 
 /** Characters of all steps. GitHub draws diagrams of 50,000, Mermaid's limit; names and the last note take the rest. */
 const ROOM = 45_000;
@@ -62,12 +52,12 @@ type Naming = (actor: string) => string;
 function arrow({ actor, message }: CounterexampleStep, system: AnySystem, id: Naming): string {
   const [from] = senderOf(message);
   if (from === undefined) return '';
-  return `${id(from)}->>${id(actor)}: ${said(system.show?.(message) ?? briefJson(message, LONGEST) ?? '')}`;
+  return `${id(from)}->>${id(actor)}: ${escaped(system.show?.(message) ?? briefJson(message, LONGEST) ?? '')}`;
 }
 
 function note({ actor, message, text, changed }: CounterexampleStep, id: Naming): string {
   if (message !== null && changed.length === 0) return '';
-  return `Note over ${id(actor)}: ${said(text)}`;
+  return `Note over ${id(actor)}: ${escaped(text)}`;
 }
 
 function senderOf(message: CounterexampleStep['message']): string[] {
@@ -75,10 +65,10 @@ function senderOf(message: CounterexampleStep['message']): string[] {
   return typeof message['from'] === 'string' ? [message['from']] : [];
 }
 
-/** Whether Mermaid takes a name as it is: one word, and none of its own. */
+/** Whether a name is a valid identifier of Mermaid: one word, and no keyword. */
 function isPlain(name: string): boolean {
-  return /^[a-z][a-z0-9_]*$/i.test(name) && !OWN_WORDS.test(name);
+  return /^[a-z][a-z0-9_]*$/i.test(name) && !KEYWORDS.test(name);
 }
 
-const OWN_WORDS =
+const KEYWORDS =
   /^(lane\d+|sequenceDiagram|box|participant|actor|create|destroy|as|loop|rect|opt|alt|else|par|par_over|and|critical|option|break|end|links?|properties|details|over|note|activate|deactivate|title|accTitle|accDescr|autonumber|off|left|right)$/i;

@@ -8,18 +8,26 @@ export function columns(otherwise: number): number {
   return (process.stdout.isTTY && process.stdout.columns) || otherwise;
 }
 
-/** A line in as many as it takes, broken between words; those that follow are indented a little more. */
+/** Wraps a text at spaces. The lines after the first may have another width. */
+export function wrapped(text: string, firstWidth: number, width = firstWidth): string[] {
+  const lines = [''];
+  for (const word of text.split(' ')) {
+    const last = lines.at(-1) as string;
+    const longer = last === '' ? word : `${last} ${word}`;
+    if (last !== '' && lengthOf(longer) > (lines.length === 1 ? firstWidth : width)) lines.push(word);
+    else lines[lines.length - 1] = longer;
+  }
+  return lines;
+}
+
+/** Wraps a line, with a hanging indent. */
 export function fitted(line: string, width = columns(Number.POSITIVE_INFINITY)): string[] {
   if (lengthOf(line) <= width) return [line];
   const [indent = ''] = /^ */.exec(line) ?? [];
-  const lines = [indent];
-  for (const word of line.slice(indent.length).split(' ')) {
-    const last = lines.at(-1) as string;
-    if (last.trim() === '') lines[lines.length - 1] = last + word;
-    else if (lengthOf(last) + 1 + lengthOf(word) <= width) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(`${indent}  ${word}`);
-  }
-  return lines;
+  const room = width - indent.length;
+  return wrapped(line.slice(indent.length), room, room - 2).map(
+    (part, at) => `${indent}${at === 0 ? '' : '  '}${part}`,
+  );
 }
 
 /** The text of a help, of which the examples stay whole, to be copied. */

@@ -1,16 +1,16 @@
-import type { Report, SimulationReport } from '../../../model-check/index.ts';
 import { escapeXml } from '../../escape.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { heading, printCounterexample } from './print.ts';
+import { type AnyReport, propertyRows } from './rows.ts';
 import { plain } from './terminal.ts';
 
-/** A test as JUnit has it. It passed if nothing else is said of it. */
+/** A test case of JUnit. Without `ended` it has passed. */
 export interface TestCase {
-  /** What it belongs to: a system, say. */
+  /** Its `classname`, such as a system. */
   readonly of: string;
   readonly name: string;
   readonly seconds?: number;
-  /** `failure`: what was asserted is not so. `error`: it could not be found out. `skipped`: it was not. */
+  /** `failure`: the assertion is false. `error`: it could not be decided. `skipped`: it was not checked. */
   readonly ended?: {
     readonly as: 'failure' | 'error' | 'skipped';
     readonly message: string;
@@ -33,43 +33,30 @@ export function junitFile(name: string, seconds: number, cases: readonly TestCas
   ].join('\n');
 }
 
-/** A check as tests: each property is one, and that everything was explored is one more. */
-export function casesOf(report: Report | SimulationReport, system: Pick<AnySystem, 'show'>): TestCase[] {
+/** A check as tests: one for each property, and one for the completeness of the search. */
+export function casesOf(report: AnyReport, system: Pick<AnySystem, 'show'>): TestCase[] {
+  const { counterexample, seconds } = report;
   const of = report.mutant ?? report.system;
-  return [
-    ...report.properties.map((property) => ({
-      of,
-      name: property.name,
-      ...resultOf(property, report, system),
-    })),
-    { of, name: 'explored to the end', seconds: report.seconds, ...endOf(report) },
-  ];
+  const properties = propertyRows(report).map(({ status, name, text, statement }): TestCase => {
+    if (status === 'holds') return { of, name };
+    if (status !== 'violated') return { of, name, ...skipped(status === 'skipped' ? text : 'undecided') };
+    // A program that breaks a lemma differs from our roles, and may be as safe.
+    if (report.verdict === 'holds') return { of, name, ...skipped('violated, but no requirement') };
+    const lines = counterexample?.property === name ? printCounterexample(counterexample, system, '') : [];
+    return { of, name, ended: { as: 'failure', message: `violated: ${statement}`, lines: lines.map(plain) } };
+  });
+  return [...properties, { of, name: 'explored to the end', seconds, ...endOf(report) }];
 }
 
 const skipped = (message: string) => ({ ended: { as: 'skipped' as const, message } });
 
-function resultOf(
-  { name, statement, verdict, notApplicable }: (Report | SimulationReport)['properties'][number],
-  report: Report | SimulationReport,
-  system: Pick<AnySystem, 'show'>,
-): Pick<TestCase, 'ended'> {
-  if (notApplicable) return skipped(`not applicable: ${notApplicable}`);
-  if (verdict === 'holds') return {};
-  if (verdict === 'incomplete') return skipped('undecided');
-  // A program that breaks a lemma differs from our roles, and may be as safe.
-  if (report.verdict === 'holds') return skipped('violated, but no requirement');
-  const { counterexample } = report;
-  const lines = counterexample?.property === name ? printCounterexample(counterexample, system, '') : [];
-  return { ended: { as: 'failure', message: `violated: ${statement}`, lines: lines.map(plain) } };
-}
-
-/** The name under which a check is filed: its system and bounds. */
-export function titleOf(report: Report | SimulationReport): string {
+/** The title of a check: its system and bounds. */
+export function titleOf(report: AnyReport): string {
   return plain(heading(report)).replace(/ +/g, ' ');
 }
 
 /** Whether everything was explored, which random walks never do. */
-function endOf(report: Report | SimulationReport): Pick<TestCase, 'ended'> {
+function endOf(report: AnyReport): Pick<TestCase, 'ended'> {
   if (report.verdict === 'holds') return {};
   if (report.verdict === 'violated') return skipped('the search stopped at the violation');
   const why =

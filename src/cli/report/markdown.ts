@@ -1,14 +1,13 @@
 import { statSync } from 'node:fs';
-import type { Report, SimulationReport } from '../../../model-check/index.ts';
 import { cut } from '../../brief.ts';
 import { escapeMarkdown } from '../../escape.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { mermaid } from './diagram.ts';
 import { titleOf } from './junit.ts';
-import { steps } from './print.ts';
+import { type AnyReport, propertyRows, steps } from './rows.ts';
 import { plain } from './terminal.ts';
 
-const MARKS = { holds: '✅', violated: '❌', incomplete: '❔' } as const;
+const MARKS = { holds: '✅', violated: '❌', incomplete: '❔', skipped: '–' } as const;
 
 /** GitHub drops the summary of a step beyond this many bytes. A check takes half of what is left, since others may follow. */
 const LARGEST = 2 ** 20;
@@ -27,31 +26,30 @@ export function roomIn(path: string): number {
  * a diagram, and the lines that are printed, as far as there is room.
  */
 export function markdown(
-  report: Report | SimulationReport,
+  report: AnyReport,
   system: AnySystem,
   printed: readonly string[],
   room: number,
 ): string {
-  const { verdict, properties, counterexample } = report;
-  const said = (text: string) => escapeMarkdown(cut(text, LONGEST));
+  const { verdict, counterexample } = report;
+  const escaped = (text: string) => escapeMarkdown(cut(text, LONGEST));
   let summary = '';
   const add = (...lines: string[]) => {
     const text = `${lines.join('\n')}\n`;
     if (Buffer.byteLength(summary + text) <= room) summary += text;
   };
-  add(`### ${MARKS[verdict]} ${verdict}: ${said(titleOf(report))}`, '');
+  add(`### ${MARKS[verdict]} ${verdict}: ${escaped(titleOf(report))}`, '');
   add(
     '| | property | |',
     '| --- | --- | --- |',
-    ...properties.map(
-      (each) =>
-        `| ${each.notApplicable ? '–' : MARKS[each.verdict]} | ${said(each.name)} | ${said(each.statement)} |`,
+    ...propertyRows(report).map(
+      (row) => `| ${MARKS[row.status]} | ${escaped(row.name)} | ${escaped(row.statement)} |`,
     ),
     '',
   );
   if (counterexample)
     add(
-      `In ${steps(counterexample.length)} this is violated: ${said(counterexample.property)}`,
+      `In ${steps(counterexample.length)} this is violated: ${escaped(counterexample.property)}`,
       '',
       ...fenced('mermaid', mermaid(counterexample, system).replace(/\n$/, '')),
     );

@@ -1,4 +1,4 @@
-import type { Counterexample, Report, SimulationReport } from '../../../model-check/index.ts';
+import type { Counterexample, Report } from '../../../model-check/index.ts';
 import { jsonText } from '../../escape.ts';
 import { recordedInitial } from '../../runs/follow.ts';
 import { itfOf } from '../../runs/itf.ts';
@@ -10,17 +10,17 @@ import { mermaid } from './diagram.ts';
 import { casesOf, junitFile, titleOf } from './junit.ts';
 import { markdown, roomIn } from './markdown.ts';
 import { printReport } from './print.ts';
-import { printSimulation } from './print-simulation.ts';
+import type { AnyReport } from './rows.ts';
 import { print, printJson } from './terminal.ts';
 
 /** Exit statuses by verdict. */
 export const STATUS: Readonly<Record<Report['verdict'], number>> = { holds: 0, violated: 1, incomplete: 3 };
 
 /** Prints the report of a check or of random walks, and writes the requested files. Returns the exit status. */
-export function outputReport(report: Report | SimulationReport, system: AnySystem, run: RunOptions): number {
+export function outputReport(report: AnyReport, system: AnySystem, run: RunOptions): number {
   const { json, verbose, diagram, itf, vector, junit, markdown: summary } = run;
   const { counterexample } = report;
-  const lines = () => ('walked' in report ? printSimulation(report, system) : printReport(report, system));
+  const lines = () => printReport(report, system);
   if (verbose && !json && !('walked' in report)) print(pathLines(report));
   if (json) printJson(report);
   else print(lines());
@@ -47,7 +47,7 @@ function itfText({ steps, property, initial }: Counterexample, system: AnySystem
   return `${jsonText(itf)}\n`;
 }
 
-function writeVectors(path: string, report: Report | SimulationReport): void {
+function writeVectors(path: string, report: AnyReport): void {
   const guilty = 'guiltyAnswers' in report ? report.guiltyAnswers : undefined;
   const text = guilty?.answers.map(({ vector }) => `${jsonText(vector)}\n`).join('');
   writeIfAny(path, text, 'answer to blame for a counterexample');

@@ -2,46 +2,44 @@ import {
   type Counterexample,
   type Report,
   type SimulationReport,
+  shownProperty,
   unreached,
-} from '../../../model-check/index.ts';
+} from '../../../model-check/internal.ts';
 import { briefJson } from '../../brief.ts';
 import { visible } from '../../escape.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { countOf, digits } from '../../words.ts';
 import { colors as pc } from './colors.ts';
-import { columns } from './fit.ts';
+import { columns, wrapped } from './fit.ts';
+import { type AnyReport, coverageRows, propertyRows, type Row, ruleRows, steps, walks } from './rows.ts';
 
-export const steps = (length: number | undefined): string =>
-  length === 1 ? '1 step' : `${length ?? '?'} steps`;
-
-/** The lines of a report for a person to read. */
-export function printReport(report: Report, system: AnySystem): string[] {
-  // A run in which programs get nowhere is one of a few that are tried.
-  const isTried = report.counterexample?.property === 'makes-progress';
-  const shortest = report.restricted ? ' (the shortest of the runs explored)' : ' (the shortest run)';
-  const claim = isTried ? '' : shortest;
+/** A report as text. Of the system it needs only `show`: `synod merge` may have no more. */
+export function printReport(report: AnyReport, system: Pick<AnySystem, 'show'>): string[] {
+  const { counterexample } = report;
   return [
     heading(report),
-    ...figures(report),
+    ...('walked' in report ? walkFigures(report) : figures(report)),
     '',
-    ...table('properties', report.properties.map(propertyRow)),
-    ...table(
-      'coverage',
-      report.reached.map((row) => coverageRow(row, report.frontier > 0)),
-    ),
-    ...table(
-      'rules',
-      report.rules.map((row) => ruleRow(row, report.frontier > 0)),
-    ),
-    ...changed(report),
-    ...wrongAnswers(report),
-    ...(report.counterexample ? [...printCounterexample(report.counterexample, system, claim), ''] : []),
-    ...conclusion(report),
+    ...table('properties', propertyRows(report)),
+    ...table('coverage', coverageRows(report)),
+    ...table('rules', ruleRows(report)),
+    ...('walked' in report ? [] : [...changed(report), ...wrongAnswers(report)]),
+    ...(counterexample ? [...printCounterexample(counterexample, system, minimality(report)), ''] : []),
+    ...('walked' in report ? walkConclusion(report) : conclusion(report)),
   ];
 }
 
-/** The system, and what is asked of it. */
-export function heading({ system, mutant, configuration }: Report | SimulationReport): string {
+/** Whether the counterexample is a shortest one. */
+function minimality(report: AnyReport): string {
+  if ('walked' in report)
+    return ` (walk ${digits(shownProperty(report.properties)?.first?.walk ?? 0)}; not necessarily the shortest run)`;
+  // Progress of external programs is tested in a few runs only.
+  if (report.counterexample?.property === 'makes-progress') return '';
+  return report.restricted ? ' (the shortest of the runs explored)' : ' (the shortest run)';
+}
+
+/** The system and its configuration. */
+export function heading({ system, mutant, configuration }: AnyReport): string {
   const options = Object.entries(configuration)
     .filter(([, value]) => value !== false)
     .map(([name, value]) => `${name} ${typeof value === 'object' ? JSON.stringify(value) : value}`);
@@ -72,7 +70,39 @@ function figures(report: Report): string[] {
   ];
 }
 
-export const cost = ({ seconds, peakMemoryBytes }: Report | SimulationReport, rate: number, unit: string) =>
+function walkFigures(report: SimulationReport): string[] {
+  const { seed, walked, stepsTaken, longest, deadEnds, stepsPerSecond } = report;
+  const ended = deadEnds === walked ? 'all to a final state' : `${digits(deadEnds)} to a final state`;
+  return [
+    `${walks(walked)} from seed ${seed}, ${ended}; ${digits(stepsTaken)} steps, at most ${digits(longest)} in a walk`,
+    ...shards(report),
+    cost(report, stepsPerSecond, 'steps'),
+  ];
+}
+
+/** The shards of a partial report, and those that were stopped. */
+function shards({ shards: { of, done, missing }, walks: all, stopped }: SimulationReport): string[] {
+  const part = `${shardNames(done)} of ${of}, numbered from 0; all shards have ${walks(all)}`;
+  const left = missing && missing.length > 0 ? `; missing: ${shardNames(missing)}` : '';
+  return [
+    ...(of === 1 ? [] : [`${part}${left}`]),
+    ...stopped.map(({ shard, by }) => `${of === 1 ? '' : `shard ${shard} `}stopped by ${by}`),
+  ];
+}
+
+/** Sorted numbers of shards, as ranges: `shards 0-3, 7`. */
+function shardNames(numbers: readonly number[]): string {
+  const runs: [number, number][] = [];
+  for (const number of numbers) {
+    const last = runs[runs.length - 1];
+    if (last && last[1] === number - 1) last[1] = number;
+    else runs.push([number, number]);
+  }
+  const names = runs.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`));
+  return `${numbers.length === 1 ? 'shard' : 'shards'} ${names.join(', ')}`;
+}
+
+const cost = ({ seconds, peakMemoryBytes }: AnyReport, rate: number, unit: string) =>
   `${seconds.toFixed(1)} s, ${digits(rate)} ${unit}/s, ${digits(Math.round(peakMemoryBytes / 2 ** 20))} MiB peak memory`;
 
 type ExternalProgram = NonNullable<Report['foreign']>[number];
@@ -93,22 +123,20 @@ function describeReceiveOnly({ actors, represented, undone }: NonNullable<Report
   return undone === undefined ? 'no actor is receive-only' : `no actor derived: ${undone}`;
 }
 
-export type Row = readonly [mark: string, name: string, text: string];
-
 export const good = () => pc.green('✓');
 export const bad = () => pc.red('✗');
 export const open = () => pc.yellow('?');
-export const skippedRow = (name: string, why: string): Row => ['-', name, pc.dim(`not applicable: ${why}`)];
+const MARKS = { holds: good, violated: bad, incomplete: open, skipped: () => '-' };
 
-/** The lines of rows under a title, each marked; none if there are no rows. */
-export function table(title: string, given: readonly Row[]): string[] {
-  if (given.length === 0) return [];
-  const rows = given.map(([mark, name, text]): Row => [mark, visible(name), text]);
-  const width = Math.min(WIDEST, Math.max(...rows.map(([, name]) => name.length)));
+/** Rows under a title; nothing if there are no rows. */
+function table(title: string, rows: readonly Row[]): string[] {
+  if (rows.length === 0) return [];
+  const width = Math.min(WIDEST, Math.max(...rows.map(({ name }) => visible(name).length)));
   const indent = ' '.repeat(width + 6);
-  const lines = ([mark, name, text]: Row) =>
-    wrapped(text, Math.min(COLUMNS, columns(COLUMNS)) - width - 6).map((line, at) =>
-      at === 0 ? `  ${mark} ${name.padEnd(width)}  ${line}` : `${indent}${line}`,
+  const lines = ({ status, name, text }: Row) =>
+    wrapped(status === 'skipped' ? pc.dim(text) : text, Math.min(COLUMNS, columns(COLUMNS)) - width - 6).map(
+      (line, at) =>
+        at === 0 ? `  ${MARKS[status]()} ${visible(name).padEnd(width)}  ${line}` : `${indent}${line}`,
     );
   return [pc.bold(title), ...rows.flatMap(lines), ''];
 }
@@ -120,25 +148,14 @@ const COLUMNS = 110;
 /** Characters of a value that are shown. */
 const LONGEST = 2000;
 
-/** A text in lines of a width, broken at spaces. */
-function wrapped(text: string, width: number): string[] {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const line = lines[lines.length - 1] as string;
-    if (line !== '' && line.length + 1 + word.length > width) lines.push(word);
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
-  }
-  return lines;
-}
-
 /** Changed answers that are shown. */
 const MOST_CHANGES = 10;
 
-/** What came of comparing the answers of programs with those of an earlier run. */
+/** The answers of external programs that differ from the lock file. */
 function changed({ lock }: Report): string[] {
   if (!lock || lock.unchanged) return [];
   if (lock.reason !== undefined) return [`lock file ignored: ${lock.reason}`, ''];
-  const rows = lock.changed.map(({ actor, text }): Row => [open(), actor, text]);
+  const rows = lock.changed.map(({ actor, text }): Row => ({ status: 'incomplete', name: actor, text }));
   const [few, more] = [rows.slice(0, MOST_CHANGES), rows.length - MOST_CHANGES];
   const title = `answers changed since the lock file was written${more > 0 ? ` (and ${digits(more)} more)` : ''}`;
   return rows.length > 0
@@ -154,46 +171,16 @@ function wrongAnswers({ guiltyAnswers, counterexample }: Report): string[] {
   return table(
     `wrong answers: with all others corrected, ${which} still ${answers.length > 1 && !alone ? 'break' : 'breaks'} ${counterexample.property}`,
     [
-      ...answers.map(({ actor, text }): Row => [bad(), actor, text]),
-      ...others.map(({ actor, text }): Row => ['-', actor, pc.dim(`differs, but is not needed: ${text}`)]),
+      ...answers.map(({ actor, text }): Row => ({ status: 'violated', name: actor, text })),
+      ...others.map(
+        ({ actor, text }): Row => ({
+          status: 'skipped',
+          name: actor,
+          text: `differs, but is not needed: ${text}`,
+        }),
+      ),
     ],
   );
-}
-
-function propertyRow(property: Report['properties'][number]): Row {
-  const { name, verdict, statement, length, kind, notApplicable, outOfReach } = property;
-  if (notApplicable) return skippedRow(name, notApplicable);
-  const mark = { holds: good, violated: bad, incomplete: open }[verdict]();
-  const lead = verdict === 'violated' ? `violated in ${steps(length)}${statement === name ? '' : ': '}` : '';
-  const remarks = [
-    ...(kind === 'requirement' ? ['requirement'] : []),
-    ...(outOfReach && outOfReach.states > 0 ? [lost(outOfReach)] : []),
-  ];
-  // A property may be its own statement.
-  const said = statement === name ? '' : statement;
-  return [mark, name, `${lead}${said}${remarks.length > 0 ? pc.dim(` (${remarks.join('; ')})`) : ''}`];
-}
-
-/** From how many states what is to be always reachable is not. */
-function lost({ states, exempt }: NonNullable<Report['properties'][number]['outOfReach']>): string {
-  const from = `unreachable from ${countOf(states, 'state')}`;
-  return exempt === 0 ? from : `${from}, of which ${exempt === states ? 'all' : digits(exempt)} are exempt`;
-}
-
-function coverageRow(
-  { name, statement, reached, length, notApplicable }: Report['reached'][number],
-  unfinished: boolean,
-): Row {
-  const said = statement === name ? '' : `${statement} `;
-  if (reached) return [good(), name, `${said}(after ${steps(length)})`];
-  return notApplicable
-    ? skippedRow(name, notApplicable)
-    : [open(), name, `not reached${unfinished ? ' so far' : ''}: ${statement}`];
-}
-
-function ruleRow({ name, tabulated, idle }: Report['rules'][number], unfinished: boolean): Row {
-  if (tabulated > 0) return [good(), name, `fires in ${countOf(tabulated, 'local transition')}`];
-  return idle ? skippedRow(name, idle) : [open(), name, unfinished ? 'has not fired so far' : 'never fires'];
 }
 
 /** A counterexample as a story: numbered steps in words, only what changed, and the offending facts at the end. */
@@ -222,10 +209,10 @@ export function printCounterexample(
   ];
 }
 
-const violatedIn = ({ properties }: Report | SimulationReport) =>
+const violatedIn = ({ properties }: AnyReport) =>
   properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
 
-export const violatedLine = (report: Report | SimulationReport) =>
+const violatedLine = (report: AnyReport) =>
   `${bad()} ${pc.bold('violated')}: ${violatedIn(report).join(', ')}${report.mutant ? ` (mutant ${report.mutant})` : ''}`;
 
 /** Of a report that holds, the lemmas that do not: its programs differ from our roles, and are as safe. */
@@ -234,7 +221,7 @@ function lemmasBroken(report: Report): string[] {
   return broken.length === 0 ? [] : [`  - ${broken.join(', ')} violated, but no requirement`];
 }
 
-/** What a verdict of `holds` rests on besides what was looked at. */
+/** The assumption under which a verdict of `holds` is given, if there is one. */
 function assuming({ foreign = [] }: Report): string {
   const trusted = foreign.filter(({ kind }) => kind === 'stateful');
   if (trusted.length === 0) return '';
@@ -251,9 +238,10 @@ function growth({ growing = [] }: Report): string[] {
   return [`  Possibly unbounded: ${fields.join(', ')}`];
 }
 
+const covered = ({ covers }: AnyReport) => covers.map((line) => `  - ${line}`);
+
 function conclusion(report: Report): string[] {
-  const { verdict, stopped, covers, frontier, diameter, restricted } = report;
-  const covered = covers.map((line) => `  - ${line}`);
+  const { verdict, stopped, frontier, diameter, restricted } = report;
   if (verdict === 'violated') {
     const open = report.properties.some((property) => property.verdict === 'incomplete');
     return [
@@ -266,14 +254,31 @@ function conclusion(report: Report): string[] {
     return [
       `${open()} ${pc.bold('incomplete')}: stopped by ${stopped}. No violation up to depth ${diameter}` +
         `${frontier > 0 ? `; ${digits(frontier)} states left in the queue` : ''}. Covered${restricted ? `: ${restricted}, for` : ''}:`,
-      ...covered,
+      ...covered(report),
       ...growth(report),
     ];
   }
   return [
     `${good()} ${pc.bold('holds')} ${assuming(report)}in every reachable state, for:`,
-    ...covered,
+    ...covered(report),
     ...lemmasBroken(report),
     ...unreached(report).map((problem) => `${open()} ${pc.yellow(`warning: possibly vacuous: ${problem}`)}`),
+  ];
+}
+
+function walkConclusion(report: SimulationReport): string[] {
+  const { verdict, properties, restricted, walked } = report;
+  if (verdict === 'violated') {
+    return [
+      violatedLine(report),
+      ...(properties.some(({ first }) => !first)
+        ? ['  Properties marked ? were not violated in these walks, and may be in others.']
+        : []),
+    ];
+  }
+  return [
+    `${open()} ${pc.bold('incomplete')}: no violation in ${walks(walked)}, which cover only some interleavings.` +
+      ` Sampled${restricted ? `: ${restricted}, for` : ''}:`,
+    ...covered(report),
   ];
 }

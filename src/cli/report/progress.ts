@@ -2,25 +2,53 @@ import type { Progress, SimulationProgress } from '../../../model-check/index.ts
 import { digits } from '../../words.ts';
 import { shown } from './terminal.ts';
 
+/** The options of most commands that take long. */
+export interface OutputOptions {
+  readonly json?: boolean;
+  readonly quiet?: boolean;
+}
+
+type ProgressLine = ReturnType<typeof progressLine>;
+
 /** Shows progress on standard error, on one line, if that is a terminal. */
-export function progressLine(quiet: boolean): {
-  show(progress: Progress): void;
-  note(text: string): void;
-  end(): void;
-} {
+export function progressLine(quiet: boolean) {
   const out = process.stderr;
   const silent = quiet || !out.isTTY;
   const write = (text: string) => {
     if (!silent) out.write(`\r\x1b[2K${shown(text).slice(0, (out.columns || 80) - 1)}`);
   };
   return {
-    show: (progress) => write(describeProgress(progress)),
+    show: (progress: Progress) => write(describeProgress(progress)),
     note: write,
     end: () => write(''),
   };
 }
 
-/** How far a run has come, and what is left if that can be estimated: first what must not be cut off at the end of a line. */
+/** Runs a task with a line of progress, which is cleared at its end. */
+export function withProgress<T>(
+  { quiet, json }: OutputOptions,
+  run: (line: ProgressLine) => Promise<T>,
+): Promise<T> {
+  const line = progressLine(Boolean(quiet || json));
+  return run(line).finally(line.end);
+}
+
+/** The same for a task that SIGINT and SIGTERM abort. */
+export async function interruptibly<T>(
+  options: OutputOptions,
+  run: (signal: AbortSignal, line: ProgressLine) => Promise<T>,
+): Promise<T> {
+  const interrupted = new AbortController();
+  const stop = () => interrupted.abort();
+  process.once('SIGINT', stop).once('SIGTERM', stop);
+  try {
+    return await withProgress(options, async (line) => run(interrupted.signal, line));
+  } finally {
+    process.off('SIGINT', stop).off('SIGTERM', stop);
+  }
+}
+
+/** The progress of a search, with an estimate of the remaining time. The least important part is last, since the line may be cut. */
 export function describeProgress(progress: Progress): string {
   const { states, depth, frontier, seconds, statesPerSecond } = progress;
   return (
@@ -37,10 +65,8 @@ export function describeWalks({ walked, of, stepsTaken, seconds, violated }: Sim
 function left({ expected, states, frontier, seconds }: Progress): string {
   if (!expected) return '';
   const done = states - frontier;
-  const [least, most] = [expected.least, expected.most].map((all) => ((all - done) * seconds) / done);
-  if (least === undefined || most === undefined) return '';
-  const unit =
-    most < 120 ? ([1, 's'] as const) : most < 7200 ? ([60, 'min'] as const) : ([3600, 'h'] as const);
-  const [from, to] = [Math.floor(least / unit[0]), Math.ceil(most / unit[0])];
-  return `, perhaps ${from} to ${to} ${unit[1]} left`;
+  const remaining = (all: number) => ((all - done) * seconds) / done;
+  const most = remaining(expected.most);
+  const [scale, unit] = most < 120 ? [1, 's'] : most < 7200 ? [60, 'min'] : [3600, 'h'];
+  return `, perhaps ${Math.floor(remaining(expected.least) / scale)} to ${Math.ceil(most / scale)} ${unit} left`;
 }

@@ -14,30 +14,22 @@ const COMMAND = /^\s*:(?=:)/;
 const text = (part: string) =>
   visible(cut(part, LONGEST)).replace(COMMAND, (start) => start.slice(0, -1) + escapeSign(':'));
 
-/** A line of our own words, colors and users' text, as it is to be shown. */
-export function shown(line: string): string {
-  return line
+const render = (line: string, style: (code: string) => string) =>
+  line
     .split(OWN_CODES)
-    .map((part, at) => (at % 2 === 0 ? text(part) : `\u001b[${part}m`))
+    .map((part, at) => (at % 2 === 0 ? text(part) : style(part)))
     .join('');
-}
+
+/** A line for the terminal: with our colors, and with users' text escaped. */
+export const shown = (line: string): string => render(line, (code) => `\u001b[${code}m`);
 
 /** The same without colors, for a file. */
-export function plain(line: string): string {
-  return line
-    .split(OWN_CODES)
-    .map((part, at) => (at % 2 === 0 ? text(part) : ''))
-    .join('');
-}
+export const plain = (line: string): string => render(line, () => '');
 
 /** Prints lines. A line break within one is a user's, and is shown. */
 export function print(...lines: readonly (string | readonly string[])[]): void {
-  process.stdout.write(
-    `${lines
-      .flat()
-      .flatMap((line) => fitted(shown(line)))
-      .join('\n')}\n`,
-  );
+  const wrapped = lines.flat().flatMap((line) => fitted(shown(line)));
+  process.stdout.write(`${wrapped.join('\n')}\n`);
 }
 
 /** Prints a value as one line of JSON. */
