@@ -16,7 +16,7 @@ type PaxosSystem = System<RoleState, Message, PaxosEvent>;
 
 const DISTINGUISHED = 'p1';
 
-/** These proposers begin a ballot only when they have none under way: at first, when refused, and after a crash. */
+/** These proposers begin a ballot only when they have none in progress: at first, when refused, and after a crash. */
 export function patient(system: PaxosSystem, proposers: readonly ActorId[] = [DISTINGUISHED]): PaxosSystem {
   const isIdle = (state: RoleState) => (state as ProposerState).phase === 'idle';
   const actors = system.actors.map((actor) =>
@@ -66,7 +66,7 @@ export function withDistinguishedProposer(system: PaxosSystem, topology: Topolog
     ...patient(system),
     covers: [
       ...system.covers,
-      'p1 is the distinguished proposer: it begins a ballot only when it has none under way',
+      'p1 is the distinguished proposer: it begins a ballot only when it has none in progress',
     ],
     properties: [...system.properties, property],
   };

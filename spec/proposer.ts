@@ -14,7 +14,7 @@ import type { Role, Rule } from './role.ts';
 export const ProposerState = z.strictObject({
   /** The highest ballot that it has started. */
   ballot: Ballot.nullable(),
-  /** Of that ballot: not under way, collecting promises, or proposed. */
+  /** Of that ballot: not in progress, collecting promises, or proposed. */
   phase: z.enum(['idle', 'prepare', 'accept']),
   /** The value that it would like to have chosen; in the accept phase, the value that it proposed. Null when idle. */
   value: Value.nullable(),

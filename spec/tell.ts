@@ -30,11 +30,11 @@ export function tell(step: PaxosStep): string {
     case 'preempted':
       return `proposer ${actor} learns from ${message.from} that its ballot is pre-empted, and abandons it`;
     case 'count':
-      return `learner ${actor} is told that ${message.from} accepted ${described(message)}`;
+      return `learner ${actor} is notified that ${message.from} accepted ${described(message)}`;
     case 'learn':
-      return `learner ${actor} is told that ${message.from} accepted ${described(message)}, and learns ${learnedIn(after)}`;
+      return `learner ${actor} is notified that ${message.from} accepted ${described(message)}, and learns ${learnedIn(after)}`;
     case 'learn-decision':
-      return `learner ${actor} is told by ${message.from} that ${learnedIn(after)} is chosen`;
+      return `learner ${actor} is notified by ${message.from} that ${learnedIn(after)} is chosen`;
     default:
       return `${step.role} ${actor} receives ${described(message)} from ${message.from} and does nothing`;
   }

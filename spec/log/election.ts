@@ -58,7 +58,7 @@ export const follow: LeaderRule = (_context, state, event) => {
   return { state: { ...stoodDown(state), following: ballot, attempts: 0 }, send: [] };
 };
 
-/** It asks again for what it has asked for in its ballot: for promises, or for votes in slots of which it does not know that they are decided. */
+/** It resends the requests of its ballot: for promises, or for votes in slots of which it does not know that they are decided. */
 export const resend: LeaderRule = (context, state, event) => {
   const { ballot, phase, next, proposed } = state;
   if (event.type !== 'resend' || ballot === null || phase === 'idle') return undefined;

@@ -60,7 +60,7 @@ export type Reported = z.infer<typeof Reported>;
 export const LeaderState = z.strictObject({
   /** The highest ballot that it has started. */
   ballot: Ballot.nullable(),
-  /** Of that ballot: not under way, collecting promises, or leading. */
+  /** Of that ballot: not in progress, collecting promises, or leading. */
   phase: z.enum(['idle', 'prepare', 'lead']),
   /** In the prepare phase: the first slot that it asks about; when leading, the first in which it has proposed nothing. */
   next: Slot,

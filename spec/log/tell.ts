@@ -23,10 +23,10 @@ export function tellLog(step: LogStep): string {
   }
   if (event.type === 'truncate') {
     const slot = 'truncated' in after.state ? after.state.truncated : '?';
-    return `replica ${actor} forgets what was chosen up to slot ${slot}, and says what it has led to`;
+    return `replica ${actor} truncates its log up to slot ${slot}, and sends a snapshot`;
   }
-  if (event.type === 'beat') return `leader ${actor} says that it leads`;
-  if (event.type === 'resend') return `leader ${actor} asks again for what it has asked for in its ballot`;
+  if (event.type === 'beat') return `leader ${actor} sends a heartbeat`;
+  if (event.type === 'resend') return `leader ${actor} resends the requests of its ballot`;
   if (event.type === 'catch-up')
     return `replica ${actor} asks the others what is chosen after what it has applied`;
   if (event.type === 'invoke') return `client ${actor} asks for the ${event.kind} ${event.operation}`;
@@ -50,9 +50,9 @@ function received({ actor, role, rule, before, after }: LogStep, message: LogMes
     case 'preempted':
       return `leader ${actor} learns from ${message.from} that it is deposed, and steps down`;
     case 'follow':
-      return `leader ${actor} hears the ${showLogMessage(message)} of ${message.from}, ${stands(before)}`;
+      return `leader ${actor} receives the ${showLogMessage(message)} of ${message.from}, ${stands(before)}`;
     case 'supply':
-      return `replica ${actor} is asked by ${message.from} what is chosen after slot ${'after' in message ? message.after : '?'}, and tells it what it knows`;
+      return `replica ${actor} is asked by ${message.from} what is chosen after slot ${'after' in message ? message.after : '?'}, and sends what it knows`;
     case 'propose':
       return `leader ${actor} is asked by ${message.from} for ${'value' in message ? message.value : '?'} and proposes ${proposed(before, after)} (Phase 2a)`;
     case 'read':
@@ -68,17 +68,17 @@ function received({ actor, role, rule, before, after }: LogStep, message: LogMes
     case 'return':
       return `client ${actor} is answered by ${message.from}: ${'reply' in message && message.reply ? message.reply : 'nothing'}`;
     case 'forget':
-      return `acceptor ${actor} is told by ${message.from} that the log is ${showLogMessage(message)}, and forgets what it accepted there`;
+      return `acceptor ${actor} is notified by ${message.from} that the log is ${showLogMessage(message)}, and forgets what it accepted there`;
     case 'install':
       return `replica ${actor} receives the ${showLogMessage(message)} from ${message.from}, and continues from there`;
     case 'decided':
-      return `leader ${actor} is told by ${message.from} of the ${showLogMessage(message)}`;
+      return `leader ${actor} is notified by ${message.from} of the ${showLogMessage(message)}`;
     case 'count':
-      return `replica ${actor} is told that ${message.from} ${showLogMessage(message)}`;
+      return `replica ${actor} is notified that ${message.from} ${showLogMessage(message)}`;
     case 'learn':
-      return `replica ${actor} is told that ${message.from} ${showLogMessage(message)}, and learns it${effects(before, after)}`;
+      return `replica ${actor} is notified that ${message.from} ${showLogMessage(message)}, and learns it${effects(before, after)}`;
     case 'learn-decision':
-      return `replica ${actor} is told by ${message.from} of the ${showLogMessage(message)}${effects(before, after)}`;
+      return `replica ${actor} is notified by ${message.from} of the ${showLogMessage(message)}${effects(before, after)}`;
     default:
       return `${role} ${actor} receives ${showLogMessage(message)} from ${message.from} and does nothing`;
   }

@@ -47,7 +47,7 @@ export const ballots: readonly Mutant[] = [
     name: 'shared-ballots',
     breaks:
       'Two proposers use the same ballots, and each takes a promise for its own that was given to the other.',
-    who: 'Ballots as bare counters, without the proposer in them, and promises that everybody hears.',
+    who: 'Ballots as bare counters, without the proposer in them, and promises that are broadcast.',
     roles: (roles, topology) => promising(shared(roles, topology), () => topology.proposers),
     smallest: { acceptors: 1, proposers: 2, ballots: 1 },
     also: [{ acceptors: 3, proposers: 2, ballots: 1 }],

@@ -49,7 +49,7 @@ export const learning: readonly Mutant[] = [
   {
     name: 'learner-counts-values',
     breaks: 'The learner adds up votes for a value that were cast in different ballots.',
-    who: 'Learners that are told the value accepted and not the ballot, or that ignore it.',
+    who: 'Learners that receive the value accepted and not the ballot, or that ignore it.',
     roles: (roles) => withLearner(roles, { learn: byValue }),
     smallest: { acceptors: 2, proposers: 1, learners: 1, ballots: 2 },
     also: [
@@ -65,7 +65,7 @@ export const learning: readonly Mutant[] = [
   },
   {
     name: 'learner-believes-one',
-    breaks: 'The learner takes the first vote that it is told of for the choice.',
+    breaks: 'The learner takes the first vote that it receives for the choice.',
     who: 'Clients that ask one server, or servers that apply a command when they have accepted it.',
     roles: (roles) => withLearner(roles, { learn: fromOne }),
     smallest: { acceptors: 2, proposers: 1, learners: 1, ballots: 1 },

@@ -33,7 +33,7 @@ export const memory: readonly Mutant[] = [
   {
     name: 'send-before-write',
     breaks:
-      'An acceptor answers before its new state is on disk, so that a crash may undo what it has already told.',
+      'An acceptor answers before its new state is on disk, so that a crash may undo what it has already acknowledged.',
     who: 'Implementations that write without waiting for the disk (no fsync), or that swap the two steps to save time.',
     roles: (roles) => ({ ...roles, acceptorWritesBehind: true }),
     ...withOneCrash,

@@ -66,8 +66,8 @@ export function tellRaft(step: RaftStep): string {
       if (term < state.term)
         return `${actor} counts an answer of ${from} from term ${term}: its commit index is ${state.commit}`;
       return state.commit > before.state.commit
-        ? `${actor} hears that ${from} has its entries, which makes a majority, and commits ${showLog(state.log.slice(before.state.commit, state.commit))}`
-        : `${actor} hears that ${from} has its entries`;
+        ? `${actor} learns that ${from} has its entries, which makes a majority, and commits ${showLog(state.log.slice(before.state.commit, state.commit))}`
+        : `${actor} learns that ${from} has its entries`;
     default:
       return `${actor} receives ${showMessage(event.message)} from ${from}, and does nothing`;
   }

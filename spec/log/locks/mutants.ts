@@ -14,7 +14,7 @@ const withMachine = (machine: typeof execute): LockRules => ({ ...lockRules, app
 export const lockMutants: readonly LockMutant[] = [
   {
     name: 'holds-until-the-end',
-    breaks: 'A client takes itself for the holder for the whole duration of the lease.',
+    breaks: 'A client believes that it holds the lock for the whole duration of the lease.',
     who: 'Whoever forgets that the clock of the server may be faster than that of the client.',
     rules: { ...lockRules, holdFor: (lasts) => lasts },
     smallest: {},
@@ -22,7 +22,7 @@ export const lockMutants: readonly LockMutant[] = [
   {
     name: 'counts-from-the-reply',
     breaks: 'A client counts the duration of its lease from the reply.',
-    who: 'Whoever starts a timer when the lock is acquired: the reply may have been under way for long.',
+    who: 'Whoever starts a timer when the lock is acquired: the reply may have been delayed.',
     rules: {
       ...lockRules,
       answered: (state, token, now) => ({ ...lockRules.answered(state, token, now), since: token && now }),

@@ -313,11 +313,11 @@ export function locks(given: z.input<typeof LocksConfiguration>, rules: LockRule
         name: 'one-holder',
         kind: 'requirement',
         statement:
-          'At most one client takes itself for the holder of the lock, as long as the rates of clocks differ by no more than the bound.',
+          'At most one client believes that it holds the lock, as long as the rates of clocks differ by no more than the bound.',
         notApplicable: needs(clients.length >= 2, 'at least 2 clients'),
         clauses: [
           clause([holders], (found) =>
-            found.length > 1 ? `${found.join(' and ')} both take themselves for the holder` : undefined,
+            found.length > 1 ? `${found.join(' and ')} both believe that they hold the lock` : undefined,
           ),
         ],
       },

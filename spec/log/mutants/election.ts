@@ -67,7 +67,7 @@ const catchingUp = { leaders: 1, replicas: 2, catchUp: true };
 export const election: readonly LogMutant[] = [
   {
     name: 'deposed-leader-stays',
-    breaks: 'A leader that is told of a higher ballot leads on, and says so to the others.',
+    breaks: 'A leader that learns of a higher ballot keeps leading, and keeps sending heartbeats.',
     who: 'Implementations in which whether to lead is decided by a lease or a lock, and what acceptors answer is only logged.',
     roles: (roles) => withLeader(roles, { preempted: leads }),
     smallest: {
@@ -82,7 +82,7 @@ export const election: readonly LogMutant[] = [
   },
   {
     name: 'stale-heartbeat-obeyed',
-    breaks: 'A server obeys whatever leader it hears, also one that is deposed and has not found out yet.',
+    breaks: 'A server follows the sender of any heartbeat, even a deposed leader that has not noticed yet.',
     who: 'Implementations whose heartbeats carry no ballot, or whose receivers do not compare it.',
     roles: (roles) => withLeader(roles, { follow: obeysAnyone }),
     smallest: { acceptors: 1, leaders: 2, slots: 1, election: 'asynchronous' },
@@ -104,7 +104,7 @@ export const election: readonly LogMutant[] = [
   },
   {
     name: 'catch-up-with-votes',
-    breaks: 'A replica that is asked for what is chosen tells also what it has heard a single vote for.',
+    breaks: 'A replica answers a catch-up request also with values for which it has only a single vote.',
     who: 'Implementations in which an entry is in the log from when it is accepted, and whether it is chosen is a number kept elsewhere.',
     roles: (roles) => withReplica(roles, { supply: suppliesVotes }),
     smallest: { ...catchingUp, acceptors: 2, slots: 1 },

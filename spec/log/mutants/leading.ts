@@ -104,7 +104,7 @@ export const leading: readonly LogMutant[] = [
   },
   {
     name: 'waits-ever-longer',
-    breaks: 'Each attempt in vain doubles the time that a server waits, without a limit.',
+    breaks: 'Each failed attempt doubles the time that a server waits, without a limit.',
     who: 'Exponential back-off without a cap: after a long partition it takes as long again until there is a leader.',
     roles: (roles) => withLeader(roles, { '1a': countsOn }),
     smallest: { acceptors: 1, leaders: 1, slots: 1, election: 'asynchronous' },
@@ -120,7 +120,7 @@ export const leading: readonly LogMutant[] = [
     name: 'read-before-change-is-decided',
     breaks:
       'A leader takes a read while it does not know whether the change of acceptors is decided that it has proposed.',
-    who: 'Implementations in which a read knows nothing of reconfiguration: the new acceptors may have chosen what the old ones never hear of.',
+    who: 'Implementations in which a read knows nothing of reconfiguration: the new acceptors may have chosen values that the old ones never see.',
     roles: (roles) => withLeader(roles, { read: readsAnyway }),
     smallest: {
       ...{ acceptors: 1, leaders: 1, replicas: 1, slots: 1, window: 2 },

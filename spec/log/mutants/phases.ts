@@ -110,7 +110,7 @@ const twoLeaders = { acceptors: 1, leaders: 2 };
 export const phases: readonly LogMutant[] = [
   {
     name: 'phase-1-skipped',
-    breaks: 'A new leader does not ask: it begins to propose in the first slot that it has not heard of.',
+    breaks: 'A new leader does not ask: it begins to propose in the first slot that it does not know.',
     who: 'Implementations in which whoever is elected (by a lock, a timer, another service) simply continues the log.',
     roles: (roles) => withLeader(roles, { '1a': leadsAtOnce }),
     smallest: { ...twoLeaders, slots: 1 },
@@ -196,7 +196,7 @@ export const phases: readonly LogMutant[] = [
   },
   {
     name: 'believes-one',
-    breaks: 'A replica takes the first vote that it is told of in a slot for the decision.',
+    breaks: 'A replica takes the first vote that it receives in a slot for the decision.',
     who: 'Implementations that take the answer of one acceptor for that of a quorum.',
     roles: (roles) => withReplica(roles, { learn: believesOne }),
     smallest: { acceptors: 2, leaders: 1, replicas: 1, slots: 1 },

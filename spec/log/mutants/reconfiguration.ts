@@ -81,7 +81,7 @@ export const reconfiguration: readonly LogMutant[] = [
     name: 'change-at-once',
     breaks:
       'A change of the acceptors is in force in the slot after its own, while leaders propose in that slot before they know of it.',
-    who: 'Implementations that apply a change of members as they apply any command, and let several commands be under way.',
+    who: 'Implementations that apply a change of members as they apply any command, and pipeline commands.',
     roles: atOnce,
     smallest: { ...one, slots: 2, reconfigure: 'a2' },
   },
@@ -90,7 +90,7 @@ export const reconfiguration: readonly LogMutant[] = [
     breaks: 'A change of the acceptors is in force in the slot after its own, and adds one.',
     who: 'Implementations that add and remove one member at a time, such as those of Raft.',
     harmless:
-      'If one acceptor is added or removed, any majority of the old ones meets any majority of the new ones: a new leader that knows of the change hears of what was chosen by those who did not.',
+      'If one acceptor is added or removed, any majority of the old ones meets any majority of the new ones: a new leader that knows of the change learns what was chosen by those who did not.',
     roles: atOnce,
     smallest: { ...one, slots: 2, reconfigure: 'a1,a2' },
   },

@@ -66,7 +66,7 @@ export const snapshots: readonly LogMutant[] = [
   },
   {
     name: 'truncation-ignored',
-    breaks: 'A new leader fills slots with no-ops of which an acceptor has told it that they are truncated.',
+    breaks: 'A new leader fills slots with no-ops that an acceptor has reported as truncated.',
     who: 'Leaders that look only at the proposals reported.',
     roles: (roles) => withLeader(roles, { '2a': fillsTruncated }),
     smallest: oneDecides,

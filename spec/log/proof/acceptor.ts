@@ -107,7 +107,7 @@ const lemmasOf = (instance: Instance): AcceptorLemma[] => [
       if (!promise) return undefined;
       const { from, ballot, first, accepted, truncated } = promise;
       if (event.type !== 'receive' || event.message.type !== 'prepare')
-        return `${from} promises ${showBallot(ballot)}, and nobody has asked for that`;
+        return `${from} promises ${showBallot(ballot)} without a request`;
       const asked = event.message;
       if (compareBallots(asked.ballot, ballot) !== 0 || first > asked.first)
         return `${from} is asked to promise ${showBallot(asked.ballot)} from slot ${asked.first} on, and promises ${showBallot(ballot)} from slot ${first} on`;
@@ -137,7 +137,7 @@ const lemmasOf = (instance: Instance): AcceptorLemma[] => [
       const proposal = { ballot: vote.ballot, value: vote.value };
       const accept = event.type === 'receive' && event.message.type === 'accept' ? event.message : undefined;
       if (!accept || accept.slot !== slot || !isSameProposal(accept, proposal))
-        return `${from} accepts ${showSlotProposal(vote)}, which nobody has asked for`;
+        return `${from} accepts ${showSlotProposal(vote)} without a request`;
       return instance.phase2b(inSlot(history, slot), proposal)
         ? undefined
         : `${from} accepts ${showSlotProposal(vote)} though it has promised ${showBallot(history.promised)}`;
@@ -153,7 +153,7 @@ const lemmasOf = (instance: Instance): AcceptorLemma[] => [
       const { from, ballot, client, number } = confirmed;
       const asked = event.type === 'receive' && event.message.type === 'confirm' ? event.message : undefined;
       if (asked?.client !== client || asked.number !== number || compareBallots(asked.ballot, ballot) !== 0)
-        return `${from} confirms ${showBallot(ballot)} for read ${number} of ${client}, and nobody has asked for that`;
+        return `${from} confirms ${showBallot(ballot)} for read ${number} of ${client} without a request`;
       return compareBallots(ballot, history.promised) < 0
         ? `${from} confirms the leader of ${showBallot(ballot)}, and has promised ${showBallot(history.promised)}`
         : undefined;

@@ -73,7 +73,7 @@ export const replication: readonly RaftMutant[] = [
   {
     name: 'heartbeat-not-compared',
     breaks: 'A follower confirms a heartbeat without comparing logs.',
-    who: 'C5 (#43): a request without entries was answered before it was looked at.',
+    who: 'C5 (#43): a request without entries was answered before it was checked.',
     source: 'https://github.com/cloud-software-foundation/c5/issues/43',
     server: withRules({
       append: misreading(append, 'append', ({ prevIndex, prevTerm, entries }, { log }) => ({
