@@ -4,7 +4,7 @@
  */
 
 /**
- * What nobody sees, or what moves its neighbours: control characters, half surrogate pairs, separators of lines, marks of direction.
+ * Invisible and layout characters: control characters, half surrogate pairs, separators of lines, marks of direction.
  * And what makes a line of a log a command to a CI system: `##[error]`, `##vso[...]`, `##teamcity[...]`.
  */
 const UNSEEN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}\ufeff\ufffe\uffff]|#(?=#\w*\[)/gu;
@@ -15,7 +15,7 @@ export function escapeSign(sign: string): string {
   return json === sign ? `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}` : json;
 }
 
-/** A text on one line, all of which can be seen: `a\u001b[31mb`. */
+/** A text on one line, with invisible characters escaped: `a\u001b[31mb`. */
 export function visible(text: string): string {
   return text.replace(UNSEEN, escapeSign);
 }

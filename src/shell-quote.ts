@@ -1,7 +1,7 @@
-/** What any shell takes as it is. A word that begins with `=` or `~` is none of these: shells read a path there. */
+/** Words that need no quotes in any shell. A word that begins with `=` or `~` is none of these: shells read a path there. */
 const PLAIN = /^[\w@%+:,./-][\w@%+=:,./-]*$/;
 
-/** Characters that a reader does not see, or that move their neighbours: as bytes, they can be copied from a page. */
+/** Invisible and layout characters: as bytes, they can be copied from a page. */
 const UNSEEN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}]/u;
 
 /** A text as one word of a command line, for a POSIX shell: what is copied from a page or a message means what it says. */

@@ -1,4 +1,4 @@
-/** Lock files: a line that says what it is, with the SHA-256 of the next, in which all is. */
+/** Lock files: a header line with the format and the SHA-256 of the second line, which has the content. */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
@@ -14,7 +14,7 @@ import { writeIfAny } from './files.ts';
 const FORMAT = 'synod-lock/1';
 const Head = z.strictObject({ format: z.literal(FORMAT), sha256: z.string() });
 
-/** A check of programs whose verdict is kept in a file, if one is named, and stands as long as they answer as they did. */
+/** Checks external programs. The verdict in the lock file, if one is named, is reused while their answers are unchanged. */
 export async function checkWithLock(
   path: string | undefined,
   { question, wording, check, confirm }: Lockable,
@@ -37,7 +37,7 @@ export async function checkWithLock(
 /**
  * Reads a lock.
  *
- * @returns undefined if there is none yet; in words, why it is not to be believed
+ * @returns undefined if there is none yet; a string with the reason if it is invalid
  * @throws InputError if there is another file
  */
 function readLock(path: string): Lock | string | undefined {

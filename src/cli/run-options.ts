@@ -9,7 +9,7 @@ export type Context = 'randomWalks' | 'externalProgram' | 'checkpoint' | 'derive
 export interface RunOption {
   /** Its heading in the help. */
   readonly group: string;
-  /** What stands for its value in the help; none for a switch. */
+  /** The placeholder for its value in the help; none for a switch. */
   readonly value?: string | undefined;
   readonly help: string;
   readonly schema: z.ZodType;

@@ -51,7 +51,7 @@ describe.skipIf(process.platform !== 'linux')('in a browser', () => {
       expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/explorer\.html$/);
       expect(await (await fetch(url)).text()).toBe('the explorer');
     });
-    expect({ status, stdout }).toEqual({ status: 0, stdout: `${await opened()}  (Ctrl-C ends it)\n` });
+    expect({ status, stdout }).toEqual({ status: 0, stdout: `${await opened()}  (Ctrl-C to stop)\n` });
   });
 
   test.each([
@@ -65,7 +65,7 @@ describe.skipIf(process.platform !== 'linux')('in a browser', () => {
     'paxos --mutant own-value --random-walks --walks 200',
   ])('check %s opens the counterexample', async (args) => {
     const ended = await serving(['check', ...args.split(' '), '--json', '--open'], opened);
-    expect(ended).toMatchObject({ status: 1, stderr: `${await opened()}\n(Ctrl-C ends it)\n` });
+    expect(ended).toMatchObject({ status: 1, stderr: `${await opened()}\n(Ctrl-C to stop)\n` });
     const { counterexample } = JSON.parse(ended.stdout);
     const link = linkFrom(new URL(await opened()).hash.slice(1));
     const { run } = runFrom(systemOf(link.question).system, link.run ?? '');
@@ -92,7 +92,7 @@ test('explore --no-open serves at the port that is asked for, unless it is taken
     const answers = () => fetch(`${other.url}/explorer`).then(({ status }) => status);
     await expect.poll(() => answers().catch(() => 0)).toBe(200);
   });
-  expect({ status, stdout }).toEqual({ status: 0, stdout: `${other.url}/explorer.html  (Ctrl-C ends it)\n` });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: `${other.url}/explorer.html  (Ctrl-C to stop)\n` });
   expect(existsSync(noted)).toBe(false);
 });
 

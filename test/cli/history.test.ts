@@ -50,7 +50,7 @@ describe('a verdict', () => {
     const told = await synod('history', 'check', file, '--html', page);
     expect(told).toMatchObject({ status: 1, stderr: '' });
     expect(told.stdout).toContain(
-      'No order of the operations explains the answer of line 8: bob is answered 1 to get x; 2 would have fitted.\n  Up to any line before that, an order explains the history.\n',
+      'No order of the operations explains the answer of line 8: bob is answered 1 to get x; 2 would have fitted.\n  Every shorter prefix of the history is linearizable.\n',
     );
     expect(told.stdout).toContain(
       '    1  line 1  ann  set x 1 -> 1\n      2  line 3  ann  set x 2 -> no answer\n',

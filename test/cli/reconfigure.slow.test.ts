@@ -65,7 +65,7 @@ describe('a cluster of three that runs', () => {
       readFileSync(file(0), 'utf8').replace('a key of the tests', 'another key of the tests'),
     );
     const refused = await synod('reconfigure', 'remove', 'n3', '--config', other);
-    expect(refusal(refused)).toContain('expected the key of the cluster that runs');
+    expect(refusal(refused)).toContain('expected the key of the running cluster');
     expect(runtime('n1').status().members).toMatchObject({ since: 0, voters: [...FIRST] });
   });
 
@@ -77,10 +77,10 @@ describe('a cluster of three that runs', () => {
     await start(3);
     expect(runtime('n4').status()).toMatchObject({ part: 'listens', leader: null });
     const added = await synod('reconfigure', 'add', where.newcomer, '--config', file(0));
-    expect(added).toEqual({ status: 0, stdout: '✓ n4 votes; n1, n2, n3, n4 vote\n', stderr: '' });
+    expect(added).toEqual({ status: 0, stdout: '✓ n4 votes; voters: n1, n2, n3, n4\n', stderr: '' });
     expect(runtime('n4').status()).toMatchObject({ part: 'votes', keys: 25 });
     const again = await synod('reconfigure', 'add', where.newcomer, '--config', file(0));
-    expect(again.stdout).toBe('✓ n4 votes already; n1, n2, n3, n4 vote\n');
+    expect(again.stdout).toBe('✓ n4 votes already; voters: n1, n2, n3, n4\n');
     const leader = runtime('n4').status().leader as string;
     const gone = leader === 'n4' ? 'n1' : leader;
     const stays = ['n1', 'n2', 'n3', 'n4'].filter((id) => id !== gone);

@@ -24,7 +24,7 @@ class Failed extends Error {}
 /**
  * `synod backup FILE`: writes the store as it is at one point of the log, from the node that has applied most of it. The file is replaced atomically.
  *
- * @returns the exit status: 0 it is written, 1 no node gives it
+ * @returns the exit status: 0 it is written, 1 no node provides it
  */
 export function runBackup(file: string, options: BackupOptions): Promise<number> {
   refuseUnwritable(file, [options.config]);
@@ -64,7 +64,7 @@ async function storeOf(config: NodeConfig): Promise<Response> {
 }
 
 function refuse(status: number, id: string): void {
-  if (status === 401) throw new InputError('key: expected the key of the cluster that runs');
+  if (status === 401) throw new InputError('key: expected the key of the running cluster');
   if (status === 404 || status === 405) throw new Failed(`${id} runs a version without backups`);
 }
 

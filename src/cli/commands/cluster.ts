@@ -22,7 +22,7 @@ interface ClusterOptions {
   readonly trace?: boolean;
 }
 
-/** A node of a local cluster, and where it is. */
+/** A node of a local cluster, with its addresses. */
 interface Local {
   readonly id: string;
   readonly config: string;
@@ -32,7 +32,7 @@ interface Local {
 }
 
 /**
- * `synod cluster`: starts the nodes of a local cluster, each a process of its own, says how to talk to them, and stops them when it is stopped.
+ * `synod cluster`: starts the nodes of a local cluster, each a process of its own, prints how to connect, and stops them when it is stopped.
  *
  * @returns the exit status: 0 stopped as asked, 1 a node failed, 2 bad input
  */

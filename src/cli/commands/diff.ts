@@ -25,8 +25,8 @@ interface Compared {
   readonly labels: readonly string[];
 }
 
-/** What a kind of difference amounts to, in words; the kinds that may matter first. */
-const AMOUNTS: Readonly<Record<Kind, string>> = {
+/** The severity of each kind of difference, the most severe first. */
+const SEVERITIES: Readonly<Record<Kind, string>> = {
   finding: 'invalid answer',
   other: 'possibly harmful: run synod check',
   less: 'harmless by itself: like a lost message',
@@ -76,12 +76,12 @@ function printed({ role, command, actors, labels }: Compared): string[] {
 
 function rows({ actor, steps, differences, isCut }: Comparison): string[] {
   const count = differences.reduce((sum, { times }) => sum + times, 0);
-  const cut = isCut ? ', and not all that there is to compare' : '';
+  const cut = isCut ? ' (comparison incomplete)' : '';
   const verdict =
     count === 0
       ? pc.green(`✓ sends what ours sends, in ${digits(steps)} steps${cut}`)
       : `differs in ${digits(count)} of ${digits(steps)} steps${cut}`;
-  const kinds = Object.keys(AMOUNTS) as Kind[];
+  const kinds = Object.keys(SEVERITIES) as Kind[];
   const sorted = [...differences].sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
   return [`  ${actor} ${verdict}`, ...sorted.flatMap(row)];
 }
@@ -92,7 +92,7 @@ function row({ kind, times, example }: Difference): string[] {
     messages.map((message) => showAnyMessage(message)).join(', ') || 'nothing';
   return [
     '',
-    `    ${digits(times)} × ${AMOUNTS[kind]}`,
+    `    ${digits(times)} × ${SEVERITIES[kind]}`,
     `      ${path.length === 0 ? 'at first' : `after ${path.map(showInput).join(', ')}`}, asked ${showInput(input)}`,
     ...(text === undefined
       ? [`      it sends ${sends(theirs)}; ours sends ${sends(ours)}`]

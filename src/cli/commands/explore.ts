@@ -20,7 +20,7 @@ export async function runExplore({ port = '0', open }: { port?: string; open: bo
       `--port: ${preview(port)}: expected a number from 0 (any port that is free) to 65535`,
     );
   await serveExplorer(parsed.data, (url) => {
-    print(`${url}  (Ctrl-C ends it)`);
+    print(`${url}  (Ctrl-C to stop)`);
     if (open) showInBrowser(url);
   });
   return 0;
@@ -45,7 +45,7 @@ export async function openInExplorer(
   if (!counterexample) return note('--open: there is no counterexample to open');
   const link = linkText(linkTo(counterexample.steps, system, recipe));
   await serveExplorer(0, (url) => {
-    note(`${url}#${link}`, '(Ctrl-C ends it)');
+    note(`${url}#${link}`, '(Ctrl-C to stop)');
     showInBrowser(`${url}#${link}`);
   });
 }

@@ -16,7 +16,7 @@ export async function runMerge(
   const reports = given.map(({ place, value }) => parseInput(SimulationReport, value, placeIn(place)));
   const places = given.map(({ place }) => place);
   const report = merged(reports, places);
-  // A module need not be at hand where reports are put together: its values are then shown as JSON.
+  // A module need not be available where reports are merged: its values are then shown as JSON.
   const isModule = report.configuration['module'] !== undefined;
   const showing = isModule ? {} : await systemOf(report, placeIn(places[0] as string));
   if (json) printJson(report);

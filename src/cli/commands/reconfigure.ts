@@ -118,14 +118,18 @@ async function run(
     const { voters = [], nodes = {} } = change.last ?? {};
     const verdict = { 0: 'in force', 1: 'refused', 3: 'incomplete' }[status];
     if (json) printJson({ verdict, text, voters, nodes: Object.keys(nodes) });
-    else print(`${mark} ${text}; ${voters.join(', ') || 'nobody known'} vote`);
+    else print(`${mark} ${text}; voters: ${voters.join(', ') || 'unknown'}`);
     return status;
   };
   try {
     return finish(0, await perform(change), '✓');
   } catch (error) {
     if (error instanceof TimedOut)
-      return finish(3, `after ${seconds} s not yet: ${error.message}; the same command continues`, '…');
+      return finish(
+        3,
+        `timed out after ${seconds} s in this step: ${error.message}; run the same command to continue`,
+        '…',
+      );
     if (error instanceof Refused) return finish(1, error.message, '✗');
     throw error;
   } finally {
@@ -139,7 +143,7 @@ class Refused extends Error {}
 type Members = NodeStatus['members'];
 type Step = (members: Omit<Wanted, 'after'>) => Omit<Wanted, 'after'>;
 
-/** A change of a cluster that runs, step by step; each waits for the one before to be in force. */
+/** A change of a running cluster, step by step; each waits for the one before to be in force. */
 class Change {
   readonly config: NodeConfig;
   /** The latest known membership, and the names of all past and present members. */
@@ -232,7 +236,7 @@ class Change {
       signal: AbortSignal.timeout(2000),
     }).catch(() => undefined);
     const text = (await answer?.text().catch(() => ''))?.trim();
-    if (answer?.status === 401) throw new InputError('key: expected the key of the cluster that runs');
+    if (answer?.status === 401) throw new InputError('key: expected the key of the running cluster');
     // A concurrent change: the next poll shows it. Released nodes send these words.
     const isTransient = /under way|meanwhile/.test(text ?? '');
     if (answer && answer.status >= 400 && !isTransient) throw new Refused(text ?? `status ${answer.status}`);

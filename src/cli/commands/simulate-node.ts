@@ -130,7 +130,7 @@ function printed(report: NodeSimulationReport): string[] {
   const names = Object.keys(EFFECTS) as Effect[];
   return [
     `${where}${report.mutant ? ` with the mutant ${report.mutant}` : ''}: ${done}`,
-    'failures:',
+    'effects of faults:',
     ...names.map((name) => `  ${EFFECTS[name].padEnd(46)} ${digits(effects[name]).padStart(9)}`),
     `digest ${report.digest}`,
     ...(verdict === 'clean'
@@ -148,11 +148,11 @@ function why({ undecided }: NodeSimulationReport): string {
 
 function describeFailure(failure: NonNullable<NodeSimulationReport['failure']>): string[] {
   const { seed, what, faults, operations, nodes, tried } = failure;
-  const most = faults.length === 0 ? 'nothing going wrong' : 'this going wrong';
+  const which = faults.length === 0 ? 'no faults' : 'these faults';
   return [
     `${bad()} seed ${seed}: violated: ${what}`,
     ...failure.told.map((sentence) => `  ${sentence}`),
-    `  With ${nodes.length} nodes, ${operations} operations and ${most} it still does (${digits(tried)} smaller plans tried):`,
+    `  It still fails with ${nodes.length} nodes, ${operations} operations and ${which} (${digits(tried)} smaller plans tried):`,
     ...faults.map(({ type, ...fault }) => {
       const details = Object.entries(fault).map(([name, value]) => `${name} ${JSON.stringify(value)}`);
       return `    ${type}: ${details.join(', ')}`;

@@ -11,7 +11,7 @@ function takesColors({ isTTY }: NodeJS.WriteStream): boolean {
   return always ? always !== '0' : isTTY === true && terminal !== 'dumb';
 }
 
-/** Stands in our own escape codes until they are written, so that no user's text passes for one. */
+/** Marks our own escape codes until they are written, so that no user's text can forge one. */
 const SEAL = randomInt(2 ** 47);
 const sealed = (code: number | undefined) => `\u001b[${SEAL};${code}m`;
 

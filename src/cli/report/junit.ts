@@ -41,7 +41,7 @@ export function casesOf(report: AnyReport, system: Pick<AnySystem, 'show'>): Tes
     if (status === 'holds') return { of, name };
     if (status !== 'violated') return { of, name, ...skipped(status === 'skipped' ? text : 'undecided') };
     // A program that breaks a lemma differs from our roles, and may be as safe.
-    if (report.verdict === 'holds') return { of, name, ...skipped('violated, but no requirement') };
+    if (report.verdict === 'holds') return { of, name, ...skipped('violated, but not a requirement') };
     const lines = counterexample?.property === name ? printCounterexample(counterexample, system, '') : [];
     return { of, name, ended: { as: 'failure', message: `violated: ${statement}`, lines: lines.map(plain) } };
   });

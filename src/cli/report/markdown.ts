@@ -49,7 +49,7 @@ export function markdown(
   );
   if (counterexample)
     add(
-      `In ${steps(counterexample.length)} this is violated: ${escaped(counterexample.property)}`,
+      `Violated in ${steps(counterexample.length)}: ${escaped(counterexample.property)}`,
       '',
       ...fenced('mermaid', mermaid(counterexample, system).replace(/\n$/, '')),
     );

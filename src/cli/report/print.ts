@@ -141,7 +141,7 @@ function table(title: string, rows: readonly Row[]): string[] {
   return [pc.bold(title), ...rows.flatMap(lines), ''];
 }
 
-/** Columns that names take; longer ones push aside what stands after them. */
+/** The maximal width of the column of names; longer names overflow it. */
 const WIDEST = 50;
 /** Columns that a report takes, at most. */
 const COLUMNS = 110;
@@ -215,10 +215,10 @@ const violatedIn = ({ properties }: AnyReport) =>
 const violatedLine = (report: AnyReport) =>
   `${bad()} ${pc.bold('violated')}: ${violatedIn(report).join(', ')}${report.mutant ? ` (mutant ${report.mutant})` : ''}`;
 
-/** Of a report that holds, the lemmas that do not: its programs differ from our roles, and are as safe. */
+/** The violated lemmas of a report that holds: its programs differ from our roles, and are as safe. */
 function lemmasBroken(report: Report): string[] {
   const broken = violatedIn(report);
-  return broken.length === 0 ? [] : [`  - ${broken.join(', ')} violated, but no requirement`];
+  return broken.length === 0 ? [] : [`  - ${broken.join(', ')} violated, but not a requirement`];
 }
 
 /** The assumption under which a verdict of `holds` is given, if there is one. */

@@ -42,7 +42,7 @@ export function note(...lines: readonly string[]): void {
   process.stderr.write(`${lines.map(shown).join('\n')}\n`);
 }
 
-/** Says on standard error what is wrong, in one line whatever it quotes. */
+/** Prints an error on standard error, on one line whatever it quotes. */
 export function printError(message: string): void {
   note(`${errorColors.red('synod:')} ${oneLine(cut(message, LONGEST))}`);
 }

@@ -1,4 +1,4 @@
-/** The published format of histories: what clients asked and were answered, as JSON lines, in the order in which it happened. */
+/** The published format of histories: the invocations and responses of clients, as JSON Lines, in real-time order. */
 import { z } from 'zod';
 
 /** The default number of configurations to explore: about a gigabyte of them. */
@@ -82,7 +82,7 @@ export interface Operation {
   readonly times?: readonly [unknown, unknown];
 }
 
-/** What is said of a history. */
+/** The result of a check. */
 export const HistoryReport = z.strictObject({
   verdict: z.enum(['holds', 'violated', 'incomplete']),
   /** Operations that are checked; `unknown` of them had no answer. Those that failed are not among them. */
@@ -113,7 +113,7 @@ export const HistoryReport = z.strictObject({
       failedWrite: z.strictObject({ invoked: z.int().min(1), reported: z.int().min(1) }).optional(),
       /** The keys of the part. */
       keys: z.array(z.string()).readonly(),
-      /** The order that comes furthest: of each operation the line of its invocation. */
+      /** The longest partial linearization: of each operation the line of its invocation. */
       order: z.array(z.int().min(1)).readonly(),
     })
     .nullable(),

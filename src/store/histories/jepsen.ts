@@ -1,4 +1,4 @@
-/** The operations of Jepsen (https://github.com/jepsen-io/jepsen), as its history.edn and its logs have them, in the words of our histories. */
+/** The operations of Jepsen (https://github.com/jepsen-io/jepsen), as its history.edn and its logs have them, converted to our format. */
 import { InputError, preview } from '../../input-error.ts';
 import { type Data, textOf } from './edn.ts';
 import type { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
@@ -25,7 +25,7 @@ export const isMap = (data: Data | undefined): data is DataMap =>
 /**
  * The line of a history that an operation of Jepsen stands for; null if it is not of a client but, say, of the nemesis.
  *
- * @throws InputError if it is none that we have a word for
+ * @throws InputError if it is not supported
  */
 export function fromJepsen(operation: Data, place: string): HistoryLine | null {
   if (!isMap(operation))

@@ -1,4 +1,4 @@
-/** Recognises states from which a later read cannot get its answer: the order of appends, say, is that of the text which is read. */
+/** Prunes states from which a later read cannot get its answer: the order of appends, say, is that of the text which is read. */
 
 import { getOrAdd } from '../../collections.ts';
 import type { Window } from './event-list.ts';
@@ -39,7 +39,7 @@ interface Pending {
   readonly place: number;
 }
 
-export class Foresight {
+export class Lookahead {
   private readonly operations: readonly Operation[];
   private readonly keys = new Map<string, Key>();
   /** By operation. */

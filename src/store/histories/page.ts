@@ -1,4 +1,4 @@
-/** A picture of a history that no order explains: one HTML file, which needs nothing else. */
+/** A picture of a non-linearizable history: one HTML file, which needs nothing else. */
 
 import type { KeyValues } from '../../../spec/log/key-value.ts';
 import { cut } from '../../brief.ts';
@@ -20,7 +20,7 @@ interface Drawn extends Operation {
   /** The columns of its ends. */
   readonly from: number;
   readonly to: number;
-  /** Its place in the order that comes furthest, from 1 on; undefined if it is not in it. */
+  /** Its place in the longest partial linearization, from 1 on; undefined if it is not in it. */
   readonly place: number | undefined;
   readonly offends: boolean;
 }
@@ -126,7 +126,7 @@ function svg({ drawn, clients, columns }: Picture): string {
   ].join('\n');
 }
 
-/** The order that comes furthest, with the state after each operation. */
+/** The longest partial linearization, with the state after each operation. */
 function rows({ operations, initial = [] }: Operations, { order, keys, line: last }: Violation): string[] {
   const byLine = new Map(operations.map((each) => [each.invoked, each]));
   let state: KeyValues = initial.filter(([key]) => keys.includes(key));
@@ -163,20 +163,20 @@ export function historyPage(history: Operations, violation: Violation): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>A history that no order explains</title>
+<title>A non-linearizable history</title>
 <style>${STYLE}</style>
 </head>
 <body>
-<h1>A history that no order explains</h1>
+<h1>A non-linearizable history</h1>
 ${explain(violation)
   .map((sentence) => `<p>${escaped(sentence)}</p>`)
   .join('\n')}
-<p>Time goes from left to right, by the lines of the history. Green: what the order that comes furthest has, each operation with a
+<p>Time goes from left to right, by the lines of the history. Green: what the longest partial linearization has, each operation with a
 dot where it takes effect. Red: the answer that does not fit. Grey: what is in no such order. Dashed: without an answer.${left}</p>
 <div class="scroll">
 ${svg(picture)}
 </div>
-<h2>The order that comes furthest</h2>
+<h2>The longest partial linearization</h2>
 <p>It agrees with every answer before the one in red.${cut}</p>
 <div class="scroll"><table>
 <thead><tr><th>place</th><th>line</th><th>client</th><th>operation and answer</th><th>stored since</th></tr></thead>

@@ -9,7 +9,7 @@
  * - what has no answer takes effect as late as can be: not where it and what takes effect next might change places, nor where that hides it;
  * - of operations with the same command and answer, the one that is answered first takes effect first;
  * - of operations that do not matter to each other, only some are tried next (independence.ts);
- * - nothing takes effect that leaves a later read without its answer (foresight.ts), and values that nobody reads are all the same (unread-values.ts).
+ * - nothing takes effect that leaves a later read without its answer (lookahead.ts), and values that nobody reads are all the same (unread-values.ts).
  *
  * Why no order is missed, though it depends on the last operation too what is tried next, and that is not remembered. Suppose that there is an order, and that the search ends
  * without one. Then there are *ways*: operations that lead from a configuration that was reached, to where no answer is left. Of these take the least: with the fewest operations, those
@@ -26,9 +26,9 @@
  */
 import type { KeyValues } from '../../../spec/log/key-value.ts';
 import { answerOf, EventList, invocationOf, NONE, type Window } from './event-list.ts';
-import { allows, Foresight } from './foresight.ts';
 import type { Operation } from './format.ts';
 import { Independence } from './independence.ts';
+import { allows, Lookahead } from './lookahead.ts';
 import { keysOf } from './operations.ts';
 import { Tabulated } from './tabulated.ts';
 import { type AnyOtherReply, withoutUnreadValues } from './unread-values.ts';
@@ -93,7 +93,7 @@ export class Search {
   private readonly free: number;
   private readonly than: ReadonlySet<number>;
   private readonly events: EventList;
-  private readonly foresight: Foresight;
+  private readonly lookahead: Lookahead;
   private readonly independence: Independence;
   private readonly dead = new Set<string>();
   private last: Step | null = null;
@@ -121,7 +121,7 @@ export class Search {
       invoked: events.placeOf(invocationOf(at)),
       returned: events.placeOf(answerOf(at)),
     }));
-    this.foresight = new Foresight(operations, this.free, places);
+    this.lookahead = new Lookahead(operations, this.free, places);
     this.independence = new Independence(operations, this.free, places);
   }
 
@@ -174,12 +174,12 @@ export class Search {
 
   /** Says whether an operation that takes effect next leaves later reads their answers. */
   private promising(window: Window): (operation: number) => boolean {
-    const { machine, foresight, state } = this;
-    const known = new Map<string, ReturnType<Foresight['at']>>();
+    const { machine, lookahead, state } = this;
+    const known = new Map<string, ReturnType<Lookahead['at']>>();
     return (operation) => {
       const after = machine.apply(state, this.commands[operation]!).state;
       return keysOf(this.operations[operation]!).every((key) => {
-        if (!known.has(key)) known.set(key, foresight.at(key, window));
+        if (!known.has(key)) known.set(key, lookahead.at(key, window));
         const pending = known.get(key);
         return (
           !pending || allows(pending, operation, machine.valueAt(state, key), machine.valueAt(after, key))
@@ -293,7 +293,7 @@ export class Search {
     return NONE;
   }
 
-  /** Keeps the order that comes furthest: to the latest answer, and of these orders the longest. */
+  /** Keeps the longest partial linearization: to the latest answer, and of these orders the longest. */
   private note(reached: number): void {
     const { reached: most, step } = this.furthest;
     if (reached > most || (reached === most && (this.last?.length ?? 0) > (step?.length ?? 0)))

@@ -1,4 +1,4 @@
-/** What users ask the store of the nodes, and what they are answered, as a history of the key-value machine of the specification has it. */
+/** Converts commands and replies of the store to those of the specification's key-value machine, for histories. */
 import type { KeyValueReply } from '../../../spec/log/key-value.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import type { StoreReply } from '../../systems/store/reply.ts';

@@ -70,8 +70,8 @@ export function explain(violation: Violation): string[] {
   return [
     `No order of the operations explains the answer of line ${line}: ${who(client)} is answered ${showReply(reply)} to ${showCommand(command)}; ${fitted}.`,
     shortest
-      ? 'Up to any line before that, an order explains the history.'
-      : 'Perhaps the history goes wrong before that already: the search for the first such line was cut short.',
+      ? 'Every shorter prefix of the history is linearizable.'
+      : 'A shorter prefix may be non-linearizable too: the search for one was cut short.',
     ...(failedWrite
       ? [
           `That is what the operation of line ${failedWrite.invoked} was to write, and line ${failedWrite.reported} reported that operation as failed.`,

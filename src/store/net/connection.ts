@@ -29,7 +29,7 @@ export interface TransportOptions {
   readonly records: PeerRecords;
   /** If set, both sides also show certificates. */
   readonly tls?: Tls;
-  /** Called when a peer refuses this node for good. */
+  /** Called when a peer refuses this node permanently. */
   readonly refused?: (peer: NodeId, reason: string) => void;
   /** Log events of connections, and problems, of which each is repeated as long as it lasts. */
   readonly log?: Log;

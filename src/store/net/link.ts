@@ -121,7 +121,7 @@ export class Link {
       socket,
       new FrameReader(FIRST_FRAMES),
       (frame) => {
-        if (this.open && frame.length > 0) throw new Error('a frame that nobody has asked for');
+        if (this.open && frame.length > 0) throw new Error('an unexpected frame');
         if (this.open) {
           watch();
           return;

@@ -22,7 +22,7 @@ export interface ClientServerOptions extends Server, Pick<ServerHooks, 'execute'
 }
 
 const HTTP_REQUEST =
-  'an HTTP request has come where clients of the store are served, and its connection is ended: a web page may have tried to send commands';
+  'closed a connection that sent an HTTP request to the client port: a web page may have tried to send commands';
 const RELEASED =
   'clients hold more memory than they may (settings.clientBytes): a stalled connection is closed';
 

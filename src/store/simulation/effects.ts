@@ -4,20 +4,20 @@
  */
 export const EFFECTS = {
   lost: 'messages lost',
-  duplicated: 'messages sent twice',
+  duplicated: 'messages duplicated',
   delayed: 'messages delayed',
-  overtaken: 'messages overtaken on their way',
-  cutOff: 'messages stopped by a partition',
-  cutOffOneWay: 'messages stopped by a partition of one way',
+  overtaken: 'messages reordered',
+  cutOff: 'messages dropped by a partition',
+  cutOffOneWay: 'messages dropped by a one-way partition',
   crashes: 'crashes',
   unsynced: 'unsynced writes lost',
   torn: 'writes torn',
   refused: 'damaged disks refused',
   full: 'writes to a full disk',
   slow: 'writes to a slow disk',
-  waited: 'events that waited for a node that stood still',
-  drifted: 'timers of a clock that drifts',
-  moved: 'changes of who votes',
+  waited: 'events delayed by a paused node',
+  drifted: 'timers of a drifting clock',
+  moved: 'membership changes',
   locked: 'locks acquired',
 } as const;
 

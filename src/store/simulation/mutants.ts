@@ -131,7 +131,7 @@ const mistakes: Readonly<Record<RuntimeMutantName, Omit<RuntimeMutant, 'name'>>>
     discards: true,
   },
   'forget-changes': {
-    breaks: 'When the log is truncated, the changes of who votes are forgotten with the rest.',
+    breaks: 'When the log is truncated, its membership changes are forgotten too.',
     roles: withReplica(withoutChanges),
   },
   'end-any-lease': {

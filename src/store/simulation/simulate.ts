@@ -150,7 +150,7 @@ class Simulation {
     await new Promise(setImmediate);
     while (this.wrong === null && !holds()) {
       if (this.scheduler.now >= end || !this.scheduler.step()) {
-        this.fail(what, `after ${most} ms more ${otherwise}`);
+        this.fail(what, `${otherwise} after another ${most} ms`);
         return;
       }
       // A node that has read its disk continues in a later turn of the event loop.

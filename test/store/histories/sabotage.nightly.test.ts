@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';
-import { Foresight } from '../../../src/store/histories/foresight.ts';
 import type { Operation } from '../../../src/store/histories/format.ts';
 import { Independence } from '../../../src/store/histories/independence.ts';
+import { Lookahead } from '../../../src/store/histories/lookahead.ts';
 import { operationsOf } from '../../../src/store/histories/operations.ts';
 import { Search } from '../../../src/store/histories/search.ts';
 import { explanation, histories } from './histories.ts';
@@ -132,8 +132,8 @@ const faults: Record<string, () => void> = {
       }
     }),
   'no value is thought to be written that is still to be read': () => {
-    const { at } = Foresight.prototype;
-    vi.spyOn(Foresight.prototype, 'at').mockImplementation(function (this: Foresight, key, window) {
+    const { at } = Lookahead.prototype;
+    vi.spyOn(Lookahead.prototype, 'at').mockImplementation(function (this: Lookahead, key, window) {
       const pending = at.call(this, key, window);
       return (
         pending && {

@@ -59,7 +59,7 @@ describe('an HTTP request with commands in its body', () => {
     await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow();
     await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow();
     expect(executed).toEqual([]);
-    expect(warnings).toEqual([expect.stringMatching(/^an HTTP request has come/)]);
+    expect(warnings).toEqual([expect.stringMatching(/^closed a connection that sent an HTTP request/)]);
   });
 
   test('over TLS', async () => {

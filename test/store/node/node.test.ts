@@ -76,7 +76,7 @@ describe('three nodes on this machine', () => {
     const begun = nodes.map(({ runtime }) => runtime.status().ballots);
     expect(Math.max(...begun)).toBeGreaterThan(0);
     const { status, stdout } = await synod('status', '--config', where.files[0] as string);
-    expect(stdout).toMatch(/^n[123] {2}leads/m);
+    expect(stdout).toMatch(/^n[123] {2}leader/m);
     expect(stdout).toMatch(/^✓ serving, one more failure is tolerated$/m);
     expect(status).toBe(0);
   });

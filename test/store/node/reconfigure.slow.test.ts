@@ -29,7 +29,7 @@ test('the nodes change from three to four, and to three others, under load', asy
   processes.start(3, true);
   await expect.poll(() => processes?.status(3), { timeout: 60_000 }).toBeDefined();
   const added = await synod('reconfigure', 'add', where.newcomer, ...config);
-  expect(added).toMatchObject({ status: 0, stdout: '✓ n4 votes; n1, n2, n3, n4 vote\n' });
+  expect(added).toMatchObject({ status: 0, stdout: '✓ n4 votes; voters: n1, n2, n3, n4\n' });
   await sleep(500);
   const leader = await processes.agreed();
   const gone = leader === 3 ? 2 : leader;

@@ -169,6 +169,6 @@ test('only who knows the key of the cluster gets the store, and no request serve
   const refused = await synod('backup', join(temporaryFolder(), 'store.backup'), '--config', file);
   expect(refused).toMatchObject({
     status: 2,
-    stderr: 'synod: key: expected the key of the cluster that runs\n',
+    stderr: 'synod: key: expected the key of the running cluster\n',
   });
 });

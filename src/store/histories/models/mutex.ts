@@ -1,7 +1,7 @@
 import { execute, type KeyValues } from '../../../../spec/log/key-value.ts';
 import type { HistoryCommand, HistoryReply } from '../format.ts';
 
-/** A lock is a key that is present while somebody holds it. Whoever releases it need not be who acquired it. */
+/** A lock is a key that is present while somebody holds it. Any client may release it. */
 export function mutex(
   state: KeyValues,
   { op, key }: Extract<HistoryCommand, { op: 'acquire' | 'release' }>,
