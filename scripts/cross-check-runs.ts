@@ -1,5 +1,6 @@
 /** The configurations in which the cross-checks (spec/cross-checks) are compared with our engine, and how each checker is run on one. */
-import { execFile } from 'node:child_process';
+
+import { execFile, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
@@ -9,6 +10,7 @@ import { check } from '../model-check/index.ts';
 import { AbstractConfiguration, lamportPaxos, PaxosConfiguration, paxos } from '../spec/index.ts';
 import { type Bounds, findMutant, type Mutant, mutated, sizeOf } from '../spec/mutants/index.ts';
 import { subsets } from '../spec/quorum.ts';
+import { countOf } from '../src/words.ts';
 
 export const CROSS_CHECKS = new URL('../spec/cross-checks/', import.meta.url);
 
@@ -87,12 +89,11 @@ export const configurations: readonly Configuration[] = [
 
 /** A configuration in words. */
 export function described(configuration: Configuration): string {
-  const plural = (count: number, what: string, many = `${what}s`) => `${count} ${count === 1 ? what : many}`;
   if (configuration.level === 'lamport') {
     const { acceptors, values, ballots, quorum } = configuration.bounds;
     return [
-      `Lamport's level: ${plural(acceptors, 'acceptor')}`,
-      plural(values, 'value'),
+      `Lamport's level: ${countOf(acceptors, 'acceptor')}`,
+      countOf(values, 'value'),
       `ballots 0..${ballots - 1}`,
       ...(quorum === undefined ? [] : [`any ${quorum} of them a quorum`]),
     ].join(', ');
@@ -100,11 +101,11 @@ export function described(configuration: Configuration): string {
   const { bounds, mutant } = configuration;
   const { acceptors, proposers, crashes, ballots } = sizeOf(bounds);
   return [
-    `roles: ${plural(acceptors, 'acceptor')}`,
-    plural(proposers, 'proposer'),
+    `roles: ${countOf(acceptors, 'acceptor')}`,
+    countOf(proposers, 'proposer'),
     `ballots [${ballots.join(', ')}]`,
-    ...(bounds.values === undefined ? [] : [plural(bounds.values, 'value')]),
-    ...(crashes > 0 ? [plural(crashes, 'crash', 'crashes')] : []),
+    ...(bounds.values === undefined ? [] : [countOf(bounds.values, 'value')]),
+    ...(crashes > 0 ? [countOf(crashes, 'crash', 'crashes')] : []),
     ...(mutant === undefined ? [] : [`\`${mutant}\``]),
   ].join(', ');
 }
@@ -132,18 +133,10 @@ function roleSystem({ bounds, mutant }: Extract<Configuration, { level: 'roles' 
 }
 
 /** What Spin needs and is not here, in words; undefined if it can run. */
-export async function missingForSpin(): Promise<string | undefined> {
-  for (const [command, what] of [
-    ['spin', 'spin (Debian package `spin`)'],
-    ['gcc', 'a C compiler, gcc'],
-  ] as const) {
-    const here = await run(command, [command === 'spin' ? '-V' : '--version'], '.').then(
-      () => true,
-      () => false,
-    );
-    if (!here) return `${what} is not installed`;
-  }
-  return undefined;
+export function missingForSpin(): string | undefined {
+  const fails = (command: string, option: string) => spawnSync(command, [option]).status !== 0;
+  if (fails('spin', '-V')) return 'spin (Debian package `spin`) is not installed';
+  return fails('gcc', '--version') ? 'a C compiler, gcc is not installed' : undefined;
 }
 
 /** The -D options that state the bounds to the Promela texts. */
@@ -176,10 +169,8 @@ const VERIFIER = ['-DSAFETY', '-DNOREDUCE', '-DNOCOMP', '-DSFH', '-DBFS'];
  * Spin, breadth-first and exact: whole states are stored and compared. It counts the initial state as a transition, and the
  * depth of a violation from 0.
  */
-export async function bySpin(configuration: Configuration): Promise<Counts> {
-  const directory = mkdtempSync(join(tmpdir(), 'synod-cross-checks-'));
-  try {
-    cpSync(fileURLToPath(CROSS_CHECKS), directory, { recursive: true });
+export function bySpin(configuration: Configuration): Promise<Counts> {
+  return inCopy(async (directory) => {
     const text = configuration.level === 'lamport' ? 'lamport.pml' : 'paxos.pml';
     await run('spin', ['-a', ...spinDefines(configuration), text], directory);
     // To optimise takes gcc longer than it saves, except where the search takes a minute.
@@ -194,9 +185,7 @@ export async function bySpin(configuration: Configuration): Promise<Counts> {
       return { ...spinCounts(all), shortest: number(first, /\(at depth (\d+)\)/) + 1 };
     }
     return { ...spinCounts(all), shortest: null };
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  });
 }
 
 function spinCounts(output: string) {
@@ -216,10 +205,8 @@ export const tlcPath = process.env['TLC'];
 export type TlcCounts = Pick<Counts, 'distinctStates' | 'diameter'> | Pick<Counts, 'shortest'>;
 
 /** TLC, with one worker, so that a counterexample is a shortest one. Its depth is a number of states. */
-export async function byTlc(model: string, classPath: string): Promise<TlcCounts> {
-  const directory = mkdtempSync(join(tmpdir(), 'synod-cross-checks-'));
-  try {
-    cpSync(fileURLToPath(CROSS_CHECKS), directory, { recursive: true });
+export function byTlc(model: string, classPath: string): Promise<TlcCounts> {
+  return inCopy(async (directory) => {
     const absolute = classPath.split(delimiter).map((part) => resolve(part));
     const options = ['-workers', '1', '-noGenerateSpecTE', '-metadir', join(directory, 'states')];
     const arguments_ = ['-XX:+UseParallelGC', '-cp', absolute.join(delimiter), 'tlc2.TLC', ...options];
@@ -236,6 +223,15 @@ export async function byTlc(model: string, classPath: string): Promise<TlcCounts
       distinctStates: number(output, /(\d+) distinct states found, 0 states left/),
       diameter: number(output, /depth of the complete state graph search is (\d+)/) - 1,
     };
+  });
+}
+
+/** Spin and TLC write next to the models, so they run in a temporary copy. */
+async function inCopy<T>(use: (directory: string) => Promise<T>): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), 'synod-cross-checks-'));
+  try {
+    cpSync(fileURLToPath(CROSS_CHECKS), directory, { recursive: true });
+    return await use(directory);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -10,6 +10,7 @@ import {
   tlcPath,
 } from './cross-check-runs.ts';
 import { existing, writeOrCheck } from './generated.ts';
+import { table, withTables } from './markdown.ts';
 
 const COUNTS = 'spec/cross-checks/counts.json';
 const README = 'spec/cross-checks/README.md';
@@ -19,7 +20,7 @@ type Checker = 'synod' | 'spin' | 'tlc';
 type Row = { readonly configuration: string } & { readonly [checker in Checker]?: Partial<Counts> };
 
 const NAMES: Readonly<Record<Checker, string>> = { synod: 'Synod', spin: 'Spin', tlc: 'TLC' };
-const CHECKERS: readonly Checker[] = ['synod', 'spin', 'tlc'];
+const CHECKERS = Object.keys(NAMES) as Checker[];
 const measures = ['distinctStates', 'transitions', 'diameter', 'shortest'] as const;
 
 await main(process.argv.slice(2));
@@ -31,7 +32,7 @@ async function main(options: readonly string[]) {
     process.exitCode = 2;
     return;
   }
-  const missing = await missingForSpin();
+  const missing = missingForSpin();
   if (missing) console.log(`SKIPPED: Spin is not run, because ${missing}; its counts are taken over.`);
   if (!tlcPath)
     console.log('SKIPPED: TLC is not run, because the variable TLC is not set; its counts are taken over.');
@@ -74,7 +75,7 @@ function agree(row: Row): boolean {
   return measures.every((measure) => new Set(said(row, measure).map(({ value }) => value)).size <= 1);
 }
 
-/** The README with its table regenerated: what stands between `<!-- table counts -->` and `<!-- end -->`. */
+/** The README with its table regenerated. */
 function fill(readme: string, rows: readonly Row[]): string {
   const show = (value: number | null) => (value === null ? 'none' : value.toLocaleString('en-US'));
   const cell = (row: Row, measure: (typeof measures)[number]) => {
@@ -82,17 +83,11 @@ function fill(readme: string, rows: readonly Row[]): string {
     if (new Set(all.map(({ value }) => value)).size === 1) return show(all[0]?.value ?? null);
     return all.map(({ checker, value }) => `${NAMES[checker]} ${show(value)}`).join(', ');
   };
-  const lines = [
-    ['configuration', 'distinct states', 'transitions', 'diameter', 'shortest violation', 'TLC'],
-    ['---', '--:', '--:', '--:', '--:', '---'],
-    ...rows.map((row) => [
-      row.configuration,
-      ...measures.map((measure) => cell(row, measure)),
-      row.tlc ? '✓' : '',
-    ]),
-  ].map((cells) => `| ${cells.join(' | ')} |`);
-  return readme.replace(
-    /(<!-- table counts -->\n)[\s\S]*?(<!-- end -->)/,
-    (_all, begin, end) => `${begin}\n${lines.join('\n')}\n\n${end}`,
-  );
+  const head = ['configuration', 'distinct states', 'transitions', 'diameter', 'shortest violation', 'TLC'];
+  const cells = rows.map((row) => [
+    row.configuration,
+    ...measures.map((measure) => cell(row, measure)),
+    row.tlc ? '✓' : '',
+  ]);
+  return withTables(readme, { counts: () => table(head, cells, ['---', '--:', '--:', '--:', '--:', '---']) });
 }

@@ -4,12 +4,11 @@ import { rooms } from '../spec/mutants/index.ts';
 import type { NamedMutant, NamedSystem } from '../src/systems/registry.ts';
 import { digits } from '../src/words.ts';
 import type { Broken, Configuration, Entry, Run } from './gallery-entry.ts';
+import { type Cells, table, withTables } from './markdown.ts';
 
-type Cells = readonly string[];
-
-/** The README of a gallery with its tables regenerated: whatever stands between `<!-- table NAME -->` and `<!-- end -->`. */
+/** The README of a gallery with its tables regenerated. */
 export function fill(readme: string, system: NamedSystem, entries: readonly Entry[]): string {
-  const tables: Readonly<Record<string, () => string>> = {
+  return withTables(readme, {
     rooms: () => rooms.map((room) => roomOf(system, room, entries)).join('\n\n'),
     'section-2-2': () => readingsTable(system, entries),
     others: () => othersTable(system, entries),
@@ -22,21 +21,7 @@ export function fill(readme: string, system: NamedSystem, entries: readonly Entr
     properties: () => propertiesTable(system, entries),
     smallest: () => reducedTable(system, entries),
     stories: () => entries.map((entry) => storyOf(system, entry)).join('\n\n'),
-  };
-  return readme.replace(/(<!-- table ([\w-]+) -->\n)[\s\S]*?(<!-- end -->)/g, (_all, begin, name, end) => {
-    const text = tables[name];
-    if (!text)
-      throw new Error(
-        `README.md asks for a table "${name}"; expected one of ${Object.keys(tables).join(', ')}`,
-      );
-    return `${begin}\n${text()}\n\n${end}`;
   });
-}
-
-/** A table in Markdown. */
-function table(head: Cells, rows: readonly Cells[]): string {
-  const line = (cells: Cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }
 
 /** What is counted of a configuration, and one of each. */
@@ -173,36 +158,22 @@ const runCells = (system: NamedSystem, name: string, run: Run): Cells => [
 ];
 
 function smallerTable(system: NamedSystem, entries: readonly Entry[]): string {
-  const rows = entries.flatMap(({ name, smallest, smaller }) =>
-    smaller
-      ? [
-          [
-            `\`${name}\``,
-            described(system, smallest.configuration),
-            smaller.which,
-            `${smaller.safe}, with ${digits(smaller.distinctStates)} states`,
-            smaller.undecided.map((each) => described(system, each)).join('; ') || 'none',
-          ],
-        ]
-      : [],
-  );
+  const rows = entries.flatMap(({ name, smallest, smaller }) => {
+    if (!smaller) return [];
+    const safe = `${smaller.safe}, with ${digits(smaller.distinctStates)} states`;
+    const undecided = smaller.undecided.map((each) => described(system, each)).join('; ') || 'none';
+    return [[`\`${name}\``, described(system, smallest.configuration), smaller.which, safe, undecided]];
+  });
   return table(['mutant', 'smallest', 'searched', 'safe', 'too large to be explored'], rows);
 }
 
 function reducedTable(system: NamedSystem, entries: readonly Entry[]): string {
-  const rows = entries.flatMap(({ name, reduced }) =>
-    reduced
-      ? [
-          [
-            `\`${name}\``,
-            described(system, reduced.configuration),
-            reduced.safe.join(', ') ||
-              (reduced.undecided.length > 0 ? 'none' : 'nothing is left to take away'),
-            reduced.undecided.join(', ') || 'none',
-          ],
-        ]
-      : [],
-  );
+  const rows = entries.flatMap(({ name, reduced }) => {
+    if (!reduced) return [];
+    const { configuration, undecided } = reduced;
+    const safe = reduced.safe.join(', ') || (undecided.length > 0 ? 'none' : 'nothing is left to take away');
+    return [[`\`${name}\``, described(system, configuration), safe, undecided.join(', ') || 'none']];
+  });
   return table(['mutant', 'smallest configuration', 'safe with one less of', 'not decided'], rows);
 }
 

@@ -12,7 +12,7 @@ import {
   missingForSpin,
 } from '../../scripts/cross-check-runs.ts';
 
-const missing = await missingForSpin();
+const missing = missingForSpin();
 if (missing) process.stdout.write(`\nSKIPPED: the models are not compared with Spin, because ${missing}.\n`);
 
 const large = process.env['CROSS_CHECKS'] === 'large';
