@@ -62,10 +62,7 @@ export const TraceHeader = z
     { error: ({ code }) => (code === 'invalid_union' ? 'expected paxos, multi-paxos or raft' : undefined) },
   )
   .check(({ value, issues }) => {
-    if (issues.length > 0) return;
-    for (const { path, input, message } of headerProblems(value)) {
-      issues.push({ code: 'custom', path, input, message });
-    }
+    if (issues.length === 0) issues.push(...headerProblems(value));
   });
 export type TraceHeader = z.infer<typeof TraceHeader>;
 
@@ -79,48 +76,34 @@ export function proposersOf(header: TraceHeader): readonly ActorId[] {
   return header.system === 'paxos' ? header.proposers : header.leaders;
 }
 
-interface Problem {
-  readonly path: (string | number)[];
-  readonly input: unknown;
-  readonly message: string;
-}
-
-function* headerProblems(header: TraceHeader): Generator<Problem> {
+function headerProblems(header: TraceHeader) {
+  const { acceptors, quorums, tells = [], announcesTo, nodes } = header;
   const learners = learnersOf(header);
-  const all = [...header.acceptors, ...proposersOf(header), ...learners];
-  const strangers = (names: readonly ActorId[], among: readonly ActorId[]) =>
-    names.filter((name) => !among.includes(name));
-  const twice = all.find((name, at) => all.indexOf(name) !== at);
-  if (twice !== undefined)
-    yield { path: [], input: twice, message: 'expected each actor to have a name of its own' };
-  const wrong = header.quorums && quorumProblem(header.quorums, header.acceptors, false);
-  if (wrong)
-    yield {
-      ...wrong,
-      path: ['quorums', ...wrong.path],
-      message: wrong.message.replace(/ \(--allow-.*\)$/, ''),
-    };
-  const [unknown] = header.system === 'multi-paxos' ? strangers(header.first ?? [], header.acceptors) : [];
-  if (unknown !== undefined)
-    yield {
-      path: ['first'],
-      input: unknown,
-      message: `expected names among ${header.acceptors.join(', ')}`,
-    };
-  const [stranger] = strangers([...(header.tells ?? []), ...Object.keys(header.announcesTo)], learners);
-  if (stranger !== undefined)
-    yield {
-      path: ['tells'],
-      input: stranger,
-      message: `expected names among ${learners.join(', ') || 'no learners'}`,
-    };
-  const housed = Object.values(header.nodes ?? {}).flat();
-  const [homeless] = header.nodes ? [...strangers(all, housed), ...strangers(housed, all)] : [];
-  if (homeless !== undefined)
-    yield { path: ['nodes'], input: homeless, message: 'expected each actor in one node, and no others' };
-  const shared = housed.find((name, at) => housed.indexOf(name) !== at);
-  if (shared !== undefined)
-    yield { path: ['nodes'], input: shared, message: 'expected each actor in one node' };
+  const all = [...acceptors, ...proposersOf(header), ...learners];
+  const first = (header.system === 'multi-paxos' && header.first) || [];
+  const placed = nodes ? Object.values(nodes).flat() : all;
+  const outside = (names: readonly ActorId[], among: readonly ActorId[]) =>
+    names.find((name) => !among.includes(name));
+  const repeated = (names: readonly ActorId[]) => names.find((name, at) => names.indexOf(name) !== at);
+  const issue = (path: (string | number)[], input: unknown, message: string) =>
+    input === undefined ? [] : [{ code: 'custom' as const, path, input, message }];
+  const wrong = quorums && quorumProblem(quorums, acceptors, false);
+  const learning = [...tells, ...Object.keys(announcesTo)];
+  const misplaced = outside(all, placed) ?? outside(placed, all);
+  return [
+    ...issue([], repeated(all), 'expected each actor to have a name of its own'),
+    ...(wrong
+      ? issue(['quorums', ...wrong.path], wrong.input, wrong.message.replace(/ \(--allow-.*\)$/, ''))
+      : []),
+    ...issue(['first'], outside(first, acceptors), `expected names among ${acceptors.join(', ')}`),
+    ...issue(
+      ['tells'],
+      outside(learning, learners),
+      `expected names among ${learners.join(', ') || 'no learners'}`,
+    ),
+    ...issue(['nodes'], misplaced, 'expected each actor in one node, and no others'),
+    ...issue(['nodes'], nodes && repeated(placed), 'expected each actor in one node'),
+  ];
 }
 
 /** Some fields of a state, by name. */

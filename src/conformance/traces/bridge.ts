@@ -8,10 +8,10 @@ import type { ActorId } from '../../../spec/index.ts';
 import { groupBy } from '../../collections.ts';
 import type { TraceMessage } from '../../systems/trace-format.ts';
 import type { TraceBounds } from './bounds.ts';
-import type { Explainer, Local, SentMessages } from './explainer.ts';
+import { type Explanation, explainerOf, type Local, type SentMessages } from './explainer.ts';
 import { keyOf, Network, type Sent } from './network.ts';
 import type { AnyMessage, Event, Participants } from './participants.ts';
-import { explainersOf, gap, type Line, type Plan, Run, type RunState, type Stuck } from './run.ts';
+import { gap, type Line, type Plan, Run, type RunState, type Stuck } from './run.ts';
 
 /** The lines of a trace that are kept, in their order, and the state of the run before them. */
 export interface Kept {
@@ -55,7 +55,6 @@ export class BridgeSearch {
   private readonly kept: Kept;
   private readonly target: Line;
   private readonly bounds: TraceBounds;
-  private readonly explainers: ReadonlyMap<ActorId, Explainer>;
   private readonly lines: ReadonlyMap<ActorId, Line[]>;
   private attempts = 0;
   /** The recorded messages, by their keys. */
@@ -67,7 +66,6 @@ export class BridgeSearch {
     this.kept = kept;
     this.target = target;
     this.bounds = bounds;
-    this.explainers = explainersOf(participants);
     this.lines = groupBy(kept.lines, ({ entry }) => entry.actor);
     const values = new Set<string>();
     for (const { entry } of kept.lines) {
@@ -127,9 +125,9 @@ export class BridgeSearch {
 
   /** The actors that need one more step: one whose line is refused, or those that have not sent a message that others wait for. */
   private causesOf(run: Run, actor: ActorId, seen = new Set<string>()): Cause[] {
-    const node = this.participants.byName.get(actor)?.node ?? actor;
-    const stuck = run.stuckAt(node);
-    const why = stuck?.why ?? run.hiddenWaitsAt(node);
+    const node = run.nodeOf(actor);
+    const stuck = run.stuckAt(actor);
+    const why = stuck?.why ?? run.hiddenWaitsAt(actor);
     if (!why || seen.has(node)) return [];
     seen.add(node);
     if (!('waitsFor' in why)) {
@@ -147,7 +145,7 @@ export class BridgeSearch {
     { actor, needs, line }: Cause,
     guessing: boolean,
   ): Generator<Candidate> {
-    const explainer = this.explainers.get(actor) as Explainer;
+    const explainer = explainerOf(this.participants, actor);
     const before = this.alone(actor, plan);
     const least = needs === undefined ? 0 : before.reach;
     const events = this.eventsOf(actor, run, guessing);
@@ -180,7 +178,7 @@ export class BridgeSearch {
 
   /** The progress of an actor with a plan if it can receive any recorded message. */
   private alone(actor: ActorId, plan: Plan) {
-    const explainer = this.explainers.get(actor) as Explainer;
+    const explainer = explainerOf(this.participants, actor);
     const { base } = this.kept;
     const first = base.done.get(actor) as number;
     let local = base.locals.get(actor) as Local;
@@ -188,27 +186,24 @@ export class BridgeSearch {
     const sentMessages = anything(base.network, sent);
     const places: { ordinal: number; at: number; local: Local }[] = [];
     const lines = (this.lines.get(actor) ?? []).filter(({ ordinal }) => ordinal >= first);
-    let skipped = base.taken.get(actor) ?? 0;
     let reach = first;
-    for (const line of [...lines, undefined]) {
-      const steps = plan.get(gap(actor, reach)) ?? [];
-      let failed = false;
-      for (let at = skipped; at <= steps.length; at++) {
-        places.push({ ordinal: reach, at, local });
-        const event = steps[at];
-        const explanation = event && explainer.hidden(local, event, sentMessages);
-        if (!explanation) continue;
-        failed ||= !('local' in explanation);
-        if (!('local' in explanation)) break;
-        local = explanation.local;
-        sent.push(...explanation.release);
-      }
-      skipped = 0;
-      if (failed || !line) break;
-      const explanation = explainer.line(local, line.entry, sentMessages);
-      if (!('local' in explanation)) break;
+    const take = (explanation: Explanation) => {
+      if (!('local' in explanation)) return false;
       local = explanation.local;
       sent.push(...explanation.release);
+      return true;
+    };
+    const takeHidden = (steps: readonly Event[]) => {
+      for (let at = reach === first ? (base.taken.get(actor) ?? 0) : 0; at <= steps.length; at++) {
+        places.push({ ordinal: reach, at, local });
+        const event = steps[at];
+        if (event && !take(explainer.hidden(local, event, sentMessages))) return false;
+      }
+      return true;
+    };
+    while (takeHidden(plan.get(gap(actor, reach)) ?? [])) {
+      const line = lines[reach - first];
+      if (!line || !take(explainer.line(local, line.entry, sentMessages))) break;
       reach += 1;
     }
     return { first, places, reach, sends: new Set(sent.map(({ key }) => key)) };
@@ -251,7 +246,8 @@ export class BridgeSearch {
   /** Messages that an actor could have sent in one hidden step from any of its states. */
   private guesses(run: Run): AnyMessage[] {
     const found = new Map<string, AnyMessage>();
-    for (const [actor, explainer] of this.explainers) {
+    for (const actor of this.participants.byName.keys()) {
+      const explainer = explainerOf(this.participants, actor);
       const events = this.eventsOf(actor, run, false);
       const { places } = this.alone(actor, new Map());
       for (const { local } of places) {

@@ -1,4 +1,3 @@
-import { withoutUndefined } from '../../collections.ts';
 import { countOf } from '../../words.ts';
 import { DEFAULT_BOUNDS, type TraceBounds } from './bounds.ts';
 import { BridgeSearch, type Kept, runOf } from './bridge.ts';
@@ -6,9 +5,10 @@ import { type Contradiction, ContradictionChecker } from './contradictions.ts';
 import { allowedSteps, describeHidden, describeLine, reasonOf } from './describe.ts';
 import { eventOf } from './explainer.ts';
 import { keyOf, Network } from './network.ts';
-import type { Participant, Participants } from './participants.ts';
+import type { Participants } from './participants.ts';
 import type { TraceReport } from './report.ts';
 import { initialRun, type Line, type Plan, Run, type RunStep, type Stuck } from './run.ts';
+import { rootCause, withVerdict } from './verdict.ts';
 
 /** Lines that are kept, so that hidden steps can be added before them. */
 const HISTORY = 400;
@@ -36,7 +36,7 @@ export class TraceChecker {
   private refusal: Refusal | undefined;
   /** The message that the refused line waits for, which may be recorded later on. */
   private wanted: { readonly from: string; readonly key: string } | undefined;
-  private readonly hidden: TraceReport['bridged'] = { steps: 0, first: [] };
+  private readonly bridged: TraceReport['bridged'] = { steps: 0, first: [] };
 
   constructor(participants: Participants, bounds: Partial<TraceBounds> = {}) {
     this.participants = participants;
@@ -88,25 +88,15 @@ export class TraceChecker {
       if (this.bounds.bridge > 0) this.explain();
     }
     for (const taken of this.run.trail ?? []) this.finalize(taken);
-    const { found: contradictions } = this.contradictions;
-    const { refusal, hidden, bounds, lines } = this;
+    const { refusal, bridged, bounds, lines } = this;
+    const { system } = this.participants.header;
+    const { found, forgotten } = this.contradictions;
+    const contradictions = found.map((each) => ({ ...each, place: this.places.get(each) ?? '' }));
     const explained = [...this.run.done.values()].reduce((sum, each) => sum + each, 0);
-    return {
-      format: 'synod-trace-report/1',
-      system: this.participants.header.system,
-      verdict:
-        contradictions.length > 0 || (refusal && refusal.bound === undefined)
-          ? 'violated'
-          : refusal || this.contradictions.forgotten || stopped !== undefined
-            ? 'incomplete'
-            : 'holds',
-      lines,
-      explained,
-      bounds,
-      bridged: hidden,
-      ...withoutUndefined({ refusal, stopped }),
-      contradictions: contradictions.map((each) => ({ ...each, place: this.places.get(each) ?? '' })),
-    };
+    return withVerdict(
+      { system, lines, explained, bounds, bridged, refusal, stopped, contradictions },
+      forgotten,
+    );
   }
 
   /** Feeds the kept lines that the run has not had. */
@@ -130,7 +120,7 @@ export class TraceChecker {
 
   private stuck(): Stuck | undefined {
     const { front } = this.run;
-    return front && this.run.stuckAt(this.participantOf(front).node);
+    return front && this.run.stuckAt(front.entry.actor);
   }
 
   /** Whether the first unexplained line is refused, whatever other actors do. */
@@ -151,7 +141,9 @@ export class TraceChecker {
         return;
       }
     }
-    const root = this.rootOf(stuck);
+    const root = rootCause(stuck, ({ why }) =>
+      'waitsFor' in why ? this.run.stuckAt(why.waitsFor.message.from) : undefined,
+    );
     this.refusal = {
       place: stuck.line.place,
       line: stuck.line.number,
@@ -165,22 +157,6 @@ export class TraceChecker {
       const { key, message } = root.why.waitsFor;
       this.wanted = { from: message.from, key };
     }
-  }
-
-  /** The cause of a stuck line: the last in a chain of lines that wait for one another's messages. */
-  private rootOf(stuck: Stuck): Stuck {
-    const seen = new Set([stuck]);
-    let root = stuck;
-    while ('waitsFor' in root.why) {
-      const sender = this.participants.byName.get(root.why.waitsFor.message.from) as Participant;
-      const next = this.run.stuckAt(sender.node);
-      if (!next) break;
-      // In a cycle, no line is the cause of the others.
-      if (seen.has(next)) return stuck;
-      seen.add(next);
-      root = next;
-    }
-    return root;
   }
 
   /** The bound that may be too small to explain a line, if there is one. */
@@ -217,33 +193,26 @@ export class TraceChecker {
   private forget(): void {
     const trail = this.run.trail ?? [];
     const gone = new Set<Line>();
-    let count = 0;
-    while (gone.size < HISTORY && count < trail.length) {
-      const taken = trail[count] as (typeof trail)[number];
+    while (gone.size < HISTORY && trail.length > 0) {
+      const taken = trail.shift() as RunStep;
       this.finalize(taken);
       if ('line' in taken) gone.add(taken.line);
-      count += 1;
     }
-    trail.splice(0, count);
     this.kept = this.kept.filter((line) => !gone.has(line));
   }
 
   /** Moves a step to the run before the kept lines. */
   private finalize(taken: RunStep): void {
     const { actor } = taken;
-    const { participants, base, hidden } = this;
+    const { participants, base, bridged } = this;
     if ('hidden' in taken) {
-      hidden.steps += 1;
+      bridged.steps += 1;
       const ordinal = base.done.get(actor) as number;
       const next = this.kept.find((line) => line.entry.actor === actor && line.ordinal === ordinal);
       const step = describeHidden(participants, base, actor, taken.hidden);
-      if (hidden.first.length < MOST_SHOWN)
-        hidden.first.push({ actor, beforeLine: next?.place ?? 'the end', step });
+      if (bridged.first.length < MOST_SHOWN)
+        bridged.first.push({ actor, beforeLine: next?.place ?? 'the end', step });
     }
     base.repeat(taken);
-  }
-
-  private participantOf({ entry }: Line): Participant {
-    return this.participants.byName.get(entry.actor) as Participant;
   }
 }

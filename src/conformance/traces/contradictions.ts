@@ -1,6 +1,8 @@
 import { type ActorId, includesQuorum, type QuorumSystem, showBallot } from '../../../spec/index.ts';
+import { getOrAdd } from '../../collections.ts';
 import type { TraceMessage } from '../../systems/trace-format.ts';
 import { weight } from './network.ts';
+import type { TraceReport } from './report.ts';
 
 /** The votes for a proposal. */
 interface Votes {
@@ -23,11 +25,7 @@ interface Instance {
 const NONE: readonly never[] = [];
 
 /** A requirement that the lines of a trace contradict, whether or not a run explains them. */
-export interface Contradiction {
-  readonly property: 'agreement' | 'learned-is-chosen';
-  readonly line: number;
-  readonly facts: string;
-}
+export type Contradiction = Omit<TraceReport['contradictions'][number], 'place'>;
 
 /** Finds contradictions among the votes and the learned values of a trace, independently of the states of its actors. */
 export class ContradictionChecker {
@@ -125,11 +123,12 @@ export class ContradictionChecker {
   }
 
   private instance(slot: number): Instance {
-    const known = this.instances.get(slot);
-    if (known) return known;
-    const instance: Instance = { votes: new Map(), chosen: NONE, learned: NONE, weight: 0 };
-    this.instances.set(slot, instance);
-    return instance;
+    return getOrAdd(this.instances, slot, () => ({
+      votes: new Map(),
+      chosen: NONE,
+      learned: NONE,
+      weight: 0,
+    }));
   }
 }
 

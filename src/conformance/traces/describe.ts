@@ -1,11 +1,10 @@
 /** Descriptions of the lines of a trace, and of the reason why one is refused. */
 
 import type { TraceLine, TraceMessage } from '../../systems/trace-format.ts';
-import { complete, type Explainer, eventOf, type Local } from './explainer.ts';
+import { complete, eventOf, explainerOf, type Local } from './explainer.ts';
 import { keyOf } from './network.ts';
 import type { Event, Participant, Participants } from './participants.ts';
-import type { Stuck } from './run.ts';
-import { explainersOf, type RunState } from './run.ts';
+import type { RunState, Stuck } from './run.ts';
 
 /** Describes a line. */
 export function describeLine(participants: Participants, line: TraceLine): string {
@@ -77,14 +76,13 @@ export function allowedSteps(participants: Participants, run: RunState, { why, l
   const participant = participants.byName.get(actor) as Participant;
   const local = run.locals.get(actor) as Local;
   if (!('waitsFor' in why)) {
-    const event = eventOf(line.entry);
-    const taken =
-      event && !local.down && why.instead !== undefined
-        ? `${participants.describe(participant, local.state, event)}: `
-        : '';
-    return why.instead === undefined ? [] : [`${taken}${why.instead}`];
+    if (why.instead === undefined) return [];
+    const event = local.down ? undefined : eventOf(line.entry);
+    return [
+      event ? `${participants.describe(participant, local.state, event)}: ${why.instead}` : why.instead,
+    ];
   }
-  const explainer = explainersOf(participants).get(actor) as Explainer;
+  const explainer = explainerOf(participants, actor);
   const found: string[] = [];
   const seen = new Set<string>();
   for (const message of run.network.receivable(actor)) {

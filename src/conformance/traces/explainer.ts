@@ -82,7 +82,7 @@ export const eventOf = memoize((line: TraceLine): Event | undefined => {
 const FROM_CLIENTS: readonly string[] = ['request', 'read'];
 
 /** Explains the lines of one actor by steps of its role. */
-export class Explainer {
+class Explainer {
   private readonly participant: Participant;
   private readonly reportsWrites: boolean;
   private readonly participants: Participants['byName'];
@@ -121,8 +121,7 @@ export class Explainer {
   hidden(local: Local, event: Event, sentMessages: SentMessages): Explanation {
     if (event.type === 'restart') return this.restarted(local, undefined);
     if (local.down) return { because: 'it has crashed', instead: 'that it restarts' };
-    const last = local.unwritten.at(-1);
-    if (event.type === 'write') return last ? this.written(local, undefined) : { local, release: [] };
+    if (event.type === 'write') return this.written(local, undefined);
     return this.missing(event, sentMessages) ?? this.afterStep(local, event, undefined);
   }
 
@@ -138,15 +137,10 @@ export class Explainer {
     const after = this.afterStep(local, event, reported);
     if (!('local' in after)) return after;
     const { persisted } = line as { persisted?: State };
-    const written = persisted ? this.written(after.local, persisted) : undefined;
-    if (written && !('local' in written)) return written;
-    const { local: known, release } = written ?? after;
-    return (
-      this.differs(known.state, line.state) ?? {
-        local: known,
-        release: written ? [...after.release, ...release] : release,
-      }
-    );
+    const written = persisted ? this.written(after.local, persisted) : { ...after, release: [] };
+    if (!('local' in written)) return written;
+    const release = [...after.release, ...written.release];
+    return this.differs(written.local.state, line.state) ?? { local: written.local, release };
   }
 
   /** The reason why a message cannot be received, or not yet. */
@@ -191,16 +185,15 @@ export class Explainer {
     const { unwritten, disk } = local;
     if (unwritten.length === 0 && canonical(durable) === canonical(disk))
       return { local: { ...local, state }, release: messages };
-    const [waiting, release] = this.byWrite(messages);
+    const waiting = messages.filter(({ message }) => this.waitsForWrite(message));
+    const release = messages.filter((each) => !waiting.includes(each));
     return { local: { ...local, state, unwritten: [...unwritten, { durable, messages: waiting }] }, release };
   }
 
-  /** The messages that wait for a write, and the others: a learner may lose its values in a crash, unless others have truncated theirs. */
-  private byWrite(messages: readonly Sent[]): readonly [Sent[], Sent[]] {
+  /** A learner may lose its values in a crash, unless others have truncated theirs. */
+  private waitsForWrite({ type }: AnyMessage): boolean {
     const learns = this.participant.role === 'learner' || this.participant.role === 'replica';
-    const waits = ({ message }: Sent) =>
-      !learns || message.type === 'truncated' || message.type === 'snapshot';
-    return [messages.filter(waits), messages.filter((each) => !waits(each))];
+    return !learns || type === 'truncated' || type === 'snapshot';
   }
 
   /** A write of the durable part of the state, after the last step with these fields. */
@@ -251,27 +244,15 @@ export class Explainer {
     if (message.type !== 'snapshot') return undefined;
     const { applied: last, machine, sessions } = state;
     const { changes } = changesUpTo(state as unknown as ReplicaState);
-    const same =
-      canonical({ last, machine, sessions, changes: changes ?? [] }) ===
-      canonical({
-        last: message.last,
-        machine: message.machine,
-        sessions: message.sessions,
-        changes: message.changes ?? [],
-      });
-    return same && canonical(disk['applied']) === canonical(last)
-      ? ({ ...message, to } as AnyMessage)
-      : undefined;
+    const current = { ...message, last, machine, sessions, changes: changes ?? [] };
+    const isCurrent = canonical(current) === canonical({ ...message, changes: message.changes ?? [] });
+    return isCurrent && disk['applied'] === last ? ({ ...message, to } as AnyMessage) : undefined;
   }
 
-  private restarted(local: Local, reported: State | undefined): Explained | Refused {
-    const { participant } = this;
-    const state = participant.restart(local.disk);
+  private restarted({ disk }: Local, reported: State | undefined): Explained | Refused {
+    const state = this.participant.restart(disk);
     return (
-      this.differs(state, reported) ?? {
-        local: { state, disk: local.disk, unwritten: [], down: false },
-        release: [],
-      }
+      this.differs(state, reported) ?? { local: { state, disk, unwritten: [], down: false }, release: [] }
     );
   }
 
@@ -309,6 +290,14 @@ export class Explainer {
     return value === undefined ? { local, release: [] } : this.learned(local, value, slot);
   }
 }
+
+const explainersOf = memoize(
+  (participants: Participants) =>
+    new Map([...participants.byName].map(([actor, each]) => [actor, new Explainer(each, participants)])),
+);
+
+export const explainerOf = (participants: Participants, actor: ActorId) =>
+  explainersOf(participants).get(actor) as Explainer;
 
 const FORGOTTEN = Symbol('forgotten');
 

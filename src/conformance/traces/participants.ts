@@ -68,13 +68,8 @@ export function participantsOf(header: TraceHeader): Participants {
     Object.entries(header.nodes ?? {}).flatMap(([node, actors]) => actors.map((id) => [id, node])),
   );
   const byName = new Map<ActorId, Participant>();
-  const add = <C extends Identity, S extends object, E>(
-    ids: readonly ActorId[],
-    role: Role<C, S, E, never>,
-    context: (id: ActorId) => C,
-  ) => {
-    for (const id of ids)
-      byName.set(id, participant(role as unknown as AnyRole, context(id), nodes.get(id) ?? id));
+  const add = <C extends Identity>(ids: readonly ActorId[], role: object, context: (id: ActorId) => C) => {
+    for (const id of ids) byName.set(id, participant(role as AnyRole, context(id), nodes.get(id) ?? id));
   };
   const learners = learnersOf(header);
   const { acceptors, nacks } = header;
@@ -82,23 +77,19 @@ export function participantsOf(header: TraceHeader): Participants {
   const announces = (id: ActorId) =>
     Object.hasOwn(header.announcesTo, id) ? (header.announcesTo[id] ?? []) : [];
   if (header.system === 'paxos') {
-    add(proposersOf(header), proposer as never, (id) => ({ id, acceptors, quorums }));
-    add(acceptors, acceptor as never, (id) => ({ id, tells, nacks }));
-    add(learners, learner as never, (id) => ({ id, quorums, announcesTo: announces(id) }));
+    add(proposersOf(header), proposer, (id) => ({ id, acceptors, quorums }));
+    add(acceptors, acceptor, (id) => ({ id, tells, nacks }));
+    add(learners, learner, (id) => ({ id, quorums, announcesTo: announces(id) }));
   } else {
-    const { window, replies, changesAfter } = header;
+    const { window, replies, changesAfter, election } = header;
     const replica = replicaOf(MACHINES[header.machine] as StateMachine);
-    const { election } = header;
-    add(proposersOf(header), leader as never, (id) => {
+    add(proposersOf(header), leader, (id) => {
       const peers = header.leaders.filter((other) => other !== id);
       const follows = election && { ...election, peers };
-      return {
-        ...{ id, acceptors: first, quorums, changesAfter },
-        ...{ replicas: learners, window, election: follows },
-      };
+      return { id, acceptors: first, quorums, changesAfter, replicas: learners, window, election: follows };
     });
-    add(acceptors, logAcceptor as never, (id) => ({ id, tells, nacks }));
-    add(learners, replica as never, (id) => {
+    add(acceptors, logAcceptor, (id) => ({ id, tells, nacks }));
+    add(learners, replica, (id) => {
       const peers = learners.filter((other) => other !== id);
       return { id, quorums, changesAfter, announcesTo: announces(id), replies, peers, acceptors };
     });
@@ -133,25 +124,21 @@ const textOf = memoize<Event, string>(canonical);
 
 function participant(role: AnyRole, context: Identity, node: string): Participant {
   // An outcome holds the next state, which holds its own outcomes: all are released with the state that they begin from.
-  const outcomes = new WeakMap<State, Map<string, Outcome<State, AnyMessage>>>();
-  const outcomesIn = (state: State) => {
-    const known = outcomes.get(state);
-    if (known && known.size < MOST_TRANSITIONS) return known;
-    const empty = new Map<string, Outcome<State, AnyMessage>>();
-    outcomes.set(state, empty);
-    return empty;
-  };
+  const outcomesIn = memoize((_: State) => new Map<string, Outcome<State, AnyMessage>>());
   return {
     actor: context.id,
     node,
     role: role.name,
     initial: role.initial,
-    transition: (state, event) =>
-      getOrAdd(outcomesIn(state), textOf(event), () => {
+    transition(state, event) {
+      const outcomes = outcomesIn(state);
+      if (outcomes.size >= MOST_TRANSITIONS) outcomes.clear();
+      return getOrAdd(outcomes, textOf(event), () => {
         const next = step(role, context, state, event);
         // An unchanged state remains the same object, by which its outcomes are found.
         return next.rule === null ? { ...next, state } : next;
-      }),
+      });
+    },
     restart: (durable) => restart(role, { ...role.initial, ...durable }),
     durable: (state) => durablePart(role, state),
   };

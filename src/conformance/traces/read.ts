@@ -1,3 +1,4 @@
+import type { z } from 'zod';
 import { canonical } from '../../../model-check/index.ts';
 import type { ActorId } from '../../../spec/index.ts';
 import { InputError, parseInput, preview, within } from '../../input-error.ts';
@@ -8,22 +9,11 @@ import { mapped, type TraceMapping } from './mapping.ts';
 import { type Participants, participantsOf } from './participants.ts';
 import type { Line } from './run.ts';
 
-/** The header of a trace. @throws InputError if it is none */
-export const headerFrom = (value: unknown, place: string) => parseInput(TraceHeader, value, within(place));
-
 /** A line of a trace, as a line of one of these participants. @throws InputError if it is none */
 export function lineFrom(value: unknown, place: string, participants: Participants): TraceLine {
   const schema = participants.header.system === 'paxos' ? PaxosTraceLine : LogTraceLine;
-  const line: TraceLine = withoutOverflow(() => parseInput(schema, value, within(place)), place);
-  const problem = problemIn(line, participants);
-  if (problem)
-    throw new InputError(`${within(place)(problem.path)}: ${preview(problem.value)}: ${problem.expected}`);
-  return line;
-}
-
-function withoutOverflow<T>(parse: () => T, place: string): T {
   try {
-    return parse();
+    return checkRole(parseInput(schema, value, within(place)), place, participants);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new InputError(`${place}: nested too deeply: expected a line of a trace`);
@@ -42,34 +32,25 @@ const ROLES_OF: Readonly<Record<string, readonly string[]>> = {
   applied: ['replica'],
 };
 
-/** The problem of a line with a step that its role does not have, or with a wrong field. */
-function problemIn(line: TraceLine, { byName }: Participants) {
+/** @throws InputError if the role of the actor does not have this event, or these fields */
+function checkRole(line: TraceLine, place: string, { byName }: Participants): TraceLine {
   const role = byName.get(line.actor)?.role;
-  const problem = (path: string[], value: unknown, expected: string) => ({ path, value, expected });
-  if (role === undefined)
-    return problem(['actor'], line.actor, `expected one of ${[...byName.keys()].join(', ')}`);
+  const wrong = (field: string, expected: string) =>
+    new InputError(`${place}: ${field}: ${preview(line[field as keyof TraceLine])}: ${expected}`);
+  if (role === undefined) throw wrong('actor', `expected one of ${[...byName.keys()].join(', ')}`);
   const roles = ROLES_OF[line.event];
   if (roles && !roles.includes(role))
-    return problem(
-      ['event'],
-      line.event,
-      `${line.actor} is ${an(role)}: expected this of ${roles.map(an).join(' or ')}`,
-    );
+    throw wrong('event', `${line.actor} is ${an(role)}: expected this of ${roles.map(an).join(' or ')}`);
   if (line.event === 'timed-out' && (role === 'proposer') !== (line.value !== undefined))
-    return problem(
-      ['value'],
-      line.value,
+    throw wrong(
+      'value',
       role === 'proposer'
         ? 'expected the value that it would like to have chosen'
         : 'expected none of a leader',
     );
   if (line.event === 'learned' && (role === 'replica') !== (line.slot !== undefined))
-    return problem(
-      ['slot'],
-      line.slot,
-      role === 'replica' ? 'expected a slot' : 'expected none of a learner',
-    );
-  return undefined;
+    throw wrong('slot', role === 'replica' ? 'expected a slot' : 'expected none of a learner');
+  return line;
 }
 
 const an = (role: string) => (role === 'acceptor' ? `an ${role}` : `a ${role}`);
@@ -92,7 +73,7 @@ export async function sourcesOf(paths: readonly string[], mapping?: TraceMapping
   const sources: Source[] = [];
   for (const path of paths) {
     const place = nameOf(path);
-    const rest = valuesOf(path, mapping, `${place}: `);
+    const rest = valuesOf(path, mapping);
     const first = await rest.next();
     if (first.done) throw new InputError(`${place}: is empty: expected the header of a trace`);
     sources.push({ place, first: first.value, rest });
@@ -101,10 +82,11 @@ export async function sourcesOf(paths: readonly string[], mapping?: TraceMapping
 }
 
 /** The lines of one file as JSON, translated by a mapping if there is one. */
-async function* valuesOf(path: string, mapping: TraceMapping | undefined, prefix: string) {
-  if (mapping) yield { place: `${prefix}header of the mapping`, value: mapping.header as unknown };
+async function* valuesOf(path: string, mapping: TraceMapping | undefined) {
+  const name = nameOf(path);
+  if (mapping) yield { place: `${name}: header of the mapping`, value: mapping.header as unknown };
   for await (const { number, text } of linesOf(path, 'a trace file')) {
-    const place = `${prefix}line ${number}`;
+    const place = `${name}: line ${number}`;
     const value = parseJson(text, place);
     const becomes = mapping ? mapped(mapping, value) : value;
     if (becomes === undefined)
@@ -114,27 +96,23 @@ async function* valuesOf(path: string, mapping: TraceMapping | undefined, prefix
   }
 }
 
-/** An open trace: its actors, and its lines. */
-export interface OpenTrace {
-  readonly participants: Participants;
-  readonly lines: AsyncGenerator<Line>;
-}
-
 /**
  * Opens a trace: one file, or one for each process. Several files are merged by the times of their lines, where all have one, and else
  * in turns.
  *
  * @throws InputError naming the line, its value and the expected one; so does reading the lines
  */
-export function openTrace(sources: readonly Source[]): OpenTrace {
-  const participants = participantsOf(commonHeader(sources, headerFrom));
+export function openTrace(sources: readonly Source[]) {
+  const participants = participantsOf(commonHeader(sources, TraceHeader));
   const lines = merged(sources, ({ place, value }) => lineFrom(value, place, participants), 2);
   return { participants, lines };
 }
 
 /** The header that all files begin with. */
-export function commonHeader<H>(sources: readonly Source[], read: (value: unknown, place: string) => H): H {
-  const [header, ...others] = sources.map(({ first }) => read(first.value, first.place));
+export function commonHeader<H>(sources: readonly Source[], schema: z.ZodType<H>): H {
+  const [header, ...others] = sources.map(({ first }) =>
+    parseInput(schema, first.value, within(first.place)),
+  );
   const other = others.findIndex((each) => canonical(each) !== canonical(header));
   if (other >= 0)
     throw new InputError(

@@ -1,11 +1,11 @@
 /** A run of the specification that explains the lines of a trace so far. */
 import type { ActorId } from '../../../spec/index.ts';
-import { getOrAdd, memoize } from '../../collections.ts';
+import { getOrAdd } from '../../collections.ts';
 import type { TraceLine } from '../../systems/trace-format.ts';
 import {
   type Explained,
-  Explainer,
   type Explanation,
+  explainerOf,
   initialLocal,
   type Local,
   type Refused,
@@ -64,7 +64,6 @@ export class Run implements RunState {
   /** The number of the last line that was fed; 0 if none. */
   fed = 0;
   private readonly participants: Participants;
-  private readonly explainers: ReadonlyMap<ActorId, Explainer>;
   private readonly plan: Plan;
   /** The lines that are not explained yet, by node. */
   private readonly queues = new Map<string, Line[]>();
@@ -73,9 +72,8 @@ export class Run implements RunState {
   private readonly causes = new Map<string, Stuck>();
   /** The messages that hidden steps wait for, by node. */
   private readonly hiddenWaits = new Map<string, Waiting>();
-  /** In the order of the files; explained lines are removed from the beginning. */
-  private readonly open: Line[] = [];
-  private readonly explained = new Set<Line>();
+  /** The lines that are not explained yet, in the order of the files. */
+  private readonly open = new Set<Line>();
 
   constructor(participants: Participants, from: RunState, plan: Plan = new Map(), keepsTrail = false) {
     this.participants = participants;
@@ -85,18 +83,16 @@ export class Run implements RunState {
     this.taken = new Map(from.taken);
     this.plan = plan;
     this.trail = keepsTrail ? [] : undefined;
-    this.explainers = explainersOf(participants);
   }
 
   /** Adds the next line, and explains all lines that can now be explained. */
   feed(line: Line): void {
-    const { node } = this.participants.byName.get(line.entry.actor) as Participant;
+    const node = this.nodeOf(line.entry.actor);
     this.fed = line.number;
-    this.open.push(line);
+    this.open.add(line);
     const queue = getOrAdd(this.queues, node, () => []);
     queue.push(line);
     if (queue.length === 1) this.advance([node]);
-    this.forget();
   }
 
   /** Takes the hidden steps before the first line. */
@@ -113,21 +109,25 @@ export class Run implements RunState {
 
   /** The first line that is not explained. */
   get front(): Line | undefined {
-    return this.open[0];
+    return this.open.values().next().value;
   }
 
-  /** The first line of a node that cannot be explained yet, if there is one. */
-  stuckAt(node: string): Stuck | undefined {
-    return this.causes.get(node);
+  /** The first line of an actor's node that cannot be explained yet, if there is one. */
+  stuckAt(actor: ActorId): Stuck | undefined {
+    return this.causes.get(this.nodeOf(actor));
   }
 
-  /** The message that a hidden step of a node waits for, if one does. */
-  hiddenWaitsAt(node: string): Waiting | undefined {
-    return this.hiddenWaits.get(node);
+  /** The message that a hidden step of an actor's node waits for, if one does. */
+  hiddenWaitsAt(actor: ActorId): Waiting | undefined {
+    return this.hiddenWaits.get(this.nodeOf(actor));
+  }
+
+  nodeOf(actor: ActorId): string {
+    return this.participants.byName.get(actor)?.node ?? actor;
   }
 
   private explain(step: RunStep): Explanation {
-    const explainer = this.explainers.get(step.actor) as Explainer;
+    const explainer = explainerOf(this.participants, step.actor);
     const local = this.locals.get(step.actor) as Local;
     return 'line' in step
       ? explainer.line(local, step.line.entry, this.network)
@@ -163,7 +163,7 @@ export class Run implements RunState {
       return false;
     }
     this.queues.get(node)?.shift();
-    this.explained.add(line);
+    this.open.delete(line);
     this.record({ actor, line }, explanation, woken);
     return true;
   }
@@ -204,14 +204,4 @@ export class Run implements RunState {
   private waitFor(key: string, node: string): void {
     getOrAdd(this.waiting, key, () => new Set<string>()).add(node);
   }
-
-  private forget(): void {
-    while (this.open[0] && this.explained.delete(this.open[0])) this.open.shift();
-  }
 }
-
-/** The explainers of the actors of a trace. */
-export const explainersOf = memoize(
-  (participants: Participants): ReadonlyMap<ActorId, Explainer> =>
-    new Map([...participants.byName].map(([actor, each]) => [actor, new Explainer(each, participants)])),
-);

@@ -1,11 +1,10 @@
 /** Traces of random walks of the checker: runs of our roles, or of mutants, within bounds. */
-import { type LocalStep, recordedWalks, type WalkedStep } from '../../../model-check/internal.ts';
+
+import { recordedWalks, type WalkedStep } from '../../../model-check/internal.ts';
 import { announcesTo } from '../../../spec/configuration.ts';
 import {
   type ActorId,
-  type LogMessage,
   logTopologyOf,
-  type Message,
   MultiPaxosConfiguration,
   PaxosConfiguration,
   topologyOf,
@@ -20,8 +19,8 @@ import {
   type TraceLine,
 } from '../../systems/trace-format.ts';
 import { lineOf, type RoleEvent } from '../../systems/trace-record.ts';
+import type { AnyMessage } from './participants.ts';
 
-type AnyMessage = Message | LogMessage;
 type Step = WalkedStep<object, AnyMessage, { readonly type: string }>;
 
 /** The header of the traces of a configuration. */
@@ -57,20 +56,6 @@ function recipientsOf(
   return { tells, announcesTo: all.some(([, ids]) => ids.length > 0) ? Object.fromEntries(all) : {} };
 }
 
-/** The trace of a walk through a system: a line for each step of an actor of the header, which clients are not. */
-export function traceOf(header: TraceHeader, walk: readonly (readonly Step[])[]): TraceLine[] {
-  const actors = new Set([...header.acceptors, ...proposersOf(header), ...learnersOf(header)]);
-  return walk.flat().flatMap(({ step, added }) => {
-    const { actor, event, after }: LocalStep<object, AnyMessage, { readonly type: string }> = step;
-    if (!actors.has(actor)) return [];
-    return [
-      event.type === 'crash'
-        ? lineOf(actor, { type: 'restart' }, [], after.state)
-        : lineOf(actor, event as RoleEvent, added),
-    ];
-  });
-}
-
 /** The traces of numbered walks through a system, which may be a mutant of that configuration. */
 export function walkTraces(
   name: 'paxos' | 'multi-paxos',
@@ -80,8 +65,12 @@ export function walkTraces(
 ) {
   const header = headerOf(name, configuration);
   const walked = recordedWalks<object, AnyMessage, { readonly type: string }>(system, seed);
-  return {
-    header,
-    trace: (walk: number, steps: number): TraceLine[] => traceOf(header, walked(walk, steps)),
+  // Clients are not among the actors of a trace.
+  const actors = new Set([...header.acceptors, ...proposersOf(header), ...learnersOf(header)]);
+  const linesOf = ({ step: { actor, event, after }, added }: Step): TraceLine[] => {
+    if (!actors.has(actor)) return [];
+    if (event.type === 'crash') return [lineOf(actor, { type: 'restart' }, [], after.state)];
+    return [lineOf(actor, event as RoleEvent, added)];
   };
+  return { header, trace: (walk: number, steps: number) => walked(walk, steps).flat().flatMap(linesOf) };
 }

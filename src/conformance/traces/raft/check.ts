@@ -1,8 +1,9 @@
-import { withoutUndefined } from '../../../collections.ts';
+import { getOrAdd } from '../../../collections.ts';
 import type { TraceBounds } from '../bounds.ts';
 import type { Refused } from '../explainer.ts';
 import type { TraceReport } from '../report.ts';
 import type { Line } from '../run.ts';
+import { rootCause, withVerdict } from '../verdict.ts';
 import { describeEntry, showMessage } from './describe.ts';
 import type { Entry, Message } from './facts.ts';
 import type { Log } from './log.ts';
@@ -77,18 +78,17 @@ export class RaftTraceChecker {
     const first = this.firstWaiting();
     if (first && stopped === undefined) this.refuseWaiting(first);
     const { refusal, lines, explained, bounds } = this;
-    const undecided = refusal ? refusal.bound !== undefined : stopped !== undefined;
-    return {
-      format: 'synod-trace-report/1',
+    const bridged = { steps: 0, first: [] };
+    return withVerdict({
       system: 'raft',
-      verdict: undecided ? 'incomplete' : refusal ? 'violated' : 'holds',
       lines,
       explained,
       bounds,
-      bridged: { steps: 0, first: [] },
-      ...withoutUndefined({ refusal, stopped }),
+      bridged,
+      refusal,
+      stopped,
       contradictions: [],
-    };
+    });
   }
 
   /** Explains lines of one server, and then those of others that have waited for its messages. */
@@ -119,8 +119,9 @@ export class RaftTraceChecker {
 
   private take(line: Line<Entry>): void {
     const { actor, facts } = line.entry;
-    const server = this.servers.get(actor) ?? newServer(actor, this.log, this.writesFirst, this.cluster);
-    this.servers.set(actor, server);
+    const server = getOrAdd(this.servers, actor, () =>
+      newServer(actor, this.log, this.writesFirst, this.cluster),
+    );
     for (const fact of facts) {
       const refused = fact.type === 'receive' ? this.receive(server, fact.text) : take(server, fact);
       if (refused) {
@@ -161,7 +162,8 @@ export class RaftTraceChecker {
 
   /** Refuses a line that waits for a message, or the one for which its sender waits itself. */
   private refuseWaiting(first: Line<Entry>): void {
-    const { lines, message, text } = this.causeOf(this.waiting.get(first.entry.actor) as Waiting);
+    const waiting = this.waiting.get(first.entry.actor) as Waiting;
+    const { lines, message, text } = rootCause(waiting, (each) => this.waiting.get(each.message.from));
     const nearest = this.network.nearest(message);
     this.refuse(lines[0] as Line<Entry>, {
       because: `${message.from} has not sent it ${showMessage(message)}`,
@@ -170,17 +172,5 @@ export class RaftTraceChecker {
     this.wanted = text;
     if (this.network.forgotten && this.refusal)
       this.refusal.bound = `the last ${this.bounds.remember} messages remembered (--remember)`;
-  }
-
-  /** The last in a chain of servers that wait for one another. In a cycle, none is the cause of the others. */
-  private causeOf(first: Waiting): Waiting {
-    const seen = new Set<Waiting>();
-    let cause = first;
-    for (let next: Waiting | undefined = first; next; next = this.waiting.get(next.message.from)) {
-      if (seen.has(next)) return first;
-      seen.add(next);
-      cause = next;
-    }
-    return cause;
   }
 }

@@ -5,14 +5,18 @@ import { Index, Term } from '../../../../spec/raft/log.ts';
 import type { Change, Configuration } from './configuration.ts';
 
 /** What a server says about itself. */
-export interface State {
-  readonly role: 'follower' | 'candidate' | 'leader';
-  readonly term: number;
+export const ReportedState = z.strictObject({
+  role: z.enum(['follower', 'candidate', 'leader']),
+  term: Term,
   /** The server that it has voted for in this term. */
-  readonly vote: string | null;
+  vote: ActorId.nullable(),
   /** The index of its last entry. */
-  readonly log: number;
-  readonly commit: number;
+  log: Index,
+  /** The index of the last entry that it knows to be committed. */
+  commit: Index,
+});
+
+export interface State extends Readonly<z.infer<typeof ReportedState>> {
   readonly configuration?: Configuration;
   /** Whether it may have learned its term from a message without a line. */
   readonly hasUntracedTerm?: boolean;

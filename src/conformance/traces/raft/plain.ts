@@ -1,9 +1,8 @@
 /** The format for any implementation: a header with the servers, then one line for each step, with the state after it. */
 import { z } from 'zod';
 import { ActorId } from '../../../../spec/index.ts';
-import { Index, Term } from '../../../../spec/raft/log.ts';
 import { TRACE_FORMAT } from '../../../systems/trace-format.ts';
-import { type Entry, type Fact, Message } from './facts.ts';
+import { type Entry, type Fact, Message, ReportedState } from './facts.ts';
 
 /** The first line of a trace of Raft. */
 export const RaftTraceHeader = z
@@ -23,16 +22,7 @@ const step = {
   /** Orders the lines of several files; in one file their order counts. */
   time: z.number().optional(),
   /** After the step, and on disk. */
-  state: z.strictObject({
-    role: z.enum(['follower', 'candidate', 'leader']),
-    term: Term,
-    /** The server that it has voted for in this term. */
-    vote: ActorId.nullable(),
-    /** The index of its last entry. */
-    log: Index,
-    /** The index of the last entry that it knows to be committed. */
-    commit: Index,
-  }),
+  state: ReportedState,
   /** The messages that leave after the step. */
   sent: z.array(Message).readonly().default([]),
 };
