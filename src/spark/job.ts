@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { InputError } from '../input-error.ts';
 import { tryParseJson } from '../json.ts';
+import { killGroup } from '../kill-group.ts';
 
 /** This file and the bundled command line are both two levels below the root of the package. */
 const SCRIPT = fileURLToPath(new URL('../../src/spark/search.py', import.meta.url));
@@ -121,11 +122,7 @@ export class SparkJob {
   }
 
   private kill(signal: NodeJS.Signals): void {
-    try {
-      if (this.child.pid !== undefined) process.kill(-this.child.pid, signal);
-    } catch {
-      // All its processes have ended.
-    }
+    if (this.child.pid !== undefined) killGroup(this.child.pid, signal);
   }
 }
 

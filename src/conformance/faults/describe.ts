@@ -1,8 +1,8 @@
 import type { Report } from '../../../model-check/index.ts';
 import type { Message, PaxosSystem } from '../../../spec/index.ts';
 import type { PaxosInput } from '../programs/local-state.ts';
-import { showAnyMessage, showInput } from '../programs/show.ts';
-import { answerOf, type PaxosActor } from '../vectors/machine.ts';
+import { showAnyMessage, showInput, showPath } from '../programs/show.ts';
+import { answerOf, type Machine, type PaxosActor } from '../vectors/machine.ts';
 import { expected } from '../vectors/suite.ts';
 import { lineOf } from '../vectors/write.ts';
 import type { DifferingAnswer } from './differing.ts';
@@ -20,7 +20,7 @@ export function describeWrongAnswers({ alone, answers, others }: WrongAnswers, o
 function describeAnswer(answer: DifferingAnswer, ours: PaxosSystem): Described {
   const { actor: name, role, step, after, input, shown } = answer;
   const actor = ours.actors.find((each) => each.name === name) as PaxosActor;
-  const self = { role, id: name } as Parameters<typeof expected>[0]['self'];
+  const self = { role, id: name } as Machine['self'];
   const steps = expected({ self, take: (state, each) => answerOf(actor, state, each) }, actor.initial, [
     ...after,
     input,
@@ -37,8 +37,6 @@ function describeInput(input: PaxosInput): string {
   return `${showInput(input)}${message && !isClear ? ` from ${message.from}` : ''}`;
 }
 
-const list = (inputs: readonly PaxosInput[]) => inputs.map(describeInput).join('; ');
-
 /** The sent and the expected messages; with their recipients, if only those differ. */
 function compare(sent: readonly Message[], expectedMessages: readonly Message[]): string {
   const words = (show: (message: Message) => string) =>
@@ -52,9 +50,8 @@ function compare(sent: readonly Message[], expectedMessages: readonly Message[])
 }
 
 function textOf({ after, input, isLost, sent, shown }: DifferingAnswer, right: readonly Message[]): string {
-  const when = after.length === 0 ? 'at first' : `after ${list(after)}`;
-  const call = `${when}, asked ${isLost ? 'to restart without its last write' : describeInput(input)}`;
+  const call = `${showPath(after.map(describeInput))}, asked ${isLost ? 'to restart without its last write' : describeInput(input)}`;
   return shown.length === 0
     ? `${call}, it ${compare(sent, right)}`
-    : `${call}, it continues from a wrong state: asked ${list(shown)} then, it ${compare(sent, right)}`;
+    : `${call}, it continues from a wrong state: asked ${shown.map(describeInput).join('; ')} then, it ${compare(sent, right)}`;
 }

@@ -1,8 +1,8 @@
-import { type Counterexample, canonical, canonicalSet } from '../../../model-check/internal.ts';
+import { type Counterexample, type Crash, canonical, canonicalSet } from '../../../model-check/internal.ts';
 import type { Message, PaxosSystem } from '../../../spec/index.ts';
 import { uniqueBy } from '../../collections.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
-import type { PaxosInput } from '../programs/local-state.ts';
+import { inputOf, type PaxosInput } from '../programs/local-state.ts';
 import { answerOf, type PaxosActor } from '../vectors/machine.ts';
 import { distinguishingSequence } from '../vectors/suite.ts';
 
@@ -69,7 +69,7 @@ export function keyOf(
 /** The inputs of an actor in a run, and the other messages that it could receive there. */
 function inputsTo(name: string, steps: Counterexample['steps']): PaxosInput[] {
   const inputs = steps.flatMap(({ actor, event, sent }): PaxosInput[] => [
-    ...(actor === name ? [inputOf(event as unknown as RunEvent)] : []),
+    ...(actor === name ? [inputOf(event as unknown as RunEvent) as PaxosInput] : []),
     ...(sent as unknown as Message[])
       .filter(({ to }) => to.includes(name))
       .map((message): PaxosInput => ({ type: 'receive', message })),
@@ -77,9 +77,7 @@ function inputsTo(name: string, steps: Counterexample['steps']): PaxosInput[] {
   return uniqueBy(inputs, canonical);
 }
 
-const inputOf = (event: RunEvent): PaxosInput => (event.type === 'crash' ? 'restart' : event);
-
-type RunEvent = Exclude<PaxosInput, 'restart'> | { readonly type: 'crash'; readonly lost?: true };
+type RunEvent = Exclude<PaxosInput, 'restart'> | Crash;
 
 /** A local state of our actor, or of the other. */
 interface StateOf {
@@ -110,7 +108,7 @@ class Follower {
   /** Takes an event. Returns the answer of the other, if it differs from ours. */
   take(event: RunEvent, step: number): DifferingAnswer | undefined {
     const isLost = event.type === 'crash' && event.lost === true;
-    const input = inputOf(event);
+    const input = inputOf(event) as PaxosInput;
     const before = this.current;
     const after = this.pathTo(before.theirs) ?? [...this.history];
     this.history.push(input);

@@ -1,10 +1,8 @@
 /** The versions whose answers are compared: our roles, and a mutant or a program. */
 import type { Report } from '../../../model-check/index.ts';
-import { PaxosConfiguration, type PaxosSystem, paxos } from '../../../spec/index.ts';
-import { demonstrating, findMutant, type Mutant } from '../../../spec/mutants/index.ts';
+import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
+import { demonstrating, findMutant } from '../../../spec/mutants/index.ts';
 import type { AnySystem, Recipe } from '../../systems/registry.ts';
-import type { OpaqueSystem } from '../programs/local-state.ts';
-import type { Setup } from '../programs/setup.ts';
 import { describeWrongAnswers } from './describe.ts';
 import { type Versions, wrongAnswers } from './wrong-answers.ts';
 
@@ -20,26 +18,6 @@ export async function withMutantsAnswers(
   const plain = paxos(PaxosConfiguration.parse(report.configuration));
   const ours = demonstration && mutant ? demonstrating(plain, mutant) : plain;
   return await withWrongAnswers(report, { ours, theirs, specification: theirs });
-}
-
-/**
- * The report of programs, with their wrong answers.
- *
- * @param mutant if only the runs that demonstrate it are explored
- */
-export async function withProgramsAnswers(
-  report: Report,
-  setup: Setup,
-  theirs: OpaqueSystem,
-  mutant?: Mutant,
-): Promise<Report> {
-  const plain = setup.system as unknown as PaxosSystem;
-  const ours = mutant ? demonstrating(plain, mutant) : plain;
-  return await withWrongAnswers(report, {
-    ours,
-    theirs: theirs as unknown as PaxosSystem,
-    specification: ours,
-  });
 }
 
 /** A report with the wrong answers of its counterexample, if they can be found. */

@@ -35,7 +35,9 @@ export async function wrongAnswers(
   const differing = differingAnswers(ours, theirs, run);
   const breaks = async (answers: readonly DifferingAnswer[]) => {
     const system = mixed(ours, theirs, answers, specification);
-    return isBrokenBy(run, system) || (await isBroken(system, run.property));
+    if (isBrokenBy(run, system)) return true;
+    const report = await check(system, { properties: [run.property], maxStates: MOST_STATES });
+    return report.verdict === 'violated';
   };
   if (!isBrokenBy(run, mixed(ours, theirs, differing, specification))) return undefined;
   const alone: DifferingAnswer[] = [];
@@ -63,18 +65,8 @@ async function minimal(
 
 /** Whether a system violates the property in the steps of a run, as far as it can take them. */
 function isBrokenBy({ steps, property: name }: Counterexample, system: PaxosSystem): boolean {
-  type PaxosProperty = PaxosSystem['properties'][number];
-  const property = system.properties.find((each) => each.name === name) as PaxosProperty;
+  const property = system.properties.find((each) => each.name === name)!;
   for (const step of follow(system, steps))
     if (wrongAfter(property, step.next, step) !== undefined) return true;
   return false;
-}
-
-/** Whether a system violates a property in any run. */
-async function isBroken(system: PaxosSystem, property: string): Promise<boolean> {
-  const report = await check(system, {
-    properties: [property],
-    maxStates: MOST_STATES,
-  });
-  return report.verdict === 'violated';
 }

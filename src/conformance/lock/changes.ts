@@ -1,5 +1,6 @@
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
 import type { ExternalAnswer, Input, LocalState } from '../programs/local-state.ts';
+import { showPath } from '../programs/show.ts';
 
 /** Answers with the same words count as the same. */
 export interface Wording {
@@ -26,12 +27,9 @@ export function changes(before: LocalState, after: LocalState, wording: Wording)
       const shown = wording.input(input);
       const sent = now.kind === 'answer' ? wording.answer(now.answer) : `fails: ${now.finding.text}`;
       const sentThen = wording.answer(then.answer);
-      if (sent !== sentThen) {
-        const when = pair.path.length === 0 ? 'at first' : `after ${pair.path.join('; ')}`;
-        const difference = `${shown}: ${sent}, ${sentThen}`;
-        if (!found.has(difference))
-          found.set(difference, `${when}, asked ${shown}, it ${sent}; before, it ${sentThen}`);
-      }
+      const difference = `${shown}: ${sent}, ${sentThen}`;
+      if (sent !== sentThen && !found.has(difference))
+        found.set(difference, `${showPath(pair.path)}, asked ${shown}, it ${sent}; before, it ${sentThen}`);
       if (now.kind === 'answer') queue.add({ before: then.to, after: now.to, path: [...pair.path, shown] });
     }
   }

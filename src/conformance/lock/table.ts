@@ -9,7 +9,6 @@ import {
   type LocalState,
   newLocalState,
   type PathTransition,
-  type Transition,
 } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
 
@@ -53,7 +52,7 @@ export function tablesOf(role: ExternalRole): Table[] {
 }
 
 /** The properties of a program on which its answers depend. */
-export function programOf({ name, kind, hello }: ExternalRole): unknown {
+function programOf({ name, kind, hello }: ExternalRole): unknown {
   const { restart, writeBehind, freshProcess } = hello;
   return { role: name, kind, restart, writeBehind, freshProcess };
 }
@@ -74,11 +73,8 @@ export function localStatesOf(
     const state = states[to] as ExternalState;
     found[to] ??= newLocalState(actor, state, { localState, input });
     const send = sent.map((place) => messages[place] as AnyMessage);
-    const transition: Transition = {
-      input,
-      result: { kind: 'answer', answer: { state, send }, to: found[to] as LocalState },
-    };
-    localState.transitions.set(inputKey(input), transition);
+    const result = { kind: 'answer' as const, answer: { state, send }, to: found[to] };
+    localState.transitions.set(inputKey(input), { input, result });
   }
   return found as LocalState[];
 }

@@ -5,11 +5,9 @@
 import type { Ballot } from '../../../spec/index.ts';
 import { tryParseJson } from '../../json.ts';
 import type { Line, LineResponse } from './child.ts';
-import type { AnyEvent, OpaqueSystem } from './local-state.ts';
+import type { AnyEvent, OpaqueActor, OpaqueSystem } from './local-state.ts';
 import type { HelloAnswer, Self } from './protocol.ts';
 import type { LineTransport } from './protocol-client.ts';
-
-type OpaqueActor = OpaqueSystem['actors'][number];
 
 /** Ballots that a program begins one after the other to reach a round; beyond that, a nack has to make it skip some. */
 const MOST_BALLOTS = 20;
@@ -67,22 +65,23 @@ export class BeginningAt implements LineTransport {
   ask(lines: readonly string[], fresh = false): LineResponse {
     if (fresh && this.greeting) return { lines: [{ number: 0, text: JSON.stringify(this.greeting) }] };
     const answered: Line[] = [];
-    for (let from = 0; from < lines.length; ) {
-      const rest = lines.slice(from).map((line) => JSON.parse(line) as Asked);
-      const at = rest.findIndex((call) => call.type === 'step' && begins(call.event));
-      const known = rest.slice(0, at === -1 ? undefined : at + 1);
-      this.self = known.findLast((call) => 'self' in call && call.self)?.self ?? this.self;
-      const { lines: some, problem } = this.child.ask(lines.slice(from, from + known.length), fresh);
-      answered.push(...some);
+    let from = 0;
+    for (const [at, line] of lines.entries()) {
+      const call = JSON.parse(line) as Asked;
+      this.self = call.self ?? this.self;
+      const isBeginning = call.type === 'step' && begins(call.event);
+      if (!isBeginning && at < lines.length - 1) continue;
+      const response = this.child.ask(lines.slice(from, at + 1), fresh);
+      answered.push(...response.lines);
       const last =
-        problem || at === -1 ? undefined : this.continued(known[at] as Asked, answered.pop() as Line);
+        isBeginning && !response.problem ? this.continued(call, answered.pop() as Line) : undefined;
       answered.push(...(last?.lines ?? []));
-      const failure = problem ?? last?.problem;
-      if (failure) {
+      const problem = response.problem ?? last?.problem;
+      if (problem) {
         this.greeting = undefined;
-        return { lines: answered, problem: failure };
+        return { lines: answered, problem };
       }
-      from += known.length;
+      from = at + 1;
     }
     return { lines: answered };
   }

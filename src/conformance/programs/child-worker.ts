@@ -1,8 +1,9 @@
 /** A worker thread that owns a child process, so that the thread that asks it can wait for the answer without returning. */
+import { isUtf8 } from 'node:buffer';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { workerData } from 'node:worker_threads';
+import { killGroup } from '../../kill-group.ts';
 import type { Line, LineRequest, LineResponse, WorkerOptions } from './child.ts';
-import { killGroup } from './kill.ts';
 
 /** Bytes in a line at most: more is not read. */
 const LONGEST = 1 << 20;
@@ -51,12 +52,10 @@ class Run {
     this.waiting = lines.length;
     if (this.stray) this.end('garbage', `writes line ${this.stray.number} of its output without a call`);
     else if (this.ended) this.answer();
-    else this.send(lines);
-  }
-
-  private send(lines: readonly string[]): void {
-    this.child.stdin.write(lines.map((line) => `${line}\n`).join(''));
-    this.wait();
+    else {
+      this.child.stdin.write(lines.map((line) => `${line}\n`).join(''));
+      this.wait();
+    }
   }
 
   kill(): void {
@@ -94,18 +93,13 @@ class Run {
 
   private receiveLine(bytes: Buffer): void {
     this.lines += 1;
-    if (bytes.length > LONGEST) {
-      this.endTooLong(this.lines);
-      return;
-    }
-    let text: string;
-    try {
-      text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-    } catch {
+    if (bytes.length > LONGEST) this.endTooLong(this.lines);
+    else if (!isUtf8(bytes))
       this.end('garbage', `answers on line ${this.lines} of its output what is not UTF-8`);
-      return;
-    }
-    const line = { number: this.lines, text };
+    else this.accept({ number: this.lines, text: bytes.toString() });
+  }
+
+  private accept(line: Line): void {
     if (this.waiting === this.received.length) {
       this.stray ??= line;
       return;

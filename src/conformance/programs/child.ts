@@ -1,6 +1,6 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { killGroup } from '../../kill-group.ts';
 import { workerFile } from '../../workers/file.ts';
-import { killGroup } from './kill.ts';
 
 /** A line of the child's output, numbered from 1 in each run of it. */
 export interface Line {

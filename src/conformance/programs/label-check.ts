@@ -1,13 +1,12 @@
 /** Repeats the calls of a program under other labels: its answers may not depend on them. */
 import { canonical } from '../../../model-check/index.ts';
-import { uniqueBy } from '../../collections.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
 import { type Labels, relabelled } from './labels.ts';
-import type { AnyMessage, ExternalAnswer, ExternalState, Input } from './local-state.ts';
+import type { AnyMessage, ExternalAnswer, Input } from './local-state.ts';
 import { ProgramError } from './protocol-client.ts';
 import type { ExternalRole } from './role.ts';
 import { sentSet } from './sent-set.ts';
-import type { Setup } from './setup.ts';
+import { representatives, type Setup } from './setup.ts';
 import { showAnyMessage, showInput } from './show.ts';
 
 /** Pairs of local states compared at most. */
@@ -25,30 +24,24 @@ export const countRounds = (roles: readonly ExternalRole[]) =>
 
 /** Asks a program for its known transitions under the labels of another setup. */
 export function checkLabels(role: ExternalRole, usual: Setup, setup: Setup): LabelResult {
+  const labels = setup.labels as Labels;
+  const played = representatives(usual.selves.filter(({ id }) => role.actors.includes(id))).map(
+    ({ id }) => id,
+  );
+  const selves = setup.selves.filter(({ id }) => relabelled(played, labels).includes(id));
+  const everybody = setup.system.actors.map(({ name }) => name);
   try {
-    return compareAll(role, usual, setup);
+    const other = role.playing(selves, everybody, labels.beginnings);
+    for (const id of played) {
+      const result = compareUnder(labels, role, other, id, usual);
+      if (result) return result;
+    }
+    return { kind: 'same', calls: other.calls };
   } catch (error) {
     // It refuses to play actors of these names.
     if (error instanceof ProgramError) return { kind: 'unreachable' };
     throw error;
   }
-}
-
-function compareAll(role: ExternalRole, usual: Setup, setup: Setup): LabelResult {
-  const labels = setup.labels as Labels;
-  const played = representatives(role, usual);
-  const ids = new Set(played.map((id) => relabelled(id, labels)));
-  const everybody = setup.system.actors.map(({ name }) => name);
-  const other = role.playing(
-    setup.selves.filter(({ id }) => ids.has(id)),
-    everybody,
-    labels.beginnings,
-  );
-  for (const id of played) {
-    const result = compareUnder(labels, role, other, id, usual);
-    if (result) return result;
-  }
-  return { kind: 'same', calls: other.calls };
 }
 
 /** The answers of a program that depend on labels, in words; one for each set of labels. */
@@ -58,13 +51,6 @@ export function labelDifferences(role: ExternalRole, setup: Setup): string[] {
     const result = checkLabels(role, setup, other);
     return result.kind === 'different' ? [result.text] : [];
   });
-}
-
-/** The actors of a program; one for all that differ only in their names, as acceptors do. */
-function representatives({ name, actors }: ExternalRole, { selves }: Setup): string[] {
-  if (name === 'proposer' || name === 'leader') return [...actors];
-  const played = selves.filter(({ id }) => actors.includes(id));
-  return uniqueBy(played, (self) => canonical({ ...self, id: '' })).map(({ id }) => id);
 }
 
 /** @returns undefined if all answers are the same */
@@ -92,7 +78,7 @@ function compareUnder(
       if (given.kind !== 'answer' || canonical(found) !== canonical(expected))
         return {
           kind: 'different',
-          text: describe(name, asked, given.kind === 'answer' ? found?.send : undefined, expected.send),
+          text: `${name}, asked ${showInput(asked)}, ${describe(found?.send, expected.send)}`,
         };
       queue.add({ usual: result.to, other: given.to });
     }
@@ -120,23 +106,13 @@ function isBelow({ beginnings }: Labels, { send }: ExternalAnswer): boolean {
 
 /** What others see of an answer: the messages, and the log of a replica. */
 function visible({ state, send }: ExternalAnswer, nacks: boolean) {
-  const {
-    state: _state,
-    history: _history,
-    ...log
-  } = state as ExternalState & { state?: unknown; history?: unknown };
+  const log = { ...state, state: undefined, history: undefined };
   return { log, send: sentSet(nacks ? send : send.filter(({ type }) => type !== 'nack')) };
 }
 
-function describe(
-  name: string,
-  input: Input,
-  found: readonly AnyMessage[] | undefined,
-  expected: readonly AnyMessage[],
-): string {
+function describe(found: readonly AnyMessage[] | undefined, expected: readonly AnyMessage[]): string {
   const sends = (messages: readonly AnyMessage[]) => messages.map(showAnyMessage).join(', ') || 'nothing';
   const answer = found ? `sends ${sends(found)}` : 'does not answer as it should';
-  if (found && canonical(found) === canonical(expected))
-    return `${name}, asked ${showInput(input)}, has another log than under the usual labels`;
-  return `${name}, asked ${showInput(input)}, ${answer}; expected ${sends(expected)}, as under the usual labels`;
+  if (found && canonical(found) === canonical(expected)) return 'has another log than under the usual labels';
+  return `${answer}; expected ${sends(expected)}, as under the usual labels`;
 }

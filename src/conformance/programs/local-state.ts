@@ -1,4 +1,4 @@
-import { canonical, type System } from '../../../model-check/index.ts';
+import { canonical, type LocalStep, type System } from '../../../model-check/index.ts';
 import type { Effect, LogMessage, Message, ProposerEvent } from '../../../spec/index.ts';
 import type { Replicated } from '../../../spec/log/state-machine.ts';
 import type { LeaderEvent, ReplicaEvent } from '../../../spec/log/states.ts';
@@ -18,6 +18,12 @@ export type AnyMessage = Message | LogMessage;
 
 /** A system in which programs can play actors: their states are opaque. */
 export type OpaqueSystem = System<unknown, AnyMessage, AnyEvent>;
+export type OpaqueActor = OpaqueSystem['actors'][number];
+export type OpaqueStep = LocalStep<unknown, AnyMessage, AnyEvent>;
+
+/** The input of an actor in a step with this event. */
+export const inputOf = (event: OpaqueStep['event']): Input =>
+  event.type === 'crash' ? 'restart' : (event as AnyEvent);
 
 /**
  * The state of an actor that a program plays: the state in its answers or, if they have none, all inputs of the actor so far. A

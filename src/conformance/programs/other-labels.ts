@@ -33,24 +33,18 @@ export async function underOtherLabels(
     const different = results.find((result) => result.kind === 'different');
     if (different) {
       const found = await violationIn(scenariosUnder(scenario, at, counting, roles), programs, explore);
-      if (found) return because(found, different.text);
-      harmless.push(different.text);
+      if (found) return covering(found, [`the labels matter: ${different.text}`]);
+      harmless.push(`harmless under other labels: ${different.text}`);
     } else if (results.every((result) => result.kind === 'same')) covered.push(about);
     calls += results.reduce((sum, result) => sum + (result.kind === 'same' ? result.calls : 0), 0);
   }
-  const covers = [
-    ...checked.report.covers,
-    ...(covered.length === 0
-      ? []
-      : [`the same answers to ${calls} calls under other labels: ${covered.join(', ')}`]),
-    ...harmless.map((text) => `harmless under other labels: ${text}`),
-  ];
-  return { ...checked, report: { ...checked.report, covers } };
+  const same = `the same answers to ${calls} calls under other labels: ${covered.join(', ')}`;
+  return covering(checked, covered.length === 0 ? harmless : [same, ...harmless]);
 }
 
-const because = ({ report, ...checked }: Checked, text: string): Checked => ({
+const covering = ({ report, ...checked }: Checked, lines: readonly string[]): Checked => ({
   ...checked,
-  report: { ...report, covers: [...report.covers, `the labels matter: ${text}`] },
+  report: { ...report, covers: [...report.covers, ...lines] },
 });
 
 /** The first violation in some scenarios; one of safety rather than one of progress. */
@@ -80,23 +74,12 @@ function scenariosUnder(
     configuration: given,
     setup: usual.underOtherLabels(counting)[at] as Setup,
   });
-  const names = roles.map(({ name }) => name);
   const { nacks } = setup;
   const isLog = setup.system.name === 'multi-paxos';
+  const learning = roles.some(({ name }) => name === 'replica' || name === 'learner') ? 1 : 0;
   const three = isLog
-    ? MultiPaxosConfiguration.parse({
-        ...THREE,
-        leaders: 3,
-        slots: 1,
-        replicas: names.includes('replica') ? 1 : 0,
-        nacks,
-      })
-    : PaxosConfiguration.parse({
-        ...THREE,
-        proposers: 3,
-        learners: names.includes('learner') ? 1 : 0,
-        nacks,
-      });
+    ? MultiPaxosConfiguration.parse({ ...THREE, leaders: 3, slots: 1, replicas: learning, nacks })
+    : PaxosConfiguration.parse({ ...THREE, proposers: 3, learners: learning, nacks });
   return [
     // The runs that show a mutant name actors.
     ...(mutant ? [] : [scenarioOf(configuration, setup)]),

@@ -4,26 +4,29 @@
  */
 import {
   type Counterexample,
-  type Crash,
   canonical,
   describeStep,
   initialState,
-  type LocalStep,
-  type Outcome,
   type Report,
 } from '../../../model-check/internal.ts';
 import type { World } from './goal.ts';
-import type { AnyEvent, AnyMessage, ExternalState, Finding, OpaqueSystem } from './local-state.ts';
+import {
+  type AnyEvent,
+  type AnyMessage,
+  type ExternalState,
+  type Finding,
+  inputOf,
+  type OpaqueStep,
+  type OpaqueSystem,
+} from './local-state.ts';
 import type { IsLost, Plan } from './plans.ts';
 import { type ExternalRole, rolesByActor } from './role.ts';
 import type { Setup } from './setup.ts';
-import { inputOf, WELL_BEHAVED, withPrograms } from './system.ts';
+import { WELL_BEHAVED, withPrograms } from './system.ts';
 
 export const PROGRESS = 'makes-progress';
 const STATEMENT =
   'Where proposers run their ballots one after the other and no message is lost, a value is chosen, and every learner learns it.';
-
-type Step = LocalStep<unknown, AnyMessage, AnyEvent>;
 
 /** Ballots that a proposer may need: others may have run higher ones. */
 const MOST_BALLOTS = 3;
@@ -97,7 +100,7 @@ class Unanswered extends Error {}
 /** One run of all actors together. */
 class Run {
   world: World;
-  readonly steps: Step[] = [];
+  readonly steps: OpaqueStep[] = [];
   /** The finding of the last call, if there is one. */
   finding: Finding | undefined;
   private readonly system: OpaqueSystem;
@@ -115,15 +118,8 @@ class Run {
   }
 
   crashAll(): void {
-    for (const { name, restart } of this.system.actors) {
-      const state = this.stateOf(name);
-      if (restart)
-        this.record(
-          name,
-          { type: 'crash', actors: [name] },
-          { rule: 'crash', state: restart(state), send: [] },
-        );
-    }
+    for (const { name, restart } of this.system.actors)
+      if (restart) this.take(name, { type: 'crash', actors: [name] });
   }
 
   private deliver(queue: AnyMessage[], isLost: IsLost): void {
@@ -135,16 +131,13 @@ class Run {
     }
   }
 
-  private take(name: string, event: AnyEvent): readonly AnyMessage[] {
-    return this.record(name, event, this.actor(name).transition(this.stateOf(name), event));
-  }
-
-  private record(
-    name: string,
-    event: AnyEvent | Crash,
-    { rule, state, send }: Outcome<unknown, AnyMessage>,
-  ): readonly AnyMessage[] {
-    const before = this.world.actors[name] as World['actors'][string];
+  private take(name: string, event: OpaqueStep['event']): readonly AnyMessage[] {
+    const actor = this.system.actors.find((each) => each.name === name)!;
+    const before = this.world.actors[name]!;
+    const { rule, state, send } =
+      event.type === 'crash'
+        ? { rule: 'crash', state: actor.restart?.(before.state), send: [] }
+        : actor.transition(before.state, event);
     const result = this.byActor.get(name)?.ask(name, before.state as ExternalState, inputOf(event));
     const known = new Set(before.sent.map(canonical));
     const after = {
@@ -152,17 +145,9 @@ class Run {
       sent: [...before.sent, ...send.filter((message) => !known.has(canonical(message)))],
     };
     this.world = { ...this.world, actors: { ...this.world.actors, [name]: after } };
-    this.steps.push({ actor: name, role: this.actor(name).role, event, rule, before, after });
+    this.steps.push({ actor: name, role: actor.role, event, rule, before, after });
     if (result?.kind === 'finding') this.finding = result.finding;
     if (result && result.kind !== 'answer') throw new Unanswered();
     return send;
-  }
-
-  private actor(name: string): OpaqueSystem['actors'][number] {
-    return this.system.actors.find((actor) => actor.name === name) as OpaqueSystem['actors'][number];
-  }
-
-  private stateOf(name: string): unknown {
-    return this.world.actors[name]?.state;
   }
 }

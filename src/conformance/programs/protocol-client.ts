@@ -7,7 +7,7 @@ import { readExactly } from './exact-json.ts';
 import type { AnyMessage, Finding } from './local-state.ts';
 import {
   addressed,
-  answers,
+  answerSchemas,
   type Call,
   type ExternalRoleName,
   HelloAnswer,
@@ -47,9 +47,12 @@ export interface ParsedAnswer {
   readonly send: readonly AnyMessage[];
 }
 
+/** A line of output, with its JSON value. */
+type JsonLine = Line & { readonly value: unknown };
+
 /** The checker's side of the protocol: numbers the calls, and validates the answers. */
 export class ProtocolClient {
-  /** Lines sent. */
+  /** Lines sent, and so the id of the next call. */
   lines = 0;
   /** Whether there is a process to ask. */
   isOpen = false;
@@ -57,7 +60,7 @@ export class ProtocolClient {
   private readonly everybody: readonly string[];
   private readonly child: LineTransport;
   private greeting: HelloAnswer | undefined;
-  private nextId = 0;
+  private schemas: ReturnType<typeof answerSchemas> | undefined;
   /** Whether the process has had any call but `hello`. */
   private isUsed = false;
 
@@ -80,10 +83,8 @@ export class ProtocolClient {
    */
   open(): void {
     const call: Call = { type: 'hello', protocol: PROTOCOL, role: this.role };
-    const [line, value] = this.exchange([call], true)[0] as readonly [Line, unknown];
-    const parsed = HelloAnswer.safeParse(value);
-    if (!parsed.success) throw malformed(line, parsed.error, value);
-    const hello = { ...parsed.data, id: 0 };
+    const [line] = this.exchange([call], true) as [JsonLine];
+    const hello = { ...validated(HelloAnswer, line, 0), id: 0 };
     if (this.greeting && canonical(hello) !== canonical(this.greeting))
       throw new ProgramError(
         'differs',
@@ -103,10 +104,7 @@ export class ProtocolClient {
     if (!this.isOpen) this.open();
     const calls = asked.map(({ call }) => call);
     const lines = this.hello.freshProcess ? this.exchangeAfresh(calls) : this.exchange(calls);
-    return asked.map((each, at) => {
-      const [line, value] = lines[at] as readonly [Line, unknown];
-      return this.parse(each, line, value, at);
-    });
+    return asked.map((each, at) => this.parse(each, lines[at] as JsonLine, at));
   }
 
   async stop(): Promise<void> {
@@ -115,8 +113,8 @@ export class ProtocolClient {
   }
 
   /** `exchange` with a new process for each `reset`. */
-  private exchangeAfresh(calls: readonly Call[]): (readonly [Line, unknown])[] {
-    const lines: (readonly [Line, unknown])[] = [];
+  private exchangeAfresh(calls: readonly Call[]): JsonLine[] {
+    const lines: JsonLine[] = [];
     while (lines.length < calls.length) {
       const from = lines.length;
       const next = calls.findIndex(({ type }, at) => at > from && type === 'reset');
@@ -133,9 +131,8 @@ export class ProtocolClient {
   }
 
   /** Sends each call as a line of JSON, and reads the line that answers it. */
-  private exchange(calls: readonly Call[], fresh = false): (readonly [Line, unknown])[] {
-    const first = this.nextId;
-    this.nextId += calls.length;
+  private exchange(calls: readonly Call[], fresh = false): JsonLine[] {
+    const first = this.lines;
     this.lines += calls.length;
     const texts = calls.map((call, at) => JSON.stringify({ id: first + at, ...call }));
     const { lines, problem } = this.child.ask(texts, fresh);
@@ -154,20 +151,16 @@ export class ProtocolClient {
           `${place(line)} has the id ${preview(id)}: expected ${first + at}: ${preview(line.text)}`,
           at,
         );
-      return [line, found.value] as const;
+      return { ...line, value: found.value };
     });
     if (problem) throw failure(problem.kind, problem.text, lines.length);
     return read;
   }
 
-  private parse({ call, self }: ActorCall, line: Line, value: unknown, at: number): ParsedAnswer {
-    const forms = answers[self.role];
-    const stateful = this.hello.kind === 'stateful';
-    const form: z.ZodType =
-      call.type === 'step' ? forms[this.hello.kind] : stateful ? forms.ready : forms.state;
-    const parsed = form.safeParse(value);
-    if (!parsed.success) throw malformed(line, parsed.error, value, at);
-    const { state, log, send = [] } = parsed.data as Omit<ParsedAnswer, 'send'> & { send?: SentMessage[] };
+  private parse({ call, self }: ActorCall, line: JsonLine, at: number): ParsedAnswer {
+    this.schemas ??= answerSchemas(this.role, this.hello.kind);
+    const answer = validated(call.type === 'step' ? this.schemas.step : this.schemas.start, line, at);
+    const { state, log, send = [] } = answer as Omit<ParsedAnswer, 'send'> & { send?: SentMessage[] };
     const event = call.type === 'step' ? call.event : undefined;
     const received = event?.type === 'receive' ? event.message : undefined;
     try {
@@ -178,11 +171,7 @@ export class ProtocolClient {
         ...(log ? { log: decidedInOrder(log) } : {}),
       };
     } catch (error) {
-      throw new ProgramError(
-        'malformed',
-        `${place(line)} is no answer: ${(error as Error).message}: ${preview(line.text)}`,
-        at,
-      );
+      throw malformed(line, error as Error, at);
     }
   }
 }
@@ -195,11 +184,12 @@ const decidedInOrder = (log: Replicated): Replicated => ({
 
 const place = ({ number }: Line) => `answers on line ${number} of its output what`;
 
-function malformed(line: Line, error: z.ZodError, value: unknown, at = 0): ProgramError {
+const malformed = (line: Line, { message }: Error, at: number) =>
+  new ProgramError('malformed', `${place(line)} is no answer: ${message}: ${preview(line.text)}`, at);
+
+function validated<S extends z.ZodType>(schema: S, line: JsonLine, at: number): z.infer<S> {
+  const { success, data, error } = schema.safeParse(line.value);
+  if (success) return data;
   const where = (path: readonly PropertyKey[]) => path.map(String).join('.') || 'the answer';
-  return new ProgramError(
-    'malformed',
-    `${place(line)} is no answer: ${inputError(error, value, where).message}: ${preview(line.text)}`,
-    at,
-  );
+  throw malformed(line, inputError(error, line.value, where), at);
 }

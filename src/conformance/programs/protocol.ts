@@ -60,6 +60,7 @@ export const hasOurMessages = (role: ExternalRoleName): role is OurRoleName =>
   role !== 'server' && role !== 'actor';
 
 const id = z.int().min(0);
+const Actors = z.array(ActorId).readonly();
 /** Any JSON value: the line has been parsed before. */
 const Opaque = z.unknown().refine((value) => value !== undefined, { error: 'expected any JSON value' });
 
@@ -72,19 +73,19 @@ export const Self = z.discriminatedUnion('role', [
     role: z.literal('acceptor'),
     id: ActorId,
     /** The learners that receive its votes. */
-    tells: z.array(ActorId).readonly(),
+    tells: Actors,
   }),
   z.strictObject({
     /** The acceptor of all instances of the log. */
     role: z.literal('log-acceptor'),
     id: ActorId,
     /** The replicas that receive its votes. */
-    tells: z.array(ActorId).readonly(),
+    tells: Actors,
   }),
   z.strictObject({
     role: z.literal('proposer'),
     id: ActorId,
-    acceptors: z.array(ActorId).readonly(),
+    acceptors: Actors,
     quorums: QuorumSystem,
   }),
   z.strictObject({
@@ -92,31 +93,31 @@ export const Self = z.discriminatedUnion('role', [
     id: ActorId,
     quorums: QuorumSystem,
     /** The recipients of its decisions, if it is a distinguished learner. */
-    announcesTo: z.array(ActorId).readonly(),
+    announcesTo: Actors,
   }),
   z.strictObject({
     role: z.literal('leader'),
     id: ActorId,
-    acceptors: z.array(ActorId).readonly(),
+    acceptors: Actors,
     quorums: QuorumSystem,
     /** The recipients of its reads. */
-    replicas: z.array(ActorId).readonly(),
+    replicas: Actors,
     /** The paper's alpha: it proposes in slot i only when it knows the chosen values of all slots up to i - window. */
     window: z.int().min(1),
     /** The other leaders, which receive its heartbeats; absent where there are none. */
-    peers: z.array(ActorId).readonly().optional(),
+    peers: Actors.optional(),
     ...changes,
   }),
   z.strictObject({
     role: z.literal('replica'),
     id: ActorId,
     /** The acceptors, which may truncate their logs after it has truncated its own. */
-    acceptors: z.array(ActorId).readonly(),
+    acceptors: Actors,
     quorums: QuorumSystem,
     /** The other replicas, which may install its snapshots, and from which it requests missing decisions. */
-    peers: z.array(ActorId).readonly(),
+    peers: Actors,
     /** The recipients of its decisions, if it is a distinguished replica. */
-    announcesTo: z.array(ActorId).readonly(),
+    announcesTo: Actors,
     /** Whether it replies to clients. */
     replies: z.boolean(),
     ...changes,
@@ -125,7 +126,7 @@ export const Self = z.discriminatedUnion('role', [
     role: z.literal('server'),
     id: ActorId,
     /** All servers, itself included. */
-    servers: z.array(ActorId).readonly(),
+    servers: Actors,
   }),
   z.strictObject({ role: z.literal('actor'), id: ActorId }),
 ]);
@@ -172,55 +173,21 @@ const envelope = {
   from: ActorId.optional(),
   to: z.union([ActorId, z.array(ActorId)]).optional(),
 };
+const oneOf = (...messages: z.ZodObject[]): z.ZodType =>
+  z.discriminatedUnion('type', messages.map((message) => message.extend(envelope)) as never);
 const sentMessages = {
-  acceptor: z.discriminatedUnion('type', [
-    PromiseMessage.extend(envelope),
-    Accepted.extend(envelope),
-    Nack.extend(envelope),
-  ]),
-  proposer: z.discriminatedUnion('type', [
-    Prepare.extend(envelope),
-    Accept.extend(envelope),
-    Decision.extend(envelope),
-  ]),
-  learner: z.discriminatedUnion('type', [Decision.extend(envelope)]),
-  'log-acceptor': z.discriminatedUnion('type', [
-    LogPromise.extend(envelope),
-    LogAccepted.extend(envelope),
-    LogNack.extend(envelope),
-    LogConfirmed.extend(envelope),
-  ]),
-  leader: z.discriminatedUnion('type', [
-    LogPrepare.extend(envelope),
-    LogAccept.extend(envelope),
-    LogConfirm.extend(envelope),
-    LogReadIndex.extend(envelope),
-    LogHeartbeat.extend(envelope),
-  ]),
-  replica: z.discriminatedUnion('type', [
-    LogDecision.extend(envelope),
-    LogReply.extend(envelope),
-    LogTruncated.extend(envelope),
-    LogSnapshot.extend(envelope),
-    LogAsk.extend(envelope),
-  ]),
+  acceptor: oneOf(PromiseMessage, Accepted, Nack),
+  proposer: oneOf(Prepare, Accept, Decision),
+  learner: oneOf(Decision),
+  'log-acceptor': oneOf(LogPromise, LogAccepted, LogNack, LogConfirmed),
+  leader: oneOf(LogPrepare, LogAccept, LogConfirm, LogReadIndex, LogHeartbeat),
+  replica: oneOf(LogDecision, LogReply, LogTruncated, LogSnapshot, LogAsk),
   server: z.looseObject({ ...envelope, to: envelope.to.unwrap() }),
   actor: z.looseObject(envelope),
 } as const;
 
 /** The log of a replica, in each answer: the properties of replicas are about it. */
-const reported = { log: Replicated.extend({ machine: z.string() }) };
-
-const answerOf = <T extends z.ZodType>(message: T, log: Partial<typeof reported> = {}) => ({
-  /** To `init` and `restart` of a stateless implementation. */
-  state: z.strictObject({ id, state: Opaque, ...log }),
-  /** To `reset` and `restart` of a stateful one. */
-  ready: z.strictObject({ id, state: Opaque.optional(), ...log }),
-  /** To `step` of a stateless one. */
-  stateless: z.strictObject({ id, state: Opaque, ...log, send: z.array(message).default([]) }),
-  /** To `step` of a stateful one. */
-  stateful: z.strictObject({ id, state: Opaque.optional(), ...log, send: z.array(message).default([]) }),
-});
+const log = Replicated.extend({ machine: z.string() });
 
 /** The state of a Raft server: what properties read, and whatever else its answers depend on. */
 export const RaftServerState = z.looseObject({
@@ -232,25 +199,12 @@ export const RaftServerState = z.looseObject({
 });
 export type RaftServerState = z.infer<typeof RaftServerState>;
 
-const ofServer = { id, state: RaftServerState };
-const serverStep = z.strictObject({ ...ofServer, send: z.array(sentMessages.server).default([]) });
-
-/** By role, the answers to all calls but `hello`. */
-export const answers = {
-  acceptor: answerOf(sentMessages.acceptor),
-  proposer: answerOf(sentMessages.proposer),
-  learner: answerOf(sentMessages.learner),
-  'log-acceptor': answerOf(sentMessages['log-acceptor']),
-  leader: answerOf(sentMessages.leader),
-  replica: answerOf(sentMessages.replica, reported),
-  server: {
-    state: z.strictObject(ofServer),
-    ready: z.strictObject(ofServer),
-    stateless: serverStep,
-    stateful: serverStep,
-  },
-  actor: answerOf(sentMessages.actor),
-} as const;
+/** The schemas of a program's answers: to `init`, `reset` and `restart`, and to `step`. */
+export function answerSchemas(role: ExternalRoleName, kind: HelloAnswer['kind']) {
+  const state = role === 'server' ? RaftServerState : kind === 'stateless' ? Opaque : Opaque.optional();
+  const start = z.strictObject({ id, state, ...(role === 'replica' && { log }) });
+  return { start, step: start.extend({ send: z.array(sentMessages[role]).default([]) }) };
+}
 
 /** Any answer, as it is published. */
 export const Answer = z.union([
@@ -258,13 +212,16 @@ export const Answer = z.union([
   z.strictObject({
     id,
     state: Opaque.optional(),
-    log: reported.log.optional(),
+    log: log.optional(),
     send: z.array(z.union(Object.values(sentMessages))).optional(),
   }),
 ]);
 
 /** A message as an implementation sends it. Those of a user's own system are treated as ours: only sender and recipients matter. */
-export type SentMessage = z.infer<(typeof sentMessages)[OurRoleName]>;
+export type SentMessage = WithEnvelope<AnyMessage>;
+type WithEnvelope<M> = M extends unknown
+  ? Omit<M, 'from' | 'to'> & z.infer<z.ZodObject<typeof envelope>>
+  : never;
 
 /**
  * A message with its sender and the set of its recipients. By default, requests go to all acceptors, promises and nacks to the

@@ -17,12 +17,11 @@ import {
   newLocalState,
   type PathTransition,
   pathTo,
-  type Transition,
   type TransitionResult,
 } from './local-state.ts';
 import { type ExternalRoleName, type HelloAnswer, hasOurMessages, type Self } from './protocol.ts';
 import { type LineTransport, type ParsedAnswer, ProgramError, ProtocolClient } from './protocol-client.ts';
-import { type Formatter, formatterOf, showAnswer } from './show.ts';
+import { showAnswer, showInputOf } from './show.ts';
 
 /** How programs are called. */
 export interface CallOptions {
@@ -57,6 +56,8 @@ export class ExternalRole {
   readonly findings: Finding[] = [];
   /** Transitions asked for. */
   calls = 0;
+  /** Whether it will not be asked any more. */
+  isOver = false;
   /** Called when endless growth ends the exploration early. */
   onGrowth: (() => void) | undefined;
   /** Whether the check is to end, so that no new call is made: one may take long, and many are made in a row. */
@@ -64,7 +65,6 @@ export class ExternalRole {
   private readonly selves: ReadonlyMap<string, Self>;
   private readonly child: LineTransport;
   private readonly client: ProtocolClient;
-  private readonly formatter: Formatter;
   /** By actor and canonical text of the state; the initial one first. */
   private readonly known = new Map<string, Map<string, LocalState>>();
   /** Local states by their state objects: the checker asks about the same few thousand again and again. */
@@ -76,7 +76,6 @@ export class ExternalRole {
   /** The last role that its process has played instead. */
   private played: ExternalRole | undefined;
   private deaths = 0;
-  private over = false;
   private ignoresGrowth = false;
 
   constructor(
@@ -91,7 +90,6 @@ export class ExternalRole {
     this.selves = new Map(selves.map((self) => [self.id, self]));
     this.child = child;
     this.client = new ProtocolClient(name, everybody, child);
-    this.formatter = formatterOf(name);
   }
 
   /** `history`: it is stateful, and its answers have no state. */
@@ -150,18 +148,13 @@ export class ExternalRole {
     return other;
   }
 
-  /** Whether it will not be asked any more. */
-  get isOver(): boolean {
-    return this.over;
-  }
-
   /**
    * Continues after the exploration, for single runs beyond its bounds. Growth is no longer checked then: a program with ever new states
    * can still answer some calls.
    */
   resume(): void {
     this.ignoresGrowth = true;
-    if (this.findings.every(({ kind }) => kind === 'grows')) this.over = false;
+    if (this.findings.every(({ kind }) => kind === 'grows')) this.isOver = false;
   }
 
   /** Ends the program. */
@@ -194,7 +187,7 @@ export class ExternalRole {
     for (const self of this.selves.values()) {
       const begun = this.attempt(() => this.answersTo([this.initialCall(self)]));
       if (!(begun instanceof ProgramError)) continue;
-      this.over = true;
+      this.isOver = true;
       this.findings.push({
         kind: begun.kind,
         actor: self.id,
@@ -211,26 +204,19 @@ export class ExternalRole {
    */
   repeat(repeated: readonly PathTransition[]): boolean {
     this.current = undefined;
-    for (let from = 0; from < repeated.length; ) {
-      const batch: (readonly [PathTransition, CheckedCall[]])[] = [];
-      for (let lines = 0; lines < AT_ONCE && from < repeated.length; from++) {
-        const next = repeated[from] as PathTransition;
-        const calls = this.callsFor(next);
-        lines += calls.length;
-        batch.push([next, calls]);
-      }
-      const error = this.attempt(() => this.answersTo(batch.flatMap(([, calls]) => calls)));
+    const pending: (CheckedCall & { readonly of: PathTransition })[] = [];
+    for (const [at, of] of repeated.entries()) {
+      pending.push(...this.callsFor(of).map((call) => ({ ...call, of })));
+      if (pending.length < AT_ONCE && at < repeated.length - 1) continue;
+      const batch = pending.splice(0);
+      const error = this.attempt(() => this.answersTo(batch));
       if (!(error instanceof ProgramError)) continue;
-      let before = 0;
-      const [{ localState, transition, path }] = batch.find(([, calls]) => {
-        before += calls.length;
-        return error.at < before;
-      }) as (typeof batch)[number];
+      const { localState, transition, path } = batch[error.at]!.of;
       transition.result = {
         kind: 'finding',
         finding: this.record(localState, transition.input, path, error),
       };
-      this.over = true;
+      this.isOver = true;
       return false;
     }
     return true;
@@ -246,16 +232,13 @@ export class ExternalRole {
     if (known) return known.result;
     // A crash happens whether or not there is time to ask: without the answer, a state would be made up.
     const isLate = this.isEnded() && input !== 'restart';
-    if (this.over || isLate || this.isBeyond(localState, input)) return { kind: 'unexplored' };
+    if (this.isOver || isLate || this.isBeyond(localState, input)) return { kind: 'unexplored' };
     this.calls += 1;
-    const transition: Transition = { input, result: this.firstResult(localState, input) };
-    localState.transitions.set(key, transition);
-    const { result } = transition;
-    this.current = result.kind === 'answer' ? result.to : undefined;
-    if (result.kind === 'answer') {
-      const { from } = result.to;
-      if (from?.localState === localState && from.input === input) this.checkGrowth(result.to);
-    }
+    const result = this.firstResult(localState, input);
+    localState.transitions.set(key, { input, result });
+    const to = result.kind === 'answer' ? result.to : undefined;
+    this.current = to;
+    if (to?.from?.localState === localState && to.from.input === input) this.checkGrowth(to, to.from);
     return result;
   }
 
@@ -273,13 +256,9 @@ export class ExternalRole {
     );
     if (answer instanceof ProgramError)
       return { kind: 'finding', finding: this.record(localState, input, path, answer) };
-    return { kind: 'answer', answer, to: this.successor(localState, input, answer.state) };
-  }
-
-  private successor(localState: LocalState, input: Input, state: ExternalState): LocalState {
     const { actor } = localState;
-    const create = () => newLocalState(actor, state, { localState, input });
-    return getOrAdd(this.localStates(actor), canonical(state), create);
+    const create = () => newLocalState(actor, answer.state, { localState, input });
+    return { kind: 'answer', answer, to: getOrAdd(this.localStates(actor), canonical(answer.state), create) };
   }
 
   private stateOf({ state, log }: ParsedAnswer, history: readonly Input[]): ExternalState {
@@ -310,7 +289,7 @@ export class ExternalRole {
       if (expected && canonical(answer) !== canonical(expected)) {
         throw new ProgramError(
           'differs',
-          `answers ${showAnswer(answer, this.formatter)}: expected ${showAnswer(expected, this.formatter)}, as when it was asked before`,
+          `answers ${showAnswer(answer, this.name)}: expected ${showAnswer(expected, this.name)}, as when it was asked before`,
           at,
         );
       }
@@ -319,8 +298,8 @@ export class ExternalRole {
   }
 
   /** Ends the program if there are ever new states after this one. */
-  private checkGrowth(localState: LocalState): void {
-    if (this.byHistory || this.ignoresGrowth || this.over) return;
+  private checkGrowth(localState: LocalState, from: NonNullable<LocalState['from']>): void {
+    if (this.byHistory || this.ignoresGrowth || this.isOver) return;
     // A user's own system may have a violation on the way, which is to be found first.
     const inputs = hasOurMessages(this.name) ? repeatableInputs(localState) : [];
     this.ignoresGrowth = true;
@@ -329,11 +308,8 @@ export class ExternalRole {
     );
     this.ignoresGrowth = false;
     if (growth === undefined) return;
-    const { from } = localState;
-    const [last, input] = from ? [from.localState, from.input] : [localState, 'restart' as const];
-    this.record(last, input, pathTo(last), new ProgramError('grows', growth));
-    this.ignoresGrowth = true;
-    this.over = true;
+    this.record(from.localState, from.input, pathTo(from.localState), new ProgramError('grows', growth));
+    this.isOver = true;
     this.onGrowth?.();
   }
 
@@ -344,12 +320,13 @@ export class ExternalRole {
     path: readonly Input[],
     { kind, message }: ProgramError,
   ): Finding {
+    const show = (each: Input) => showInputOf(this.name, each);
     const inState = 'state' in state ? ` in state ${preview(state.state)}` : '';
     const after =
       path.length === 0 || this.client.hello.kind === 'stateless'
         ? ''
-        : ` after ${path.map(this.formatter.input).join(', ')}`;
-    const text = `${actor}, asked ${this.formatter.input(input)}${inState}${after}, ${message}`;
+        : ` after ${path.map(show).join(', ')}`;
+    const text = `${actor}, asked ${show(input)}${inState}${after}, ${message}`;
     const finding = { kind, actor, text };
     this.findings.push(finding);
     return finding;
@@ -363,7 +340,7 @@ export class ExternalRole {
       if (!(error instanceof ProgramError)) throw error;
       this.current = undefined;
       if (!this.client.isOpen) this.deaths += 1;
-      if (error.kind === 'hang' || this.deaths > MOST_DEATHS) this.over = true;
+      if (error.kind === 'hang' || this.deaths > MOST_DEATHS) this.isOver = true;
       return error;
     }
   }

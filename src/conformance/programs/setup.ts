@@ -1,7 +1,7 @@
 /** The systems with roles for other programs: single-decree Paxos, and Multi-Paxos. */
+import { canonical } from '../../../model-check/index.ts';
 import { announcesTo, type Topology } from '../../../spec/configuration.ts';
 import {
-  type Ballot,
   compareBallots,
   type MultiPaxosConfiguration,
   multiPaxos,
@@ -17,6 +17,7 @@ import { leaderProperties } from '../../../spec/log/leader-properties.ts';
 import { logRoles } from '../../../spec/log/multi-paxos.ts';
 import { encodeChange } from '../../../spec/log/reconfiguration.ts';
 import { show } from '../../../spec/show.ts';
+import { uniqueBy } from '../../collections.ts';
 import { withBeginnings } from './begin-at.ts';
 import { type Goal, logGoal, paxosGoal } from './goal.ts';
 import {
@@ -28,7 +29,7 @@ import {
   topologyUnder,
 } from './labels.ts';
 import type { AnyEvent, ExternalAnswer, Input, OpaqueSystem } from './local-state.ts';
-import type { ExternalRoleName, Self } from './protocol.ts';
+import type { Self } from './protocol.ts';
 import type { Host } from './system.ts';
 
 /** A system of our roles, and what is needed to put programs in their place. */
@@ -47,8 +48,7 @@ export function paxosSetup(configuration: PaxosConfiguration, labels?: Labels): 
   const usual = topologyOf(configuration);
   const topology = labels ? topologyUnder(labels, usual) : usual;
   const { crashes, nacks } = configuration;
-  const optional = (name: keyof typeof paxosRoles & ExternalRoleName) =>
-    without(Object.keys(paxosRoles[name].rules), ['1a', '1b', '2a', '2b', 'learn']);
+  const { acceptor, proposer, learner } = paxosRoles;
   return {
     system: withBeginnings(
       labels?.beginnings,
@@ -69,9 +69,9 @@ export function paxosSetup(configuration: PaxosConfiguration, labels?: Labels): 
     isWithin: (id, _input, answer) => startsOnly(topology, id, answer),
     goal: paxosGoal(topology, crashes),
     optionalRules: {
-      acceptor: optional('acceptor'),
-      proposer: optional('proposer'),
-      learner: optional('learner'),
+      acceptor: rulesExcept(acceptor, '1b', '2b'),
+      proposer: rulesExcept(proposer, '1a', '2a', 'learn'),
+      learner: rulesExcept(learner, 'learn'),
     },
     internalProperties: {
       acceptor: ['only-grow'],
@@ -104,9 +104,9 @@ export function logSetup(configuration: MultiPaxosConfiguration, labels?: Labels
       startsOnly(topology, id, answer) && proposesOnly(topology, id, input, answer),
     goal: logGoal(topology),
     optionalRules: {
-      'log-acceptor': without(Object.keys(acceptor.rules), ['1b', '2b']),
-      leader: without(Object.keys(leader.rules), ['1a', '2a']),
-      replica: Object.keys(replica.rules),
+      'log-acceptor': rulesExcept(acceptor, '1b', '2b'),
+      leader: rulesExcept(leader, '1a', '2a'),
+      replica: rulesExcept(replica),
     },
     internalProperties: {
       'log-acceptor': ['only-grow', 'refused-as-truncated', 'led-on-after-truncation'],
@@ -135,9 +135,8 @@ export function logSetup(configuration: MultiPaxosConfiguration, labels?: Labels
   };
 }
 
-function without(names: readonly string[], others: readonly string[]): string[] {
-  return names.filter((name) => !others.includes(name));
-}
+const rulesExcept = ({ rules }: { readonly rules: object }, ...required: string[]) =>
+  Object.keys(rules).filter((name) => !required.includes(name));
 
 /** The actors of single-decree Paxos, each with what it knows of itself and the others. */
 export function selvesOf(topology: Topology): Self[] {
@@ -148,6 +147,12 @@ export function selvesOf(topology: Topology): Self[] {
     ...learners.map((id): Self => ({ role: 'learner', id, quorums, announcesTo: announcesTo(topology, id) })),
   ];
 }
+
+/** One actor for all that differ only in their names, as acceptors do. Proposers and leaders differ: their ballots have an order. */
+export const representatives = (selves: readonly Self[]): Self[] =>
+  uniqueBy(selves, (self) =>
+    canonical(self.role === 'proposer' || self.role === 'leader' ? self : { ...self, id: '' }),
+  );
 
 /** The actors of Multi-Paxos. */
 function logSelvesOf(topology: LogTopology): Self[] {
@@ -173,7 +178,7 @@ function leaderEventsOf({ election, clients, commands, changed }: LogTopology): 
 
 /** Whether all ballots of a proposer's messages are among those of the configuration, and none is above its bound. */
 function startsOnly(
-  { bounds, ballots }: { bounds: Readonly<Record<string, number>>; ballots: readonly Ballot[] },
+  { bounds, ballots }: Pick<Topology, 'bounds' | 'ballots'>,
   id: string,
   { send }: ExternalAnswer,
 ): boolean {

@@ -6,23 +6,15 @@ import { preview } from '../../input-error.ts';
 import type { AnyMessage, ExternalAnswer, Input } from './local-state.ts';
 import { type ExternalRoleName, hasOurMessages } from './protocol.ts';
 
-/** Describes inputs and messages in few words. */
-export interface Formatter {
-  input(input: Input): string;
-  message(message: AnyMessage): string;
+/** The messages of other roles than ours have no known meaning, and are shown as JSON. */
+export function showInputOf(role: ExternalRoleName, input: Input): string {
+  if (hasOurMessages(role) || input === 'restart') return showInput(input);
+  return preview(input.type === 'receive' ? input.message : input);
 }
 
-/** Messages that are not ours have no known meaning, and are shown as JSON. */
-export function formatterOf(role: ExternalRoleName): Formatter {
-  if (hasOurMessages(role)) return { input: showInput, message: showAnyMessage };
-  return {
-    input: (input) => {
-      if (input === 'restart') return input;
-      return preview(input.type === 'receive' ? input.message : input);
-    },
-    message: preview,
-  };
-}
+/** The inputs that led to a state, each in words. */
+export const showPath = (inputs: readonly string[]) =>
+  inputs.length === 0 ? 'at first' : `after ${inputs.join('; ')}`;
 
 /** An input in few words: `prepare 1.p1`, `start v1`, `time-out`, `restart`. */
 export function showInput(input: Input): string {
@@ -41,9 +33,10 @@ export function showAnyMessage(message: AnyMessage): string {
 }
 
 /** An answer in few words. */
-export function showAnswer({ state, send }: ExternalAnswer, formatter: Formatter): string {
+export function showAnswer({ state, send }: ExternalAnswer, role: ExternalRoleName): string {
   const { applied, decided, truncated, machine, sessions } = state;
   const after = 'state' in state ? `state ${preview(state.state)} and ` : '';
   const log = decided ? `log ${preview({ applied, decided, truncated, machine, sessions })} and ` : '';
-  return `${after}${log}${send.map(formatter.message).join(', ') || 'nothing sent'}`;
+  const messages = send.map(hasOurMessages(role) ? showAnyMessage : preview);
+  return `${after}${log}${messages.join(', ') || 'nothing sent'}`;
 }

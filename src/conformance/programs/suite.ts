@@ -1,7 +1,7 @@
 import type { Report } from '../../../model-check/index.ts';
 import type { PaxosConfiguration, PaxosSystem } from '../../../spec/index.ts';
 import { demonstrating } from '../../../spec/mutants/index.ts';
-import { withProgramsAnswers } from '../faults/versions.ts';
+import { withWrongAnswers } from '../faults/versions.ts';
 import { checkExternal, limitsOf, withTime } from './check.ts';
 import { covers, type PaxosRoleName, placesOf } from './known-mistakes.ts';
 import type { OpaqueSystem } from './local-state.ts';
@@ -61,11 +61,13 @@ function boundsOf({ distinctStates, restricted, covers }: Report): string {
 function checkScenario(scenario: Scenario, programs: Programs): Promise<Checked> {
   const { configuration, setup, mutant } = scenario;
   const { commands, callOptions, checkOptions } = programs;
+  const restrict = (system: OpaqueSystem) => {
+    const all = system as unknown as PaxosSystem;
+    return mutant ? demonstrating(all, mutant) : all;
+  };
   return withRoles(setup, commands, callOptions, async (roles) => {
-    const all = withPrograms(setup, roles);
-    const { restricted, ...system } = mutant
-      ? (demonstrating(all as unknown as PaxosSystem, mutant) as unknown as OpaqueSystem)
-      : all;
+    const [ours, theirs] = [restrict(setup.system), restrict(withPrograms(setup, roles))];
+    const { restricted, ...system } = theirs as unknown as OpaqueSystem;
     const found = await checkExternal(setup, roles, {
       ...checkOptions,
       configuration: configuration as Report['configuration'],
@@ -73,7 +75,7 @@ function checkScenario(scenario: Scenario, programs: Programs): Promise<Checked>
     });
     // Under other labels the wrong answers are those that depend on labels.
     const isExplained = found.system === 'paxos' && !setup.labels;
-    const report = isExplained ? await withProgramsAnswers(found, setup, system, mutant) : found;
+    const report = isExplained ? await withWrongAnswers(found, { ours, theirs, specification: ours }) : found;
     const whole = { ...report, ...(restricted === undefined ? {} : { restricted }) };
     const checked = { report: whole, system, roles: [roles] };
     return report.verdict === 'holds' && !setup.labels

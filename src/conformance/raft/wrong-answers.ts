@@ -1,9 +1,10 @@
 /** The answers in a counterexample of external servers that break a rule of Figure 2. */
 import type { Counterexample, Report } from '../../../model-check/index.ts';
-import { type Input, inputKey, type LocalState } from '../programs/local-state.ts';
+import { type Input, inputKey, inputOf, type LocalState } from '../programs/local-state.ts';
 import type { RaftServerState } from '../programs/protocol.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import { inputOf, WELL_BEHAVED } from '../programs/system.ts';
+import { showPath } from '../programs/show.ts';
+import { WELL_BEHAVED } from '../programs/system.ts';
 import { isBinding, standard } from './messages.ts';
 import { breachOf, type ServerStep } from './rules.ts';
 import { showInput } from './show.ts';
@@ -52,14 +53,13 @@ function wrongAnswersOf(
     });
     const breach = breachOf(steps, servers.length);
     if (breach) {
-      const when = path.length === 0 ? 'at first' : `after ${path.map(showInput).join('; ')}`;
       const calls = [...path.map(callOf), { ...callOf(input), ...breach.expected }];
       const vector = { self: { role: 'server', id: actor, servers }, steps: calls };
       answers.push({
         actor,
         role: 'server',
         step: number,
-        text: `in step ${number}, ${when}, asked ${showInput(input)}, it ${breach.text}`,
+        text: `in step ${number}, ${showPath(path.map(showInput))}, asked ${showInput(input)}, it ${breach.text}`,
         // A correct server would not reach the state of a second wrong answer.
         vector: answers[0]?.vector ?? (vector as unknown as WrongAnswer['vector']),
       });

@@ -6,10 +6,10 @@ import {
   paxos,
   topologyOf,
 } from '../../../spec/index.ts';
-import { getOrAdd, uniqueBy } from '../../collections.ts';
+import { getOrAdd } from '../../collections.ts';
 import type { PaxosInput } from '../programs/local-state.ts';
 import type { Self } from '../programs/protocol.ts';
-import { selvesOf } from '../programs/setup.ts';
+import { representatives, selvesOf } from '../programs/setup.ts';
 import { reachedCalls } from './reached.ts';
 
 /** One of our actors as a Mealy machine: each input leads to a state and to messages. */
@@ -23,15 +23,11 @@ export interface Machine {
 
 export type PaxosActor = PaxosSystem['actors'][number];
 
-/**
- * The actors of a configuration as machines, each with its inputs in all interleavings. Actors that differ only in their names
- * (acceptors, learners) are represented by one; proposers are not, since their ballots have an order.
- */
+/** The actors of a configuration as machines, each with its inputs in all interleavings; one for all that are symmetric. */
 export async function machinesOf(configuration: PaxosConfiguration): Promise<Machine[]> {
   const system = paxos(configuration);
   const calls = await reachedCalls(system);
-  const kindOf = (self: Self) => canonical(self.role === 'proposer' ? self : { ...self, id: '' });
-  return uniqueBy(selvesOf(topologyOf(configuration)), kindOf).map((self) => {
+  return representatives(selvesOf(topologyOf(configuration))).map((self) => {
     const actor = system.actors.find(({ name }) => name === self.id) as PaxosActor;
     const reached = calls.get(self.id) ?? [];
     return { self, initial: actor.initial, take: memoized(actor), reached };

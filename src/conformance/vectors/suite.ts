@@ -1,7 +1,7 @@
 import { canonical, canonicalSet } from '../../../model-check/internal.ts';
-import { groupBy } from '../../collections.ts';
+import { groupBy, uniqueBy } from '../../collections.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
-import type { PaxosInput } from '../programs/local-state.ts';
+import { inputKey, type PaxosInput } from '../programs/local-state.ts';
 import { allowedOf, type Expected, isAsExpected } from './allowed.ts';
 import type { Machine } from './machine.ts';
 import { shortestPaths } from './reached.ts';
@@ -18,8 +18,6 @@ export interface Suite {
   /** Distinct local states in all interleavings, and their distinct inputs. */
   readonly states: number;
   readonly questions: number;
-  /** Inputs in one suffix at most, and suffixes. */
-  readonly longest: number;
   readonly suffixes: number;
 }
 
@@ -33,8 +31,8 @@ const MOST_PAIRS = 500;
  */
 export function suiteOf({ self, initial, take, reached }: Machine): Suite {
   const paths = shortestPaths(initial, take, reached);
-  const alphabet = [...new Map(reached.map(({ input }) => [canonical(input), input])).values()];
-  const states = [...new Map(reached.map(({ state }) => [canonical(state), state])).values()];
+  const alphabet = distinct(reached.map(({ input }) => input));
+  const states = distinct(reached.map(({ state }) => state));
   const expectedFrom = (from: unknown, inputs: readonly PaxosInput[]) =>
     expected({ self, take }, from, inputs);
   const strict = characterizing(states, alphabet, take, (state, inputs) =>
@@ -58,7 +56,6 @@ export function suiteOf({ self, initial, take, reached }: Machine): Suite {
     })),
     states: states.length,
     questions: reached.length,
-    longest: Math.max(...suffixes.map(({ length }) => length)),
     suffixes: suffixes.length,
   };
 }
@@ -98,7 +95,9 @@ function characterizing(
       continue;
     }
     chosen.push(suffix);
-    open = [...open, block].flatMap((each) => partition(each, (state) => response(state, suffix)));
+    open = [...open, block].flatMap((each) => [
+      ...groupBy(each, (state) => response(state, suffix)).values(),
+    ]);
   }
   // Where all states are equivalent, the step alone is a vector.
   return chosen.length === 0 ? [[]] : chosen;
@@ -162,21 +161,13 @@ export function distinguishingSequence(
   return undefined;
 }
 
-function partition(block: readonly unknown[], by: (state: unknown) => string): (readonly unknown[])[] {
-  return block.length === 1 ? [block] : [...groupBy(block, by).values()];
-}
+const distinct = <T>(values: readonly T[]) => uniqueBy(values, canonical);
 
 /** The runs that are no prefixes of others. */
 function withoutPrefixes<R extends { readonly inputs: readonly PaxosInput[] }>(runs: readonly R[]): R[] {
+  const textOf = ({ inputs }: R) => inputs.map(inputKey).join();
   const prefixes = new Set<string>();
-  const texts = runs.map(({ inputs }) => inputs.map(canonical));
-  for (const text of texts)
+  for (const text of runs.map(({ inputs }) => inputs.map(inputKey)))
     for (let end = 0; end < text.length; end++) prefixes.add(text.slice(0, end).join());
-  const kept = new Set<string>();
-  return runs.filter((_, at) => {
-    const text = (texts[at] as string[]).join();
-    if (prefixes.has(text) || kept.has(text)) return false;
-    kept.add(text);
-    return true;
-  });
+  return uniqueBy(runs, textOf).filter((run) => !prefixes.has(textOf(run)));
 }
