@@ -33,9 +33,9 @@ async function main(options: readonly string[]) {
     return;
   }
   const missing = missingForSpin();
-  if (missing) console.log(`SKIPPED: Spin is not run, because ${missing}; its counts are taken over.`);
+  if (missing) console.log(`SKIPPED: Spin is not run, because ${missing}; its counts are reused.`);
   if (!tlcPath)
-    console.log('SKIPPED: TLC is not run, because the variable TLC is not set; its counts are taken over.');
+    console.log('SKIPPED: TLC is not run, because the variable TLC is not set; its counts are reused.');
   const known = (JSON.parse(existing(COUNTS) || '{"rows":[]}') as { rows: Row[] }).rows;
   const rows: Row[] = [];
   for (const configuration of configurations) {
@@ -63,8 +63,8 @@ async function counted(configuration: Configuration, spin: boolean): Promise<Par
   };
 }
 
-/** What the checkers say of one measure; those that do not measure it are left out. */
-function said(row: Row, measure: (typeof measures)[number]) {
+/** The counts of the checkers for one measure; those that do not measure it are left out. */
+function countsOf(row: Row, measure: (typeof measures)[number]) {
   return CHECKERS.flatMap((checker) => {
     const value = row[checker]?.[measure];
     return value === undefined ? [] : [{ checker, value }];
@@ -72,14 +72,14 @@ function said(row: Row, measure: (typeof measures)[number]) {
 }
 
 function agree(row: Row): boolean {
-  return measures.every((measure) => new Set(said(row, measure).map(({ value }) => value)).size <= 1);
+  return measures.every((measure) => new Set(countsOf(row, measure).map(({ value }) => value)).size <= 1);
 }
 
 /** The README with its table regenerated. */
 function fill(readme: string, rows: readonly Row[]): string {
   const show = (value: number | null) => (value === null ? 'none' : value.toLocaleString('en-US'));
   const cell = (row: Row, measure: (typeof measures)[number]) => {
-    const all = said(row, measure);
+    const all = countsOf(row, measure);
     if (new Set(all.map(({ value }) => value)).size === 1) return show(all[0]?.value ?? null);
     return all.map(({ checker, value }) => `${NAMES[checker]} ${show(value)}`).join(', ');
   };

@@ -203,7 +203,7 @@ function storyOf(system: NamedSystem, entry: Entry): string {
   const shorter = isShortest
     ? 'no run is shorter'
     : 'only the runs in which certain requests arrive were searched';
-  const told = story && [
+  const narrative = story && [
     `\`${story.property}\` is violated in ${plural(story.steps.length, 'step')}; ${shorter}.`,
     story.steps.map((text, at) => `${at + 1}. ${text}`).join('\n'),
     `So ${story.facts}.`,
@@ -213,7 +213,7 @@ function storyOf(system: NamedSystem, entry: Entry): string {
     `${breaks} *Who:* ${who}${source ? ` *Source:* <${source}>` : ''}`,
     `${described(system, configuration)}: ${digits(distinctStates)} states.`,
     ...(harmless === undefined ? [] : [`Harmless. ${harmless}`]),
-    ...(told ?? []),
+    ...(narrative ?? []),
     `\`npm run -s synod -- check ${system.name} --mutant ${name}\``,
   ].join('\n\n');
 }

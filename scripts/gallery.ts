@@ -5,7 +5,7 @@
  *   NAME...  only these mutants
  *   --check  write nothing; exit with 1 if a file is stale
  *   --all    also the runs that take minutes: the `large` configurations, and the search of smaller ones. Without it their results
- *            are taken over from gallery.json.
+ *            are reused from gallery.json.
  */
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
@@ -41,7 +41,7 @@ const idle = Array.from(
 const waiting: ((worker: Worker) => void)[] = [];
 
 /** Has the next idle worker do a job. */
-async function done(job: Job): Promise<unknown> {
+async function dispatch(job: Job): Promise<unknown> {
   const worker = idle.pop() ?? (await new Promise<Worker>((resolve) => waiting.push(resolve)));
   worker.postMessage(job);
   const [result] = await once(worker, 'message');
@@ -51,11 +51,11 @@ async function done(job: Job): Promise<unknown> {
   return result;
 }
 
-/** Finds the entry of a mutant. What takes minutes is taken over from `old` where that is of the same configuration. */
+/** Finds the entry of a mutant. What takes minutes is reused from `old` where that is of the same configuration. */
 async function entryOf(system: NamedSystem, mutant: NamedMutant, old: Entry | undefined): Promise<Entry> {
   const { name, harmless, smallest, hears, also = [], large = [] } = mutant;
   const find = (part: Job['part'], configuration: Configuration) =>
-    done({ system: system.name, mutant: name, part, configuration });
+    dispatch({ system: system.name, mutant: name, part, configuration });
   const known = (configuration: Configuration) => (run: Run) =>
     JSON.stringify(run.configuration) === JSON.stringify(configuration);
   const search = system.name === 'paxos' ? 'smaller' : 'reduced';
@@ -80,8 +80,8 @@ for (const system of galleries) {
   const entries = await Promise.all(
     system.mutants.map((mutant) => {
       const old = oldOf(mutant.name);
-      const isAsked = names.length === 0 || names.includes(mutant.name);
-      return old && !isAsked ? old : entryOf(system, mutant, all ? undefined : old);
+      const isSelected = names.length === 0 || names.includes(mutant.name);
+      return old && !isSelected ? old : entryOf(system, mutant, all ? undefined : old);
     }),
   );
   const changed = entries.find((entry) => JSON.stringify(entry) !== JSON.stringify(oldOf(entry.name)));

@@ -15,12 +15,12 @@ import {
   statements,
 } from '../src/systems/suite/statements.ts';
 
-const say = (line = '') => process.stdout.write(`${line}\n`);
+const print = (line = '') => process.stdout.write(`${line}\n`);
 
 function conclude(what: string, { verdict, distinctStates, wrong }: Decided) {
   if (verdict !== 'holds') process.exitCode = 1;
-  say(`${verdict === 'holds' ? '✓' : '✗'} ${what} (${distinctStates.toLocaleString('en')} states)`);
-  if (wrong) say(`  ${wrong}`);
+  print(`${verdict === 'holds' ? '✓' : '✗'} ${what} (${distinctStates.toLocaleString('en')} states)`);
+  if (wrong) print(`  ${wrong}`);
 }
 
 function termination() {
@@ -34,10 +34,10 @@ function duel() {
   const system = patient(paxos(bounds), ['p1', 'p2']);
   const run = endless(system, decided(topologyOf(bounds)), raiseRounds);
   if (!run) throw new Error('no duel found');
-  say('\nWith two, a run that never does:');
-  for (const step of run.steps) say(`  ${system.tell?.(step)}`);
-  say(`and forever, each time ${run.by} rounds higher:`);
-  for (const step of run.cycle) say(`  ${system.tell?.(step)}`);
+  print('\nWith two, a run that never does:');
+  for (const step of run.steps) print(`  ${system.tell?.(step)}`);
+  print(`and forever, each time ${run.by} rounds higher:`);
+  for (const step of run.cycle) print(`  ${system.tell?.(step)}`);
 }
 
 /** Which step is none of Lamport's Paxos, and which conjunct breaks. */
@@ -50,8 +50,8 @@ function broken(mutant: Mutant): string[] {
 
 function gallery() {
   const row = (name: string, [harm = '', step = '', conjunct = '']: readonly string[]) =>
-    say(`${name.padEnd(38)}${harm.padEnd(10)}${step.padEnd(15)}${conjunct}`);
-  say();
+    print(`${name.padEnd(38)}${harm.padEnd(10)}${step.padEnd(15)}${conjunct}`);
+  print();
   row('mutant', ['', 'wrong step', 'breaks']);
   for (const mutant of mutants) row(mutant.name, broken(mutant));
 }

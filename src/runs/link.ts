@@ -5,12 +5,12 @@ import type { Question } from './question.ts';
 /** Characters that a link may have. Those with the longest list of quorums have some 50,000. */
 const LONGEST = 200_000;
 
-/** What a link to the explorer says: the system, and the run so far or a place to go to. */
+/** The content of a link to the explorer: the system, and the run so far or a place to go to. */
 export interface Link {
   readonly question: Question;
   /** A run, as `runText` writes it. */
   readonly run?: string;
-  /** A coverage goal to be reached, or a property to be broken, on the shortest way. */
+  /** A coverage goal to be reached, or a property to be broken, by a shortest path. */
   readonly goal?: string;
 }
 
@@ -26,7 +26,7 @@ export function linkText({ question, run, goal }: Link): string {
 }
 
 /**
- * What such a text says; Paxos as it is, if it says nothing.
+ * Parses such a text; an empty one is Paxos with its defaults.
  *
  * @throws InputError if a bound is not JSON, or the text is too long
  */

@@ -1,6 +1,6 @@
 import { shellQuote } from '../shell-quote.ts';
 
-/** What a page asks the checker: the system, what differs from its defaults, and a broken rule, if any. */
+/** A check that a page requests: the system, the bounds that differ from its defaults, and a mutant, if any. */
 export interface Question {
   /** A name that the command line knows, or the path of a module of the checkout. */
   readonly system: string;
@@ -8,11 +8,11 @@ export interface Question {
   readonly mutant?: string;
   /** These properties only. */
   readonly properties?: readonly string[];
-  /** A coverage goal to be reached, or a property to be broken, in place of the properties: the shortest way there is asked for. */
+  /** A coverage goal to be reached, or a property to be broken, in place of the properties: the search is for a shortest path to it. */
   readonly goal?: string;
 }
 
-/** The same question on the command line. Its words may come from a link that somebody else has made: each is quoted for a shell. */
+/** The same check as a command line. Its words may come from a link that somebody else has made: each is quoted for a shell. */
 export function commandFor({ system, configuration = {}, mutant, properties = [] }: Question): string {
   const flags = Object.entries(configuration).map(([name, value]) => {
     const flag = shellQuote(`--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`);

@@ -52,7 +52,7 @@ export function momentAfter(system: AnySystem, number: number, { taken }: Choice
 }
 
 /**
- * The moments of the run that takes these choices, by their places among those that there are each time. It ends where there
+ * The moments of the run that takes these choices, by their indices among the enabled ones. It ends where there
  * is no such choice.
  *
  * @throws InputError if it is not made by then
@@ -64,7 +64,7 @@ export function runOf(system: AnySystem, places: readonly number[], end = Infini
   }).run;
 }
 
-/** The run of a report, as far as each of its steps can be taken, and the places of its choices among those that there are each time. */
+/** The run of a report, as far as each of its steps can be taken, and the indices of its choices among the enabled ones. */
 export const replay = (system: AnySystem, steps: readonly Pick<Choice, 'actor' | 'event'>[]) =>
   runAlong(system, steps, ({ actor, event }, { choices }) =>
     choices.findIndex((choice) => choice.actor === actor && choice.event === event),
@@ -99,13 +99,13 @@ function momentOf(system: AnySystem, state: State, taken?: Step): Moment {
   };
 }
 
-/** The steps that change something, or that a coverage goal or a property refers to (a refusal, say), each once. */
+/** The steps that change something, or that a coverage goal or a property refers to (a refusal, for example), each once. */
 function choicesIn(system: AnySystem, state: State): Choice[] {
   const before = canonical(state);
   const tell = system.tell ?? plainly;
   const choices = stepsFrom(system, state).flatMap((taken) => {
     const [first] = taken.steps;
-    if (!first || (canonical(taken.next) === before && !isSpokenOf(system, taken))) return [];
+    if (!first || (canonical(taken.next) === before && !isObserved(system, taken))) return [];
     const text = taken.steps.map((step) => tell(step)).join('; ');
     return [{ actor: first.actor, event: canonical(first.event), text, taken }];
   });
@@ -130,7 +130,7 @@ function difference({ show = JSON.stringify }: AnySystem, choice: Choice, alike:
     .join(', ');
 }
 
-function isSpokenOf({ properties, situations = [] }: AnySystem, { steps }: Step): boolean {
+function isObserved({ properties, situations = [] }: AnySystem, { steps }: Step): boolean {
   return steps.some(
     (each) =>
       situations.some(({ step, notApplicable }) => notApplicable === undefined && step?.(each)) ||
@@ -148,9 +148,9 @@ function isReached(
   return there !== undefined && isOfKind(there, state);
 }
 
-/** The text by which a link says which run it means: the places of the choices, and a sum over what they said. */
+/** The text of a run in a link: the indices of the choices, and a checksum of their descriptions. */
 export function runText(run: readonly Moment[], places: readonly number[]): string {
-  return places.length === 0 ? '' : `${places.join('.')}_${sumOf(run)}`;
+  return places.length === 0 ? '' : `${places.join('.')}_${checksumOf(run)}`;
 }
 
 /** Milliseconds that a page may stand still for the run of a link. */
@@ -165,18 +165,18 @@ const TIMEOUT = 2000;
 export function runFrom(
   system: AnySystem,
   text: string,
-  patience = TIMEOUT,
+  timeout = TIMEOUT,
 ): { run: Moment[]; places: number[] } {
   const [choices = '', sum] = text.split('_');
   const places = choices === '' ? [] : choices.split('.').map(Number);
-  const run = runOf(system, places, performance.now() + patience);
-  if (run.length !== places.length + 1 || (places.length > 0 && sumOf(run) !== sum))
+  const run = runOf(system, places, performance.now() + timeout);
+  if (run.length !== places.length + 1 || (places.length > 0 && checksumOf(run) !== sum))
     throw new InputError('this link is of another system, or of an older version of it');
   return { run, places };
 }
 
-/** A sum over the words of a run (FNV-1a, 32 bits). */
-function sumOf(run: readonly Moment[]): string {
+/** A checksum of the step descriptions of a run (FNV-1a, 32 bits). */
+function checksumOf(run: readonly Moment[]): string {
   let sum = 0x811c9dc5;
   for (const { step } of run) {
     for (const character of step?.text ?? '')

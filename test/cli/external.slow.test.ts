@@ -14,8 +14,8 @@ test('a program that is right: what is asked is printed, and the status is 0', a
   expect(stdout).toMatch(/ stateless 'not' \(a1\): \d+ calls, each repeated\n/);
   expect(stdout).toContain('✓ well-behaved');
   expect(stdout).toContain('✓ holds in every reachable state, for:');
-  expect(stdout).toMatch(/ {2}- a1 is .* stateless 'not', which is handed its state with each call\n/);
-  expect(stdout).toMatch(/ - only-grow +not applicable: is about what is inside a1\n/);
+  expect(stdout).toMatch(/ {2}- a1 is .* stateless 'not', stateless \(receives its state with each call\)\n/);
+  expect(stdout).toMatch(/ - only-grow +not applicable: reads the internal state of a1\n/);
 });
 
 test('several threads explore what one program answers', async () => {
@@ -71,7 +71,7 @@ test('one that fails: the run that leads there ends with what it said', async ()
   expect(stdout).toMatch(
     / {2}4 {2}acceptor a1 receives accept \(1\.p\d, v\d\) from p\d, and fails to answer\n/,
   );
-  expect(stdout).toMatch(/=> a1, asked accept .* of its output what is not JSON .*: "DEBUG: here"\n/);
+  expect(stdout).toMatch(/=> a1, given accept .* output line \d+, which is not JSON .*: "DEBUG: here"\n/);
 });
 
 test('a report in which another program took part is not replayed', async () => {
@@ -84,9 +84,9 @@ describe('refused is', () => {
   test.each<[readonly string[], RegExp]>([
     [['--acceptor', 'no-such-program'], /^--acceptor: "no-such-program": ends \(exit status 127\)/],
     [['--acceptor', 'true'], /^--acceptor: "true": ends \(exit status 0\): expected a program that speaks/],
-    [['--acceptor', 'echo hello'], /what is not JSON .*: "hello": expected a program that speaks/],
+    [['--acceptor', 'echo hello'], /which is not JSON .*: "hello": expected a program that speaks/],
     [['--acceptor', ''], /^--acceptor: "": expected a command line/],
-    [['--learner', 'cat'], /^--learner: "cat": answers on line 1 of its output what is no answer/],
+    [['--learner', 'cat'], /^--learner: "cat": writes output line 1, which is not a valid answer/],
     [
       ['--acceptor', 'cat', '--symmetry', 'on'],
       /^--symmetry: "on": cannot be combined with --acceptor: the states of an external program are opaque/,

@@ -50,8 +50,8 @@ function compare(sent: readonly Message[], expectedMessages: readonly Message[])
 }
 
 function textOf({ after, input, isLost, sent, shown }: DifferingAnswer, right: readonly Message[]): string {
-  const call = `${showPath(after.map(describeInput))}, asked ${isLost ? 'to restart without its last write' : describeInput(input)}`;
+  const call = `${showPath(after.map(describeInput))}, given ${isLost ? 'a restart without its last write' : describeInput(input)}`;
   return shown.length === 0
     ? `${call}, it ${compare(sent, right)}`
-    : `${call}, it continues from a wrong state: asked ${shown.map(describeInput).join('; ')} then, it ${compare(sent, right)}`;
+    : `${call}, it continues from a wrong state: given ${shown.map(describeInput).join('; ')} next, it ${compare(sent, right)}`;
 }

@@ -29,7 +29,7 @@ export function changes(before: LocalState, after: LocalState, wording: Wording)
       const sentThen = wording.answer(then.answer);
       const difference = `${shown}: ${sent}, ${sentThen}`;
       if (sent !== sentThen && !found.has(difference))
-        found.set(difference, `${showPath(pair.path)}, asked ${shown}, it ${sent}; before, it ${sentThen}`);
+        found.set(difference, `${showPath(pair.path)}, given ${shown}, it ${sent}; before, it ${sentThen}`);
       if (now.kind === 'answer') queue.add({ before: then.to, after: now.to, path: [...pair.path, shown] });
     }
   }

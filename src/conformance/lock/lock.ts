@@ -1,4 +1,4 @@
-/** The lock of a check that holds: its question, its report, and the answers of the programs. */
+/** The lock of a check that holds: its bounds and properties, its report, and the answers of the programs. */
 import { canonical, type Report } from '../../../model-check/index.ts';
 import { uniqueBy } from '../../collections.ts';
 import type { ExternalRole } from '../programs/role.ts';
@@ -35,7 +35,8 @@ export function lockOf(checker: string, question: unknown, { report, roles }: Ch
 /** Why a lock does not apply to this check; undefined if it does. */
 export function reasonToDoubt(lock: Lock, checker: string, question: unknown): string | undefined {
   if (lock.checker !== checker) return 'it was written by another version of Synod';
-  if (canonical(lock.question) !== canonical(question)) return 'it is of other bounds or properties';
+  if (canonical(lock.question) !== canonical(question))
+    return 'it was written for other bounds or properties';
   return undefined;
 }
 

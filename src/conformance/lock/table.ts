@@ -20,7 +20,7 @@ export interface Table {
   readonly states: readonly ExternalState[];
   readonly inputs: readonly Input[];
   readonly messages: readonly AnyMessage[];
-  /** By their places in these lists: the state, the input, the next state, and the messages. */
+  /** By their indices in these lists: the state, the input, the next state, and the messages. */
   readonly answers: readonly (readonly number[])[];
 }
 

@@ -5,7 +5,7 @@ import { reportOf } from '../programs/verdict.ts';
 import { type Table, transitionsToRepeat } from './table.ts';
 
 /**
- * The part of a report about programs, if they still give the answers in some tables. As in a whole check every transition is asked for
+ * The part of a report about programs, if they still give the answers in some tables. As in a whole check every call is made
  * twice, forwards and backwards.
  */
 export async function repeatTables(
@@ -20,7 +20,7 @@ export async function repeatTables(
     const answered = transitionsToRepeat(role, tables);
     if (!answered || !role.repeat(answered)) return undefined;
     const again = await repeatBackwards(role, answered, ended, options.mostOtherPaths);
-    if (!again.isWhole) return undefined;
+    if (!again.isComplete) return undefined;
     foreign.push({ ...reportOf(role, again), questions: answered.length });
   }
   return foreign;

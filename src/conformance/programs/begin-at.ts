@@ -42,7 +42,7 @@ function beginningAt(ballots: readonly Ballot[], actor: OpaqueActor): OpaqueActo
   };
 }
 
-type Asked = { readonly type: string; readonly self?: Self; readonly event: AnyEvent };
+type SentCall = { readonly type: string; readonly self?: Self; readonly event: AnyEvent };
 
 /** A program that begins these ballots only. If it cannot reach the round of one, it ends in a lower one. */
 export class BeginningAt implements LineTransport {
@@ -62,16 +62,16 @@ export class BeginningAt implements LineTransport {
     await this.child.stop();
   }
 
-  ask(lines: readonly string[], fresh = false): LineResponse {
+  exchange(lines: readonly string[], fresh = false): LineResponse {
     if (fresh && this.greeting) return { lines: [{ number: 0, text: JSON.stringify(this.greeting) }] };
     const answered: Line[] = [];
     let from = 0;
     for (const [at, line] of lines.entries()) {
-      const call = JSON.parse(line) as Asked;
+      const call = JSON.parse(line) as SentCall;
       this.self = call.self ?? this.self;
       const isBeginning = call.type === 'step' && begins(call.event);
       if (!isBeginning && at < lines.length - 1) continue;
-      const response = this.child.ask(lines.slice(from, at + 1), fresh);
+      const response = this.child.exchange(lines.slice(from, at + 1), fresh);
       answered.push(...response.lines);
       const last =
         isBeginning && !response.problem ? this.continued(call, answered.pop() as Line) : undefined;
@@ -87,7 +87,7 @@ export class BeginningAt implements LineTransport {
   }
 
   /** The answer to the event that begins a ballot, after as many of them as it takes. */
-  private continued(call: Asked, first: Line): LineResponse {
+  private continued(call: SentCall, first: Line): LineResponse {
     let line = first;
     for (let count = 0; count < MOST_BALLOTS; count++) {
       const ballot = begun(line);
@@ -106,9 +106,9 @@ export class BeginningAt implements LineTransport {
   }
 
   /** The answer to one more event, in the state of the last answer. */
-  private next(call: Asked, last: Line, event: AnyEvent): LineResponse {
+  private next(call: SentCall, last: Line, event: AnyEvent): LineResponse {
     const state = 'state' in call ? { state: parsed(last.text)?.state } : {};
-    return this.child.ask([JSON.stringify({ ...call, ...state, event })]);
+    return this.child.exchange([JSON.stringify({ ...call, ...state, event })]);
   }
 
   /** A nack after which the next ballot is in that round. */

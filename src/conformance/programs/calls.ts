@@ -17,7 +17,7 @@ export interface CheckedCall extends ActorCall {
   readonly expected: ExternalAnswer | undefined;
 }
 
-/** A transition to ask for; with its result, if it is repeated. */
+/** A transition to compute; with its result, if it is repeated. */
 export interface TransitionRequest extends Omit<PathTransition, 'transition'> {
   readonly transition: Pick<Transition, 'input'> & Partial<Transition>;
 }

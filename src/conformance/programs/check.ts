@@ -142,7 +142,7 @@ async function repeatAll(
 ): Promise<Repeated> {
   const answered = role.answered();
   const isGrowing = role.findings.some(({ kind }) => kind === 'grows');
-  if (isGrowing || ended() !== null) return { calls: 0, isWhole: false };
+  if (isGrowing || ended() !== null) return { calls: 0, isComplete: false };
   role.startNewProcess();
   return await repeatBackwards(role, answered, ended, mostOtherPaths);
 }
@@ -155,14 +155,18 @@ export async function repeatBackwards(
   mostOtherPaths = MOST_OTHER_PATHS,
 ): Promise<Repeated> {
   const calls = await repeat(role, [...answered].reverse(), ended);
-  const isWhole = calls === answered.length;
-  if (role.kind !== 'stateful') return { calls, isWhole };
+  const isComplete = calls === answered.length;
+  if (role.kind !== 'stateful') return { calls, isComplete };
   const others = otherPaths(answered);
   const most = role.hello.freshProcess ? Math.min(mostOtherPaths, MOST_PROCESSES) : mostOtherPaths;
   const every = Math.ceil(others.length / most);
   const chosen = others.filter((_, at) => at % every === 0);
   const asked = await repeat(role, chosen, ended);
-  return { calls, otherPaths: { asked, of: others.length }, isWhole: isWhole && asked === chosen.length };
+  return {
+    calls,
+    otherPaths: { asked, of: others.length },
+    isComplete: isComplete && asked === chosen.length,
+  };
 }
 
 /** @returns the number of those with the same answer as before */

@@ -1,4 +1,4 @@
-/** A worker thread that owns a child process, so that the thread that asks it can wait for the answer without returning. */
+/** A worker thread that owns a child process, so that the calling thread can block until the answer arrives. */
 import { isUtf8 } from 'node:buffer';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { workerData } from 'node:worker_threads';
@@ -14,7 +14,7 @@ const STARTUP = 10;
 /** Stack frames of Node and Java after the first, and stacks of Go: they follow the error message, and would displace it. */
 const FRAMES = /(\n[ \t]+at .*)(?:\n[ \t]+at .*)+|\ngoroutine \d+ \[[\s\S]*/g;
 
-const { command, patience, port, counters } = workerData as WorkerOptions;
+const { command, timeout, port, counters } = workerData as WorkerOptions;
 
 /** One run of the child. */
 class Run {
@@ -42,15 +42,15 @@ class Run {
     this.child.on('error', (error) => this.end('death', `cannot be started: ${error.message}`));
     this.child.on('close', (status, signal) => {
       const how = signal === null ? `exit status ${status}` : signal;
-      const words = this.stderrTail.replace(FRAMES, '$1').slice(-STDERR_TAIL).trim();
-      this.end('death', `ends (${how})${words === '' ? '' : `; its last words: ${words}`}`);
+      const tail = this.stderrTail.replace(FRAMES, '$1').slice(-STDERR_TAIL).trim();
+      this.end('death', `ends (${how})${tail === '' ? '' : `; stderr: ${tail}`}`);
     });
   }
 
-  ask(lines: readonly string[]): void {
+  exchange(lines: readonly string[]): void {
     this.received = [];
     this.waiting = lines.length;
-    if (this.stray) this.end('garbage', `writes line ${this.stray.number} of its output without a call`);
+    if (this.stray) this.end('garbage', `writes output line ${this.stray.number} without a call`);
     else if (this.ended) this.answer();
     else {
       this.child.stdin.write(lines.map((line) => `${line}\n`).join(''));
@@ -66,7 +66,7 @@ class Run {
 
   private wait(): void {
     clearTimeout(this.timer);
-    const seconds = this.lines === 0 ? Math.max(patience, STARTUP) : patience;
+    const seconds = this.lines === 0 ? Math.max(timeout, STARTUP) : timeout;
     this.timer = setTimeout(
       () => this.end('hang', `gives no answer within ${seconds} s (does it flush its output?)`),
       seconds * 1000,
@@ -88,14 +88,13 @@ class Run {
   }
 
   private endTooLong(number: number): void {
-    this.end('garbage', `answers on line ${number} of its output with more than ${LONGEST} bytes`);
+    this.end('garbage', `writes output line ${number}, which has more than ${LONGEST} bytes`);
   }
 
   private receiveLine(bytes: Buffer): void {
     this.lines += 1;
     if (bytes.length > LONGEST) this.endTooLong(this.lines);
-    else if (!isUtf8(bytes))
-      this.end('garbage', `answers on line ${this.lines} of its output what is not UTF-8`);
+    else if (!isUtf8(bytes)) this.end('garbage', `writes output line ${this.lines}, which is not UTF-8`);
     else this.accept({ number: this.lines, text: bytes.toString() });
   }
 
@@ -139,5 +138,5 @@ port.on('message', ({ lines, fresh }: LineRequest) => {
     run?.kill();
     run = new Run();
   }
-  run.ask(lines);
+  run.exchange(lines);
 });

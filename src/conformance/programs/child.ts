@@ -25,13 +25,13 @@ export interface LineRequest {
 export interface WorkerOptions {
   readonly command: string;
   /** Seconds in which an answer must come. */
-  readonly patience: number;
+  readonly timeout: number;
   readonly port: MessagePort;
   /** The responses so far; the process group of the child, 0 if none; the lines received so far. */
   readonly counters: Int32Array<SharedArrayBuffer>;
 }
 
-/** Milliseconds beyond the patience in which the worker thread responds, or at least receives a line. */
+/** Milliseconds beyond the timeout in which the worker thread responds, or at least receives a line. */
 const GRACE = 30_000;
 
 /**
@@ -42,18 +42,18 @@ export class Child {
   private readonly worker: Worker;
   private readonly port: MessagePort;
   private readonly counters = new Int32Array(new SharedArrayBuffer(12));
-  private readonly patience: number;
+  private readonly timeout: number;
   private readonly kill = () => {
     const group = Atomics.exchange(this.counters, 1, 0);
     if (group !== 0) killGroup(group);
   };
 
-  /** @param patience seconds in which each answer must come */
-  constructor(command: string, patience: number) {
+  /** @param timeout seconds in which each answer must come */
+  constructor(command: string, timeout: number) {
     const { port1, port2 } = new MessageChannel();
     this.port = port1;
-    this.patience = patience;
-    const options: WorkerOptions = { command, patience, port: port2, counters: this.counters };
+    this.timeout = timeout;
+    const options: WorkerOptions = { command, timeout, port: port2, counters: this.counters };
     this.worker = new Worker(workerFile(import.meta.url, 'child-worker'), {
       workerData: options,
       transferList: [port2],
@@ -64,11 +64,11 @@ export class Child {
   }
 
   /** Sends lines, and waits for one line in answer to each. After a problem, only a new process can answer. */
-  ask(lines: readonly string[], fresh = false): LineResponse {
+  exchange(lines: readonly string[], fresh = false): LineResponse {
     const responses = Atomics.load(this.counters, 0);
     this.port.postMessage({ lines, fresh } satisfies LineRequest);
     for (let seen = -1; Atomics.load(this.counters, 0) === responses; ) {
-      const limit = this.patience * 1000 + GRACE;
+      const limit = this.timeout * 1000 + GRACE;
       if (Atomics.wait(this.counters, 0, responses, limit) !== 'timed-out') continue;
       const now = Atomics.load(this.counters, 2);
       if (now === seen) throw new Error('the thread of an external program does not answer');

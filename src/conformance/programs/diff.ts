@@ -71,7 +71,7 @@ export function compare(machine: Machine, role: ExternalRole, crashes: number): 
     for (const { input } of calls.get(canonical(before.ours)) ?? []) {
       if (input === 'restart' && crashesOf(path) === crashes) continue;
       const ours = take(before.ours, input);
-      const result = role.ask(self.id, before.theirs.state, input);
+      const result = role.resultOf(self.id, before.theirs.state, input);
       if (result.kind === 'unexplored') {
         isCut = true;
         continue;

@@ -17,7 +17,7 @@ export interface Goal {
   /** What is still to be chosen after ballots of which no message was lost, in words. */
   unchosen(world: World, before: World): string | undefined;
   /** The learners without a value. */
-  ignorant(world: World): readonly string[];
+  uninformed(world: World): readonly string[];
   /** The runs in which it is to be reached. */
   readonly plans: readonly Plan[];
 }
@@ -33,7 +33,7 @@ export function paxosGoal(topology: Topology, crashes: number): Goal {
       const [now, then] = [world, before].map((each) => inWorld<readonly unknown[]>(chosen, each).length);
       return now === then ? 'no value is chosen in them' : undefined;
     },
-    ignorant: (world) =>
+    uninformed: (world) =>
       inWorld<{ learner: string; value: string | null }[]>(learned, world)
         .filter(({ value }) => value === null)
         .map(({ learner }) => learner),
@@ -61,7 +61,7 @@ export function logGoal(topology: LogTopology): Goal {
       const open = due(world).find((slot) => inWorld<readonly unknown[]>(chosen(slot), world).length === 0);
       return open === undefined ? undefined : `no value is chosen in slot ${open}`;
     },
-    ignorant: (world) =>
+    uninformed: (world) =>
       replicas.filter((id) => {
         const log = world.actors[id]?.state as Replicated;
         return due(world).some((slot) => !isDecided(log, slot) || log.applied < slot);

@@ -1,4 +1,4 @@
-/** Whether the states of an actor grow without end, so that its program cannot be explored. */
+/** Whether the state of an actor grows without bound, so that its program cannot be explored. */
 import { type Input, inputKey, type LocalState, type TransitionResult } from './local-state.ts';
 
 /** Distinct local states of one actor at most: a role of Paxos has hundreds or thousands in what can be explored. */
@@ -16,14 +16,14 @@ export function endlessGrowth(
   localState: LocalState,
   inputs: readonly Input[],
   known: ReadonlyMap<string, LocalState>,
-  ask: (localState: LocalState, input: Input) => TransitionResult,
+  transition: (localState: LocalState, input: Input) => TransitionResult,
 ): string | undefined {
   const seen = new Set<LocalState>();
   let at: LocalState | undefined = localState;
   while (at && !seen.has(at) && seen.size < MOST_PASSES) {
     seen.add(at);
     for (const input of inputs) {
-      const result: TransitionResult | undefined = at && ask(at, input);
+      const result: TransitionResult | undefined = at && transition(at, input);
       at = result?.kind === 'answer' ? result.to : undefined;
     }
   }

@@ -5,7 +5,7 @@ import { compareSizes, type Mutant, mutants, sizeOf } from '../../../spec/mutant
 export type PaxosRoleName = 'acceptor' | 'proposer' | 'learner';
 
 /** A configuration in which a mutant shows; with some mutants, only in the runs that they name. */
-export interface Place {
+export interface MutantBounds {
   readonly configuration: PaxosConfiguration;
   readonly mutant: Mutant;
 }
@@ -22,10 +22,10 @@ export function rolesOf(mutant: Mutant): PaxosRoleName[] {
 }
 
 /** Where each harmful mutant of these roles shows, the smallest first; without those whose runs all lie within others. */
-export function placesOf(roles: readonly PaxosRoleName[]): Place[] {
+export function mutantBoundsOf(roles: readonly PaxosRoleName[]): MutantBounds[] {
   const places = mutants
     .filter((mutant) => mutant.harmless === undefined && rolesOf(mutant).some((role) => roles.includes(role)))
-    .map((mutant): Place => {
+    .map((mutant): MutantBounds => {
       const configuration = PaxosConfiguration.parse(mutant.smallest);
       const learners = Math.max(configuration.learners, roles.includes('learner') ? 1 : 0);
       return { configuration: { ...configuration, learners }, mutant };
@@ -34,8 +34,8 @@ export function placesOf(roles: readonly PaxosRoleName[]): Place[] {
   return places.filter((place, at) => !places.some((other, index) => index > at && includes(other, place)));
 }
 
-/** Whether all runs of a place are runs of another as well. */
-function includes(other: Place, { configuration, mutant }: Place): boolean {
+/** Whether all runs within some bounds are also runs within others. */
+function includes(other: MutantBounds, { configuration, mutant }: MutantBounds): boolean {
   if (mutant.hears || other.mutant.hears) return false;
   return covers(other.configuration, configuration);
 }

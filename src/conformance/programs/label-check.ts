@@ -22,7 +22,7 @@ export type LabelResult =
 export const countRounds = (roles: readonly ExternalRole[]) =>
   roles.some(({ name }) => name === 'proposer' || name === 'leader');
 
-/** Asks a program for its known transitions under the labels of another setup. */
+/** Repeats the known transitions of a program under the labels of another setup. */
 export function checkLabels(role: ExternalRole, usual: Setup, setup: Setup): LabelResult {
   const labels = setup.labels as Labels;
   const played = representatives(usual.selves.filter(({ id }) => role.actors.includes(id))).map(
@@ -67,8 +67,8 @@ function compareUnder(
   for (const pair of queue) {
     for (const { input, result } of pair.usual.transitions.values()) {
       if (result.kind !== 'answer' || isBeyond(labels, result.answer)) continue;
-      const asked = relabelledInput(input, labels);
-      const given = other.ask(name, pair.other.state, asked);
+      const renamed = relabelledInput(input, labels);
+      const given = other.resultOf(name, pair.other.state, renamed);
       if (given.kind === 'unexplored') return { kind: 'unexplored' };
       const isBeginning = result.answer.send.some(({ type }) => type === 'prepare');
       if (isBeginning && given.kind === 'answer' && isBelow(labels, given.answer))
@@ -78,7 +78,7 @@ function compareUnder(
       if (given.kind !== 'answer' || canonical(found) !== canonical(expected))
         return {
           kind: 'different',
-          text: `${name}, asked ${showInput(asked)}, ${describe(found?.send, expected.send)}`,
+          text: `${name}, given ${showInput(renamed)}, ${describe(found?.send, expected.send)}`,
         };
       queue.add({ usual: result.to, other: given.to });
     }

@@ -75,7 +75,7 @@ const INHERITED = [
  */
 export function labelsFor(names: Names, counting: boolean): Labels[] {
   const { proposers } = names;
-  /** The place of a ballot in their order, from 0. */
+  /** The index of a ballot in their order, from 0. */
   const place = ({ round, proposer }: Ballot) =>
     names.election ? round - 1 : (round - 1) * proposers.length + proposers.indexOf(proposer);
   const among = (rounds: readonly number[]) => (ballot: Ballot) => {

@@ -47,13 +47,13 @@ export interface Finding {
   readonly text: string;
 }
 
-/** The result of an input in a local state. `unexplored`: the input is beyond a bound, or the program can no longer be asked. */
+/** The result of an input in a local state. `unexplored`: the input is beyond a bound, or the program can no longer be called. */
 export type TransitionResult =
   | { readonly kind: 'answer'; readonly answer: ExternalAnswer; readonly to: LocalState }
   | { readonly kind: 'finding'; readonly finding: Finding }
   | { readonly kind: 'unexplored' };
 
-/** A transition that a program was asked for. */
+/** A transition for which a program was called. */
 export interface Transition {
   readonly input: Input;
   result: TransitionResult;

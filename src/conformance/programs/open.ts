@@ -82,7 +82,7 @@ const flag = (name: OurRoleName) => `--${optionOf(name)}`;
  * Starts a program.
  *
  * @param place of its command, for errors
- * @throws InputError if it does not say what it is, or how its actors begin
+ * @throws InputError if it does not answer `hello`, or has no initial states
  */
 export function begin(role: ExternalRole, place: string): void {
   try {
@@ -103,7 +103,7 @@ function beginWithin(setup: Setup, role: ExternalRole): void {
   begin(role, option);
   for (const id of role.actors) {
     const start = setup.internalEvents(id)?.[0];
-    const result = start && role.ask(id, role.initial(id).state, start);
+    const result = start && role.resultOf(id, role.initial(id).state, start);
     if (result?.kind !== 'answer' || setup.isWithin(id, start as AnyEvent, result.answer)) continue;
     throw new InputError(
       `${option}: ${preview(command)}: ${id} begins with ${preview(result.answer.send)}: expected a first ballot within the bounds, of round 1 and a proposer of the configuration`,

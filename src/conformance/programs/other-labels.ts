@@ -63,7 +63,7 @@ async function violationIn(
   return slow;
 }
 
-/** The same configuration under the labels at a place of the list, and three ballots under them. */
+/** The same configuration under the labels at an index of the list, and three ballots under them. */
 function scenariosUnder(
   { configuration, setup, mutant }: Scenario,
   at: number,

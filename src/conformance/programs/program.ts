@@ -14,7 +14,7 @@ export interface Program<S = unknown, M = unknown, E = unknown> {
    * numbers taken so far in the field `taken`, which the program does not see, and which outlasts crashes. `Infinity` counts nothing.
    */
   readonly budgets?: Readonly<Record<string, number>>;
-  /** Whether a message is lost at once: one that says nothing new, say. Any message may be lost, so this only leaves out runs. */
+  /** Whether a message is lost at once: one without new information, for example. Any message may be lost, so this only leaves out runs. */
   isLost?(message: M): boolean;
 }
 

@@ -86,15 +86,17 @@ function problemOf({ goal }: Setup, run: Run, { before, crash, proposer }: Plan)
     const unchosen = goal.unchosen(run.world, start);
     if (unchosen !== undefined)
       return `${proposer} has run ${MOST_BALLOTS} ballots of which no message was lost, and ${unchosen}`;
-    const [ignorant] = goal.ignorant(run.world);
-    return ignorant && `a value is chosen and no message was lost, and yet ${ignorant} has not learned it`;
+    const [uninformed] = goal.uninformed(run.world);
+    return (
+      uninformed && `a value is chosen and no message was lost, and yet ${uninformed} has not learned it`
+    );
   } catch (error) {
     if (error instanceof Unanswered) return undefined;
     throw error;
   }
 }
 
-/** Ends a run: a program fails to answer, or can no longer be asked. */
+/** Ends a run: a program fails to answer, or can no longer be called. */
 class Unanswered extends Error {}
 
 /** One run of all actors together. */
@@ -138,7 +140,7 @@ class Run {
       event.type === 'crash'
         ? { rule: 'crash', state: actor.restart?.(before.state), send: [] }
         : actor.transition(before.state, event);
-    const result = this.byActor.get(name)?.ask(name, before.state as ExternalState, inputOf(event));
+    const result = this.byActor.get(name)?.resultOf(name, before.state as ExternalState, inputOf(event));
     const known = new Set(before.sent.map(canonical));
     const after = {
       state,

@@ -21,7 +21,7 @@ import { inSlotOrder, sentSet } from './sent-set.ts';
 export class ProgramError extends Error {
   override name = 'ProgramError';
   readonly kind: Finding['kind'];
-  /** The place of the call among those sent together. */
+  /** The index of the call among those sent together. */
   readonly at: number;
 
   constructor(kind: Finding['kind'], text: string, at = 0) {
@@ -32,7 +32,7 @@ export class ProgramError extends Error {
 }
 
 /** Sends lines and receives one in answer to each: from a child process or, in tests, a function. */
-export type LineTransport = Pick<Child, 'ask' | 'stop'>;
+export type LineTransport = Pick<Child, 'exchange' | 'stop'>;
 
 /** A call to one actor. */
 export interface ActorCall {
@@ -54,7 +54,7 @@ type JsonLine = Line & { readonly value: unknown };
 export class ProtocolClient {
   /** Lines sent, and so the id of the next call. */
   lines = 0;
-  /** Whether there is a process to ask. */
+  /** Whether a process is running. */
   isOpen = false;
   private readonly role: ExternalRoleName;
   private readonly everybody: readonly string[];
@@ -100,11 +100,11 @@ export class ProtocolClient {
    *
    * @throws ProgramError
    */
-  ask(asked: readonly ActorCall[]): ParsedAnswer[] {
+  call(batch: readonly ActorCall[]): ParsedAnswer[] {
     if (!this.isOpen) this.open();
-    const calls = asked.map(({ call }) => call);
-    const lines = this.hello.freshProcess ? this.exchangeAfresh(calls) : this.exchange(calls);
-    return asked.map((each, at) => this.parse(each, lines[at] as JsonLine, at));
+    const calls = batch.map(({ call }) => call);
+    const lines = this.hello.freshProcess ? this.exchangeInNewProcesses(calls) : this.exchange(calls);
+    return batch.map((each, at) => this.parse(each, lines[at] as JsonLine, at));
   }
 
   async stop(): Promise<void> {
@@ -113,7 +113,7 @@ export class ProtocolClient {
   }
 
   /** `exchange` with a new process for each `reset`. */
-  private exchangeAfresh(calls: readonly Call[]): JsonLine[] {
+  private exchangeInNewProcesses(calls: readonly Call[]): JsonLine[] {
     const lines: JsonLine[] = [];
     while (lines.length < calls.length) {
       const from = lines.length;
@@ -135,7 +135,7 @@ export class ProtocolClient {
     const first = this.lines;
     this.lines += calls.length;
     const texts = calls.map((call, at) => JSON.stringify({ id: first + at, ...call }));
-    const { lines, problem } = this.child.ask(texts, fresh);
+    const { lines, problem } = this.child.exchange(texts, fresh);
     const failure = (kind: Finding['kind'], text: string, at: number) => {
       this.isOpen = false;
       return new ProgramError(kind, text, at);
@@ -182,10 +182,14 @@ const decidedInOrder = (log: Replicated): Replicated => ({
   decided: [...log.decided].sort((a, b) => a.slot - b.slot),
 });
 
-const place = ({ number }: Line) => `answers on line ${number} of its output what`;
+const place = ({ number }: Line) => `writes output line ${number}, which`;
 
 const malformed = (line: Line, { message }: Error, at: number) =>
-  new ProgramError('malformed', `${place(line)} is no answer: ${message}: ${preview(line.text)}`, at);
+  new ProgramError(
+    'malformed',
+    `${place(line)} is not a valid answer: ${message}: ${preview(line.text)}`,
+    at,
+  );
 
 function validated<S extends z.ZodType>(schema: S, line: JsonLine, at: number): z.infer<S> {
   const { success, data, error } = schema.safeParse(line.value);

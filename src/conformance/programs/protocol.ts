@@ -238,7 +238,7 @@ export function addressed(
   everybody: readonly ActorId[],
 ): AnyMessage {
   if (message.from !== undefined && message.from !== self.id)
-    throw new Error(`send: from: "${message.from}": expected "${self.id}", which is asked`);
+    throw new Error(`send: from: "${message.from}": expected "${self.id}", the called actor`);
   const named = typeof message.to === 'string' ? [message.to] : message.to;
   const to = [...new Set(named ?? defaultRecipients(message, self, received))].sort();
   const stranger = to.find((recipient) => !everybody.includes(recipient));

@@ -47,16 +47,16 @@ const MOST_DEATHS = 3;
 const AT_ONCE = 400;
 
 /**
- * A program that plays all actors of a role. Each transition is asked for once and then known; `repeat` asks again, to see
+ * A program that plays all actors of a role. Each transition takes one call and is then memoized; `repeat` calls again, to see
  * whether the answer is the same.
  */
 export class ExternalRole {
   readonly name: ExternalRoleName;
   readonly options: ProgramOptions;
   readonly findings: Finding[] = [];
-  /** Transitions asked for. */
+  /** Transition calls made. */
   calls = 0;
-  /** Whether it will not be asked any more. */
+  /** Whether it receives no more calls. */
   isOver = false;
   /** Called when endless growth ends the exploration early. */
   onGrowth: (() => void) | undefined;
@@ -67,7 +67,7 @@ export class ExternalRole {
   private readonly client: ProtocolClient;
   /** By actor and canonical text of the state; the initial one first. */
   private readonly known = new Map<string, Map<string, LocalState>>();
-  /** Local states by their state objects: the checker asks about the same few thousand again and again. */
+  /** Local states by their state objects: the checker looks up the same few thousand repeatedly. */
   private readonly byObject = new WeakMap<ExternalState, LocalState>();
   /** Whether the program does not report its states, so that histories stand for them. */
   private byHistory = false;
@@ -112,14 +112,14 @@ export class ExternalRole {
   }
 
   /**
-   * Starts the program and asks for the initial state of each actor.
+   * Starts the program and gets the initial state of each actor.
    *
    * @throws ProgramError if it does not answer
    */
   begin(): void {
     this.client.open();
     for (const self of this.selves.values()) {
-      const [answer] = this.client.ask([this.initialCall(self)]) as [ParsedAnswer];
+      const [answer] = this.client.call([this.initialCall(self)]) as [ParsedAnswer];
       if (this.known.size > 0 && this.byHistory !== (answer.state === undefined))
         throw new ProgramError(
           'malformed',
@@ -132,7 +132,7 @@ export class ExternalRole {
   }
 
   /**
-   * The same process as other actors, which begin these ballots only. Before it is itself asked again, it needs a new process.
+   * The same process as other actors, which begin these ballots only. Before it is itself called again, it needs a new process.
    *
    * @throws ProgramError if it does not answer
    */
@@ -167,7 +167,7 @@ export class ExternalRole {
   }
 
   /** The result of an input in a known state of an actor. */
-  ask(actor: string, state: ExternalState, input: Input): TransitionResult {
+  resultOf(actor: string, state: ExternalState, input: Input): TransitionResult {
     const last = this.byObject.get(state);
     const localState = last?.actor === actor ? last : this.localStates(actor).get(canonical(state));
     if (!localState) throw new Error(`${actor} was never found in ${canonical(state)}`);
@@ -191,7 +191,7 @@ export class ExternalRole {
       this.findings.push({
         kind: begun.kind,
         actor: self.id,
-        text: `${self.id}, asked to begin, ${begun.message}`,
+        text: `${self.id}, when initialized, ${begun.message}`,
       });
       return;
     }
@@ -230,7 +230,7 @@ export class ExternalRole {
     const key = inputKey(input);
     const known = localState.transitions.get(key);
     if (known) return known.result;
-    // A crash happens whether or not there is time to ask: without the answer, a state would be made up.
+    // A crash happens whether or not there is time for the call: without the answer, a state would be made up.
     const isLate = this.isEnded() && input !== 'restart';
     if (this.isOver || isLate || this.isBeyond(localState, input)) return { kind: 'unexplored' };
     this.calls += 1;
@@ -276,9 +276,9 @@ export class ExternalRole {
     return transitionCalls(this.client.hello.kind, self, this.initial(actor), request);
   }
 
-  /** Asks, and compares each answer with the expected one. */
+  /** Makes calls, and compares each answer with the expected one. */
   private answersTo(calls: readonly CheckedCall[]): ExternalAnswer[] {
-    return this.client.ask(calls).map((parsed, at) => {
+    return this.client.call(calls).map((parsed, at) => {
       const { expected, history } = calls[at] as CheckedCall;
       const { state, send } = parsed;
       if ((state === undefined) !== this.byHistory) {
@@ -289,7 +289,7 @@ export class ExternalRole {
       if (expected && canonical(answer) !== canonical(expected)) {
         throw new ProgramError(
           'differs',
-          `answers ${showAnswer(answer, this.name)}: expected ${showAnswer(expected, this.name)}, as when it was asked before`,
+          `answers ${showAnswer(answer, this.name)}: expected ${showAnswer(expected, this.name)}, as in the earlier call`,
           at,
         );
       }
@@ -326,13 +326,13 @@ export class ExternalRole {
       path.length === 0 || this.client.hello.kind === 'stateless'
         ? ''
         : ` after ${path.map(show).join(', ')}`;
-    const text = `${actor}, asked ${show(input)}${inState}${after}, ${message}`;
+    const text = `${actor}, given ${show(input)}${inState}${after}, ${message}`;
     const finding = { kind, actor, text };
     this.findings.push(finding);
     return finding;
   }
 
-  /** Returns the error of a program instead of throwing it. After too many, the program will not be asked again. */
+  /** Returns the error of a program instead of throwing it. After too many, the program will not be called again. */
   private attempt<T>(run: () => T): T | ProgramError {
     try {
       return run();

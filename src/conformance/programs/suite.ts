@@ -3,7 +3,7 @@ import type { PaxosConfiguration, PaxosSystem } from '../../../spec/index.ts';
 import { demonstrating } from '../../../spec/mutants/index.ts';
 import { withWrongAnswers } from '../faults/versions.ts';
 import { checkExternal, limitsOf, withTime } from './check.ts';
-import { covers, type PaxosRoleName, placesOf } from './known-mistakes.ts';
+import { covers, mutantBoundsOf, type PaxosRoleName } from './known-mistakes.ts';
 import type { OpaqueSystem } from './local-state.ts';
 import { type Commands, withRoles } from './open.ts';
 import { underOtherLabels } from './other-labels.ts';
@@ -13,7 +13,7 @@ import { withPrograms } from './system.ts';
 
 /** The scenarios in which known mistakes of these roles show, without those that a configuration covers. */
 export function knownMistakeScenarios(commands: Commands, covered: PaxosConfiguration): Scenario[] {
-  return placesOf(Object.keys(commands) as PaxosRoleName[])
+  return mutantBoundsOf(Object.keys(commands) as PaxosRoleName[])
     .filter(({ configuration, mutant }) => mutant.hears || !covers(covered, configuration))
     .map(({ configuration, mutant }) => {
       const bounds = { ...configuration, nacks: covered.nacks };

@@ -6,7 +6,7 @@ export interface Repeated {
   /** Transitions repeated, in a new process and in another order. */
   readonly calls: number;
   /** Whether that was done to the end. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
   /** Of a stateful program that reports its state: transitions repeated after another path to the same state, of how many. */
   readonly otherPaths?: { readonly asked: number; readonly of: number };
 }
@@ -27,7 +27,7 @@ export function withVerdict(
   repeated: ReadonlyMap<ExternalRole, Repeated>,
   { selected, ended }: { readonly selected: readonly string[] | undefined; readonly ended: string | null },
 ): Report {
-  const stopped = reasonToDoubt(report, roles, repeated, ended);
+  const stopped = whyIncomplete(report, roles, repeated, ended);
   const properties = report.properties.map((property) =>
     stopped !== null && property.verdict === 'holds'
       ? { ...property, verdict: 'incomplete' as const }
@@ -47,8 +47,8 @@ export function withVerdict(
   };
 }
 
-/** Why nothing can be said to hold, if so. */
-function reasonToDoubt(
+/** Why the check is incomplete, if it is. */
+function whyIncomplete(
   { stopped }: Report,
   roles: readonly ExternalRole[],
   repeated: ReadonlyMap<ExternalRole, Repeated>,
@@ -56,13 +56,13 @@ function reasonToDoubt(
 ): string | null {
   const findings = roles.flatMap((role) => role.findings);
   const [growth] = findings.filter(({ kind }) => kind === 'grows');
-  if (growth) return `growth without end: ${growth.text}`;
+  if (growth) return `unbounded state growth: ${growth.text}`;
   if (stopped !== null) return stopped;
   if (findings[0]) return `a program that is not well-behaved: ${findings[0].text}`;
   const hidden = roles.find(({ kind }) => kind === 'history');
   if (hidden)
     return `the bound of ${hidden.options.maxDeliveries} deliveries to each of ${hidden.actors.join(', ')}, whose program does not report its state`;
-  const isUnsure = roles.some((role) => !repeated.get(role)?.isWhole);
+  const isUnsure = roles.some((role) => !repeated.get(role)?.isComplete);
   return isUnsure ? `${ended}, before all calls were repeated` : null;
 }
 

@@ -25,7 +25,7 @@ export const USUAL_BOUNDS = [
   { campaigns: [2, 1, 0], entries: 2 },
 ] as const;
 
-const VACUOUS = 'servers that get nowhere';
+const VACUOUS = 'servers that make no progress';
 
 /** Programs, and how they are called and checked. */
 export interface Servers {

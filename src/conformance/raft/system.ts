@@ -53,7 +53,7 @@ export function raftServers(
   };
 }
 
-/** Whether a message says nothing that matters in most runs; what is lost at once saves most of the states. */
+/** Whether a message is irrelevant in most runs; dropping these at once saves most of the states. */
 function isLost({ type, granted, success, entries, prevIndex, commit, index }: ServerMessage): boolean {
   if (type === 'vote') return granted === false;
   if (type === 'append')

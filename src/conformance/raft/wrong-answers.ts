@@ -59,7 +59,7 @@ function wrongAnswersOf(
         actor,
         role: 'server',
         step: number,
-        text: `in step ${number}, ${showPath(path.map(showInput))}, asked ${showInput(input)}, it ${breach.text}`,
+        text: `in step ${number}, ${showPath(path.map(showInput))}, given ${showInput(input)}, it ${breach.text}`,
         // A correct server would not reach the state of a second wrong answer.
         vector: answers[0]?.vector ?? (vector as unknown as WrongAnswer['vector']),
       });

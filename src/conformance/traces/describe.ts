@@ -20,15 +20,15 @@ export function describeLine(participants: Participants, line: TraceLine): strin
     case 'timed-out':
       return `${role} ${actor} begins a ballot${line.value === undefined ? '' : ` for ${line.value}`}${sending}`;
     case 'requested':
-      return `${role} ${actor} is asked for ${line.value}${sending}`;
+      return `${role} ${actor} receives a request for ${line.value}${sending}`;
     case 'heartbeat':
-      return `${role} ${actor} says that it leads${sending}`;
+      return `${role} ${actor} fires its heartbeat timer${sending}`;
     case 'resent':
-      return `${role} ${actor} asks again for what it has asked for${sending}`;
+      return `${role} ${actor} repeats its requests${sending}`;
     case 'asked':
-      return `${role} ${actor} asks for what it lacks${sending}`;
+      return `${role} ${actor} requests missing decisions${sending}`;
     case 'truncated':
-      return `${role} ${actor} forgets the beginning of its log${sending}`;
+      return `${role} ${actor} truncates its log${sending}`;
     case 'sent':
       return `${role} ${actor} has sent ${messages(line.sent)}`;
     case 'persisted':

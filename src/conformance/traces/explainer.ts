@@ -261,7 +261,7 @@ class Explainer {
       const real = Object.hasOwn(state, field) ? state[field] : undefined;
       if (real !== undefined && canonical(real) === canonical(value)) continue;
       return {
-        because: `it says that its ${field} is ${this.show(value)}`,
+        because: `it reports ${field}: ${this.show(value)}`,
         instead:
           real === undefined
             ? `a name among ${Object.keys(state).join(', ')}`
@@ -275,7 +275,7 @@ class Explainer {
     const known = knownValue(local.state, slot);
     if (known === value || known === FORGOTTEN) return { local, release: [] };
     return {
-      because: `it says that it has learned ${value}`,
+      because: `it reports that it has learned ${value}`,
       instead: known === undefined ? 'that it has learned nothing yet' : `that it has learned ${known}`,
     };
   }
@@ -284,7 +284,7 @@ class Explainer {
     const { applied } = local.state as { applied: number };
     if (applied < slot)
       return {
-        because: `it says that it has applied slot ${slot}`,
+        because: `it reports that it has applied slot ${slot}`,
         instead: `that it has applied up to slot ${applied}`,
       };
     return value === undefined ? { local, release: [] } : this.learned(local, value, slot);

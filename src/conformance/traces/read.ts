@@ -40,16 +40,14 @@ function checkRole(line: TraceLine, place: string, { byName }: Participants): Tr
   if (role === undefined) throw wrong('actor', `expected one of ${[...byName.keys()].join(', ')}`);
   const roles = ROLES_OF[line.event];
   if (roles && !roles.includes(role))
-    throw wrong('event', `${line.actor} is ${an(role)}: expected this of ${roles.map(an).join(' or ')}`);
+    throw wrong('event', `${line.actor} is ${an(role)}: expected ${roles.map(an).join(' or ')}`);
   if (line.event === 'timed-out' && (role === 'proposer') !== (line.value !== undefined))
     throw wrong(
       'value',
-      role === 'proposer'
-        ? 'expected the value that it would like to have chosen'
-        : 'expected none of a leader',
+      role === 'proposer' ? 'expected the value to propose' : 'expected none for a leader',
     );
   if (line.event === 'learned' && (role === 'replica') !== (line.slot !== undefined))
-    throw wrong('slot', role === 'replica' ? 'expected a slot' : 'expected none of a learner');
+    throw wrong('slot', role === 'replica' ? 'expected a slot' : 'expected none for a learner');
   return line;
 }
 

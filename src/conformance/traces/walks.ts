@@ -47,7 +47,7 @@ function headerOf(system: 'paxos' | 'multi-paxos', configuration: unknown): Trac
   });
 }
 
-/** Who is sent the votes, and whom those inform of what they learn. */
+/** The recipients of votes, and the recipients of their decisions. */
 function recipientsOf(
   { voteRecipients: tells }: { readonly voteRecipients: readonly ActorId[] },
   informed: (id: ActorId) => readonly ActorId[],

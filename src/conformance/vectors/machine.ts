@@ -34,7 +34,7 @@ export async function machinesOf(configuration: PaxosConfiguration): Promise<Mac
   });
 }
 
-/** `answerOf` with a memory. */
+/** `answerOf`, memoized. */
 function memoized(actor: PaxosActor): Machine['take'] {
   const known = new Map<string, ReturnType<Machine['take']>>();
   return (state, input) => getOrAdd(known, canonical([state, input]), () => answerOf(actor, state, input));

@@ -40,7 +40,7 @@ test('a program: in words, in JSON, and as a vector that it fails', async () => 
   const program = 'python3 examples/python/acceptor_forgets.py';
   const args = ['check', '--acceptor', program, '--acceptors', '1', '--crashes', '1', '--vector', file];
   const words =
-    'after prepare 1.p2, asked restart, it continues from a wrong state: asked prepare 1.p1 then, it sends promise 1.p1, nothing accepted; expected nothing';
+    'after prepare 1.p2, given restart, it continues from a wrong state: given prepare 1.p1 next, it sends promise 1.p1, nothing accepted; expected nothing';
   const { stdout } = await synod(...args);
   expect(stdout.replace(/\s+/g, ' ')).toContain(
     `wrong answers: with all others corrected, this one still breaks agreement ✗ a1 ${words}`,

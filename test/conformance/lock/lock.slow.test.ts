@@ -42,7 +42,7 @@ test('one that has changed is explored again, and the report has its changed ans
   const { status, stdout, stderr } = await check(lock, changed);
   expect(status).toBe(1);
   expect(stdout.replace(/\s+/g, ' ')).toContain(
-    'after prepare 1.p2; prepare 1.p1, asked accept (1.p1, v1), it sends accepted (1.p1, v1); before, it sends nothing',
+    'after prepare 1.p2; prepare 1.p1, given accept (1.p1, v1), it sends accepted (1.p1, v1); before, it sends nothing',
   );
   expect(stderr).toContain('not written, since there is no verdict that holds');
   expect(readFileSync(lock, 'utf8')).toBe(written);
@@ -52,7 +52,7 @@ test('a lock of other bounds, of another version, or that was edited is ignored,
   const lock = newFile();
   await check(lock, program('stateless'), '--property', 'agreement');
   const reasonFor = async () => reportIn(await check(lock, program('stateless'), '--json')).lock?.reason;
-  expect(await reasonFor()).toBe('it is of other bounds or properties');
+  expect(await reasonFor()).toBe('it was written for other bounds or properties');
   expect(await reasonFor()).toBeUndefined();
   const [head = '', text = ''] = readFileSync(lock, 'utf8').split('\n');
   writeFileSync(lock, `${head}\n${text.replace('"accepted":null', '"accepted":true')}\n`);

@@ -29,7 +29,7 @@ async function isUnchanged(tables: readonly Table[], program: Program): Promise<
   return (
     answered !== undefined &&
     role.repeat(answered) &&
-    (await repeatBackwards(role, answered, () => null)).isWhole
+    (await repeatBackwards(role, answered, () => null)).isComplete
   );
 }
 

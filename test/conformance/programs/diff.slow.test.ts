@@ -52,7 +52,7 @@ function transportOf(variant: Variant): LineTransport {
   };
   let number = 0;
   return {
-    ask: (lines) => ({
+    exchange: (lines) => ({
       lines: lines.map((line) => {
         const call = JSON.parse(line) as Call & { id: number };
         number += 1;

@@ -20,7 +20,7 @@ function global(freshProcess: boolean): LineTransport {
     return { state, send: outcome.send };
   };
   return {
-    ask: (lines, fresh) => {
+    exchange: (lines, fresh) => {
       if (fresh) state = acceptor.initial;
       const texts = lines.map((line) => {
         const call = JSON.parse(line) as Call & { id: number };

@@ -39,7 +39,7 @@ class Right implements LineTransport {
     this.spoil = spoil;
   }
 
-  ask(calls: readonly string[], fresh = false): LineResponse {
+  exchange(calls: readonly string[], fresh = false): LineResponse {
     if (fresh) this.ended = false;
     const lines: { number: number; text: string }[] = [];
     for (const call of calls) {
@@ -161,10 +161,10 @@ function recorded(kind: Kind): { readonly self: Self; readonly call: Call; reado
   ]);
   const named = (state: unknown) => (kind === 'stateless' ? { self, state } : {});
   const begin: Call = kind === 'stateless' ? { type: 'init', self } : { type: 'reset', self };
-  let { state } = client.ask([{ call: begin, self }])[0] as { state?: unknown };
+  let { state } = client.call([{ call: begin, self }])[0] as { state?: unknown };
   const steps = messages.map((message) => {
     const call: Call = { type: 'step', ...named(state), event: { type: 'receive', message } };
-    ({ state } = client.ask([{ call, self }])[0] as { state?: unknown });
+    ({ state } = client.call([{ call, self }])[0] as { state?: unknown });
     return call;
   });
   return [begin, ...steps].map((call, at) => ({ self, call, line: right.lines[at + 1] as string }));
@@ -173,7 +173,7 @@ function recorded(kind: Kind): { readonly self: Self; readonly call: Call; reado
 /** Makes one call, and answers it with a given line. */
 function answeredBy(kind: Kind, { self, call }: { self: Self; call: Call }, line: string) {
   const transport: LineTransport = {
-    ask: (calls) => {
+    exchange: (calls) => {
       const { id, type } = JSON.parse(calls[0] as string) as Numbered;
       const hello = JSON.stringify({ id, protocol: 1, kind });
       return {
@@ -184,7 +184,7 @@ function answeredBy(kind: Kind, { self, call }: { self: Self; call: Call }, line
   };
   const client = new ProtocolClient('acceptor', ['a1', 'p1', 'p2'], transport);
   try {
-    return { answer: client.ask([{ call, self }])[0] };
+    return { answer: client.call([{ call, self }])[0] };
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
     return { error };
@@ -203,7 +203,7 @@ describe.each<Kind>(['stateless', 'stateful'])('of 5,000 spoilt answers, %s', (k
       const label = `seed ${SEED}, number ${k}: ${line}`;
       if (error) {
         expect(['garbage', 'malformed'], label).toContain(error.kind);
-        expect(error.message, label).toMatch(/^answers on line 7 of its output what /);
+        expect(error.message, label).toMatch(/^writes output line 7, which /);
         expect(error.message, label).not.toContain('\n');
         counts[error.kind as 'garbage' | 'malformed'] += 1;
         continue;

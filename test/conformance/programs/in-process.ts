@@ -16,7 +16,7 @@ export function transportOf(program: Program, kind = 'stateless'): LineTransport
   const answered = (call: Call) =>
     call.type === 'hello' ? { protocol: 1, kind, restart: true } : program(call);
   return {
-    ask: (lines) => ({
+    exchange: (lines) => ({
       lines: lines.map((line) => {
         const call = JSON.parse(line) as Call & { id: number };
         number += 1;

@@ -40,7 +40,9 @@ test('a leader that stores all requests is in ever new states', async () => {
   const report = await checked(logSetup(configuration), { leader: program });
   expect([report.verdict, report.stopped]).toEqual([
     'violated',
-    expect.stringMatching(/^growth without end: p1, asked request c\d:1:\w in state .* 100 times in a row/),
+    expect.stringMatching(
+      /^unbounded state growth: p1, given request c\d:1:\w in state .* 100 times in a row/,
+    ),
   ]);
 });
 
@@ -52,7 +54,7 @@ test('on the command line, roles of multi-paxos and none that it does not have',
   const { status, stdout } = await synod('check', ...bounds, ...programs);
   expect(status).toBe(0);
   for (const actor of ['a1', 'p1', 'r1']) expect(stdout).toContain(` (${actor}): `);
-  expect(stdout).toContain('p1 may be asked for any command at any time');
+  expect(stdout).toContain('p1 may receive any command at any time');
   const refused = async (...args: string[]) => refusal(await synod('check', ...bounds, ...args));
   expect(await refused('--learner', program)).toMatch(
     /^--learner: .*: other programs play learners of paxos: expected no "multi-paxos"/,

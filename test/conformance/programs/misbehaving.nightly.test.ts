@@ -15,7 +15,7 @@ const findingsOf = ({ foreign = [] }: Awaited<ReturnType<typeof checked>>) =>
 
 /** Each wrong answer with the kind and the text of its finding. */
 const ways: readonly (readonly [how: string, kind: string, said: RegExp])[] = [
-  ['no JSON', 'garbage', /line \d+ of its output what is not JSON \(.*\): "DEBUG: here"/],
+  ['no JSON', 'garbage', /output line \d+, which is not JSON \(.*\): "DEBUG: here"/],
   ['half a line', 'garbage', /is not JSON/],
   ['no object', 'garbage', /has the id nothing: expected/],
   ['another id', 'garbage', /has the id \d+: expected \d+/],
@@ -23,8 +23,8 @@ const ways: readonly (readonly [how: string, kind: string, said: RegExp])[] = [
   ['a state that JavaScript rounds', 'garbage', /the number 12345678901234567890, which JavaScript rounds/],
   ['a name twice', 'garbage', /one name twice/],
   ['too deep', 'garbage', /nested more than 100 levels deep/],
-  ['too long', 'garbage', /line \d+ of its output with more than 1048576 bytes/],
-  ['not UTF-8', 'garbage', /what is not UTF-8/],
+  ['too long', 'garbage', /output line \d+, which has more than 1048576 bytes/],
+  ['not UTF-8', 'garbage', /which is not UTF-8/],
   ['no state', 'malformed', /state.*expected/],
   ['a message of nobody', 'malformed', /send\.0\.type/],
   ['a ballot of round 0', 'malformed', /send\.0\.ballot\.round: 0/],
@@ -32,7 +32,7 @@ const ways: readonly (readonly [how: string, kind: string, said: RegExp])[] = [
   ['another sender', 'malformed', /from: "a9": expected "a1"/],
   ['a message to a stranger', 'malformed', /to: "a9": expected actors among p1, p2, a1/],
   ['something more', 'malformed', /sent/],
-  ['dies', 'death', /ends \(exit status 1\); its last words: Traceback: no such ballot/],
+  ['dies', 'death', /ends \(exit status 1\); stderr: Traceback: no such ballot/],
 ];
 
 describe('a program that answers an accept request with, or by', () => {
@@ -45,7 +45,7 @@ describe('a program that answers an accept request with, or by', () => {
       expect(report.verdict).toBe('violated');
       // The run has a ballot, a promise, a proposal, and the wrong answer.
       expect(report.counterexample).toMatchObject({ property: 'well-behaved', length: 4 });
-      expect(report.counterexample?.facts).toMatch(/^a1, asked accept \(1\.p\d, v\d\) in state \{/);
+      expect(report.counterexample?.facts).toMatch(/^a1, given accept \(1\.p\d, v\d\) in state \{/);
       expect(report.counterexample?.facts).toMatch(said);
       expect(report.properties.some(({ verdict }) => verdict === 'holds')).toBe(false);
     },
@@ -105,7 +105,7 @@ describe('a program', () => {
     const report = await checked(small, acceptor(kind, how));
     expect(report.verdict).toBe('incomplete');
     expect(report.stopped).toMatch(
-      /^growth without end: a1, asked prepare 1\.p\d in state .*is in a new state each time this is repeated, 100 times in a row/,
+      /^unbounded state growth: a1, given prepare 1\.p\d in state .*is in a new state each time this is repeated, 100 times in a row/,
     );
     expect(report.properties.some(({ verdict }) => verdict === 'holds')).toBe(false);
   });
@@ -127,7 +127,7 @@ describe('a program', () => {
     const configuration = { ...small, crashes: 1 };
     const report = await checked(configuration, acceptor('stateful', 'dies in a restart'));
     expect(report.counterexample).toMatchObject({ property: 'well-behaved', length: 1 });
-    expect(report.counterexample?.facts).toMatch(/^a1, asked restart in state .* ends \(exit status 3\)/);
+    expect(report.counterexample?.facts).toMatch(/^a1, given restart in state .* ends \(exit status 3\)/);
   });
 
   test.each([
@@ -142,7 +142,7 @@ describe('a program', () => {
   test('that begins otherwise in a new process never holds', async () => {
     const report = await checked(small, acceptor('stateless', 'another beginning'));
     expect(report.verdict).toBe('incomplete');
-    expect(report.stopped).toMatch(/^a program that is not well-behaved: a1, asked to begin, answers/);
+    expect(report.stopped).toMatch(/^a program that is not well-behaved: a1, when initialized, answers/);
   });
 
   test.each([

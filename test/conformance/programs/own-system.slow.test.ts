@@ -134,7 +134,7 @@ test.each<[string, Program, string, RegExp]>([
   expect(report.verdict).toBe('violated');
   // That the shop is never paid is no wonder then.
   const payable = report.properties.find(({ name }) => name === 'payable');
-  expect(payable?.notApplicable).toMatch(/where a program fails/);
+  expect(payable?.notApplicable).toMatch(/successors of a failed call/);
 });
 
 test.each([
@@ -157,7 +157,7 @@ test.each([
 test('the time limit for an answer does not cut the start of a program short', () => {
   const child = new Child('sleep 0.3; cat', 0.05);
   onTestFinished(() => child.stop());
-  expect(child.ask(['hello'])).toEqual({ lines: [{ number: 1, text: 'hello' }] });
+  expect(child.exchange(['hello'])).toEqual({ lines: [{ number: 1, text: 'hello' }] });
 });
 
 test('messages may look like those of Paxos, and mean something else', async () => {

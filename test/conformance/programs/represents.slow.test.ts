@@ -22,7 +22,7 @@ test.each([
 test('a difference that does no harm is named, and is no violation', async () => {
   const report = await reportOn('learner', mistaken('names-by-length'));
   expect(found(report)).toBe('holds');
-  expect(report.covers.at(-1)).toMatch(/^harmless under other labels: l1, asked accepted \(9\.p2, false\)/);
+  expect(report.covers.at(-1)).toMatch(/^harmless under other labels: l1, given accepted \(9\.p2, false\)/);
 });
 
 test('a lock does not hide an answer that depends on labels', async () => {
@@ -38,5 +38,5 @@ test('diff shows an answer that depends on labels', async () => {
   expect((await diff('none')).stdout).not.toContain('with other rounds');
   const { status, stdout } = await diff('text');
   expect(status).toBe(1);
-  expect(stdout).toContain('with other rounds, values and names: a1, asked prepare 80.p2, sends nothing');
+  expect(stdout).toContain('with other rounds, values and names: a1, given prepare 80.p2, sends nothing');
 });

@@ -33,7 +33,7 @@ describe.skipIf(!has('python3'))('a Raft server', () => {
     });
     const changed = await checked(python('forgets-term'), ...lock);
     expect(changed).toMatchObject({ verdict: 'violated', lock: { unchanged: false } });
-    expect(changed.lock?.changed[0]?.text).toMatch(/asked restart, .* term 0 .*; before, .* term 1 /);
+    expect(changed.lock?.changed[0]?.text).toMatch(/given restart, .* term 0 .*; before, .* term 1 /);
     expect((await checked(python(), ...lock, '--crashes', '0')).lock?.reason).toMatch(/other bounds/);
   });
 

@@ -5,9 +5,9 @@ import { checked, systemOf } from './checked.ts';
 
 /** Single-decree mutants that misbehave in what they send or remember, and in which words their traces are refused. */
 const MUTANTS: readonly (readonly [string, string | RegExp])[] = [
-  ['promise-not-durable', /it says that its promised is none.*promised: [12]\.p[12]/s],
-  ['accepted-not-durable', /it says that its accepted is none.*accepted: \([12]\.p[12], v[12]\)/s],
-  ['ballot-reused', /it says that its ballot is none.*ballot: [12]\.p[12]/s],
+  ['promise-not-durable', /it reports promised: none.*promised: [12]\.p[12]/s],
+  ['accepted-not-durable', /it reports accepted: none.*accepted: \([12]\.p[12], v[12]\)/s],
+  ['ballot-reused', /it reports ballot: none.*ballot: [12]\.p[12]/s],
   ['own-value', /it sends accept \(.*that it sends accept \(/s],
   ['promise-counted-twice', /it sends accept \(.*that it sends nothing/s],
   ['half-is-a-quorum', /it sends accept \(.*that it sends nothing/s],

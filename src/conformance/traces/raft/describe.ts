@@ -14,8 +14,8 @@ export function showMessage(message: Message): string {
     }
     case 'appended':
       return message.success
-        ? `an answer of term ${term} (has the log up to ${message.index})`
-        : `an answer of term ${term} (refuses the entries)`;
+        ? `an append response of term ${term} (has the log up to ${message.index})`
+        : `an append response of term ${term} (refuses the entries)`;
   }
 }
 

@@ -42,13 +42,13 @@ export function castVote(server: Server, candidate: string | null): Refused | un
       because: candidate === null ? `it no longer has a vote in term ${term}` : `it votes for ${candidate}`,
       instead: `its vote for ${vote}, the only one in term ${term}`,
     };
-  const asked = received?.message;
-  if (asked?.type !== 'request-vote' || asked.from !== candidate || asked.term !== term)
+  const request = received?.message;
+  if (request?.type !== 'request-vote' || request.from !== candidate || request.term !== term)
     return {
-      because: `it votes for ${candidate}, which has not asked it to in term ${term}`,
+      because: `it votes for ${candidate}, which has not requested its vote in term ${term}`,
       instead: 'no vote',
     };
-  const { lastTerm, lastIndex } = asked;
+  const { lastTerm, lastIndex } = request;
   if (!log.isOld && (lastTerm < log.term || (lastTerm === log.term && lastIndex < log.index)))
     return {
       because: `it votes for ${candidate}, whose log ends with entry ${lastIndex} of term ${lastTerm}`,

@@ -7,7 +7,7 @@ const Id = z.string().min(1);
 
 const ROLES = {
   StateFollower: 'follower',
-  /** It asks whether it would be elected, and is a follower until then. */
+  /** It runs a pre-vote, and is a follower until then. */
   StatePreCandidate: 'follower',
   StateCandidate: 'candidate',
   StateLeader: 'leader',
@@ -105,7 +105,7 @@ export function etcdReader() {
   };
 }
 
-/** What an event says besides the state: mostly it is about to happen. */
+/** The facts of an event other than the state: most are about to happen. */
 function factsOf(event: Event): Fact[] {
   switch (event.name) {
     case 'InitState':

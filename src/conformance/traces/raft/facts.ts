@@ -1,10 +1,10 @@
-/** What a line of a trace says, whatever its format. */
+/** The facts in a line of a trace, whatever its format. */
 import { z } from 'zod';
 import { ActorId } from '../../../../spec/index.ts';
 import { Index, Term } from '../../../../spec/raft/log.ts';
 import type { Change, Configuration } from './configuration.ts';
 
-/** What a server says about itself. */
+/** The state that a server reports. */
 export const ReportedState = z.strictObject({
   role: z.enum(['follower', 'candidate', 'leader']),
   term: Term,
@@ -47,7 +47,7 @@ export const Message = z.discriminatedUnion('type', [
 ]);
 export type Message = z.infer<typeof Message>;
 
-/** One thing that a line says. */
+/** One fact of a line. */
 export type Fact =
   /** It starts, and may have entries to apply that are not in a snapshot. */
   | { readonly type: 'start'; readonly hasEntries: boolean }
@@ -62,10 +62,10 @@ export type Fact =
   /** A server switches to a configuration. */
   | { readonly type: 'configure'; readonly servers: readonly string[] };
 
-/** A line: what a server says, in the order in which it became true. */
+/** A line: the facts of a server, in the order in which they became true. */
 export interface Entry {
   readonly actor: string;
-  /** Its name in the trace, if that says more than the facts. */
+  /** Its name in the trace, if that adds to the facts. */
   readonly event?: string;
   readonly time?: number | undefined;
   readonly facts: readonly Fact[];

@@ -37,7 +37,7 @@ export const RaftTraceLine = z.discriminatedUnion('event', [
 ]);
 export type RaftTraceLine = z.infer<typeof RaftTraceLine>;
 
-/** What a line says. */
+/** The facts of a line. */
 export function entryOf(line: RaftTraceLine): Entry {
   const { actor, event, time, state, sent } = line;
   const message = (type: 'receive' | 'send', each: Message): Fact => ({

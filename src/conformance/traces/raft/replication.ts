@@ -4,7 +4,7 @@ import { isMajority, showConfiguration, showThose } from './configuration.ts';
 import { extended, hasTerm, isSameAt, merged, reconfigured } from './log.ts';
 import { hasConfirmed, type Server } from './server.ts';
 
-/** A leader appends to its log; a follower's becomes what its leader says. */
+/** A leader appends to its log; a follower copies its leader's. */
 export function changeLog(server: Server, index: number): Refused | undefined {
   const { role, log, received, configuration } = server;
   if (role === 'leader') {
@@ -62,7 +62,7 @@ export function advanceCommit(server: Server, index: number): Refused | undefine
   if (index > mayCommit && role !== 'leader')
     return {
       because,
-      instead: `at most entry ${Math.max(commit, mayCommit)}, by what its leader has said and its log holds`,
+      instead: `at most entry ${Math.max(commit, mayCommit)}, given its leader's commit index and its log`,
     };
   if (index > mayCommit) {
     if (!hasTerm(log, index, term))

@@ -9,7 +9,7 @@ import { restart } from './restart.ts';
 import { send } from './sending.ts';
 import { durableOf, type Sent, type Server } from './server.ts';
 
-/** Lets a server do what a line says of it, unless the rules forbid it. */
+/** Applies a fact to a server, unless the rules forbid it. */
 export function take(server: Server, fact: Exclude<Fact, { type: 'receive' }>): Refused | undefined {
   switch (fact.type) {
     case 'start':
@@ -22,7 +22,7 @@ export function take(server: Server, fact: Exclude<Fact, { type: 'receive' }>): 
     case 'send':
       return send(server, fact.message);
     case 'append':
-      if (server.role !== 'leader') return { because: 'it appends an entry', instead: 'this of a leader' };
+      if (server.role !== 'leader') return { because: 'it appends an entry', instead: 'a leader' };
       server.log = extended(server.log, server.term, server.log.index + 1);
       return undefined;
     case 'change':

@@ -13,10 +13,10 @@ export function send(server: Server, message: Message): Refused | undefined {
     return { because: `it sends a message of term ${message.term}`, instead: `one of term ${term}` };
   switch (message.type) {
     case 'request-vote':
-      if (role !== 'candidate') return { because: `it asks for votes as a ${role}`, instead: 'a candidate' };
+      if (role !== 'candidate') return { because: `it requests votes as a ${role}`, instead: 'a candidate' };
       if (message.lastIndex === log.index && hasTerm(log, log.index, message.lastTerm)) return undefined;
       return {
-        because: `it says that its log ends with entry ${message.lastIndex} of term ${message.lastTerm}`,
+        because: `it reports that its log ends with entry ${message.lastIndex} of term ${message.lastTerm}`,
         instead: `entry ${log.index} of term ${log.term}`,
       };
     case 'vote':
@@ -28,12 +28,12 @@ export function send(server: Server, message: Message): Refused | undefined {
         return { because: `it sends entry ${last}`, instead: `at most entry ${log.index}, its last` };
       if (!hasTerm(log, message.prevIndex, message.prevTerm))
         return {
-          because: `it says that its entry ${message.prevIndex} is of term ${message.prevTerm}`,
+          because: `it reports that its entry ${message.prevIndex} is of term ${message.prevTerm}`,
           instead: `term ${upTo(log, message.prevIndex).term}`,
         };
       if (message.commit <= commit) return undefined;
       return {
-        because: `it says that entry ${message.commit} is committed`,
+        because: `it reports that entry ${message.commit} is committed`,
         instead: `at most entry ${commit}`,
       };
     }
@@ -41,7 +41,7 @@ export function send(server: Server, message: Message): Refused | undefined {
       const most = message.to === name ? log.index : Math.max(matched, commit);
       if (!message.success || message.index <= most) return undefined;
       return {
-        because: `it says that it has its leader's log up to entry ${message.index}`,
+        because: `it reports that it has its leader's log up to entry ${message.index}`,
         instead: `at most entry ${most}`,
       };
     }

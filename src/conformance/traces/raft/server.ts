@@ -32,7 +32,7 @@ export interface Server {
   readonly cluster: Cluster;
   /** Whether no line has reported its state yet. */
   isNew: boolean;
-  /** Whether it has started, and not yet said with which state. */
+  /** Whether it has started, and not yet reported its state. */
   isStarting: boolean;
   /** Whether it may then have entries that are not in a snapshot. */
   hasEntries: boolean;

@@ -238,7 +238,7 @@ describe('in a new term', () => {
     trace.event('2', 'BecomeFollower', { term: 3, vote: '0' });
     trace.message('MsgAppResp', '2', '3', { index: 4 });
     expect(refused(trace)).toMatch(
-      /^-2: it says that it has its leader's log up to entry 4: at most entry 3/,
+      /^-2: it reports that it has its leader's log up to entry 4: at most entry 3/,
     );
   });
 
@@ -293,7 +293,7 @@ describe('a trace may begin with the servers of an older cluster', () => {
     trace.message('MsgVote', '1', '2', { index: 40, logTerm: 6 });
     expect(refused(trace)).toBe(0);
     trace.message('MsgVote', '1', '2', { index: 41, logTerm: 6 });
-    expect(refused(trace)).toMatch(/^-2: it says that its log ends with entry 41 of term 6/);
+    expect(refused(trace)).toMatch(/^-2: it reports that its log ends with entry 41 of term 6/);
   });
 
   test('whose uncommitted entries are of no later term', () => {
@@ -301,7 +301,7 @@ describe('a trace may begin with the servers of an older cluster', () => {
     for (const { event } of trace.lines) event.state.commit = Math.min(event.state.commit, 38);
     trace.event('1', 'BecomeCandidate', { role: 'Candidate', term: 8, vote: '1', commit: 38 });
     trace.message('MsgVote', '1', '2', { index: 40, logTerm: 8 });
-    expect(refused(trace)).toMatch(/^-2: it says that its log ends with entry 40 of term 8/);
+    expect(refused(trace)).toMatch(/^-2: it reports that its log ends with entry 40 of term 8/);
   });
 
   test('which apply earlier changes of the configuration', () => {

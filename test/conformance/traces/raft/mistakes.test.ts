@@ -25,8 +25,11 @@ const EXPECTED: readonly (readonly [Mistake, RegExp])[] = [
     /^its log ends with entry \d+: entry \d+: it has received no other$/,
   ],
   ['truncates on every request', /^its log ends with entry \d+: entry \d+, after this append request$/],
-  ['answers with the length of its log', /^it says that it has its leader's log up to entry \d+: at most/],
-  ['commits all that the leader has committed', /^it has committed entry \d+: at most entry \d+, by what/],
+  ['answers with the length of its log', /^it reports that it has its leader's log up to entry \d+: at most/],
+  [
+    'commits all that the leader has committed',
+    /^it has committed entry \d+: at most entry \d+, given its leader/,
+  ],
   [
     'commits entries of earlier terms',
     /^it has committed entry \d+: an entry of term \d+, with those before/,

@@ -51,7 +51,7 @@ test('only candidates ask for votes', () => {
   const cluster = new Cluster(THREE);
   // It asks without entering the next term.
   cluster.take('s1', (all, id, server) => campaign(all, id, { ...server, term: server.term - 1 }));
-  expect(checkedRaft(cluster.lines).refusal?.because).toBe('it asks for votes as a follower');
+  expect(checkedRaft(cluster.lines).refusal?.because).toBe('it requests votes as a follower');
 });
 
 test('committed entries stay', () => {
