@@ -12,6 +12,8 @@ export interface Lock {
   /** The bounds and the properties. */
   readonly question: unknown;
   readonly report: Report;
+  /** The number of first lines of the report's `covers` that are those of its system. */
+  readonly systemLines: number;
   /** The answers, by configuration in which the programs were checked. */
   readonly tables: readonly (readonly Table[])[];
 }
@@ -26,10 +28,15 @@ export interface Lockable {
 }
 
 /** The lock of a check; undefined if it does not hold. */
-export function lockOf(checker: string, question: unknown, { report, roles }: Checked): Lock | undefined {
+export function lockOf(
+  checker: string,
+  question: unknown,
+  { report, system, roles }: Checked,
+): Lock | undefined {
   if (report.verdict !== 'holds' || report.stopped !== null) return undefined;
   const { lock: _lock, ...kept } = report;
-  return { checker, question, report: kept, tables: roles.map((each) => each.flatMap(tablesOf)) };
+  const tables = roles.map((each) => each.flatMap(tablesOf));
+  return { checker, question, report: kept, systemLines: system.covers.length, tables };
 }
 
 /** Why a lock does not apply to this check; undefined if it does. */

@@ -33,18 +33,18 @@ export function lockablePaxos(main: Scenario, others: readonly Scenario[], progr
 }
 
 async function confirmed(
-  { report, tables }: Lock,
+  { report, systemLines, tables }: Lock,
   scenarios: readonly Scenario[],
   { commands, callOptions, checkOptions }: Programs,
 ): Promise<Report | undefined> {
   let main: Report | undefined;
   for (const [at, { setup }] of scenarios.entries()) {
     const current = await withRoles(setup, commands, callOptions, async (roles) => {
-      // How the programs are started may have changed.
+      // The command lines may have changed, and so may their number.
       const { covers } = withPrograms(setup, roles);
       const foreign = await repeatTables(roles, tables[at] ?? [], checkOptions);
       if (!foreign || roles.some((role) => labelDifferences(role, setup).length > 0)) return undefined;
-      return { ...report, covers: [...covers, ...report.covers.slice(covers.length)], foreign };
+      return { ...report, covers: [...covers, ...report.covers.slice(systemLines)], foreign };
     });
     if (!current) return undefined;
     main ??= current;

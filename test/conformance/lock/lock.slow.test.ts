@@ -34,6 +34,19 @@ test.each(['stateless', 'stateful'])(
   },
 );
 
+test('a reused report names the current programs, also if there are fewer', async () => {
+  const lock = newFile();
+  const acceptor = program('stateless');
+  const bounds = ['check', '--acceptors', '2', '--proposers', '1', '--json', '--acceptor', acceptor];
+  await synod(...bounds, '--acceptor', `a1=OLD=1 ${acceptor}`, '--lock', lock);
+  const reused = reportIn(await synod(...bounds, '--lock', lock));
+  expect(reused.lock?.unchanged).toBe(true);
+  const explored = reportIn(await synod(...bounds));
+  // The last line counts the calls of each process.
+  expect(reused.covers.slice(0, -1)).toEqual(explored.covers.slice(0, -1));
+  expect(reused.covers.at(-1)).toMatch(/^the same answers/);
+});
+
 test('one that has changed is explored again, and the report has its changed answers; what does not hold is not kept', async () => {
   const lock = newFile();
   await check(lock, program('stateful'));
