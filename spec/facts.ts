@@ -23,7 +23,11 @@ interface Typed {
 
 /** The messages of one type that an actor has ever sent. */
 export function sent<M extends Typed, T extends M['type']>(local: Sender<M>, type: T) {
-  return local.sent.filter((message): message is Extract<M, { type: T }> => message.type === type);
+  // Not by `filter`, which is slow on the checker's frozen arrays: properties call this millions of times.
+  const found: Extract<M, { type: T }>[] = [];
+  for (let at = 0; at < local.sent.length; at++)
+    if (local.sent[at]?.type === type) found.push(local.sent[at] as Extract<M, { type: T }>);
+  return found;
 }
 
 /** The messages of one type that a step added to those its actor had sent. */
@@ -34,8 +38,10 @@ export function newlySent<M extends Typed, T extends M['type']>(
 ) {
   // Nothing that was sent is ever forgotten.
   if (after.sent.length === before.sent.length) return [];
-  const had = new Set(sent(before, type).map((message) => JSON.stringify(message)));
-  return sent(after, type).filter((message) => !had.has(JSON.stringify(message)));
+  const [earlier, all] = [sent(before, type), sent(after, type)];
+  if (all.length === earlier.length) return [];
+  const had = new Set(earlier.map((message) => JSON.stringify(message)));
+  return all.filter((message) => !had.has(JSON.stringify(message)));
 }
 
 /** An acceptor as one ballot sees it. */

@@ -50,13 +50,22 @@ export function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, at) => at);
 }
 
-/** Faster than `set` where one of the arrays is shared. */
-export function copyWords(
-  source: Int32Array,
-  from: number,
-  count: number,
-  target: Int32Array,
-  to: number,
-): void {
-  for (let at = 0; at < count; at++) target[to + at] = source[from + at] as number;
+const BOUNCE = new Int32Array(1 << 12);
+
+/**
+ * `target.set(source)`, where one of them may be shared. V8 copies shared memory byte by byte unless both have the same
+ * alignment to 8 bytes, so other words take a detour.
+ */
+export function copyWords(source: Int32Array, target: Int32Array): void {
+  if ((source.byteOffset - target.byteOffset) % 8 === 0) {
+    target.set(source);
+    return;
+  }
+  const shared = source.buffer instanceof ArrayBuffer ? target : source;
+  const offset = (shared.byteOffset % 8) / 4;
+  for (let at = 0; at < source.length; at += BOUNCE.length - 2) {
+    const piece = source.subarray(at, at + BOUNCE.length - 2);
+    BOUNCE.set(piece, offset);
+    target.set(BOUNCE.subarray(offset, offset + piece.length), at);
+  }
 }

@@ -23,6 +23,8 @@ export interface LookUp {
   /** Whether these are events of the actor's own, of which several sources may offer the same. */
   readonly isOwn?: boolean;
   readonly isCrash?: boolean;
+  /** A number that states share only if they have the same steps. */
+  listIn?(locals: Int32Array): number;
   /** The transitions of each step, in a state that has been expanded. */
   steps(locals: Int32Array): readonly (readonly number[])[];
 }
@@ -33,13 +35,15 @@ const whole = (field: number): Key => ({ field, view: (value) => value });
 export function ofSource(search: SearchTables, source: StepSource): LookUp {
   const { actor, sender, outboxes, lists, element, internal } = source;
   const view = (value: number) => outboxes.data[value] as number;
+  const listIn = (locals: Int32Array) => lists.get(locals[actor] as number, view(locals[sender] as number));
   return {
     guard: { field: sender, view },
     actor,
     others: [],
     element,
     isOwn: internal,
-    steps: (locals) => listed(search, lists.get(locals[actor] as number, view(locals[sender] as number))),
+    listIn,
+    steps: (locals) => listed(search, listIn(locals)),
   };
 }
 

@@ -173,7 +173,7 @@ export class Rounds {
   private copyIn(queue: StateQueue, from: number, count: number): void {
     for (let at = 0; at < count; )
       for (const records of queue.records(from + at, from + Math.min(count, at + READY))) {
-        copyWords(records, 0, records.length, this.blocks.records(at, records.length / queue.record), 0);
+        copyWords(records, this.blocks.records(at, records.length / queue.record));
         at += records.length / queue.record;
         this.control.set('ready', at);
       }

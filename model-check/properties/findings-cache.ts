@@ -1,4 +1,5 @@
 import { IntArray } from '../containers/int-array.ts';
+import { TupleInterner } from '../tables/interner.ts';
 
 /** Entries at first, and at most. */
 const FEWEST = 1 << 8;
@@ -13,7 +14,8 @@ export class FindingsCache {
   private readonly views: readonly (readonly IntArray[])[];
   /** By field and local state: the number of its combined view. */
   private readonly seen: readonly IntArray[];
-  private readonly numbers: readonly Map<string, number>[];
+  private readonly numbers: readonly TupleInterner[];
+  private readonly tuple: Int32Array;
   /** The views of each field, then the findings; -1 for an empty entry. */
   private entries: Int32Array;
   private size = FEWEST;
@@ -27,7 +29,8 @@ export class FindingsCache {
     this.fields = Int32Array.from(views.keys());
     this.views = [...views.values()];
     this.seen = this.views.map(() => new IntArray());
-    this.numbers = this.views.map(() => new Map());
+    this.numbers = this.views.map(({ length }) => new TupleInterner(length));
+    this.tuple = new Int32Array(Math.max(0, ...this.views.map(({ length }) => length)));
     this.key = new Int32Array(views.size);
     this.entries = new Int32Array(this.size * (views.size + 1)).fill(-1);
   }
@@ -79,13 +82,12 @@ export class FindingsCache {
   /** Computes the combined views of a field up to a local state. */
   private see(k: number, upTo: number): number {
     const seen = this.seen[k] as IntArray;
-    const numbers = this.numbers[k] as Map<string, number>;
+    const numbers = this.numbers[k] as TupleInterner;
     const views = this.views[k] as readonly IntArray[];
     while (seen.length <= upTo) {
-      const local = seen.length;
-      const text = views.map(({ data }) => data[local]).join();
-      if (!numbers.has(text)) numbers.set(text, numbers.size);
-      seen.push(numbers.get(text) as number);
+      for (let at = 0; at < views.length; at++)
+        this.tuple[at] = (views[at] as IntArray).data[seen.length] as number;
+      seen.push(numbers.id(this.tuple));
     }
     return seen.data[upTo] as number;
   }

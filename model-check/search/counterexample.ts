@@ -1,3 +1,4 @@
+import { IntArray } from '../containers/int-array.ts';
 import type { TrackedProperty } from '../properties/property-checker.ts';
 import { StateSet } from '../states/state-set.ts';
 import { describeStep, OUT_OF_REACH, withQueued } from '../system/describe-step.ts';
@@ -17,12 +18,15 @@ export function counterexample<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   property: TrackedProperty,
 ): Counterexample {
-  const { checker } = search;
+  const { checker, tabulation } = search;
+  const known = new IntArray();
+  const violates = (id: number) =>
+    known.once(id, () => Number(checker.violatedBy(property, tabulation.transitionOf(id)))) === 1;
   const path = shortestPath(search, {
     depth: property.depth,
     forEachState: (depth, visit) => search.forEachState(depth, depth < property.depth, visit),
     ends: (locals) => checker.violatedIn(property, locals),
-    endsBy: (taken) => taken.some((id) => checker.violatedBy(property, search.tabulation.transitionOf(id))),
+    endsBy: (taken) => taken.some(violates),
   });
   return describePath(search, property, path);
 }
@@ -143,9 +147,13 @@ function neighborhood<S, M extends Envelope, E>(search: BreadthFirstSearch<S, M,
     add: (locals: Int32Array) => {
       for (const [actor, of] of known.entries()) of.add(locals[actor] as number);
     },
-    near: (locals: Int32Array) =>
-      search.symmetry !== null ||
-      known.filter((of, actor) => !of.has(locals[actor] as number)).length <= together,
+    near: (locals: Int32Array) => {
+      if (search.symmetry) return true;
+      let others = 0;
+      for (let actor = 0; actor < known.length && others <= together; actor++)
+        if (!known[actor]?.has(locals[actor] as number)) others += 1;
+      return others <= together;
+    },
   };
 }
 
@@ -171,9 +179,11 @@ export function compareSteps<S, M extends Envelope, E>(
   a: Taken,
   b: Taken,
 ): number {
-  const one = search.tabulation.transitionOf(a[0] as number);
-  const other = search.tabulation.transitionOf(b[0] as number);
-  return one.actor - other.actor || (one.key < other.key ? -1 : one.key > other.key ? 1 : 0);
+  const { tabulation } = search;
+  const [one, other] = [a[0], b[0]] as [number, number];
+  const [key, otherKey] = [tabulation.keyOf(one), tabulation.keyOf(other)];
+  const byActor = (tabulation.by.data[one] as number) - (tabulation.by.data[other] as number);
+  return byActor || (key < otherKey ? -1 : key > otherKey ? 1 : 0);
 }
 
 function describeTaken<S, M extends Envelope, E>(
@@ -181,9 +191,10 @@ function describeTaken<S, M extends Envelope, E>(
   taken: Taken,
   number: number,
 ): CounterexampleStep {
-  const transitions = taken.map((id) => search.tabulation.transitionOf(id));
-  const described = describeStep(search.system, { steps: transitions.map(({ step }) => step) }, number);
+  const { system, tabulation } = search;
+  const steps = taken.map((id) => tabulation.transitionOf(id).step);
+  const described = describeStep(system, { steps }, number);
   // The tables know the order in which the messages were sent.
-  const sent = transitions.flatMap(({ added, step }) => withQueued(added, step.queued));
+  const sent = taken.flatMap((id, at) => withQueued(tabulation.addedBy(id), steps[at]?.queued));
   return { ...described, sent: sent as unknown as CounterexampleStep['sent'] };
 }

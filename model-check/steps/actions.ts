@@ -87,7 +87,7 @@ export class Actions<S, M extends Envelope, E> {
         state === states[at] ? (before[at] as number) : (tables[at]?.states.id(state) as number),
       ),
     );
-    const text = (way: readonly number[]) => `[${way.map((state, at) => tables[at]?.states.texts[state])}]`;
+    const text = (way: readonly number[]) => `[${way.map((state, at) => tables[at]?.states.textOf(state))}]`;
     const distinct =
       ways.length < 2
         ? ways

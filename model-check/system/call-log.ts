@@ -172,7 +172,8 @@ function answers(callee: Callee, answer: unknown, args: () => readonly unknown[]
 /** Whether a copy differs from its original. */
 function isChanged(copies: Copies): boolean {
   const isCopy = (part: unknown, copy: unknown) => Object.is(copyOf(part, copies), copy);
-  return [...copies].some(([value, copy]) => !isSame(value, copy, isCopy));
+  for (const [value, copy] of copies) if (!isSame(value, copy, isCopy)) return true;
+  return false;
 }
 
 type Same = (one: unknown, other: unknown) => boolean;
@@ -180,7 +181,13 @@ type Same = (one: unknown, other: unknown) => boolean;
 function isSame(one: unknown, other: unknown, each: Same = isSame): boolean {
   if (Object.is(one, other)) return true;
   if (!one || !other || typeof one !== 'object' || typeof other !== 'object') return false;
-  const [parts, others] = [partsOf(one), partsOf(other)];
+  if (Array.isArray(one) && Array.isArray(other)) {
+    for (let at = 0; at < one.length; at++) if (!each(one[at], other[at])) return false;
+    return one.length === other.length;
+  }
+  const parts = partsOf(one);
+  const others = partsOf(other);
   const keys = Object.keys(parts);
-  return keys.length === Object.keys(others).length && keys.every((key) => each(parts[key], others[key]));
+  for (const key of keys) if (!each(parts[key], others[key])) return false;
+  return keys.length === Object.keys(others).length;
 }

@@ -20,8 +20,9 @@ export function canonical(value: unknown): string {
 
 /** Refuses what `canonical` refuses, and makes no text. @throws TypeError */
 export function refuseWithoutJson(value: unknown): void {
-  if (value === null || typeof value !== 'object') {
-    if (typeof value !== 'string' && typeof value !== 'boolean') scalar(value);
+  if (value === null) return;
+  if (typeof value !== 'object') {
+    if (typeof value !== 'string' && typeof value !== 'boolean' && !Number.isFinite(value)) scalar(value);
     return;
   }
   // What the engine has frozen, it has accepted before.
@@ -31,15 +32,18 @@ export function refuseWithoutJson(value: unknown): void {
     return;
   }
   if (!isPlain(value)) throw notJson(value);
-  for (const item of Object.values(value)) if (item !== undefined) refuseWithoutJson(item);
+  for (const key in value) {
+    const item: unknown = value[key as keyof typeof value];
+    if (item !== undefined) refuseWithoutJson(item);
+  }
 }
 
 const notJson = (value: object) =>
   new TypeError(`not a JSON value: ${Object.prototype.toString.call(value)}`);
 
-function isPlain(value: object): boolean {
+export function isPlain(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 /** Insertion sort: objects have few keys, for which `sort` takes several times as long. */
@@ -92,16 +96,20 @@ function set(): never {
 
 /** A frozen copy, which its maker cannot change. Values frozen here before are not copied. */
 export function frozenCopy<T>(value: T): T {
-  const copy = fleetingCopy(value);
+  const copy = copyWith(value, frozenCopy);
   if (copy !== value) frozen.add(copy as object);
   return copy;
 }
 
 /** The same of a value that is soon forgotten, so that it does not pay to note that it is frozen. */
 export function fleetingCopy<T>(value: T): T {
+  return copyWith(value, fleetingCopy);
+}
+
+function copyWith<T>(value: T, each: <P>(part: P) => P): T {
   if (value === null || typeof value !== 'object' || frozen.has(value)) return value;
-  if (!Array.isArray(value) && !isPlain(value)) return deepFreeze(copied(value, frozenCopy) as T);
-  return Object.freeze(copied(value, frozenCopy)) as T;
+  if (!Array.isArray(value) && !isPlain(value)) return deepFreeze(copied(value, each) as T);
+  return Object.freeze(copied(value, each)) as T;
 }
 
 interface Copies {
@@ -123,7 +131,12 @@ export function copyOf<T>(value: T, copies: Copies): T {
 }
 
 function copied(value: object, each: <P>(part: P) => P): object {
-  if (Array.isArray(value)) return value.map(each);
+  // `map` is slow on frozen arrays.
+  if (Array.isArray(value)) {
+    const copy: unknown[] = [];
+    for (let at = 0; at < value.length; at++) copy.push(each(value[at]));
+    return copy;
+  }
   if (value instanceof Map) return new Map([...value].map(each));
   if (value instanceof Set) return new Set([...value].map(each));
   if (!isPlain(value)) {
@@ -135,10 +148,11 @@ function copied(value: object, each: <P>(part: P) => P): object {
     return value;
   }
   const copy: Record<string, unknown> = { ...value };
-  for (const key of Object.keys(copy)) {
+  for (const key in copy) {
+    const part = copy[key];
     // Equal values must not differ in what `key in value` says.
-    if (copy[key] === undefined) delete copy[key];
-    else copy[key] = each(copy[key]);
+    if (part === undefined) delete copy[key];
+    else if (typeof part === 'object') copy[key] = each(part);
   }
   return copy;
 }

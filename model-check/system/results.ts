@@ -1,5 +1,6 @@
 /** Validates the results of a system's functions, and compares those of repeated calls. */
 import { canonical, canonicalSet, refuseWithoutJson } from './canonical.ts';
+import { isSameJson } from './equality.ts';
 import { own } from './own.ts';
 import type { Outcome, System } from './system.ts';
 import { SystemError } from './system-error.ts';
@@ -40,11 +41,11 @@ const RESERVED: Readonly<Record<string, (system: System) => unknown>> = {
 export function events(answer: unknown, actor: string, system: System): unknown {
   if (!Array.isArray(answer)) throw new TypeError('expected an array of events');
   for (const event of answer) {
-    const text = canonical(event);
+    refuseWithoutJson(event);
     const { type } = Object(event) as { type?: unknown };
     if (typeof type === 'string' && own(RESERVED, type)?.(system))
       throw new SystemError(
-        `${actor} offers the event ${text}: expected another type, since "${type}" is the engine's`,
+        `${actor} offers the event ${canonical(event)}: expected another type, since "${type}" is the engine's`,
       );
   }
   return answer;
@@ -55,9 +56,10 @@ export function outcome(answer: unknown, state: unknown): unknown {
   if (!Array.isArray(send) || (rule !== null && typeof rule !== 'string'))
     throw new TypeError('expected { rule, state, send }, rule a string or null, send an array');
   refuseWithoutJson(after);
-  if (rule === null && (send.length > 0 || (after !== state && canonical(after) !== canonical(state))))
+  if (rule !== null) return { rule, state: after, send: json(send) };
+  if (send.length > 0 || !isSameJson(after, state))
     throw new TypeError('expected a rule, since it changes the state or sends something');
-  return { rule, state: after, send: json(send) };
+  return { rule, state, send };
 }
 
 /** The new states of each way to take an action, one for each actor. */
@@ -72,9 +74,7 @@ export const sameSets = (one: readonly unknown[], other: readonly unknown[]) =>
   canonicalSet(one) === canonicalSet(other);
 
 export const sameOutcomes = (one: Outcome<unknown, unknown>, other: Outcome<unknown, unknown>) =>
-  one.rule === other.rule &&
-  canonical(one.state) === canonical(other.state) &&
-  sameSets(one.send, other.send);
+  one.rule === other.rule && isSameJson(one.state, other.state) && sameSets(one.send, other.send);
 
 /** Of what is wrong only the wording may differ. */
 export const bothWrong = (one: unknown, other: unknown) => one !== undefined && other !== undefined;

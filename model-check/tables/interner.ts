@@ -1,20 +1,31 @@
 import { IntArray } from '../containers/int-array.ts';
 import { canonical, frozenCopy } from '../system/canonical.ts';
+import { hashOfJson, isSameJson } from '../system/equality.ts';
 
 /** Numbers distinct JSON values from 0 on. */
 export class Interner<T> {
   readonly values: T[] = [];
-  /** By number: the canonical text. */
-  readonly texts: string[] = [];
-  private readonly ids = new Map<string, number>();
+  private readonly texts: string[] = [];
+  /** By hash the latest value that has it, and by value the one before; else -1. */
+  private readonly latest = new Map<number, number>();
+  private readonly earlier: number[] = [];
 
+  /** @throws TypeError if it is no JSON value */
   id(value: T): number {
-    const key = canonical(value);
-    const known = this.ids.get(key);
-    if (known !== undefined) return known;
-    this.ids.set(key, this.values.length);
-    this.texts.push(key);
+    // 30 bits: V8 stores these without allocation.
+    const hash = hashOfJson(value) >> 2;
+    const latest = this.latest.get(hash) ?? -1;
+    for (let id = latest; id !== -1; id = this.earlier[id] as number)
+      if (isSameJson(value, this.values[id])) return id;
+    this.latest.set(hash, this.values.length);
+    this.earlier.push(latest);
     return this.values.push(frozenCopy(value)) - 1;
+  }
+
+  /** The canonical text. */
+  textOf(id: number): string {
+    while (this.texts.length <= id) this.texts.push(canonical(this.values[this.texts.length]));
+    return this.texts[id] as string;
   }
 }
 

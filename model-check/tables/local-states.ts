@@ -67,7 +67,7 @@ export class LocalStates<S, M extends Envelope, E> {
   private readonly tuple = new Int32Array(3);
   private readonly index: Map<string, number>;
   /** The names of the ordered links. */
-  protected readonly links: ReadonlySet<string>;
+  private readonly links: ReadonlySet<string>;
 
   constructor(system: System<S, M, E>) {
     this.links = new Set(linksOf(system).map(({ from, to }) => `${from}->${to}`));
@@ -167,6 +167,11 @@ export class LocalStates<S, M extends Envelope, E> {
     return this.local(table, stateImage(state), sent, unsynced === -1 ? -1 : stateImage(unsynced));
   }
 
+  /** Whether there is an ordered link. */
+  protected isLinked(from: string, to: string): boolean {
+    return this.links.size > 0 && this.links.has(`${from}->${to}`);
+  }
+
   protected tableOf(actor: number): ActorTable<S, M, E> {
     return this.actors[actor] as ActorTable<S, M, E>;
   }
@@ -177,9 +182,10 @@ export class LocalStates<S, M extends Envelope, E> {
 
   protected messageId(sender: string, message: M): number {
     checkEnvelope(sender, message);
-    for (const name of message.to) this.actorNumber(name, `a message of ${sender}`);
     const id = this.messages.id(message);
-    if (id === this.receipts.length) this.receipts.push(this.events.id({ type: 'receive', message }));
+    if (id < this.receipts.length) return id;
+    for (const name of message.to) this.actorNumber(name, `a message of ${sender}`);
+    this.receipts.push(this.events.id({ type: 'receive', message: this.messages.values[id] as M }));
     return id;
   }
 
@@ -212,12 +218,12 @@ export class LocalStates<S, M extends Envelope, E> {
 
   /** Adds the outboxes of the first local state with a set of messages; returns these in canonical order. */
   private addSent(table: ActorTable<S, M, E>, sent: number): readonly M[] {
-    const { values, texts } = this.messages;
+    const { values } = this.messages;
     const messages = table.sets.members[sent] as readonly number[];
     table.firstWith.set(sent, table.locals.length);
     table.outboxes.forEach((channel, recipient) => {
       const name = this.tableOf(recipient).actor.name;
-      const isQueued = this.links.has(`${table.actor.name}->${name}`);
+      const isQueued = this.isLinked(table.actor.name, name);
       const received = isQueued ? [] : messages.filter((message) => values[message]?.to.includes(name));
       const box = channel.interner.id(received);
       channel.outboxes.push(box);
@@ -225,7 +231,7 @@ export class LocalStates<S, M extends Envelope, E> {
       this.open.add(channel);
       this.onOpen?.(recipient, channel);
     });
-    const byText = [...messages].sort((a, b) => ((texts[a] as string) < (texts[b] as string) ? -1 : 1));
+    const byText = [...messages].sort((a, b) => (this.messages.textOf(a) < this.messages.textOf(b) ? -1 : 1));
     return Object.freeze(byText.map((message) => values[message] as M));
   }
 }

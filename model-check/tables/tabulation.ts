@@ -1,4 +1,5 @@
 import { IntArray } from '../containers/int-array.ts';
+import { NumberLists } from '../containers/number-lists.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import type { ReplayLog } from '../system/replay-log.ts';
 import type { Crash, Envelope, LocalStep, Receive, System } from '../system/system.ts';
@@ -13,26 +14,30 @@ export interface Transition<S, M, E> {
   readonly to: number;
   readonly step: LocalStep<S, M, E>;
   readonly event: number;
-  /** The canonical text of the event: it orders steps independently of the order of discovery. */
-  readonly key: string;
-  /** Messages that were not sent before. */
-  readonly added: readonly M[];
   /** Whether it is an actor's part in the crash of its group, or in an action: no answer of its own to the event. */
   readonly crash: boolean;
   readonly action: boolean;
 }
 
-const NONE = [] as const;
-
-/** The return value of a transition function, interned. */
-interface Answer<M> {
+/** What a step does apart from changing the state. */
+interface Effect<M> {
   readonly rule: string | null;
-  readonly state: number;
   /** Without duplicates, and without those that only ordered links carry. */
   readonly messages: readonly number[];
   /** Those that ordered links carry, in order. */
   readonly queued: readonly M[];
+  readonly crash: boolean;
+  readonly action: boolean;
 }
+
+/** The return value of a transition function, interned. */
+interface Answer<M> extends Effect<M> {
+  readonly state: number;
+}
+
+const NONE = [] as const;
+const BREAK = { rule: 'break', messages: NONE, queued: NONE, crash: false, action: false };
+const CRASH = { ...BREAK, rule: 'crash', crash: true };
 
 /** The memoized transitions of one actor. */
 interface Memo<M> {
@@ -54,12 +59,14 @@ export type Listener<S, M, E> = (transition: Transition<S, M, E>) => boolean;
 
 /** Memoizes the transition functions: one call for each distinct (state, event) enabled in a reachable state. */
 export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
-  readonly transitions: Transition<S, M, E>[] = [];
-  /** By transition: its actor, and the next local state. */
+  /** By transition, in columns: there are too many for an object each. */
   readonly by = new IntArray();
   readonly to = new IntArray();
-  /** Lists of transitions. At a list's offset are its length and its members. Offset 0 is the empty list. */
-  readonly lists = new IntArray();
+  private readonly from = new IntArray();
+  private readonly on = new IntArray();
+  private readonly effects: Effect<M>[] = [];
+  /** Of transitions. */
+  readonly lists = new NumberLists();
   /** By rule: the number of (local state, event) for which it fired, without the crashes of stubs. */
   readonly fired = new Map<string, number>();
   readonly replayLog: ReplayLog | null;
@@ -72,7 +79,6 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     super(system);
     this.listen = listen;
     this.replayLog = replayLog;
-    this.lists.push(0);
     this.memos = system.actors.map(() => ({
       answerIds: new PairTable(),
       answers: [],
@@ -83,7 +89,30 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   }
 
   transitionOf(id: number): Transition<S, M, E> {
-    return this.transitions[id] as Transition<S, M, E>;
+    const actor = this.by.data[id] as number;
+    const from = this.from.data[id] as number;
+    const to = this.to.data[id] as number;
+    const event = this.on.data[id] as number;
+    const { rule, queued, crash, action } = this.effectOf(id);
+    return { actor, from, to, step: this.stepOf(actor, from, to, event, rule, queued), event, crash, action };
+  }
+
+  effectOf(id: number): Effect<M> {
+    return this.effects[id] as Effect<M>;
+  }
+
+  /** The canonical text of its event: it orders steps independently of the order of discovery. */
+  keyOf(id: number): string {
+    return this.events.textOf(this.on.data[id] as number);
+  }
+
+  /** The messages of a transition that were not sent before. */
+  addedBy(id: number): M[] {
+    const actor = this.by.data[id] as number;
+    const { sent } = this.recordOf(actor, this.from.data[id] as number);
+    const before = this.tableOf(actor).sets.members[sent] as readonly number[];
+    const added = this.effectOf(id).messages.filter((message) => !before.includes(message));
+    return added.map((message) => this.messages.values[message] as M);
   }
 
   internalList(actor: number, local: number): number {
@@ -95,7 +124,10 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   deliveryList(actor: number, local: number, channel: Channel, outbox: number): number {
     if (this.actors[actor]?.actor.stub) return 0;
     const messages = channel.interner.values[outbox] as readonly number[];
-    return this.list(messages.map((id) => this.transitionOn(actor, local, this.receipts.data[id] as number)));
+    const transitions: number[] = [];
+    for (let at = 0; at < messages.length; at++)
+      transitions.push(this.transitionOn(actor, local, this.receipts.data[messages[at] as number] as number));
+    return this.list(transitions);
   }
 
   /** The step by which `actor` receives a message from an ordered link, if it accepts it. */
@@ -114,7 +146,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       Array.from({ length: messages }, (_, at) => {
         const event = this.events.id({ type: 'break', to, lost: at + 1 } as E);
         const known = this.memoOf(actor).steps.get(local, event);
-        return known === -1 ? this.record(actor, local, local, event, 'break') : known;
+        return known === -1 ? this.record(actor, local, local, event, BREAK) : known;
       }),
     );
   }
@@ -122,10 +154,10 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   /** An actor's part in an action: the new state is not its own answer to the event. */
   write(actor: number, local: number, state: number, event: number, rule: string): number {
     const { writes, writeSteps } = this.memoOf(actor);
-    const to = this.after(actor, local, { rule, state, messages: [], queued: [] });
+    const answer = { ...BREAK, rule, action: true, state };
+    const to = this.after(actor, local, answer);
     const id = writes.id(Int32Array.of(local, event, to));
-    if (id === writeSteps.length)
-      writeSteps.push(this.record(actor, local, to, event, rule, { action: true }));
+    if (id === writeSteps.length) writeSteps.push(this.record(actor, local, to, event, answer));
     return writeSteps.data[id] as number;
   }
 
@@ -144,7 +176,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     if (!restart) throw new SystemError(`${name} crashes but has no restart`);
     const state = table.states.id(restart(this.keptIn(actor, local, event)));
     const to = this.local(table, state, this.recordOf(actor, local).sent, -1);
-    return this.record(actor, local, to, eventId, 'crash', { crash: true });
+    return this.record(actor, local, to, eventId, CRASH);
   }
 
   /** The next local state, without tabulating an enabled step. */
@@ -183,14 +215,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const known = this.memoOf(actor).steps.get(local, event);
     if (known !== -1) return known;
     const answer = this.answer(actor, local, event);
-    const to = this.after(actor, local, answer);
-    const { rule, queued } = answer;
-    if (to === local) return this.record(actor, local, to, event, rule, { queued });
-    const sent = this.tableOf(actor).sets.members[this.recordOf(actor, local).sent] as readonly number[];
-    const added = answer.messages
-      .filter((id) => !sent.includes(id))
-      .map((id) => this.messages.values[id] as M);
-    return this.record(actor, local, to, event, rule, { added, queued });
+    return this.record(actor, local, this.after(actor, local, answer), event, answer);
   }
 
   private after(actor: number, local: number, { state, messages }: Answer<M>): number {
@@ -213,38 +238,33 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const { actor, states } = this.tableOf(at);
     const outcome = actor.transition(states.values[state] as S, this.events.values[event] as E | Receive<M>);
     const sent = outcome.send.map((message) => this.messageId(actor.name, message));
-    const isQueued = (to: string) => this.links.has(`${actor.name}->${to}`);
+    const isQueued = (to: string) => this.isLinked(actor.name, to);
     const messageOf = (id: number) => this.messages.values[id] as M;
     const answer = {
       rule: outcome.rule,
-      state: outcome.state === states.values[state] ? state : states.id(outcome.state),
       messages: [...new Set(sent)].filter((id) => {
         const { to } = messageOf(id);
         return to.length === 0 || !to.every(isQueued);
       }),
       queued: sent.map(messageOf).filter(({ to }) => to.some(isQueued)),
+      crash: false,
+      action: false,
+      state: outcome.state === states.values[state] ? state : states.id(outcome.state),
     };
     answerIds.set(state, event, answers.push(answer) - 1);
     return answer;
   }
 
-  private record(
-    actor: number,
-    from: number,
-    to: number,
-    event: number,
-    rule: string | null,
-    more: Partial<Pick<Transition<S, M, E>, 'added' | 'crash' | 'action'>> & { queued?: readonly M[] } = {},
-  ): number {
-    const { added = NONE, queued, crash = false, action = false } = more;
-    const step = this.stepOf(actor, from, to, event, rule, queued);
+  private record(actor: number, from: number, to: number, event: number, effect: Effect<M>): number {
+    const { rule } = effect;
     if (rule !== null && !this.tableOf(actor).actor.stub)
       this.fired.set(rule, (this.fired.get(rule) ?? 0) + 1);
-    const key = this.events.texts[event] as string;
-    const id = this.transitions.push({ actor, from, to, step, event, key, added, crash, action }) - 1;
-    this.memoOf(actor).steps.set(from, event, id);
-    this.by.push(actor);
+    const id = this.by.push(actor);
+    this.from.push(from);
     this.to.push(to);
+    this.on.push(event);
+    this.effects.push(effect);
+    this.memoOf(actor).steps.set(from, event, id);
     this.listed.push(this.listen(this.transitionOf(id)) || from !== to ? 1 : 0);
     return id;
   }
@@ -257,9 +277,6 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   /** @param transitions without duplicates */
   private list(transitions: readonly number[]): number {
     const kept = transitions.filter((id) => this.isListed(id));
-    if (kept.length === 0) return 0;
-    const offset = this.lists.push(kept.length);
-    for (const id of kept) this.lists.push(id);
-    return offset;
+    return this.lists.offsetOf(kept);
   }
 }

@@ -27,7 +27,9 @@ export function recordedWalks<S, M extends Envelope, E>(
     while (steps.length < most) {
       const taken = walker.step();
       if (!taken) break;
-      steps.push(taken.map((id) => search.tabulation.transitionOf(id)));
+      steps.push(
+        taken.map((id) => ({ ...search.tabulation.transitionOf(id), added: search.tabulation.addedBy(id) })),
+      );
     }
     return steps;
   };

@@ -111,7 +111,7 @@ export class Walker<S, M extends Envelope, E> implements Visitor {
     const { search } = this;
     let checks = 0;
     for (const id of taken) {
-      const { rule } = search.tabulation.transitionOf(id).step;
+      const { rule } = search.tabulation.effectOf(id);
       if (rule !== null) this.rules.add(rule);
       checks = search.checker.checkSets.union(checks, search.checksAfter.data[id] as number);
     }

@@ -31,12 +31,11 @@ export function encodeChange(
 
 /** The changes of acceptors among what is chosen, by slot. */
 export function changesIn(entries: readonly Decided[]): Change[] {
-  return entries.flatMap(({ slot, value }) => {
-    // There are many entries and few changes, and the prefix is tested far faster than the expression.
+  // There are many entries and few changes, and the prefix is tested far faster than the expression.
+  const candidates = entries.filter(({ value }) => value.startsWith('acceptors='));
+  return candidates.flatMap(({ slot, value }) => {
     const [, list, after, about] =
-      (value.startsWith('acceptors=') &&
-        /^acceptors=([^:\s]+)(?: after ([1-9]\d*))?(?:: (.+))?$/s.exec(value)) ||
-      [];
+      /^acceptors=([^:\s]+)(?: after ([1-9]\d*))?(?:: (.+))?$/s.exec(value) ?? [];
     if (list === undefined) return [];
     const change = Change.safeParse({
       slot,

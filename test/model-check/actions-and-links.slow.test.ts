@@ -14,7 +14,7 @@ import { canonical } from '../../model-check/system/canonical.ts';
 import { initialStates, stepsFrom } from '../../model-check/system/reference-steps.ts';
 import { budget, nightly } from '../budget.ts';
 import { eventuallyByDefinition, inductiveByDefinition, refinesByDefinition } from './by-definition.ts';
-import { byOracleWithin, explored, withSymmetry } from './compare.ts';
+import { byOracleWithin, explored, transitionsOf, withSymmetry } from './compare.ts';
 import { compareCounterexamples } from './compare-counterexamples.ts';
 import { Additions, build, extended, Spec } from './random-system.ts';
 import { buildQuiet, countsApart, QuietSpec, unclaimed } from './receive-only/receive-only-system.ts';
@@ -44,7 +44,7 @@ if (nightly)
       .filter(({ done }) => done);
     const share = (isSuch) => searches.filter(isSuch).length / searches.length;
     const takes = (isSuch) =>
-      share(({ tabulation, system }) => tabulation.transitions.some(({ step }) => isSuch(step, system)));
+      share((search) => transitionsOf(search).some(({ step }) => isSuch(step, search.system)));
     const hasQueue = ({ link, records }) => link && records.values.some(({ sent }) => sent.length > 1);
     expect(searches.length).toBeGreaterThan(90);
     expect(share(({ initials }) => initials.length > 1)).toBeGreaterThan(0.2);

@@ -145,3 +145,8 @@ export function explored<S, M extends Envelope, E>(
   while (!search.done && search.states.size <= bound) search.run(64);
   return search;
 }
+
+/** All transitions that a search has tabulated. */
+export function transitionsOf<S, M extends Envelope, E>({ tabulation }: BreadthFirstSearch<S, M, E>) {
+  return Array.from({ length: tabulation.by.length }, (_, id) => tabulation.transitionOf(id));
+}

@@ -9,7 +9,7 @@ import {
   type SavedRun,
 } from '../../model-check/search/checkpoint.ts';
 import type { Envelope, System } from '../../model-check/system/system.ts';
-import { explored as exploredWithin } from './compare.ts';
+import { explored as exploredWithin, transitionsOf } from './compare.ts';
 import { Additions, build, extended, Spec } from './random-system.ts';
 import { buildSymmetric, SymmetricSpec } from './symmetry/symmetric-system.ts';
 
@@ -66,7 +66,9 @@ export function whole<S, M extends Envelope, E>(search: BreadthFirstSearch<S, M,
     depth,
     questions: search.gateway.calls,
     fired: [...tabulation.fired],
-    steps: tabulation.transitions.map(({ actor, from, to, key }) => [actor, from, to, key].join(' ')),
+    steps: transitionsOf(search).map(({ actor, from, to }, id) =>
+      [actor, from, to, tabulation.keyOf(id)].join(' '),
+    ),
     checker: [...checker.properties, ...checker.situations].map(({ name, depth: found }) => [name, found]),
   };
 }

@@ -1,7 +1,7 @@
 /** What random systems are like: how many of them exercise which part of the engine. */
 import { BreadthFirstSearch } from '../../model-check/search/breadth-first-search.ts';
 import type { LocalStep } from '../../model-check/system/system.ts';
-import { byEngine, explored } from './compare.ts';
+import { byEngine, explored, transitionsOf } from './compare.ts';
 import { build, type Event, type Msg, most, type Spec, type State } from './random-system.ts';
 
 type Step = LocalStep<State, Msg, Event>;
@@ -35,8 +35,8 @@ export async function statisticsOf(specs: readonly Spec[], states: number) {
     const counts = await byEngine(system);
     const depths = Object.entries(counts.found);
     const search = explored(system);
-    const steps = search.tabulation.transitions.map(({ step }) => step as Step);
-    const selfLoops = search.tabulation.transitions.filter(({ from, to }) => from === to);
+    const steps = transitionsOf(search).map(({ step }) => step as Step);
+    const selfLoops = transitionsOf(search).filter(({ from, to }) => from === to);
     const without = await byEngine(build({ ...spec, observers: [], crashes: 0 }));
     const withObservers = await byEngine(build({ ...spec, crashes: 0 }));
     const withCrashes = await byEngine(build({ ...spec, observers: [] }));
@@ -55,9 +55,7 @@ export async function statisticsOf(specs: readonly Spec[], states: number) {
         ({ step }) =>
           step &&
           selfLoops.some((each) => step(each.step) !== undefined) &&
-          search.tabulation.transitions.every(
-            (each) => each.from === each.to || step(each.step) === undefined,
-          ),
+          transitionsOf(search).every((each) => each.from === each.to || step(each.step) === undefined),
       ),
       'a crash that changes the counts': withCrashes.distinctStates > without.distinctStates,
       'a group of several that crashes': steps.some(

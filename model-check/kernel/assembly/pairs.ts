@@ -1,4 +1,4 @@
-/** AssemblyScript. Look-ups in the tables of `../pairs.ts`, without loops or unpredictable branches. */
+/** AssemblyScript. Look-ups in the tables of `../pairs.ts`, without loops. */
 import { word } from './state';
 
 export const UNKNOWN: u32 = <u32>-1;
@@ -19,17 +19,16 @@ export const UNKNOWN: u32 = <u32>-1;
   return word(cells, (min(row, lastRow) << shift) + min(column, lastColumn));
 }
 
-/** Cuckoo hashing: a pair is in one of two slots. Values are stored plus 1. */
+/** Cuckoo hashing: a pair is in one of two slots, nearly always in the first. Values are stored plus 1. */
 // @ts-ignore: decorator
 @inline export function inHashTable(cells: usize, shift: u32, seed: u32, row: u32, column: u32): u32 {
   const pair = (<u64>row) | ((<u64>column) << 32);
   const sum = row * seed + column;
   const hash = (sum ^ (sum >>> 15)) * 0x85ebca6b;
   const first = cells + 12 * (hash >>> shift);
+  if (load<u64>(first) == pair) return load<u32>(first, 8) - u32(row != 0);
   const second = cells + 12 * ((((hash ^ (hash >>> 13)) + row) * 0xc2b2ae35) >>> shift);
-  const inFirst = load<u32>(first, 8) & -i32(load<u64>(first) == pair);
-  const inSecond = load<u32>(second, 8) & -i32(load<u64>(second) == pair);
-  return (inFirst | inSecond) - u32(row != 0);
+  return (load<u32>(second, 8) & -i32(load<u64>(second) == pair)) - u32(row != 0);
 }
 
 export function lookUp(table: Pairs, row: u32, column: u32): u32 {

@@ -1,11 +1,13 @@
 /** The tables that the engine stands on, each against the plain thing that it stands for. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { IntArray } from '../../../model-check/containers/int-array.ts';
+import { copyWords, IntArray } from '../../../model-check/containers/int-array.ts';
+import { NumberLists } from '../../../model-check/containers/number-lists.ts';
 import { PairTable } from '../../../model-check/containers/pair-table.ts';
 import { FindingsCache } from '../../../model-check/properties/findings-cache.ts';
 import { Layout } from '../../../model-check/states/layout.ts';
 import { canonical, deepFreeze } from '../../../model-check/system/canonical.ts';
+import { hashOfJson } from '../../../model-check/system/equality.ts';
 import { Interner, TupleInterner } from '../../../model-check/tables/interner.ts';
 
 /** Small numbers mostly, so that a grid serves, and now and then one that no grid has room for. */
@@ -75,6 +77,47 @@ test('IntArray is an array that grows', () => {
   expect([...array.data.subarray(0, 1000)]).toEqual(Array.from({ length: 1000 }, (_, at) => at * 3));
 });
 
+test('copyWords copies from and to shared memory, at any alignment', () => {
+  const offset = fc.nat(3);
+  fc.assert(
+    fc.property(fc.nat(10_000), offset, offset, fc.boolean(), (length, from, to, isSourceShared) => {
+      const memory = (isShared: boolean) =>
+        new Int32Array(new (isShared ? SharedArrayBuffer : ArrayBuffer)(4 * (length + 4)));
+      const source = memory(isSourceShared).subarray(from, from + length);
+      for (let at = 0; at < length; at++) source[at] = at + 1;
+      const target = memory(!isSourceShared);
+      copyWords(source, target.subarray(to));
+      expect(target.join()).toBe([...Array(to).fill(0), ...source, ...Array(4 - to).fill(0)].join());
+    }),
+    { numRuns: 40 },
+  );
+});
+
+describe('NumberLists', () => {
+  const lists = fc.array(fc.array(fc.nat(3), { maxLength: 3 }), { size: 'medium' });
+  const membersAt = ({ data }: NumberLists, at: number) => [...data.subarray(at + 1, at + 1 + data[at]!)];
+
+  test('stores equal lists once', () => {
+    fc.assert(
+      fc.property(lists, (all) => {
+        const stored = new NumberLists();
+        const offsets = all.map((list) => stored.offsetOf(list));
+        expect(offsets.map((at) => membersAt(stored, at))).toEqual(all);
+        expect(new Set(offsets).size).toBe(new Set(all.map(String)).size);
+      }),
+    );
+  });
+
+  test('distinguishes lists with the same hash', () => {
+    const stored = new NumberLists();
+    const all = Array.from({ length: 40_000 }, (_, at) => [1, at % 200, Math.floor(at / 200) * 7919]);
+    const offsets = all.map((list) => stored.offsetOf(list));
+    expect(new Set(offsets).size).toBe(all.length);
+    // A list is stored again only after a collision.
+    expect(all.some((list, at) => stored.offsetOf(list) !== offsets[at])).toBe(true);
+  });
+});
+
 describe('TupleInterner', () => {
   test('numbers tuples from 0 in the order in which they come, and gives them back', () => {
     fc.assert(
@@ -124,6 +167,13 @@ describe('Interner', () => {
     const interner = new Interner<unknown>();
     expect(interner.id({ a: 1, b: [2, { c: 3, d: 4 }] })).toBe(interner.id({ b: [2, { d: 4, c: 3 }], a: 1 }));
     expect(interner.id([1, 2])).not.toBe(interner.id([2, 1]));
+  });
+
+  test('distinguishes values with the same hash', () => {
+    const values = Array.from({ length: 100_000 }, (_, at) => ({ a: at % 317, b: `${at}` }));
+    expect(new Set(values.map(hashOfJson).map((hash) => hash >> 2)).size).toBeLessThan(values.length);
+    const interner = new Interner();
+    for (const _pass of [1, 2]) expect(values.every((value, at) => interner.id(value) === at)).toBe(true);
   });
 
   test('keeps a copy, frozen through and through: what it was given may change', () => {

@@ -32,8 +32,8 @@ const faults: Record<string, Fault> = {
 
 const inSparseTables: Record<string, Fault> = {
   'a missing pair means no steps': [
-    '(inFirst | inSecond) - u32(row != 0)',
-    'max<u32>(inFirst | inSecond, 1) - 1',
+    '(load<u32>(second, 8) & -i32(load<u64>(second) == pair)) - u32(row != 0)',
+    'max<u32>(load<u32>(second, 8) & -i32(load<u64>(second) == pair), 1) - 1',
   ],
 };
 

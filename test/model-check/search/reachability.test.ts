@@ -4,7 +4,6 @@ import twoPhaseCommit from '../../../docs/examples/two-phase-commit.ts';
 import unrepaired from '../../../docs/examples/two-phase-commit-unrepaired.ts';
 import { check } from '../../../model-check/check.ts';
 import type { Fact, Property, System } from '../../../model-check/system/system.ts';
-import type { Transition } from '../../../model-check/tables/tabulation.ts';
 import { simulate } from '../../../model-check/walks/simulate.ts';
 import { compareBallots } from '../../../spec/ballot.ts';
 import { PaxosConfiguration, topologyOf } from '../../../spec/configuration.ts';
@@ -90,10 +89,7 @@ describe('a choice in single-decree Paxos', () => {
     const seen = new Set(open.map(String));
     for (let locals = open.pop(); locals; locals = open.pop()) {
       const take = (taken: readonly number[]) => {
-        const { crash, from, to } = tabulation.transitions[taken[0] as number] as Pick<
-          Transition<unknown, never, unknown>,
-          'crash' | 'from' | 'to'
-        >;
+        const { crash, from, to } = tabulation.transitionOf(taken[0] as number);
         const next = search.successor(locals as Int32Array, taken);
         if ((!crash || from !== to) && seen.size < seen.add(String(next)).size) open.push(next);
       };

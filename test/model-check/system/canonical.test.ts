@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { canonical, frozenCopy, refuseWithoutJson } from '../../../model-check/system/canonical.ts';
+import { hashOfJson, isSameJson } from '../../../model-check/system/equality.ts';
 
 const anything = fc.anything({
   ...{ withBigInt: true, withDate: true, withMap: true, withSet: true },
@@ -22,8 +23,34 @@ test('what has no JSON is refused, whether a text is made of it or not', () => {
   fc.assert(
     fc.property(anything, (value) => {
       expect(isRefused(() => refuseWithoutJson(value))).toBe(isRefused(() => canonical(value)));
+      expect(isRefused(() => hashOfJson(value))).toBe(isRefused(() => canonical(value)));
     }),
   );
+});
+
+test('values are equal if and only if their texts are, and then so are their hashes', () => {
+  const { value } = fc.letrec((tie) => ({
+    value: fc.oneof(
+      { maxDepth: 2 },
+      fc.constantFrom(0, -0, 0.5, 2 ** 32, '0', '', null, false),
+      fc.array(tie('value'), { maxLength: 2 }),
+      fc.dictionary(
+        fc.constantFrom('0', 'a', 'length', '__proto__'),
+        fc.option(tie('value'), { nil: undefined }),
+      ),
+    ),
+  }));
+  const inheriting = Object.create(Object.assign(Object.create(null), { a: 0 }));
+  const values = [inheriting, ...fc.sample(value, { numRuns: 600, seed: 1 })];
+  const texts = values.map(canonical);
+  const wrong = values.flatMap((one, at) =>
+    values.filter((other, k) =>
+      texts[at] === texts[k]
+        ? !isSameJson(one, other) || hashOfJson(one) !== hashOfJson(other)
+        : isSameJson(one, other),
+    ),
+  );
+  expect(wrong).toEqual([]);
 });
 
 describe('a frozen copy', () => {

@@ -137,7 +137,7 @@ describe('the choice of a step', () => {
       walker.begin(walk);
       let state = initialState(system) as ReferenceState<unknown, Message>;
       for (let taken = walker.step(); taken; taken = walker.step()) {
-        const { step } = search.tabulation.transitions[taken[0] as number] as {
+        const { step } = search.tabulation.transitionOf(taken[0] as number) as {
           step: LocalStep<unknown, Message, unknown>;
         };
         const text = canonical(state);
