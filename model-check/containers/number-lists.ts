@@ -15,7 +15,7 @@ export class NumberLists extends IntArray {
   offsetOf(members: readonly number[]): number {
     const [first] = members;
     if (first === undefined) return 0;
-    let hash = members.length;
+    let hash = 0x85ebca6b | 0;
     for (const member of members) hash = Math.imul(hash ^ (hash >>> 15) ^ member, 0x9e3779b1);
     const known = this.offsets.get(first, hash >>> 8);
     if (known !== -1 && this.isAt(known, members)) return known;
