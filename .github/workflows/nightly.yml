@@ -12,7 +12,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tests: [bench cli docs, conformance/programs, model-check, store, spec conformance/traces]
+        tests:
+          - bench cli docs
+          - conformance/programs
+          - conformance/faults conformance/lock conformance/raft conformance/vectors
+          - model-check
+          - store
+          - spec conformance/traces
+          - assurance cross-checks examples mutation proof runs
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
