@@ -5,6 +5,7 @@ import { Tally } from '../../../model-check/properties/tally.ts';
 import { ReceiveOnlyActor } from '../../../model-check/receive-only/receive-only-actor.ts';
 import { ReceiveOnlyFacts } from '../../../model-check/receive-only/receive-only-facts.ts';
 import type * as reduction from '../../../model-check/receive-only/reduction.ts';
+import { nightly } from '../../budget.ts';
 import { byOracleWithin, type Counts } from '../compare.ts';
 import type { RandomSystem } from '../random-system.ts';
 import { buildQuiet, countsApart, lateNews, QuietSpec, unclaimed } from './receive-only-system.ts';
@@ -40,20 +41,28 @@ vi.mock('../../../model-check/receive-only/reduction.ts', async (original) => {
   };
 });
 
-afterEach(() => {
+function removeFaults(): void {
   vi.restoreAllMocks();
   faulty.actors = undefined;
   faulty.reduced = undefined;
   faulty.exclusions = undefined;
-});
+}
+
+afterEach(removeFaults);
 
 const random = fc.sample(QuietSpec, { seed: 2003, numRuns: 130 }).map((spec) => unclaimed(buildQuiet(spec)));
-const systems = [lateNews, ...random].flatMap((system) => {
-  const oracle = byOracleWithin(system, 120);
-  if (!oracle) return [];
-  const { transitions: _, ...expected } = oracle;
-  return [{ system, expected }];
-});
+const oracles = new Map<RandomSystem, Counts | undefined>();
+
+/** Those that are small enough, with what brute force finds. It is asked on demand: most faults show in the first few. */
+function* systems() {
+  for (const system of [lateNews, ...random]) {
+    if (!oracles.has(system)) oracles.set(system, byOracleWithin(system, 120));
+    const oracle = oracles.get(system);
+    if (!oracle) continue;
+    const { transitions: _, ...expected } = oracle;
+    yield { system, expected };
+  }
+}
 
 async function differs(system: RandomSystem, expected: Omit<Counts, 'transitions'>): Promise<boolean> {
   try {
@@ -171,12 +180,17 @@ const faults: Record<string, () => void> = {
 
 test.each(Object.entries(faults))('%s', async (_name, plant) => {
   plant();
-  let seen = false;
-  for (const { system, expected } of systems) seen ||= await differs(system, expected);
-  expect(seen).toBe(true);
+  for (const { system, expected } of systems()) {
+    if (!(await differs(system, expected))) continue;
+    removeFaults();
+    expect(await differs(system, expected), 'without the fault').toBe(false);
+    return;
+  }
+  expect.fail('no system shows it');
 });
 
-test('without a fault there is no difference', async () => {
-  for (const { system, expected } of systems) expect(await differs(system, expected)).toBe(false);
-  expect(systems.length).toBeGreaterThan(60);
-});
+if (nightly)
+  test('without a fault there is no difference', async () => {
+    for (const { system, expected } of systems()) expect(await differs(system, expected)).toBe(false);
+    expect([...systems()].length).toBeGreaterThan(60);
+  });

@@ -8,6 +8,7 @@ import { toKey, toState } from '../../../model-check/states/hash.ts';
 import { EntryKind, ReplayLog } from '../../../model-check/system/replay-log.ts';
 import type { Report } from '../../../model-check/system/report.ts';
 import type { Envelope } from '../../../model-check/system/system.ts';
+import { budget, nightly } from '../../budget.ts';
 import { type Counters, counters, countsOf, neverReached } from '../counters.ts';
 import {
   bothWays,
@@ -23,8 +24,8 @@ import {
 } from '../saved.ts';
 
 describe.each([
-  ['random systems', small, 30],
-  ['random systems by symmetry', smallSymmetric, 15],
+  ['random systems', small, budget({ ci: 10, night: 30 })],
+  ['random systems by symmetry', smallSymmetric, budget({ ci: 5, night: 15 })],
 ] as const)('%s, saved and gone on with', (_name, systems, numRuns) => {
   test('at any moment, end as they do without', () => {
     fc.assert(
@@ -47,22 +48,29 @@ describe.each([
   });
 });
 
+type Change = (copy: Copy, search: BreadthFirstSearch<unknown, Envelope, unknown>) => Copy;
+const unchanged: Change = (copy) => copy;
+
 /** Whether a run that is gone on with from a changed copy is refused, or ends otherwise than without. */
-function isNoticed(
-  change: (copy: Copy, search: BreadthFirstSearch<unknown, Envelope, unknown>) => Copy,
-): boolean {
-  return fixed.some((system) => {
-    const search = halfWay(system);
-    if (!search) return false;
-    try {
-      const run = savedRun(change(copyOf(checkpoint(search, 0, undefined)), search));
-      const end = whole(explored(resumedSearch(system.build(), run), 1000));
-      expect(end).toEqual(whole(explored(search, 1000)));
-      return false;
-    } catch {
-      return true;
-    }
-  });
+function differs(system: (typeof fixed)[number], change: Change): boolean {
+  const search = halfWay(system);
+  if (!search) return false;
+  try {
+    const run = savedRun(change(copyOf(checkpoint(search, 0, undefined)), search));
+    const end = whole(explored(resumedSearch(system.build(), run), 1000));
+    expect(end).toEqual(whole(explored(search, 1000)));
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+/** Expects a difference in some system, in which there is none without the change and without mocks. */
+function expectNoticed(change: Change): void {
+  const witness = fixed.find((system) => differs(system, change));
+  expect(witness).toBeDefined();
+  vi.restoreAllMocks();
+  expect(differs(witness as (typeof fixed)[number], unchanged)).toBe(false);
 }
 
 /** The states not yet expanded, each with its note; the arrays are parts of the copy. */
@@ -77,12 +85,13 @@ function records(
 }
 
 describe('what these comparisons would notice', () => {
-  test('nothing, if nothing was changed', () => {
-    expect(fixed.filter(halfWay).length).toBeGreaterThan(20);
-    expect(isNoticed((copy) => copy)).toBe(false);
-  });
+  if (nightly)
+    test('nothing, if nothing was changed', () => {
+      expect(fixed.filter(halfWay).length).toBeGreaterThan(20);
+      expect(fixed.some((system) => differs(system, unchanged))).toBe(false);
+    });
 
-  test.each<[string, Parameters<typeof isNoticed>[0]]>([
+  test.each<[string, Change]>([
     [
       'a source sleeps that was awake',
       (copy, search) => {
@@ -147,7 +156,7 @@ describe('what these comparisons would notice', () => {
       },
     ],
   ])('%s', (_name, change) => {
-    expect(isNoticed(change)).toBe(true);
+    expectNoticed(change);
   });
 
   afterEach(() => {
@@ -159,7 +168,7 @@ describe('what these comparisons would notice', () => {
     vi.spyOn(ReplayLog.prototype, 'note').mockImplementation(function (this: ReplayLog, noted, values, more) {
       if (noted !== kind) note.call(this, noted, values, more);
     });
-    expect(isNoticed((copy) => copy)).toBe(true);
+    expectNoticed(unchanged);
   });
 });
 
