@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { atNight } from '../../budget.ts';
 import { refusal, reportIn, root, synod, temporaryFile, temporaryFolder, timeless } from '../../cli/run.ts';
 
 const program = (kind: string, how = 'not') =>
@@ -10,7 +11,7 @@ const check = (lock: string, acceptor: string, ...args: readonly string[]) =>
   synod('check', '--acceptors', '1', '--crashes', '1', '--acceptor', acceptor, '--lock', lock, ...args);
 const newFile = () => join(temporaryFolder(), 'paxos.lock');
 
-test.each(['stateless', 'stateful'])(
+test.each(['stateless', ...atNight('stateful')])(
   'as long as a %s program answers as before, the verdict stands',
   async (kind) => {
     const lock = newFile();
@@ -63,8 +64,10 @@ test('one that has changed is explored again, and the report has its changed ans
 
 test('a lock of other bounds, of another version, or that was edited is ignored, and written again', async () => {
   const lock = newFile();
-  await check(lock, program('stateless'), '--property', 'agreement');
-  const reasonFor = async () => reportIn(await check(lock, program('stateless'), '--json')).lock?.reason;
+  // The reasons do not depend on the size of the system.
+  const checkSmall = (...args: string[]) => check(lock, program('stateless'), '--proposers', '1', ...args);
+  await checkSmall('--property', 'agreement');
+  const reasonFor = async () => reportIn(await checkSmall('--json')).lock?.reason;
   expect(await reasonFor()).toBe('it was written for other bounds or properties');
   expect(await reasonFor()).toBeUndefined();
   const [head = '', text = ''] = readFileSync(lock, 'utf8').split('\n');
@@ -74,13 +77,17 @@ test('a lock of other bounds, of another version, or that was edited is ignored,
   const sha256 = createHash('sha256').update(older).digest('hex');
   writeFileSync(lock, `${JSON.stringify({ format: 'synod-lock/1', sha256 })}\n${older}\n`);
   expect(await reasonFor()).toBe('it was written by another version of Synod');
-  expect(reportIn(await check(lock, program('stateless'), '--json')).lock?.unchanged).toBe(true);
+  expect(reportIn(await checkSmall('--json')).lock?.unchanged).toBe(true);
 });
 
 test.each([
-  ['hides its state', program('history'), []],
+  ['hides its state', program('history'), ['--max-deliveries', '2']],
   ['answers as it likes', program('stateless', 'random'), []],
-  ['remembers more than it tells', program('stateful', 'hidden duplicates'), []],
+  ...atNight<[string, string, string[]]>([
+    'remembers more than it tells',
+    program('stateful', 'hidden duplicates'),
+    [],
+  ]),
   ['is not explored to the end', program('stateless'), ['--max-states', '20']],
 ])('nothing is kept of a program that %s', async (_what, acceptor, args) => {
   const lock = newFile();

@@ -5,14 +5,14 @@ import { mutants } from '../../../spec/mutants/index.ts';
 import { rolesOf } from '../../../src/conformance/programs/known-mistakes.ts';
 import { paxosSetup } from '../../../src/conformance/programs/setup.ts';
 import { checkInAll, knownMistakeScenarios } from '../../../src/conformance/programs/suite.ts';
-import { sampled } from '../../budget.ts';
+import { nightly } from '../../budget.ts';
 import { ours } from './external.ts';
 
 // Wrong quorums are what the checker says, not what a program does.
 const harmful = mutants.filter(({ harmless, roles }) => harmless === undefined && roles);
 
-/** Each takes a few seconds. */
-const some = sampled(harmful, 12);
+/** Each takes seconds. That of CI needs a crash, so that only the bounds of known mistakes show it. */
+const some = harmful.filter(({ name }) => nightly || name === 'promise-not-durable');
 
 test.each(some.map((mutant) => ({ name: mutant.name, mutant })))('$name', async ({ name, mutant }) => {
   const configuration = PaxosConfiguration.parse({ learners: 1 });

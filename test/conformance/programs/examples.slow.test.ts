@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
-import { atNight, nightly, sampled } from '../../budget.ts';
+import { atNight, nightly } from '../../budget.ts';
 import { folderForAll, root, temporaryFolder } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
 import { checked } from './external.ts';
@@ -65,12 +65,16 @@ describe.skipIf(without.python3)('in Python', () => {
       expect(report.rules.filter(({ tabulated, idle }) => tabulated === 0 && !idle)).toEqual([]);
     });
 
-  test.each(examples)('$broken is caught', async ({ broken, role, bounds, property, length }) => {
-    const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
-    const report = await checked(configuration, { [role]: python(broken) }, { mostOtherPaths: 500 });
-    expect(report.verdict).toBe('violated');
-    expect(report.counterexample).toMatchObject({ property, length });
-  });
+  // Commands of the pages show the other two.
+  test.each(examples.filter(({ role }) => nightly || role === 'learner'))(
+    '$broken is caught',
+    async ({ broken, role, bounds, property, length }) => {
+      const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
+      const report = await checked(configuration, { [role]: python(broken) }, { mostOtherPaths: 500 });
+      expect(report.verdict).toBe('violated');
+      expect(report.counterexample).toMatchObject({ property, length });
+    },
+  );
 
   test('a proposer that waits for its calls is Paxos', async () => {
     const configuration = PaxosConfiguration.parse({ ...small, acceptors: 2, learners: 0 });
@@ -122,14 +126,17 @@ describe.skipIf(without.go)('in Go', () => {
     },
   );
 
-  test.each(sampled(examples, 3))('the $role with the same mistake as $broken is caught', async (example) => {
-    const { role, bounds, property, length } = example;
-    const broken = { acceptor: 'forgetful', proposer: 'insistent', learner: 'adding-up' }[role];
-    const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
-    const report = await checked(configuration, { [role]: go(`${role}-${broken}`) });
-    expect(report.verdict).toBe('violated');
-    expect(report.counterexample).toMatchObject({ property, length });
-  });
+  test.each(examples.filter(({ role }) => nightly || role === 'learner'))(
+    'the $role with the same mistake as $broken is caught',
+    async (example) => {
+      const { role, bounds, property, length } = example;
+      const broken = { acceptor: 'forgetful', proposer: 'insistent', learner: 'adding-up' }[role];
+      const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
+      const report = await checked(configuration, { [role]: go(`${role}-${broken}`) });
+      expect(report.verdict).toBe('violated');
+      expect(report.counterexample).toMatchObject({ property, length });
+    },
+  );
 });
 
 describe.skipIf(without.gcc)('in C', () => {

@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
 import { check, type Report } from '../../../model-check/index.ts';
 import { demonstration, findMutant, type Mutant } from '../../../spec/mutants/index.ts';
+import { atNight } from '../../budget.ts';
 import { externalMutant } from './external.ts';
 
-/** A crash, a write that is lost, a proposer, a learner: each in few states. The slow tests have all of the gallery, in both kinds. */
+/** A crash, a write that is lost, a proposer, a learner: each in few states. The nightly tests have all of the gallery, in both kinds. */
 const few = [
-  ['promise-not-durable', 'stateless'],
+  ...atNight(['promise-not-durable', 'stateless'] as const),
   ['send-before-write', 'stateful'],
   ['own-value', 'stateless'],
-  ['learner-believes-one', 'stateful'],
+  ...atNight(['learner-believes-one', 'stateful'] as const),
 ] as const;
 
 /** Asked only of what is inside our roles, or only of other programs. */

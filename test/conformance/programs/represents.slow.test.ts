@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { atNight, nightly } from '../../budget.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
 import { found, mistaken, reportOn } from './represents.ts';
 
@@ -13,17 +14,17 @@ test('what is right under the usual labels is asked again under others, and the 
 
 test.each([
   ['acceptor', 'empty-is-none', 'agreement'],
-  ['proposer', 'null-is-none', 'agreement'],
-  ['learner', 'inherited-names', 'makes-progress'],
+  ...atNight(['proposer', 'null-is-none', 'agreement'] as const),
 ] as const)('%s: %s breaks %s', async (role, mistake, property) => {
   expect(found(await reportOn(role, mistaken(mistake)))).toBe(property);
 });
 
-test('a difference that does no harm is named, and is no violation', async () => {
-  const report = await reportOn('learner', mistaken('names-by-length'));
-  expect(found(report)).toBe('holds');
-  expect(report.covers.at(-1)).toMatch(/^harmless under other labels: l1, given accepted \(9\.p2, false\)/);
-});
+if (nightly)
+  test('a difference that does no harm is named, and is no violation', async () => {
+    const report = await reportOn('learner', mistaken('names-by-length'));
+    expect(found(report)).toBe('holds');
+    expect(report.covers.at(-1)).toMatch(/^harmless under other labels: l1, given accepted \(9\.p2, false\)/);
+  });
 
 test('a lock does not hide an answer that depends on labels', async () => {
   const lock = join(temporaryFolder(), 'answers.lock');

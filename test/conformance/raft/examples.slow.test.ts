@@ -45,15 +45,18 @@ describe.each([
   ...atNight(['Go', !has('go', 'version'), go] as const),
 ] as const)('the server in %s', (_, isMissing, commandOf) => {
   test.skipIf(isMissing)('is right', async () => {
-    const report = await checked(commandOf(), USUAL_BOUNDS.slice(0, nightly ? 6 : 5));
+    const report = await checked(
+      commandOf(),
+      nightly ? USUAL_BOUNDS.slice(0, 6) : [USUAL_BOUNDS[0], USUAL_BOUNDS[4]],
+    );
     expect([report.verdict, report.distinctStates]).toEqual(['holds', nightly ? 20_536 : 951]);
-    expect(report.covers.filter((line) => line.startsWith('also'))).toHaveLength(nightly ? 5 : 4);
+    expect(report.covers.filter((line) => line.startsWith('also'))).toHaveLength(nightly ? 5 : 1);
     expect(report.covers).toContainEqual(
       expect.stringMatching(/^also .* campaigns 1,1,0, entries 0, crashes 1$/),
     );
   });
 
-  test.skipIf(isMissing).each(sampled(mistakes, 7))('%s: violates %s', async (mistake, property, length) => {
+  test.skipIf(isMissing).each(sampled(mistakes, 8))('%s: violates %s', async (mistake, property, length) => {
     const report = await checked(`MISTAKE=${mistake} ${commandOf()}`);
     expect(report).toMatchObject({ verdict: 'violated', counterexample: { property, length } });
   });
@@ -62,7 +65,10 @@ describe.each([
 test.skipIf(!has('python3'))('a server that does nothing is not said to hold', async () => {
   const state = { role: 'follower', term: 0, log: [], commit: 0 };
   const idle = `import synod; synod.stateless(lambda me: ${JSON.stringify(state)}, lambda me, state, event: (state, []))`;
-  const report = await checked(`PYTHONPATH=${join(root, 'examples/python')} python3 -c '${idle}'`);
+  const report = await checked(
+    `PYTHONPATH=${join(root, 'examples/python')} python3 -c '${idle}'`,
+    nightly ? USUAL_BOUNDS : [USUAL_BOUNDS[0]],
+  );
   expect(report).toMatchObject({ verdict: 'incomplete', stopped: expect.stringContaining('"elected"') });
 });
 

@@ -19,7 +19,7 @@ if (nightly)
 // It needs five servers and three terms, so only the vectors catch it.
 const withinBounds = unsafe.filter(({ name }) => name !== 'old-answers-counted');
 
-test.each(sampled(withinBounds, 8))(
+test.each(sampled(withinBounds, 24))(
   '$name is caught, with a vector that only it fails',
   async ({ server: mutant }) => {
     const report = await firstFailure(mutant);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { walkTraces } from '../../../src/conformance/traces/walks.ts';
 import { learnersOf } from '../../../src/systems/trace-format.ts';
-import { budget } from '../../budget.ts';
+import { atNight, budget, nightly } from '../../budget.ts';
 import { checked, systemOf } from './checked.ts';
 import { chance, corrupted, KINDS, variant } from './corrupt.ts';
 import { firstUnexplained } from './oracle.ts';
@@ -52,11 +52,8 @@ const TOLD = {
 };
 
 describe('corruptions', () => {
-  test.each([
-    ['paxos', 1000],
-    ['multi-paxos', 500],
-  ] as const)(
-    'of %s, %d are refused at the line at which the reference checker refuses them, or not at all',
+  test.each([['paxos', 1000], ...atNight(['multi-paxos', 500] as const)] as const)(
+    'of %s, up to %d are refused at the line at which the reference checker refuses them, or not at all',
     (name, count) => {
       const refused: Record<string, number> = {};
       const kept: Record<string, number> = {};
@@ -67,7 +64,14 @@ describe('corruptions', () => {
         const system = systemOf(name, name === 'paxos' ? configuration : { ...configuration, slots: 9 });
         return { system, ...traces };
       });
-      for (let number = 0; number < count; number++) {
+      const words = (text = '') => text.trim().split(' ').sort();
+      const [messages = [], events = []] = TOLD[name].split('|').map(words);
+      const isCovered = () =>
+        KINDS.every((kind) => (refused[kind] ?? 0) > 20 && (kept[kind] ?? 0) > 5) &&
+        received.size >= messages.length &&
+        others.size >= events.length;
+      // CI stops as soon as it has seen all that is asked for below.
+      for (let number = 0; number < count && (nightly || !isCovered()); number++) {
         const pick = chance(11, number);
         const { system, header, trace } = made[number % made.length] as (typeof made)[number];
         const lines = trace(number, 6 + pick(name === 'paxos' ? 12 : 18));
@@ -100,8 +104,6 @@ describe('corruptions', () => {
       // Each kind does both.
       for (const kind of KINDS) expect(refused[kind], kind).toBeGreaterThan(20);
       for (const kind of KINDS) expect(kept[kind], kind).toBeGreaterThan(5);
-      const words = (text = '') => text.trim().split(' ').sort();
-      const [messages, events] = TOLD[name].split('|').map(words);
       expect([...received].sort()).toEqual(messages);
       expect([...others].sort()).toEqual(events);
     },

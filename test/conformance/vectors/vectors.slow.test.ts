@@ -21,15 +21,19 @@ import { isAsExpected } from '../../../src/conformance/vectors/allowed.ts';
 import { VectorLine, VectorManifest } from '../../../src/conformance/vectors/format.ts';
 import { type Machine, machinesOf } from '../../../src/conformance/vectors/machine.ts';
 import { type Suite, suiteOf, type Vector } from '../../../src/conformance/vectors/suite.ts';
+import { sampled } from '../../budget.ts';
 import { folderForAll, refusal, root, synod, temporaryFolder } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
 
 const bounds = PaxosConfiguration.parse({ learners: 1, crashes: 1 });
 let machines: Machine[];
 let suites: Suite[];
+/** What `synod vectors` writes, for all tests that read it. */
+const folder = join(folderForAll(), 'new');
 beforeAll(async () => {
   machines = await machinesOf(bounds);
   suites = machines.map(suiteOf);
+  expect((await synod('vectors', '--out', folder)).status).toBe(0);
 });
 const of = (role: string) => machines.findIndex(({ self }) => self.role === role);
 
@@ -222,7 +226,7 @@ describe('mutants of the gallery', () => {
     ]);
   });
 
-  test.each(beyond)('fail, but for $missed', async ({ within, missed }) => {
+  test.each(sampled(beyond, 3))('fail, but for $missed', async ({ within, missed }) => {
     const tested = (await machinesOf(within)).map(({ self, ...machine }) => ({
       self,
       vectors: suiteOf({ self, ...machine }).vectors,
@@ -268,8 +272,7 @@ const filesIn = (folder: string) =>
 
 describe('synod vectors', () => {
   test('writes lines, a manifest and schemas, the same each time', async () => {
-    const [folder, again] = [join(temporaryFolder(), 'new'), temporaryFolder()];
-    expect((await synod('vectors', '--out', folder)).status).toBe(0);
+    const again = temporaryFolder();
     expect((await synod('vectors', '--out', again)).status).toBe(0);
     const manifest = VectorManifest.parse(JSON.parse(readFileSync(join(folder, 'manifest.json'), 'utf8')));
     expect(readdirSync(folder).sort()).toEqual(
@@ -313,8 +316,6 @@ describe.skipIf(!has('python3'))('in Python', () => {
     });
 
   test('the examples pass, and one with a mistake does not', async () => {
-    const folder = temporaryFolder();
-    await synod('vectors', '--out', folder);
     const right = run(folder, 'run_vectors.py', folder);
     expect([right.status, right.stderr]).toEqual([0, '']);
     expect(right.stdout).toBe(
@@ -345,15 +346,11 @@ run_vectors.main(pathlib.Path(os.environ["FOLDER"]), roles)`;
 });
 
 describe('in other languages', () => {
-  const folder = folderForAll();
   const skipped = (language: string, isMissing: boolean) => {
     if (isMissing) console.warn(`SKIPPED: what it takes to run the vectors in ${language} is not here`);
     return isMissing;
   };
   const jansson = spawnSync('gcc', ['-E', '-'], { input: '#include <jansson.h>' });
-  beforeAll(async () => {
-    await synod('vectors', '--out', folder);
-  });
 
   test.skipIf(skipped('Go', !has('go', 'version')))('the roles in Go pass, in each vector', () => {
     const { status, stdout, stderr } = spawnSync('go', ['run', '.', 'vectors', folder], {
@@ -373,7 +370,7 @@ describe('in other languages', () => {
     'the acceptor in C passes, and with its mistake does not',
     () => {
       const run = (...flags: string[]) => {
-        const program = join(folder, 'run_vectors');
+        const program = join(temporaryFolder(), 'run_vectors');
         const source = join(root, 'examples/c/run_vectors.c');
         execFileSync('gcc', ['-Wall', '-Wextra', '-Werror', ...flags, '-o', program, source, '-ljansson']);
         return spawnSync(program, [join(folder, 'acceptor-a1.jsonl')], { encoding: 'utf8' });
