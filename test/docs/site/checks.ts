@@ -6,6 +6,7 @@ import { experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import type { Entry } from '../../../scripts/gallery-entry.ts';
 import { logMutants } from '../../../spec/log/mutants/index.ts';
 import type { Question } from '../../../src/runs/question.ts';
+import { budget } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { type OpenSite, visit } from '../site.ts';
 import { firstPageWith } from './reading.ts';
@@ -114,7 +115,7 @@ export function testChecks(open: OpenSite): void {
 
   // One in ten of them; that each breaks so is known of the checker itself.
   test('broken variants of the gallery can be tried, and break in as many steps as they say', async () => {
-    const some = <T>(all: readonly T[]) => all.filter((_, at) => at % 10 === 0);
+    const some = <T>(all: readonly T[]) => all.filter((_, at) => at % budget({ ci: 50, night: 10 }) === 0);
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/gallery.html`);
     const entriesIn = (folder: string): Entry[] =>

@@ -58,10 +58,10 @@ export function testPages(open: OpenSite): void {
       }
     }
 
-    // In CI, where time is short, only the first of the reading.
+    // In CI, where time is short, only the first of the reading, and not the long page of the API.
     const looked = [
       ...PAGES.filter((_, at) => at < budget({ ci: 1, night: PAGES.length })),
-      ...OTHERS.slice(0, 5),
+      ...OTHERS.slice(0, budget({ ci: 4, night: 5 })),
     ].includes(path);
     if (looked)
       test('axe finds nothing, light or dark', async () => {
