@@ -90,25 +90,26 @@ test('runs that are saved and resumed end as they do without', () => {
   }
 });
 
-test('receive-only actors are derived beside them, or explored', async () => {
-  let derived = 0;
-  const sampled = fc.sample(fc.tuple(QuietSpec, Additions), {
-    seed: 13,
-    numRuns: 120,
+if (nightly)
+  test('receive-only actors are derived beside them, or explored', async () => {
+    let derived = 0;
+    const sampled = fc.sample(fc.tuple(QuietSpec, Additions), {
+      seed: 13,
+      numRuns: 120,
+    });
+    for (const [at, [spec, additions]] of sampled.entries()) {
+      // With links, none is receive-only.
+      const links = at % 3 === 0 ? additions.links : null;
+      const system = extended(unclaimed(buildQuiet(spec)), { ...additions, links });
+      const oracle = byOracleWithin(system, 150);
+      if (!oracle) continue;
+      const { transitions, ...expected } = oracle;
+      const { counts, actors } = await countsApart(system);
+      expect(counts).toEqual(expected);
+      if (actors.length > 0) derived += 1;
+    }
+    expect(derived).toBeGreaterThan(3);
   });
-  for (const [at, [spec, additions]] of sampled.entries()) {
-    // With links, none is receive-only.
-    const links = at % 3 === 0 ? additions.links : null;
-    const system = extended(unclaimed(buildQuiet(spec)), { ...additions, links });
-    const oracle = byOracleWithin(system, 150);
-    if (!oracle) continue;
-    const { transitions, ...expected } = oracle;
-    const { counts, actors } = await countsApart(system);
-    expect(counts).toEqual(expected);
-    if (actors.length > 0) derived += 1;
-  }
-  expect(derived).toBeGreaterThan(3);
-});
 
 test('random walks are, step by step, those taken by brute force', async () => {
   const options = { seed: 4, walks: 6, steps: 15 };
@@ -116,78 +117,84 @@ test('random walks are, step by step, those taken by brute force', async () => {
     expect(tallied(await simulate(system, options))).toEqual(tallyByReference(system, options));
 });
 
-describe('decided by definition', () => {
-  const goalOf = ({ actors: [{ name }] }, at) => ({
-    facts: [{ name: 'at', of: [name], view: ({ state }) => state.at, combine: ([seen]) => seen }],
-    holds: (seen) => seen === at,
-  });
-  const isDue = ({ event }) => event.type === 'receive' || event.type === 'action';
-
-  test('what happens eventually', () => {
-    const answers = samples(9, 700, withoutObservers).flatMap((system, k) => {
-      const goal = goalOf(system, 1 + (k % 2));
-      const expected = eventuallyByDefinition(system, goal, isDue);
-      if (!expected || expected.states < 2) return [];
-      const { verdict } = eventually(system, goal, isDue);
-      expect(verdict).toBe(expected.verdict);
-      return [verdict];
+if (nightly)
+  describe('decided by definition', () => {
+    const goalOf = ({ actors: [{ name }] }, at) => ({
+      facts: [{ name: 'at', of: [name], view: ({ state }) => state.at, combine: ([seen]) => seen }],
+      holds: (seen) => seen === at,
     });
-    for (const verdict of ['holds', 'violated'])
-      expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
-  });
+    const isDue = ({ event }) => event.type === 'receive' || event.type === 'action';
 
-  test('refinement', () => {
-    const bare = (system) => ({ ...system, observers: [], properties: [], situations: [] });
-    const without = (spec) => ({ ...spec, crashes: 0, observers: [] });
-    const answers = samples(10, budget({ ci: 70, night: 150 }), without).flatMap((system, k) => {
-      const { links, ...unlinked } = bare(system);
-      const { actions } = unlinked;
-      const level = { ...unlinked, actions: k % 3 === 0 ? actions.slice(1) : actions };
-      const expected = refinesByDefinition(unlinked, level, 60);
-      if (expected === undefined) return [];
-      const mapping = level.actors.map(({ name }) => ({
-        ...{ name, of: [name], view: (local) => local, combine: ([local]) => local },
-      }));
-      expect(refines(unlinked, level, mapping).verdict === 'holds').toBe(expected);
-      return [expected];
+    test('what happens eventually', () => {
+      const answers = samples(9, 700, withoutObservers).flatMap((system, k) => {
+        const goal = goalOf(system, 1 + (k % 2));
+        const expected = eventuallyByDefinition(system, goal, isDue);
+        if (!expected || expected.states < 2) return [];
+        const { verdict } = eventually(system, goal, isDue);
+        expect(verdict).toBe(expected.verdict);
+        return [verdict];
+      });
+      for (const verdict of ['holds', 'violated'])
+        expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
     });
-    for (const answer of [true, false])
-      expect(answers.filter((each) => each === answer).length).toBeGreaterThan(3);
-  });
 
-  test('induction', () => {
-    const few = (spec) => ({ ...spec, observers: [], reachable: [], clauses: spec.clauses.slice(0, 1) });
-    const answers = samples(11, budget({ ci: 80, night: 250 }), few).flatMap((system, k) => {
-      const states = new Map(initialStates(system).map((state) => [canonical(state), state]));
-      for (const state of states.values()) {
-        if (states.size > 30) return [];
-        for (const { next } of stepsFrom(system, state)) states.set(canonical(next), next);
-      }
-      const places = [...states.values()].map(({ actors, links }) => ({ ...actors, ...links }));
-      const all = k % 3 === 0 && places.length > 3 ? places.slice(0, -1) : places;
-      const locals = Object.fromEntries(
-        Object.keys(all[0]).map((name) => {
-          const each = all.map(({ [name]: { state, sent } }) => ({ state, sent }));
-          return [name, [...new Map(each.map((local) => [canonical(local), local])).values()]];
-        }),
-      );
-      const plain = ({ state, sent }) => ({ state, sent });
-      const textOf = (each) => canonical(Object.keys(locals).map((name) => plain(each[name])));
-      const known = new Set(places.map(textOf));
-      const fact = { name: 'all', of: Object.keys(locals), view: plain, combine: (seen) => canonical(seen) };
-      const check = (text) => (known.has(text) ? undefined : 'not among them');
-      const invariant = [
-        { name: 'within', kind: 'lemma', statement: '', clauses: [{ facts: [fact], check }] },
-      ];
-      const expected = inductiveByDefinition(system, locals, invariant);
-      if (!expected) return [];
-      expect(inductive(system, locals, invariant).verdict).toBe(expected);
-      return [expected];
+    test('refinement', () => {
+      const bare = (system) => ({ ...system, observers: [], properties: [], situations: [] });
+      const without = (spec) => ({ ...spec, crashes: 0, observers: [] });
+      const answers = samples(10, 150, without).flatMap((system, k) => {
+        const { links, ...unlinked } = bare(system);
+        const { actions } = unlinked;
+        const level = { ...unlinked, actions: k % 3 === 0 ? actions.slice(1) : actions };
+        const expected = refinesByDefinition(unlinked, level, 60);
+        if (expected === undefined) return [];
+        const mapping = level.actors.map(({ name }) => ({
+          ...{ name, of: [name], view: (local) => local, combine: ([local]) => local },
+        }));
+        expect(refines(unlinked, level, mapping).verdict === 'holds').toBe(expected);
+        return [expected];
+      });
+      for (const answer of [true, false])
+        expect(answers.filter((each) => each === answer).length).toBeGreaterThan(3);
     });
-    for (const verdict of ['holds', 'violated'])
-      expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
+
+    test('induction', () => {
+      const few = (spec) => ({ ...spec, observers: [], reachable: [], clauses: spec.clauses.slice(0, 1) });
+      const answers = samples(11, 250, few).flatMap((system, k) => {
+        const states = new Map(initialStates(system).map((state) => [canonical(state), state]));
+        for (const state of states.values()) {
+          if (states.size > 30) return [];
+          for (const { next } of stepsFrom(system, state)) states.set(canonical(next), next);
+        }
+        const places = [...states.values()].map(({ actors, links }) => ({ ...actors, ...links }));
+        const all = k % 3 === 0 && places.length > 3 ? places.slice(0, -1) : places;
+        const locals = Object.fromEntries(
+          Object.keys(all[0]).map((name) => {
+            const each = all.map(({ [name]: { state, sent } }) => ({ state, sent }));
+            return [name, [...new Map(each.map((local) => [canonical(local), local])).values()]];
+          }),
+        );
+        const plain = ({ state, sent }) => ({ state, sent });
+        const textOf = (each) => canonical(Object.keys(locals).map((name) => plain(each[name])));
+        const known = new Set(places.map(textOf));
+        const fact = {
+          name: 'all',
+          of: Object.keys(locals),
+          view: plain,
+          combine: (seen) => canonical(seen),
+        };
+        const check = (text) => (known.has(text) ? undefined : 'not among them');
+        const invariant = [
+          { name: 'within', kind: 'lemma', statement: '', clauses: [{ facts: [fact], check }] },
+        ];
+        const expected = inductiveByDefinition(system, locals, invariant);
+        if (!expected) return [];
+        expect(inductive(system, locals, invariant).verdict).toBe(expected);
+        return [expected];
+      });
+      for (const verdict of ['holds', 'violated'])
+        expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
+    });
   });
-});
 
 test('symmetry finds the orbits that brute force finds', async () => {
   let [compared, linked] = [0, 0];

@@ -18,6 +18,7 @@ import { Fields } from '../../model-check/tables/fields.ts';
 import { TupleInterner } from '../../model-check/tables/interner.ts';
 import { OrderedLink } from '../../model-check/tables/ordered-link.ts';
 import { Tabulation } from '../../model-check/tables/tabulation.ts';
+import { atNight } from '../budget.ts';
 import { byEngine } from './compare.ts';
 import type { Event, Msg, State } from './random-system.ts';
 import { extendedSystems, firstSeen, systems } from './sabotage.ts';
@@ -132,7 +133,8 @@ describe('what the differential test would notice', () => {
   });
 
   test.each([
-    ['no crash', false, 0],
+    // With this fault one search ends only at its time limit.
+    ...atNight<[string, boolean, number]>(['no crash', false, 0]),
     ['no step that comes first', true, 1],
   ])('always reachable, taking %s', async (_fault, crashes, first) => {
     vi.spyOn(Reachability.prototype as unknown as Search, 'forEachSuccessor').mockImplementation(function (

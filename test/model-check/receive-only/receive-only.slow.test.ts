@@ -14,7 +14,7 @@ if (nightly)
   });
 
 test('random systems', async () => {
-  const runs = budget({ ci: 30, night: 1000 });
+  const runs = budget({ ci: 12, night: 1000 });
   const { systems } = await compareApart(runs, 300);
   expect(systems).toBeGreaterThan(0.5 * runs);
 });

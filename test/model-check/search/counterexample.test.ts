@@ -59,7 +59,7 @@ describe('counterexamples of broken Paxos', () => {
         'learner-believes-one',
         'announced-after-phase-1',
       ],
-      3,
+      6,
     ),
   )('%s, for every property that it breaks', async (name) => {
     const mutant = findMutant(name);

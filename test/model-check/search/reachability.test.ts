@@ -11,6 +11,7 @@ import { factsOf, type PaxosFact } from '../../../spec/facts.ts';
 import type { PaxosProperty } from '../../../spec/properties.ts';
 import { nextRound, type ProposerState } from '../../../spec/proposer.ts';
 import { paxos } from '../../../spec/single-decree.ts';
+import { budget } from '../../budget.ts';
 import { byEngine, byOracle, explored } from '../compare.ts';
 import { compareCounterexamples } from '../compare-counterexamples.ts';
 
@@ -114,7 +115,10 @@ describe('a choice in single-decree Paxos', () => {
     const none = { states: 0, exempt: 0 };
     for (const symmetry of [false, true])
       expect(
-        await row(choosing({ acceptors: 3, proposers: 2, ballots: [2, 1] }, false), { symmetry }),
+        await row(
+          choosing({ acceptors: budget({ ci: 2, night: 3 }), proposers: 2, ballots: [2, 1] }, false),
+          { symmetry },
+        ),
       ).toMatchObject({ verdict: 'holds', outOfReach: none });
   });
 

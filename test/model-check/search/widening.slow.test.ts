@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
+import { atNight } from '../../budget.ts';
 import { byEngine, byOracle } from '../compare.ts';
 import { type Counters, counters, expected } from '../counters.ts';
 
@@ -18,11 +19,13 @@ function wordsInTurn(system: Counters) {
 
 describe('widening in mid-run', () => {
   test.each([
-    { limits: [600, 20], inert: 50, least: 5 },
-    { limits: [25, 25, 25], inert: 45, least: 3 },
     { limits: [9, 9, 9, 9], inert: 56, least: 3 },
-    { limits: [2000], inert: 62, least: 5 },
-    { limits: [100, 130], inert: 61, least: 5 },
+    ...atNight(
+      { limits: [600, 20], inert: 50, least: 5 },
+      { limits: [25, 25, 25], inert: 45, least: 3 },
+      { limits: [2000], inert: 62, least: 5 },
+      { limits: [100, 130], inert: 61, least: 5 },
+    ),
   ])('$limits counters beside $inert inert actors', async ({ limits, inert, least }) => {
     const system = counters(limits, inert);
     const { search, words } = wordsInTurn(system);
