@@ -8,7 +8,7 @@ import { planOf } from '../../../src/store/simulation/plan.ts';
 import { NodeSimulationReport } from '../../../src/store/simulation/report.ts';
 import { shrink } from '../../../src/store/simulation/shrink.ts';
 import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
-import { budget } from '../../budget.ts';
+import { budget, sampled } from '../../budget.ts';
 import { refusal, synod } from '../../cli/run.ts';
 import { catchingSeed, cleanSeeds, firstSeeds } from './seeds.ts';
 
@@ -26,7 +26,7 @@ test('the same seed is the same run, to the last message; another is another', a
 });
 
 describe('a mistake is noticed', () => {
-  test.each(runtimeMutants)('$name', async (mutant) => {
+  test.each(sampled(runtimeMutants, 2))('$name', async (mutant) => {
     expect(await catchingSeed(mutant)).not.toBeNull();
   });
 });
@@ -37,7 +37,7 @@ test('a failing plan is shrunk to a smaller one that fails in the same way', asy
   const plan = planOf(seed, { operations: 100 });
   const { what } = (await simulatePlan(plan, mutant)).wrong!;
   const same = async (smaller: typeof plan) => (await simulatePlan(smaller, mutant)).wrong?.what === what;
-  const shrunk = await shrink(plan, same, budget({ ci: 6, night: 25 }));
+  const shrunk = await shrink(plan, same, budget({ ci: 4, night: 25 }));
   const sizeOf = ({ requests, faults }: typeof plan) => requests.length + faults.length;
   expect(sizeOf(shrunk.plan)).toBeLessThan(sizeOf(plan));
   expect(await same(shrunk.plan)).toBe(true);

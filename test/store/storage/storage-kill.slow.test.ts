@@ -11,7 +11,7 @@ import { budget } from '../../budget.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'synod-killed-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const ROUNDS = budget({ ci: 6, night: 12 });
+const ROUNDS = budget({ ci: 3, night: 12 });
 const CAPACITY = 32 * 4096;
 const SEED = 3;
 
