@@ -7,6 +7,7 @@ import { canonical, inductive, initialState, stepsFrom } from '../../model-check
 import { PaxosConfiguration, paxosRoles, topologyOf } from '../../spec/index.ts';
 import { findMutant } from '../../spec/mutants/index.ts';
 import { conceivable, invariantOf, leadersAndAcceptors } from '../../spec/proof/induction.ts';
+import { atNight } from '../budget.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 
 /** One acceptor decides, and another may accept what it has never promised. */
@@ -28,7 +29,7 @@ describe('the invariant of Paxos', () => {
 
   test.each([
     ['remembers-highest', one, 'promise-reports-truly', '1b'],
-    ['accepted-is-promised', topology, 'promise-reports-truly', '1b'],
+    ...atNight(['accepted-is-promised', topology, 'promise-reports-truly', '1b']),
     ['promise-binds', one, 'promise-reports-truly', '2b'],
     ['promise-reports-truly', one, 'P2c', '2a'],
     ['accepted-is-issued', one, 'one-value-per-ballot', '2a'],

@@ -5,16 +5,18 @@ import { canonical, endless, eventually } from '../../model-check/index.ts';
 import { decided, isDue, patient } from '../../spec/distinguished-proposer.ts';
 import { paxos, topologyOf } from '../../spec/index.ts';
 import { raiseRounds } from '../../spec/proof/duel.ts';
+import { atNight } from '../budget.ts';
 
 const bounds = { acceptors: 1, proposers: 2, learners: 1, ballots: [2, 1], nacks: true };
 const verdict = (configuration, due = isDue) =>
   eventually(patient(paxos(configuration)), decided(topologyOf(configuration)), due);
 
 describe('with a distinguished proposer every fair run chooses a value, and learns it', () => {
-  test.each([bounds, { ...bounds, ballots: [3, 1], crashes: 1 }, { ...bounds, acceptors: 2, learners: 0 }])(
-    'of %o',
-    (configuration) => expect(verdict(configuration).verdict).toBe('holds'),
-  );
+  test.each([
+    bounds,
+    { ...bounds, ballots: [3, 1], crashes: 1 },
+    ...atNight({ ...bounds, acceptors: 2, learners: 0 }),
+  ])('of %o', (configuration) => expect(verdict(configuration).verdict).toBe('holds'));
 
   const withoutDeliveries = (step) => isDue(step) && step.event.type !== 'receive';
   const withoutLearning = (step) => isDue(step) && step.role !== 'learner';

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { shellQuote } from '../../src/shell-quote.ts';
+import { budget } from '../budget.ts';
 import { readMermaid } from './mermaid.ts';
 import { htmlTexts, junitTexts, markdownTexts, terminal, unescaped } from './readers.ts';
 import { folderForAll, synod } from './run.ts';
@@ -65,6 +66,9 @@ const awkward = fc.oneof(
 
 /** Each word by itself comes first. */
 const always = { examples: words.map((word): [string] => [word]) };
+
+/** How many random texts follow them. */
+const RANDOM = budget({ ci: 4, night: 20 });
 
 const folder = folderForAll();
 const at = (name: string) => join(folder, name);
@@ -134,7 +138,7 @@ describe('what a module says', () => {
 
         results.push({ text: same, junit: junit! });
       }),
-      { ...always, numRuns: words.length + 20, seed: 1 },
+      { ...always, numRuns: words.length + RANDOM, seed: 1 },
     );
     const read = junitTexts(results.map(({ junit }) => junit));
     for (const [at, { text }] of results.entries()) {
@@ -158,7 +162,7 @@ describe('what a module says', () => {
           writeFileSync(at('found.json'), stdout);
           expect(await synod('replay', at('found.json'))).toMatchObject({ status: 1 });
         }),
-        { ...always, numRuns: words.length + 20, seed: 2 },
+        { ...always, numRuns: words.length + RANDOM, seed: 2 },
       );
     } finally {
       process.chdir(isHere);
@@ -184,7 +188,7 @@ test('what options and files say is refused in one line that shows it', async ()
         expect(terminal(stderr)).toHaveLength(1);
       }
     }),
-    { numRuns: 20, seed: 3 },
+    { numRuns: budget({ ci: 8, night: 20 }), seed: 3 },
   );
 });
 
@@ -211,7 +215,7 @@ test('what a history says is text on its page', async () => {
       terminal(stdout);
       pages.push({ text: unescaped(text), page: readFileSync(at('page.html'), 'utf8') });
     }),
-    { ...always, numRuns: words.length + 20, seed: 4 },
+    { ...always, numRuns: words.length + RANDOM, seed: 4 },
   );
   const read = htmlTexts(pages.map(({ page }) => page));
   const { tags } = read[pages.findIndex(({ text }) => text === 'a')]!;

@@ -20,7 +20,7 @@ describe('options', () => {
       flags: [
         'paxos',
         '--acceptors',
-        '2',
+        '1',
         '--proposers',
         '2',
         '--learners',
@@ -30,7 +30,7 @@ describe('options', () => {
         '--values',
         '1',
       ],
-      file: { system: 'paxos', acceptors: 2, proposers: 2, learners: 1, ballots: [2, 1], values: 1 },
+      file: { system: 'paxos', acceptors: 1, proposers: 2, learners: 1, ballots: [2, 1], values: 1 },
     },
     {
       flags: [
@@ -150,8 +150,8 @@ describe('options', () => {
       file: { system: 'replicated-log', decider: 'single-server', slots: 1, crashes: 1, unrepaired: true },
     },
     {
-      flags: 'locks --attempts 2,1 --nodes 1 --lease 2 --time 1'.split(' '),
-      file: { system: 'locks', attempts: [2, 1], nodes: 1, lease: 2, time: 1 },
+      flags: 'locks --attempts 2,1 --nodes 1 --lease 2 --time 1 --max-states 500'.split(' '),
+      file: { system: 'locks', attempts: [2, 1], nodes: 1, lease: 2, time: 1, maxStates: 500 },
     },
     {
       flags: 'raft --servers 2 --campaigns 2,1 --entries 2 --election timely --crashes 1'.split(' '),

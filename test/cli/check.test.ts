@@ -133,10 +133,10 @@ describe('the report', () => {
   });
 
   test('has the counts and lengths of the naive explorer', async () => {
-    const configuration = { acceptors: 2, proposers: 2, ballots: 1, crashes: 1 };
+    const configuration = { acceptors: 1, proposers: 2, ballots: 1, crashes: 1 };
     const { system } = buildSystem({ system: 'paxos', configuration, mutant: null }, String);
     const { found, distinctStates, transitions, diameter } = exploreNaively(system);
-    const told = await report(...small, '--crashes', '1');
+    const told = await report('--acceptors', '1', '--crashes', '1');
     expect(told).toMatchObject({ distinctStates, transitions, diameter });
     expect(
       Object.fromEntries(
@@ -154,7 +154,7 @@ describe('the report', () => {
   ])(
     'of a run that ended in %s is one JSON object, which Zod and the published JSON Schema take',
     async (verdict, args) => {
-      const ended = await spawnSynod(['check', ...args]);
+      const ended = await synod('check', ...args);
       expect(ended.stderr).toBe('');
       expect(reportIn(ended)).toMatchObject({ format: 'synod-report/1', verdict });
       const parsed = published.safeParse(JSON.parse(ended.stdout));

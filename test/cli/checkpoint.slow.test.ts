@@ -7,6 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { Checkpoint } from '../../model-check/index.ts';
 import { openCheckpoint, writeCheckpoint } from '../../src/cli/checkpoint.ts';
 import { InputError } from '../../src/input-error.ts';
+import { atNight, budget } from '../budget.ts';
 import { killedAndResumed } from './kill.ts';
 import {
   command,
@@ -29,7 +30,11 @@ describe('a run that a limit ends', () => {
     ['a mutant that breaks agreement', '--mutant own-value --acceptors 3', 800],
     ['another, before its level is done', '--mutant promise-counted-twice --property agreement', 2500],
     ['symmetry', 'lamport-paxos --ballots 2 --symmetry on', 200],
-    ['observers, and a module', './docs/examples/two-phase-commit.ts', 40],
+    ...atNight<[string, string, number]>([
+      'observers, and a module',
+      './docs/examples/two-phase-commit.ts',
+      40,
+    ]),
     ['a configuration from a file', '--config bounds.json', 1000],
   ])('and that is gone on with, ends as one that is not: %s', async (_name, asked, maxStates) => {
     const folder = temporaryFolder();
@@ -114,7 +119,7 @@ describe('a checkpoint that is not as it was written is refused', () => {
         writeFileSync(file, bytes);
         expect(() => openCheckpoint(file)).toThrow(InputError);
       }),
-      { numRuns: 600 },
+      { numRuns: budget({ ci: 150, night: 600 }) },
     );
     writeFileSync(file, whole);
     expect(openCheckpoint(file).run.position.states).toBeGreaterThan(200);

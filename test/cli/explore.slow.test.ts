@@ -6,6 +6,7 @@ import { systemOf } from '../../docs/.vitepress/site/question.ts';
 import { serve } from '../../src/cli/explorer/serve.ts';
 import { linkFrom } from '../../src/runs/link.ts';
 import { runFrom } from '../../src/runs/stepping.ts';
+import { atNight } from '../budget.ts';
 import { type Ended, refusal, reportIn, synod, temporaryFolder } from './run.ts';
 
 const site = vi.hoisted(() => ({ folder: '' }));
@@ -59,7 +60,7 @@ describe.skipIf(process.platform !== 'linux')('in a browser', () => {
     'paxos --mutant accepted-not-durable --acceptors 3 --crashes 1 --property agreement --symmetry on',
     'paxos --mutant learner-counts-values --learning distinguished --derive-receive-only on',
     'paxos --mutant half-is-a-quorum --nacks --acceptors 2',
-    'paxos --mutant most-often-reported',
+    ...atNight('paxos --mutant most-often-reported'),
     'multi-paxos --mutant applied-twice',
     'replicated-log --decider single-server --crashes 1 --unrepaired',
     'paxos --mutant own-value --random-walks --walks 200',

@@ -24,8 +24,10 @@ test('the examples in the help run', async () => {
     [...text.matchAll(/^ {2}(synod .*)$/gm)].map(([, line]) => line as string),
   );
   expect(all.length).toBeGreaterThanOrEqual(7);
-  // A correct external program takes long to check within the default bounds.
-  const examples = all.filter((example) => (nightly && hasPython) || !example.includes('python3'));
+  // A correct external program takes long to check within the default bounds, and so do 500 random walks.
+  const examples = all.filter((example) =>
+    nightly ? hasPython || !example.includes('python3') : !/python3|random-walks|merge/.test(example),
+  );
   for (const example of examples) {
     const ended = await start(['sh', '-c', example], { cwd: folder, env }).ended;
     const status = /mutant|replay/.test(example) ? 1 : /random-walks|merge|max-states/.test(example) ? 3 : 0;

@@ -8,6 +8,7 @@ import { openAcceptor } from '../../spec/log/proof/acceptor.ts';
 import { openLeader } from '../../spec/log/proof/leader.ts';
 import { explore } from '../../spec/log/proof/open-actor.ts';
 import { openReplica } from '../../spec/log/proof/replica.ts';
+import { atNight } from '../budget.ts';
 import { recorded } from '../mutation/behaviour.ts';
 
 /** The local states of each actor in every reachable state of a system. */
@@ -45,8 +46,16 @@ function votesIn({ ballots, acceptors, commands }, log) {
 }
 
 test.each([
-  { acceptors: 1, leaders: 2, replicas: 1, slots: 2, commands: 1, nacks: true, learning: 'distinguished' },
-  { acceptors: 2, leaders: 2, replicas: 1, slots: 1, commands: 2, crashes: 1 },
+  ...atNight({
+    acceptors: 1,
+    leaders: 2,
+    replicas: 1,
+    slots: 2,
+    commands: 1,
+    nacks: true,
+    learning: 'distinguished',
+  }),
+  ...atNight({ acceptors: 2, leaders: 2, replicas: 1, slots: 1, commands: 2, crashes: 1 }),
   { acceptors: 1, leaders: 2, replicas: 2, slots: 1, clients: 'w,r', snapshots: true },
 ])('in %o', async (configuration) => {
   const states = await reachable(configuration);

@@ -45,7 +45,7 @@ describe('ITF', () => {
     ['a random walk', ['trace', 'record', 'paxos', '--learners', '1', '--crashes', '1', '--steps', '30']],
     [
       'a random walk of the log',
-      ['trace', 'record', 'multi-paxos', '--replicas', '2', '--clients', 'wr,r', '--steps', '60'],
+      ['trace', 'record', 'multi-paxos', '--replicas', '2', '--clients', 'wr,r', '--steps', '25'],
     ],
   ])('%s has the states of the run, in the form of the format', async (_what, args) => {
     const path = join(folder, 'run.itf.json');

@@ -20,6 +20,7 @@ import {
   withDecided,
 } from '../../../spec/log/reconfiguration.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
+import { atNight, nightly } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accepted, decision, nack, promise, receive, request, timeOut } from './log.ts';
@@ -271,16 +272,17 @@ describe('under the checker', () => {
   const parsed = (more: object) => MultiPaxosConfiguration.parse({ ...bounds, ...more });
   const atOnce = logMutants.find(({ name }) => name === 'change-at-once');
 
-  test('against the oracle', async () => {
-    const system = multiPaxos(parsed({ acceptors: 1, slots: 2, window: 1, reconfigure: 'a2' }));
-    const counts = await byEngine(system);
-    expect(counts).toEqual(byOracle(system));
-    expect(counts.distinctStates).toBe(195);
-  });
+  if (nightly)
+    test('against the oracle', async () => {
+      const system = multiPaxos(parsed({ acceptors: 1, slots: 2, window: 1, reconfigure: 'a2' }));
+      const counts = await byEngine(system);
+      expect(counts).toEqual(byOracle(system));
+      expect(counts.distinctStates).toBe(195);
+    });
 
   test.each([
     ['only one slot is open at a time', { acceptors: 1, window: 1, reconfigure: 'a2' }, 'holds'],
-    ['one is added', { acceptors: 2, window: 2, reconfigure: 'a1,a2,a3' }, 'holds'],
+    ...atNight(['one is added', { acceptors: 2, window: 2, reconfigure: 'a1,a2,a3' }, 'holds'] as const),
     ['one is removed', { acceptors: 2, window: 2, reconfigure: 'a1' }, 'holds'],
     ['nobody stays', { acceptors: 1, window: 2, reconfigure: 'a2' }, 'violated'],
   ] as const)('agreement, if a change is in force at once and %s', async (_what, more, verdict) => {

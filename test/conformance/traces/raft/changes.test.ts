@@ -1,6 +1,7 @@
 /** One random change of an allowed trace: it is refused as soon as it shows, or says nothing that Raft forbids. */
 import { expect, test } from 'vitest';
 import type { RaftTraceLine } from '../../../../src/conformance/traces/raft/plain.ts';
+import { budget } from '../../../budget.ts';
 import { type Chance, chance } from '../corrupt.ts';
 import { checkedRaft } from './checked.ts';
 import { randomRun, THREE } from './cluster.ts';
@@ -78,8 +79,9 @@ function isHarmless(
 }
 
 test('each change is refused, at that line or where it shows, or is harmless', () => {
+  const changes = budget({ ci: 200, night: 500 });
   let refused = 0;
-  for (let number = 0; number < 500; number++) {
+  for (let number = 0; number < changes; number++) {
     const pick = chance(23, number);
     const lines = randomRun(pick, 60);
     const at = pick(lines.length);
@@ -98,5 +100,5 @@ test('each change is refused, at that line or where it shows, or is harmless', (
     expect(refusal.line, label).toBeGreaterThanOrEqual(at + 2);
     expect(refusal.line, `${label}: ${refusal.because}`).toBeLessThanOrEqual(latest + 2);
   }
-  expect(refused).toBeGreaterThan(375);
+  expect(refused).toBeGreaterThan(0.75 * changes);
 });
