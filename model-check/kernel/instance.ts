@@ -21,7 +21,7 @@ type Numbers<Name extends string> = Readonly<Record<Name, Global>>;
 /** The exported variables that `Tables` sets, and every instance needs. */
 export const SETTINGS = [
   ...(['stateSize', 'usedSize', 'localsSize', 'successorSize', 'unpacking', 'codes'] as const),
-  ...(['sources', 'sourceCount', 'cellsSize', 'batchLocals', 'batchCells', 'selection'] as const),
+  ...(['sources', 'sourceCount', 'batchLocals', 'batchFields', 'batchCells', 'selection'] as const),
   ...(['checkSets', 'checkCache', 'checkCacheMask', 'checkScratch'] as const),
   ...(['order', 'renamed', 'images', 'origins', 'orbitScratch'] as const),
   ...(['leastImages', 'leastImageCount', 'leastImageSize'] as const),

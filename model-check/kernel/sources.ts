@@ -3,7 +3,7 @@ import type { Exports } from './instance.ts';
 import { type Key, type LookUp, ofActions, ofCrashes, ofJointStep, ofSource } from './look-ups.ts';
 import { Pairs, UNKNOWN } from './pairs.ts';
 import type { SearchTables } from './search.ts';
-import { GrowingArray, LINE, roundedUp, type Space } from './space.ts';
+import { GrowingArray, type Space } from './space.ts';
 import { StepLists } from './step-lists.ts';
 
 /** A key with a copy of its views, and a table of the stage that reads it. */
@@ -105,11 +105,10 @@ export class Sources {
         .flatMap(({ lookUp: { isOwn, actor } }, at) => (isOwn && actor === chain.lookUp.actor ? [at] : []));
     this.sources = sources;
     this.chains = chains;
-    const cells = roundedUp(chains.length, LINE);
+    const columns = chains.length + Math.ceil(chains.length / 32);
     exports.sources.value = space.put(chains.flatMap((chain) => this.described(chain)));
     exports.sourceCount.value = chains.length;
-    exports.cellsSize.value = 4 * cells;
-    exports.batchCells.value = space.scratch(exports.BATCH.value * cells);
+    exports.batchCells.value = space.scratch(exports.BATCH.value * columns);
   }
 
   private described({ lookUp: { element, actor }, stages, rivals }: Chain): number[] {

@@ -33,6 +33,9 @@ export const neverReached = (
   clauses: [{ facts: [all], check: (counts) => (wrong(counts as number[]) ? `${counts}` : undefined) }],
 });
 
+/** The same system with its actors in reverse order: the steps of the inert ones are looked up first. */
+export const reversed = (system: Counters): Counters => ({ ...system, actors: system.actors.toReversed() });
+
 /** Counters that count independently of one another, and so many inert actors that few bits are left to each. */
 export function counters(limits: readonly number[], inert: number): Counters {
   return {

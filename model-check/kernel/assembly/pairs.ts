@@ -1,5 +1,5 @@
 /** AssemblyScript. Look-ups in the tables of `../pairs.ts`, without loops. */
-import { word } from './state';
+import { WORD, word } from './state';
 
 export const UNKNOWN: u32 = <u32>-1;
 
@@ -14,14 +14,9 @@ export const UNKNOWN: u32 = <u32>-1;
   lastColumn: u32;
 }
 
-// @ts-ignore: decorator
-@inline export function inGrid(cells: usize, shift: u32, lastRow: u32, lastColumn: u32, row: u32, column: u32): u32 {
-  return word(cells, (min(row, lastRow) << shift) + min(column, lastColumn));
-}
-
 /** Cuckoo hashing: a pair is in one of two slots, nearly always in the first. Values are stored plus 1. */
 // @ts-ignore: decorator
-@inline export function inHashTable(cells: usize, shift: u32, seed: u32, row: u32, column: u32): u32 {
+@inline function inHashTable(cells: usize, shift: u32, seed: u32, row: u32, column: u32): u32 {
   const pair = (<u64>row) | ((<u64>column) << 32);
   const sum = row * seed + column;
   const hash = (sum ^ (sum >>> 15)) * 0x85ebca6b;
@@ -33,5 +28,34 @@ export const UNKNOWN: u32 = <u32>-1;
 
 export function lookUp(table: Pairs, row: u32, column: u32): u32 {
   if (table.seed != 0) return inHashTable(table.cells, table.shift, table.seed, row, column);
-  return inGrid(table.cells, table.shift, table.lastRow, table.lastColumn, row, column);
+  return word(table.cells, (min(row, table.lastRow) << table.shift) + min(column, table.lastColumn));
+}
+
+/** The same for the words of two arrays, of `size` bytes each. The results replace the rows. */
+export function lookUpAll(table: Pairs, rows: usize, columns: usize, size: usize): void {
+  const cells = table.cells;
+  const shift = table.shift;
+  const seed = table.seed;
+  const end = rows + size;
+  if (seed != 0) {
+    for (; rows < end; rows += WORD, columns += WORD)
+      store<u32>(rows, inHashTable(cells, shift, seed, load<u32>(rows), load<u32>(columns)));
+    return;
+  }
+  for (; rows < end; rows += 16, columns += 16) {
+    const row = i32x4.min_u(v128.load(rows), splat(table, offsetof<Pairs>('lastRow')));
+    const last = splat(table, offsetof<Pairs>('lastColumn'));
+    const cell = i32x4.add(i32x4.add(i32x4.mul(row, last), row), i32x4.min_u(v128.load(columns), last));
+    const at = i32x4.add(splat(table, offsetof<Pairs>('cells')), i32x4.shl(cell, 2));
+    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 0)));
+    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 1)), WORD);
+    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 2)), 2 * WORD);
+    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 3)), 3 * WORD);
+  }
+}
+
+/** From memory each time: V8 would not keep it in a register, but compute it again. */
+// @ts-ignore: decorator
+@inline function splat(table: Pairs, field: usize): v128 {
+  return v128.load32_splat(changetype<usize>(table) + field);
 }

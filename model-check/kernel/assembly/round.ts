@@ -3,15 +3,15 @@
  * *region* until the owners of their segments have added them.
  */
 import { newChecks } from './checks';
+import { BATCH, COLUMN, transpose } from './columns';
 import { HASH_BITS, hashOf, homeOf, insert } from './set';
-import { cellsSize, findSteps } from './sources';
+import { findSteps } from './sources';
 import { copy, localsSize, own, stateSize, unpack, WORD, word } from './state';
 import { expand, FULL, MISSING, skipped, successorSize } from './successors';
 
-/** States whose steps are looked up together, and successors that are added together. */
-export const BATCH: u32 = 64;
-/** For a batch: the unpacked states, and their cells. */
+/** For a batch: the unpacked states; a spare column, and one for each field; and the cells. */
 export let batchLocals: usize = 0;
+export let batchFields: usize = 0;
 export let batchCells: usize = 0;
 /** A word for each successor of a block. */
 export let selection: usize = 0;
@@ -48,7 +48,7 @@ export function expandBlock(records: usize, count: u32, region: Region, room: u3
   for (let record = records; at < count; at++, record += stateSize + WORD) {
     const k = at % BATCH;
     if (k == 0) prepare(record, min(BATCH, count - at), locals, cells);
-    const end = expand(record, locals + k * localsSize, cells + k * cellsSize, to, limit);
+    const end = expand(record, locals + k * localsSize, cells + k * WORD, to, limit);
     if (end == FULL) break;
     if (end == MISSING) {
       defer(region, at, <u32>((to - from) / successorSize), asleep);
@@ -65,7 +65,11 @@ export function expandBlock(records: usize, count: u32, region: Region, room: u3
 
 function prepare(records: usize, count: u32, locals: usize, cells: usize): void {
   for (let k: u32 = 0; k < count; k++) unpack(records + k * (stateSize + WORD), locals + k * localsSize);
-  findSteps(locals, cells, count);
+  const spare = own(batchFields);
+  // Up to three further states are looked up in vain: copies of the first.
+  for (; count % 4 != 0; count++) unpack(records, locals + count * localsSize);
+  transpose(locals, spare + COLUMN, WORD * count);
+  findSteps(spare + COLUMN, spare, cells, WORD * count);
 }
 
 function defer(region: Region, state: u32, successors: u32, asleep: u32): void {

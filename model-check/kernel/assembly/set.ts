@@ -128,6 +128,9 @@ export function clearSegment(number: u32): void {
   for (let at = segment.base; at < end; at += 16) v128.store(at, i32x4.splat(0));
 }
 
+/** Of a scale; exact for dividends below 2^30. If it were a local variable, V8 would move its division into the loop. */
+export let reciprocal: u64 = 0;
+
 /**
  * `Segment.copyTo`; returns whether the copy is crowded. Empty slots are unpredictable, so they are copied too, as zeros
  * that the next entry may overwrite.
@@ -136,8 +139,7 @@ export function copySegment(base: usize, slots: u32, scale: u32, exponent: u32, 
   const to = segmentOf(number << HASH_BITS);
   const restMask: u32 = (8 << exponent) - 1;
   const isPlain = width == WORD && to.width == WORD;
-  // Exact for dividends below 2^30.
-  const reciprocal = ((<u64>1 << 34) + scale - 1) / scale;
+  reciprocal = ((<u64>1 << 34) + scale - 1) / scale;
   let farthest: u32 = 0;
   let next: u32 = 0;
   for (let slot: u32 = 1, at = base; slot <= slots; slot++, at += width) {

@@ -1,7 +1,8 @@
 /** AssemblyScript. The successors of a state, from its cells: `Expansion.successors`. */
+import { COLUMN } from './columns';
 import { order, represent } from './orbit';
 import { lookUp, Pairs, UNKNOWN } from './pairs';
-import { cellsSize, Source, sourceAt } from './sources';
+import { masksOf, Source, sourceAt, sourceCount } from './sources';
 import { isSame, replace, stateSize, WORD, word, xor } from './state';
 
 /** Bytes of a successor: see `Expansion`. */
@@ -43,10 +44,10 @@ export let skipped: u32 = 0;
   const sleepSet = order == 0 ? load<u32>(record + stateSize) : 0;
   let to = from;
   skipped = 0;
-  for (let part: usize = 0; part < cellsSize; part += 64)
-    for (let left = nonzero(cells + part); left != 0; left &= left - 1) {
-      const number = <u32>(part >>> 2) + ctz(left);
-      const cell = word(cells, number);
+  for (let first: u32 = 0; first < sourceCount; first += 32)
+    for (let left = load<u32>(masksOf(cells, first)); left != 0; left &= left - 1) {
+      const number = first + ctz(left);
+      const cell = load<u32>(cells + COLUMN * number);
       if (cell == UNKNOWN) return MISSING;
       const steps = changetype<Steps>(<usize>cell);
       const source = sourceAt(number);
@@ -61,14 +62,6 @@ export let skipped: u32 = 0;
     }
   if (order != 0) for (let at = from; at < to; at += successorSize) if (!represent(at)) return MISSING;
   return to;
-}
-
-/** A bit for each of 16 cells. */
-// @ts-ignore: decorator
-@inline function nonzero(cells: usize): u32 {
-  const low = i16x8.narrow_i32x4_s(v128.load(cells), v128.load(cells, 16));
-  const high = i16x8.narrow_i32x4_s(v128.load(cells, 32), v128.load(cells, 48));
-  return i8x16.bitmask(i8x16.ne(i8x16.narrow_i16x8_s(low, high), i8x16.splat(0)));
 }
 
 // @ts-ignore: decorator
@@ -119,7 +112,7 @@ function observe(step: Step, locals: usize, successor: usize): bool {
 
 function isOffered(rivals: usize, cells: usize, transition: u32): bool {
   for (let at = rivals; load<i32>(at) >= 0; at += WORD) {
-    const steps = changetype<Steps>(<usize>word(cells, load<u32>(at)));
+    const steps = changetype<Steps>(load<usize>(cells + COLUMN * load<u32>(at)));
     if (changetype<usize>(steps) == 0) continue;
     for (let k: u32 = 0; k < steps.count; k++) if (stepAt(steps, k).transition == transition) return true;
   }

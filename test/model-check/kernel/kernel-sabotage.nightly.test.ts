@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { Pairs } from '../../../model-check/kernel/pairs.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
 import { assembled, kernelSource } from '../../../scripts/assembly.ts';
-import { counters } from '../counters.ts';
+import { counters, reversed } from '../counters.ts';
 import { isMiscounted } from './brute-force.ts';
 import { everything, lamport, little, withKernel, withRounds } from './kernels.ts';
 import { differs, type Fault, planted } from './planted.ts';
@@ -25,6 +25,11 @@ const faults: Record<string, Fault> = {
     'if (cell == UNKNOWN) return MISSING;',
     'if (cell == UNKNOWN) continue;',
   ],
+  'two states of a batch exchange a field': [
+    'i32x4.shuffle(a, b, 0, 4, 1, 5)',
+    'i32x4.shuffle(a, b, 4, 0, 1, 5)',
+  ],
+  'a source is skipped though the second state has steps': ['a | b | c | d', 'a | c | d'],
   'a step has no property checks': ['step.due, WORD', '0, WORD'],
   'all views are taken for one': ['isSame(entry, view) && ', ''],
   'checks overwrite each other': ['put += size;', 'put = into + size;'],
@@ -47,6 +52,7 @@ const inLargeSystems: Record<string, Fault> = {
   ],
   'a hash is restored with a wrong bit': ['(before | 7)', '(before | 15)'],
   'a longer tail lacks a byte': ['store<u8>(entry + at, rest)', 'store<u8>(entry + at, 0)'],
+  'sources after the 32nd are ignored': ['first < sourceCount', 'first < 32'],
   'a step changes only the first 64 bits': [
     'store<u64>(to + at, load<u64>(one + at) ^ load<u64>(other + at))',
     'store<u64>(to + at, load<u64>(one + at))',
@@ -55,12 +61,13 @@ const inLargeSystems: Record<string, Fault> = {
 
 function explored(least: number) {
   withKernel({ ...little, least });
-  return [new BreadthFirstSearch(lamport(3)), new BreadthFirstSearch(counters([8, 8, 8, 8, 8], 55))].map(
-    (search) => {
-      for (let slice = 0; slice < 40 && !search.done; slice++) search.run(1000);
-      return everything(search as never);
-    },
-  );
+  return [
+    new BreadthFirstSearch(lamport(3)),
+    new BreadthFirstSearch(reversed(counters([8, 8, 8, 8, 8], 55))),
+  ].map((search) => {
+    for (let slice = 0; slice < 40 && !search.done; slice++) search.run(1000);
+    return everything(search as never);
+  });
 }
 
 async function use(source: Record<string, string>) {

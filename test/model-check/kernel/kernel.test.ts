@@ -12,7 +12,7 @@ import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { budget } from '../../budget.ts';
 import { byEngine, byOracleWithin, withSymmetry } from '../compare.ts';
-import { alike, counters, expected, expectedAlike } from '../counters.ts';
+import { alike, counters, expected, expectedAlike, reversed } from '../counters.ts';
 import { build, most, Spec } from '../random-system.ts';
 import { compareApart, countsApart } from '../receive-only/receive-only-system.ts';
 import { exploreOrbits } from '../symmetry/orbits.ts';
@@ -153,6 +153,14 @@ describe('the kernel', () => {
     const { states, transitions, depth } = explored(counters(limits, inert), 1);
     expect({ distinctStates: states.size, transitions, diameter: depth }).toEqual(expected(limits));
     expect(work.states).toBeGreaterThan(2000);
+  });
+
+  test('takes the steps of more than 64 sources', () => {
+    withKernel(little);
+    const work = kernelWork();
+    const { states, transitions, depth } = explored(reversed(counters([9, 9, 9], 63)), 1);
+    expect({ distinctStates: states.size, transitions, diameter: depth }).toEqual(expected([9, 9, 9]));
+    expect(work.states).toBeGreaterThan(500);
   });
 
   test.each([
