@@ -16,7 +16,8 @@ const CROWDED = 60;
  *     head: distance from home, plus 1 (6 bits) | fraction, inverted | the key's bits after those of the tail
  *     tail: the first bytes of the key after its hash
  *
- * The larger the table, the shorter the fraction. `kernel/assembly/set.ts` works on the same bytes.
+ * The larger the table, the shorter the fraction. If that leaves a byte of the head unused, it is dropped.
+ * `kernel/assembly/set.ts` works on the same bytes.
  */
 export class Segment {
   readonly shape: Shape;
@@ -63,14 +64,15 @@ export class Segment {
   read(slot: number, key: Int32Array): boolean {
     const head = this.headAt(slot);
     if (head === 0) return false;
-    const { scale, exponent, tail, width, restMask } = this.shape;
+    const { scale, exponent, tail, width, restMask, dropped } = this.shape;
     const home = slot + 1 - (head >>> HASH_BITS);
     const scaled = (home << (HASH_BITS - exponent)) | ((~head & HASH_MASK) >>> exponent);
     // The three lowest bits were dropped: only one multiple of the scale has the others.
     key[0] = (scaled | 7) / scale;
     for (let word = 1; word < key.length; word++) key[word] = 0;
     for (let at = 0; at < tail; at++) setByte(key, at, this.bytes[slot * width + 4 + at] as number);
-    for (let at = tail, rest = head & restMask; rest !== 0; rest >>>= 8) setByte(key, at++, rest & 255);
+    for (let at = tail, rest = (head >>> dropped) & restMask; rest !== 0; rest >>>= 8)
+      setByte(key, at++, rest & 255);
     return true;
   }
 
@@ -106,20 +108,22 @@ export class Segment {
 
   /** Without the distance. */
   private headOf(key: Int32Array): number {
-    const { exponent, tail, restMask } = this.shape;
+    const { exponent, tail, restMask, dropped } = this.shape;
     let head = (~(this.scaled(key) | 7) << exponent) & HASH_MASK;
     for (let at = 0, left = restMask; left !== 0; left >>>= 8, at++)
-      head |= byteOf(key, tail + at) << (8 * at);
+      head |= byteOf(key, tail + at) << (8 * at + dropped);
     return head;
   }
 
   private headAt(slot: number): number {
-    return this.heads.getInt32(slot * this.shape.width, true);
+    return this.heads.getInt32(slot * this.shape.width, true) << this.shape.dropped;
   }
 
   private setHead(slot: number, head: number): void {
     if (head >>> HASH_BITS >= CROWDED) this.isCrowded = true;
-    this.heads.setInt32(slot * this.shape.width, head, true);
+    const { width, dropped } = this.shape;
+    this.heads.setUint16(slot * width, head >>> dropped, true);
+    this.heads.setUint16(slot * width + 2 - dropped / 8, head >>> 16, true);
   }
 }
 

@@ -15,6 +15,8 @@ export class Shape {
   readonly exponent: number;
   /** Of a state. */
   readonly bits: number;
+  /** The low bits of a head that are not stored: 8 if a key does without them, else 0. */
+  readonly dropped: number;
   /** Bytes of an entry after its head, and in all. */
   readonly tail: number;
   readonly width: number;
@@ -29,15 +31,18 @@ export class Shape {
     this.scale = scale;
     this.exponent = exponent;
     this.bits = bits;
-    this.tail = Math.max(0, Math.ceil((bits - 32 - (exponent + 3)) / 8));
-    this.width = 4 + this.tail;
+    const excess = bits - 32 - (exponent + 3);
+    this.dropped = excess <= -8 ? 8 : 0;
+    this.tail = Math.max(0, Math.ceil(excess / 8));
+    this.width = 4 - this.dropped / 8 + this.tail;
     this.restMask = (1 << Math.max(0, bits - 32 - 8 * this.tail)) - 1;
     this.slots = (scale << exponent) + OVERHANG;
     this.capacity = Math.floor((scale << exponent) * (exponent < LARGE ? 0.75 : 0.86));
   }
 
+  /** The last head is read as a whole word, too. */
   get bytes(): number {
-    return this.slots * this.width;
+    return this.slots * this.width + this.dropped / 8;
   }
 
   larger(): Shape {
@@ -53,8 +58,8 @@ export class Shape {
   }
 
   /** Whether the entries of another shape are valid in this one. */
-  hasEntriesOf({ slots, tail }: Shape): boolean {
-    return slots === this.slots && tail === this.tail;
+  hasEntriesOf({ slots, width }: Shape): boolean {
+    return slots === this.slots && width === this.width;
   }
 
   withBits(bits: number): Shape {

@@ -5,6 +5,8 @@ import { stateSize, WORD } from './state';
 export const HASH_BITS: u32 = 26;
 const HASH_MASK: u32 = (1 << HASH_BITS) - 1;
 const STEP: u32 = 1 << HASH_BITS;
+/** The width of an entry whose head lacks its lowest byte. */
+const SHORT: usize = 3;
 const CROWDED: u32 = 60 * STEP;
 
 /** By segment: the number of its entries, and its `Segment`. */
@@ -58,25 +60,36 @@ declare function grow(segment: u32): void;
   return (~(scaled | 7) << exponent) & HASH_MASK;
 }
 
-/** Adds a state; returns whether it is new. The tail of an entry is at the same offset as those bytes of the state. */
+/** Adds a state; returns whether it is new. */
 // @ts-ignore: decorator
 @inline export function insert(state: usize, hash: u32): bool {
   const segment = segmentOf(hash);
-  const width = segment.width;
-  const rest = load<u32>(state + width) & segment.restMask;
-  let rank = STEP | fractionOf((hash & HASH_MASK) * segment.scale, segment.exponent);
-  let at = homeOf(hash);
-  for (let there = load<u32>(at); there >= rank; there = load<u32>(at)) {
-    if (there == (rank | rest) && hasTail(at, state, width)) return false;
-    rank += STEP;
-    at += width;
-  }
-  const farthest = width == WORD ? putHead(at, rank | rest) : putEntry(at, rank | rest, state, width);
+  const farthest = segment.width == SHORT ? place(state, hash, 8) : place(state, hash, 0);
+  if (farthest == 0) return false;
   const counter = COUNTS + WORD * (hash >>> HASH_BITS);
   const count = load<u32>(counter) + 1;
   store<u32>(counter, count);
   if (count > segment.capacity || farthest >= CROWDED) grow(hash >>> HASH_BITS);
   return true;
+}
+
+/**
+ * Returns the greatest head written; 0 if the state is there. The tail of an entry is at the same offset as those bytes
+ * of the state.
+ */
+// @ts-ignore: decorator
+@inline function place(state: usize, hash: u32, dropped: u32): u32 {
+  const segment = segmentOf(hash);
+  const width = dropped ? SHORT : segment.width;
+  const rest = (load<u32>(state + max(width, WORD)) & segment.restMask) << dropped;
+  let rank = STEP | fractionOf((hash & HASH_MASK) * segment.scale, segment.exponent);
+  let at = homeOf(hash);
+  for (let there = load<u32>(at) << dropped; there >= rank; there = load<u32>(at) << dropped) {
+    if (there == (rank | rest) && hasTail(at, state, width)) return 0;
+    rank += STEP;
+    at += width;
+  }
+  return width <= WORD ? putHead(at, rank | rest, dropped) : putEntry(at, rank | rest, state, width);
 }
 
 // @ts-ignore: decorator
@@ -88,14 +101,17 @@ declare function grow(segment: u32): void;
 
 /** Inserts an entry without a tail, and moves those up to the next empty slot. Returns the greatest head written. */
 // @ts-ignore: decorator
-@inline function putHead(at: usize, head: u32): u32 {
+@inline function putHead(at: usize, head: u32, dropped: u32): u32 {
   let farthest: u32 = 0;
   do {
-    const moved = load<u32>(at) + STEP;
-    store<u32>(at, head);
+    const moved = (load<u32>(at) << dropped) + STEP;
+    if (dropped) {
+      store<u16>(at, head >>> 8);
+      store<u8>(at, head >>> 24, 2);
+    } else store<u32>(at, head);
     farthest = max(farthest, head);
     head = moved;
-    at += WORD;
+    at += dropped ? SHORT : WORD;
   } while (head != STEP);
   return farthest;
 }
@@ -138,12 +154,14 @@ export let reciprocal: u64 = 0;
 export function copySegment(base: usize, slots: u32, scale: u32, exponent: u32, width: usize, number: u32): bool {
   const to = segmentOf(number << HASH_BITS);
   const restMask: u32 = (8 << exponent) - 1;
-  const isPlain = width == WORD && to.width == WORD;
+  const isPlain = width <= WORD && to.width <= WORD;
+  const dropped: u32 = width == SHORT ? 8 : 0;
+  const toDrop: u32 = to.width == SHORT ? 8 : 0;
   reciprocal = ((<u64>1 << 34) + scale - 1) / scale;
   let farthest: u32 = 0;
   let next: u32 = 0;
   for (let slot: u32 = 1, at = base; slot <= slots; slot++, at += width) {
-    const head = load<u32>(at);
+    const head = load<u32>(at) << dropped;
     const used: u32 = -i32(head != 0);
     const before = ((slot - (head >>> HASH_BITS)) << (HASH_BITS - exponent)) | ((~head & HASH_MASK) >>> exponent);
     const scaled = <u32>((<u64>(before | 7) * reciprocal) >>> 34) * to.scale;
@@ -151,9 +169,11 @@ export function copySegment(base: usize, slots: u32, scale: u32, exponent: u32, 
     const gap = <i32>(home - next);
     next += gap & ~(gap >> 31);
     const entry = to.base + to.width * next;
-    const rest = width == to.width ? head & restMask : resizeTail(entry, to.width, at, width, head & restMask);
-    const moved = (((next + 1 - home) << HASH_BITS) | fractionOf(scaled, to.exponent) | rest) & used;
-    if (isPlain) store<u32>(entry, moved);
+    let rest = (head & restMask) >>> dropped;
+    if (!isPlain) rest = resizeTail(entry, max(to.width, WORD), at, max(width, WORD), rest);
+    const moved = (((next + 1 - home) << HASH_BITS) | fractionOf(scaled, to.exponent) | (rest << toDrop)) & used;
+    // A short head spills a zero into the next slot, which is still empty.
+    if (isPlain) store<u32>(entry, moved >>> toDrop);
     else write(entry, moved, at, min(width, to.width));
     farthest = max(farthest, moved);
     next -= used;

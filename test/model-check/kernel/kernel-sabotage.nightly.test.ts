@@ -51,6 +51,8 @@ const inLargeSystems: Record<string, Fault> = {
     'slot: u32 = 2, at = base + width;',
   ],
   'a hash is restored with a wrong bit': ['(before | 7)', '(before | 15)'],
+  'a short head loses its distance': ['store<u8>(at, head >>> 24, 2)', 'store<u8>(at, 4, 2)'],
+  'short heads are copied unshifted': ['store<u32>(entry, moved >>> toDrop)', 'store<u32>(entry, moved)'],
   'a longer tail lacks a byte': ['store<u8>(entry + at, rest)', 'store<u8>(entry + at, 0)'],
   'sources after the 32nd are ignored': ['first < sourceCount', 'first < 32'],
   'a step changes only the first 64 bits': [

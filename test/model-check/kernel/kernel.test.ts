@@ -130,7 +130,7 @@ describe('the kernel', () => {
 
   test('begins in mid-run, and is left when its memory is too small', () => {
     withKernel(little);
-    withStripes(2 ** 13);
+    withStripes(6 * 2 ** 10);
     withRounds({ room: 64 });
     const work = kernelWork();
     const system = lamport(3);

@@ -12,6 +12,8 @@ const stripes = () =>
 const random = (...seeds: number[]) => hashOf(Int32Array.of(...seeds, 1), 0, seeds.length + 1);
 const text = (state: Int32Array) => state.join().replace(/(,0)+$/, '');
 
+const widthOf = (set: StateSet) => (set as unknown as { shapeOf(segment: number): Shape }).shapeOf(0).width;
+
 function members(set: StateSet, words: number): string[] {
   const state = new Int32Array(words);
   const found: string[] = [];
@@ -62,6 +64,31 @@ test.each([false, true])('a large segment keeps its keys at every scale; in the 
   expect(seen.size).toBe(total);
   expect(set.bytes / total).toBeLessThan(6);
 });
+
+test.each([false, true])(
+  'entries take three bytes while their keys allow it; in the kernel: %s',
+  (inKernel) => {
+    for (const later of [41, 60]) {
+      const packing = { words: 2, bits: 37 };
+      const set = new StateSet(packing);
+      if (inKernel) set.moveInto(stripes());
+      // Two keys for each hash, in one segment.
+      const keys = Array.from({ length: 8000 }, (_, at) => Int32Array.of(random(at >> 1) >>> 6, at % 32));
+      const stored = () => [...set.keys(0)].flatMap((piece) => piece.join().match(/\d+,\d+/g) ?? []).sort();
+      const widths = new Set<number>();
+      for (const [at, key] of keys.entries()) {
+        set.addKey(key);
+        if (at % 100 === 0) widths.add(widthOf(set));
+      }
+      expect([...widths]).toEqual([5, 4, 3]);
+      expect(stored()).toEqual(keys.map(String).sort());
+      packing.bits = later;
+      expect(stored()).toEqual(keys.map(String).sort());
+      expect(widthOf(set)).toBeGreaterThan(3);
+      expect(keys.every((key) => set.hasKey(key))).toBe(true);
+    }
+  },
+);
 
 test('a segment grows early where entries are far from home', () => {
   const set = new StateSet({ words: 2, bits: 32 });
