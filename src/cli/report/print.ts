@@ -191,6 +191,11 @@ export function printCounterexample(
 ): string[] {
   const show = (value: unknown) =>
     value === undefined ? 'nothing' : (system.show?.(value) ?? briefJson(value, LONGEST) ?? 'nothing');
+  // A system may show different values alike, such as null and {}.
+  const change = (from: unknown, to: unknown) =>
+    show(from) === show(to)
+      ? `${briefJson(from, LONGEST) ?? 'nothing'} -> ${briefJson(to, LONGEST) ?? 'nothing'}`
+      : `${show(from)} -> ${show(to)}`;
   const width = String(length).length;
   return [
     `${pc.bold(pc.red(`${property} is violated`))} in ${steps(length)}${claim}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
@@ -200,7 +205,7 @@ export function printCounterexample(
       `  ${String(number).padStart(width)}  ${text}`,
       ...changed.map(({ actor, field, from, to }) =>
         pc.dim(
-          `  ${' '.repeat(width)}    ${field === '' ? actor : `${actor}.${field}`}: ${show(from)} -> ${show(to)}`,
+          `  ${' '.repeat(width)}    ${field === '' ? actor : `${actor}.${field}`}: ${change(from, to)}`,
         ),
       ),
     ]),
