@@ -48,7 +48,7 @@ const run: Run = {
       costs: [{ cpuSeconds: 4.4, wallSeconds: 2.2, peakBytes: 200 * MIB }],
     }),
     row('synod', [2], { symmetry: true, states: 800_000, transitions: 2_400_000 }),
-    row('spin', [8, 8.8]),
+    row('spin', [8, 8.8], { compileSeconds: 2 }),
     row('search', [1]),
     row('limit', [0.5]),
   ],
@@ -69,6 +69,7 @@ describe('a run', () => {
     ).toEqual([
       '| CPU s, Synod | 4.00 |',
       '| CPU, Synod/Spin | 0.500 |',
+      '| CPU, Synod/Spin with compiling | 0.400 |',
       '| CPU, Synod/C++ search | 4.00 |',
       '| CPU, Synod/hash table | 8.00 |',
       '| CPU, symmetry off/on | 2.00 |',

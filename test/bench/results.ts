@@ -31,6 +31,8 @@ export const Row = z.strictObject({
   transitions: count,
   /** The number of states of the space: more than `states` where those are orbits. */
   represented: z.int().min(1),
+  /** Of Spin's verifier: the seconds, by the clock, in which one thread translates and compiles it. */
+  compileSeconds: seconds.optional(),
   /** One for each process. */
   costs: z.array(Cost).min(1),
 });

@@ -143,8 +143,14 @@ async function prepare(folder: string, space: Space, setup: Setup): Promise<Task
     };
     if (tool === 'synod') tasks.push({ row, times, measure: () => bySynod(setup, selection, row) });
     else if (tool !== 'spin' || setup.hasSpin) {
+      const started = performance.now();
       const command = await compile[tool]();
-      tasks.push({ row, times, measure: () => measured(setup.timer, tool, command) });
+      const compiled = tool === 'spin' && { compileSeconds: (performance.now() - started) / 1000 };
+      tasks.push({
+        row: { ...row, ...compiled },
+        times,
+        measure: () => measured(setup.timer, tool, command),
+      });
     }
   }
   return tasks;

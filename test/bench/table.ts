@@ -74,6 +74,9 @@ function comparison(spaces: readonly Row[][]): string[][] {
     line('states', one, ({ states }) => whole(states)),
     line('CPU s, Synod', one, (row) => short(best(row, 'cpuSeconds'))),
     line('CPU, Synod/Spin', 'Spin', ratio('cpuSeconds')),
+    line('CPU, Synod/Spin with compiling', 'Spin', (row, synod) =>
+      short(best(synod, 'cpuSeconds') / (best(row, 'cpuSeconds') + (row.compileSeconds ?? 0))),
+    ),
     line('CPU, Synod/C++ search', 'C++ search', ratio('cpuSeconds')),
     line('CPU, Synod/hash table', 'C++ hash table alone', ratio('cpuSeconds')),
     line('CPU, symmetry off/on', 'Synod, symmetry, 1 worker', ratio('cpuSeconds')),
