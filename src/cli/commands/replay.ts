@@ -17,10 +17,10 @@ import {
 import { InputError, type Place, parseInput, preview } from '../../input-error.ts';
 import { nameOf, readJson } from '../../read-input.ts';
 import { follow, keyOf, recordedInitial, wrongAfter } from '../../runs/follow.ts';
+import { livenessViolation } from '../../runs/liveness.ts';
 import { type AnySystem, buildSystem } from '../../systems/registry.ts';
 import { countOf } from '../../words.ts';
 import { placeIn } from '../files.ts';
-import { livenessViolation } from '../liveness.ts';
 import { isModulePath, loadNamedModule, withModuleErrors } from '../module.ts';
 import { printCounterexample } from '../report/print.ts';
 import { print, printJson } from '../report/terminal.ts';
