@@ -24,7 +24,7 @@ export function progressProperties(topology: Topology): PaxosProperty[] {
       statement: 'A learner that receives a decision has learned its value.',
       step: ({ actor, event, after: { state } }) =>
         event.type === 'receive' && event.message.type === 'decision' && 'learned' in state && !state.learned
-          ? `${actor} is told that ${event.message.value} is chosen, and has learned nothing`
+          ? `${actor} is informed that ${event.message.value} is chosen, and has learned nothing`
           : undefined,
     },
   ];

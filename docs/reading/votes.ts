@@ -1,6 +1,6 @@
 /**
  * What one tries before Paxos: acceptors that vote on values, with no numbers and no promises. The reading breaks each
- * attempt in turn; `one-acceptor.ts` and the files beside it are the attempts.
+ * attempt in turn; `one-acceptor.ts` and the files next to it are the attempts.
  */
 import type { Actor, Fact, System } from '../../model-check/index.ts';
 
@@ -22,7 +22,7 @@ export interface Attempt {
   readonly proposers: number;
   /** Whether an acceptor votes for the first proposal that it receives only, or for every one. */
   readonly votesFor: 'first' | 'every';
-  /** Acceptors that may stop for ever: the first so many of them. */
+  /** Acceptors that may stop forever: this number of them, from the first on. */
   readonly mayStop: number;
 }
 
@@ -85,7 +85,7 @@ export function attempt({
     name,
     covers: [
       `${acceptors} acceptors, ${proposers} proposers with a value each`,
-      mayStop === 0 ? 'no acceptor stops' : `${names('a', mayStop).join(', ')} may stop for ever`,
+      mayStop === 0 ? 'no acceptor stops' : `${names('a', mayStop).join(', ')} may stop forever`,
       'every order, delay, duplication and loss of messages',
     ],
     actors: [...values.map((value, at) => proposer(`p${at + 1}`, value)), ...voters.map(acceptor)],
@@ -106,7 +106,7 @@ export function attempt({
       },
       {
         name: 'open',
-        // Not a requirement, so that the search goes on when it breaks and decides agreement too.
+        // Not a requirement, so that the search continues when it breaks and decides agreement too.
         kind: 'lemma',
         statement: 'A value is chosen, or there are still enough acceptors that may vote to choose one.',
         clauses: [

@@ -1,6 +1,6 @@
 package main
 
-// Self is what an actor is told about itself and the others.
+// Self is what an actor knows about itself and the others.
 type Self struct {
 	ID      string `json:"id"`
 	Quorums struct {

@@ -10,7 +10,7 @@ class Learner:
         self.votes = set()
 
     def restart(self):
-        self.votes = set()  # What it learned is on disk; votes can be heard of again.
+        self.votes = set()  # What it learned is on disk; votes can be received again.
 
     def receive(self, message):
         if self.learned is not None:

@@ -40,7 +40,7 @@ export class RoundWorker {
   ): RoundWorker {
     let stripes: Stripes | undefined;
     const instance = instantiated(module, memory, (segment) => stripes?.grow(segment));
-    if (!instance) throw new Error('no instance of the kernel is to be had in a thread');
+    if (!instance) throw new Error('cannot instantiate the kernel in a worker thread');
     const blocks = new Blocks(instance, terms);
     stripes = new Stripes(instance, terms.stripes, terms.threads, number);
     instance.exports.thread.value = number;

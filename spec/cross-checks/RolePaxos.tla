@@ -7,7 +7,7 @@
 (* promises one at a time, remembers what it has received, abandons a      *)
 (* ballot for a new one, and crashes.                                      *)
 (*                                                                         *)
-(* There are no learners: what is chosen can be told from the votes.       *)
+(* There are no learners: what is chosen follows from the votes.           *)
 (* Acceptors do not answer what they refuse.                               *)
 (***************************************************************************)
 EXTENDS Integers

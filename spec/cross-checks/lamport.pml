@@ -17,7 +17,7 @@
 #ifndef VALUES
 #define VALUES 2
 #endif
-#ifndef QUORUM                          /* any so many acceptors; half of them (ACCEPTORS even) is one too few */
+#ifndef QUORUM                          /* any QUORUM acceptors; half of them (ACCEPTORS even) is one too few */
 #define QUORUM (ACCEPTORS / 2 + 1)
 #endif
 
@@ -110,7 +110,7 @@ inline Phase2b(a, b, v) {
 #define STEPS_votes(v, a)           EACH_BALLOT(, STEPS_2b, a, v)
 #define STEPS_proposals(v)          EACH_BALLOT(, STEPS_2a, v)
 
-/* One process with one location: whatever Spin keeps beside the variables is the same in every state. */
+/* One process with one location: whatever Spin keeps besides the variables is the same in every state. */
 active proctype Next() {
 end:
   do

@@ -1,7 +1,7 @@
 /*
  * Single-decree Paxos as the roles play it ("Paxos Made Simple", sections 2.2 and 2.3): proposers that collect promises one by one
  * and each have one value of their own, acceptors, and a network that is the set of all messages ever sent. There are no learners:
- * what is chosen can be told from the votes. There are no nacks.
+ * what is chosen follows from the votes. There are no nacks.
  *
  * A state is what each role holds (the table in spec/README.md), which messages were sent, and how many crashes there were. A step
  * that would change nothing is not a step.
@@ -215,7 +215,7 @@ inline AcceptorCrashes(a) {
 #define PROPOSER_CRASHES(p)        :: d_step { ProposerCrashes(p) }
 #define ACCEPTOR_CRASHES(a)        :: d_step { AcceptorCrashes(a) }
 
-/* One process with one location: whatever Spin keeps beside the variables is the same in every state. */
+/* One process with one location: whatever Spin keeps besides the variables is the same in every state. */
 active proctype Next() {
 end:
   do

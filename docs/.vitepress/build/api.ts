@@ -5,7 +5,7 @@ import { Application, type TypeDocOptions } from 'typedoc';
 import type { PluginOptions } from 'typedoc-plugin-markdown';
 import { root } from './paths.ts';
 
-/** What the package exports, by the files that export it. What several export is told of at the first. */
+/** What the package exports, by the files that export it. What several export is documented at the first. */
 const EXPORTS: Readonly<Record<string, string>> = {
   'model-check/index.ts': 'synod/model-check',
   'spec/index.ts': 'synod/spec',
@@ -13,7 +13,7 @@ const EXPORTS: Readonly<Record<string, string>> = {
 };
 
 const INTRODUCTION = `What the package exports, from the docstrings of the sources, by what it is imported from. What \`synod\` exports
-is told of where it comes from. Ways to begin: [\`check\`](/api/synod/model-check.md#check-1) asks the checker,
+is documented where it comes from. Ways to begin: [\`check\`](/api/synod/model-check.md#check-1) asks the checker,
 [\`paxos\`](/api/synod/spec.md#paxos) and [\`multiPaxos\`](/api/synod/spec.md#multipaxos) are systems to ask about,
 [\`step\`](/api/synod/spec.md#step) has a role take one step, and [\`System\`](/api/synod/model-check.md#system) is what a system of
 [your own](/your-own-system.md) has to be.`;

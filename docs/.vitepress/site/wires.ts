@@ -1,6 +1,6 @@
 /**
  * The lines of a run's diagram. Time runs down, and a row has one dot: that of the step. So a message leaves along the row that
- * sends it, waits in the gutter beside its receiver's line, and turns in from above: it touches nobody whom it does not concern.
+ * sends it, waits in the gutter next to its receiver's line, and turns in from above: it touches nobody whom it does not concern.
  */
 import type { Story } from './story.ts';
 
@@ -8,7 +8,7 @@ const LEFT = 20;
 const LANE = 62;
 const TOP = 30;
 const ROW = 30;
-/** From an actor's line to the first who waits beside it, and from one who waits to the next. */
+/** From an actor's line to the first who waits next to it, and from one who waits to the next. */
 const REACH = 21;
 const GAP = 3;
 const DOT = 6;
@@ -46,7 +46,7 @@ export function wiresOf(story: Story): ReadonlyMap<number, { readonly path: stri
   return wires;
 }
 
-/** Who waits beside the same line at the same time waits in tracks of their own. */
+/** Who waits next to the same line at the same time waits in tracks of their own. */
 function freeTrack(tracks: Map<string, number[]>, line: string, from: number, until: number): number {
   const taken = tracks.get(line) ?? [];
   const free = taken.findIndex((end) => end <= from);

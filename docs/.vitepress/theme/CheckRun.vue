@@ -33,14 +33,14 @@ function forget() {
 
 function run() {
   forget();
-  asking.value = ask(question, (told) => {
-    if ('progress' in told) {
-      progress.value = told.progress;
+  asking.value = ask(question, (reply) => {
+    if ('progress' in reply) {
+      progress.value = reply.progress;
       return;
     }
     asking.value = undefined;
-    if ('found' in told) found.value = told.found;
-    else wrong.value = told.wrong;
+    if ('found' in reply) found.value = reply.found;
+    else wrong.value = reply.wrong;
   });
 }
 

@@ -71,7 +71,7 @@ const situations = computed(() =>
           :class="moment.wrong[name] ? 'violated' : alwaysReachable ? 'silent' : 'holds'">
           <span class="mark" aria-hidden="true">{{ moment.wrong[name] ? '✗' : alwaysReachable ? '–' : '✓' }}</span>
           <strong :title="statement">{{ name }}</strong>
-          <template v-if="alwaysReachable"> is about all that can follow, which is not looked at here</template>
+          <template v-if="alwaysReachable"> is about all that can follow, which is not checked here</template>
           <template v-if="moment.wrong[name]"> is violated: {{ moment.wrong[name] }}</template>
         </li>
       </ul>

@@ -36,7 +36,7 @@ const words = { holds: 'holds', violated: 'violated', incomplete: 'not decided' 
     <div v-if="found.broken" class="counterexample">
       <p>
         <strong>{{ found.broken.property }}</strong> is violated in {{ steps(found.broken.steps.length) }};
-        {{ report.restricted ? 'of the runs looked at, none is shorter' : 'no run is shorter' }}.
+        {{ report.restricted ? 'of the runs explored, none is shorter' : 'no run is shorter' }}.
         <em>{{ found.broken.statement }}</em>
       </p>
       <RunStory :story="found.broken" />

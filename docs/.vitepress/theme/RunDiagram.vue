@@ -6,7 +6,7 @@ import { holdsOf, rowHeight, sizeOf, wiresOf, x, y } from '../site/wires.ts';
 /** A run as a space-time diagram: time goes down, a line for each message from where it was sent to where it was received. */
 const { story, at } = defineProps<{
   story: Story;
-  /** The step that is looked at: those after it are dim. */
+  /** The selected step: those after it are dim. */
   at: number;
 }>();
 const emit = defineEmits<{ select: [number] }>();

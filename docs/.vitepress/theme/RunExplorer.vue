@@ -33,7 +33,7 @@ const question = ref<Question>({ system: 'paxos' });
 const system = shallowRef<AnySystem>(systemOf(question.value).system);
 const run = shallowRef<readonly Moment[]>([firstMoment(system.value)]);
 const places = shallowRef<readonly number[]>([]);
-/** The step that is looked at. */
+/** The selected step. */
 const at = ref(0);
 const wrong = ref('');
 /** It may quote a link. */
@@ -100,14 +100,14 @@ function goTo(name: string) {
   asking.value?.forget();
   wrong.value = '';
   if (name === '') return;
-  asking.value = ask({ ...question.value, goal: name }, (told) => {
-    if ('progress' in told) return;
+  asking.value = ask({ ...question.value, goal: name }, (reply) => {
+    if ('progress' in reply) return;
     asking.value = undefined;
-    if ('wrong' in told) wrong.value = told.wrong;
-    else if (told.found.broken) load(replay(system.value, told.found.broken.steps));
-    else if (told.found.report.verdict === 'holds')
+    if ('wrong' in reply) wrong.value = reply.wrong;
+    else if (reply.found.broken) load(replay(system.value, reply.found.broken.steps));
+    else if (reply.found.report.verdict === 'holds')
       wrong.value = `${name}: no run leads there; all were tried`;
-    else wrong.value = `${name}: not found; ended by ${told.found.report.stopped}`;
+    else wrong.value = `${name}: not found; ended by ${reply.found.report.stopped}`;
   });
 }
 
@@ -128,7 +128,7 @@ function change(other: Question) {
   });
 }
 
-/** How many addresses were read: for each the form begins anew. */
+/** How many addresses were read: each resets the form. */
 const given = ref(0);
 const open = (text: string) =>
   attempt(() => {
@@ -147,7 +147,7 @@ const open = (text: string) =>
   });
 const write = useAddress(open);
 
-/** The step that is looked at is in view, without a move of the page. */
+/** The selected step is in view, without a move of the page. */
 const past = useTemplateRef<HTMLElement>('past');
 watch(at, (step) => past.value?.scrollTo({ top: step * rowHeight - past.value.clientHeight / 2 }), {
   flush: 'post',

@@ -93,7 +93,7 @@ function row({ kind, times, example }: Difference): string[] {
   return [
     '',
     `    ${digits(times)} × ${SEVERITIES[kind]}`,
-    `      ${path.length === 0 ? 'at first' : `after ${path.map(showInput).join(', ')}`}, asked ${showInput(input)}`,
+    `      ${path.length === 0 ? 'at first' : `after ${path.map(showInput).join(', ')}`}, given ${showInput(input)}`,
     ...(text === undefined
       ? [`      it sends ${sends(theirs)}; ours sends ${sends(ours)}`]
       : [`      ${text}`]),

@@ -208,7 +208,7 @@ describe('synod diff', () => {
     expect(status).toBe(1);
     expect(stdout).toMatch(/a1 differs in [\d,]+ of [\d,]+ steps\n/);
     expect(stdout).toMatch(
-      /possibly harmful: run synod check\n {6}after .*, asked .*\n {6}it sends .*; ours sends nothing\n/,
+      /possibly harmful: run synod check\n {6}after .*, given .*\n {6}it sends .*; ours sends nothing\n/,
     );
   });
 
