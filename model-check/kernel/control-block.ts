@@ -37,8 +37,8 @@ export type Word = keyof typeof Word;
 /** After these, for each worker the number of messages sent to it. */
 const SHARED = 16;
 
-/** Spins before a thread sleeps. */
-export const PATIENCE = 10_000;
+/** Turns of a busy wait, before a thread sleeps. */
+export const SPINS = 10_000;
 /** Milliseconds after which a sleeping thread tests its condition again. */
 const DOZE = 1000;
 
@@ -96,7 +96,7 @@ export class ControlBlock {
       const bell = Atomics.load(words, Word.bell);
       if (this.get('failed') !== 0) throw new Error(this.failure());
       if (this.get('busy') === 0) return;
-      if (turn >= PATIENCE) Atomics.wait(words, Word.bell, bell, DOZE);
+      if (turn >= SPINS) Atomics.wait(words, Word.bell, bell, DOZE);
     }
   }
 
@@ -127,7 +127,7 @@ export class ControlBlock {
     for (let turn = 0; ; turn++) {
       const orders = Atomics.load(words, Word.orders);
       if (orders !== last) return orders;
-      if (turn >= PATIENCE) Atomics.wait(words, Word.orders, last, DOZE);
+      if (turn >= SPINS) Atomics.wait(words, Word.orders, last, DOZE);
     }
   }
 

@@ -1,6 +1,6 @@
 import { SEGMENTS } from '../states/shape.ts';
 import { Blocks, type MemoryLayout } from './blocks.ts';
-import { type ControlBlock, PATIENCE } from './control-block.ts';
+import { type ControlBlock, SPINS } from './control-block.ts';
 import { type Exports, type Instance, instantiated, type Memory, type Prepared } from './instance.ts';
 import { Stripes } from './stripes.ts';
 
@@ -40,7 +40,7 @@ export class RoundWorker {
   ): RoundWorker {
     let stripes: Stripes | undefined;
     const instance = instantiated(module, memory, (segment) => stripes?.grow(segment));
-    if (!instance) throw new Error('cannot instantiate the kernel in a worker thread');
+    if (!instance) throw new Error('cannot instantiate the kernel');
     const blocks = new Blocks(instance, terms);
     stripes = new Stripes(instance, terms.stripes, terms.threads, number);
     instance.exports.thread.value = number;
@@ -107,7 +107,7 @@ export class RoundWorker {
   /** Waits for other threads; false if the round is abandoned. `done` may block for this number of milliseconds. */
   await(done: (milliseconds: number) => boolean): boolean {
     const { control } = this;
-    for (let turn = 0; turn < PATIENCE; turn++) if (done(0)) return true;
+    for (let turn = 0; turn < SPINS; turn++) if (done(0)) return true;
     while (!done(DOZE)) if (control.get('failed') !== 0 || control.get('abandoned') !== 0) return false;
     return true;
   }

@@ -13,7 +13,7 @@ export class ParallelSearch<S, M extends Envelope, E> extends BreadthFirstSearch
   /** States left in a level from which on it pays to start the threads. */
   static large = 1 << 16;
   /** Milliseconds that a round may take: on a busy machine rounds are smaller, so that limits are kept. */
-  static patience = 250;
+  static longestRound = 250;
 
   protected override readonly helpers: Helpers;
   private readonly pool: WorkerPool;
@@ -51,7 +51,7 @@ export class ParallelSearch<S, M extends Envelope, E> extends BreadthFirstSearch
     if (!isHelped) return super.run(count);
     const started = performance.now();
     const isComplete = super.run(evenly(left, this.round));
-    const isSlow = performance.now() - started > ParallelSearch.patience;
+    const isSlow = performance.now() - started > ParallelSearch.longestRound;
     this.round = isSlow ? Math.max(Rounds.least, this.round >> 1) : Math.min(Rounds.most, 2 * this.round);
     return isComplete;
   }

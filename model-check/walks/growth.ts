@@ -20,10 +20,10 @@ const MOST_NAMED = 3;
 /**
  * The fields that grow most on a random walk: this is evidence, and no proof.
  *
- * @param patience milliseconds for all walks
+ * @param timeout milliseconds for all walks
  */
-export function growthIn<S, M extends Envelope, E>(system: System<S, M, E>, patience: number): Growth[] {
-  const until = performance.now() + patience;
+export function growthIn<S, M extends Envelope, E>(system: System<S, M, E>, timeout: number): Growth[] {
+  const until = performance.now() + timeout;
   const search = new BreadthFirstSearch(system, false, false);
   const walker = new Walker(search, 1);
   for (let walk = 0; walk < WALKS && performance.now() < until; walk++) {

@@ -65,7 +65,7 @@ function* rolesOf(setup: Setup, commands: Commands, options: CallOptions): Gener
     );
     for (const [command, ids] of assignment) {
       const actors = mine.filter(({ id }) => ids.includes(id));
-      const child = new Child(command, options.patience);
+      const child = new Child(command, options.timeout);
       const program = labels ? new BeginningAt(labels.beginnings, child) : child;
       yield new ExternalRole(name, actors, everybody, { ...options, command }, program);
     }

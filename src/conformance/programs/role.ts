@@ -26,7 +26,7 @@ import { showAnswer, showInputOf } from './show.ts';
 /** How programs are called. */
 export interface CallOptions {
   /** Seconds in which each answer must come. */
-  readonly patience: number;
+  readonly timeout: number;
   /** Deliveries to an actor whose states are known by their histories only. */
   readonly maxDeliveries: number;
 }
@@ -83,7 +83,7 @@ export class ExternalRole {
     selves: readonly Self[],
     everybody: readonly string[],
     options: ProgramOptions,
-    child: LineTransport = new Child(options.command, options.patience),
+    child: LineTransport = new Child(options.command, options.timeout),
   ) {
     this.name = name;
     this.options = options;

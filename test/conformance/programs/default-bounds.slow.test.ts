@@ -21,7 +21,7 @@ test.each(some.map((mutant) => ({ name: mutant.name, mutant })))('$name', async 
   const main = { configuration, setup: paxosSetup(configuration) };
   const { report } = await checkInAll(main, knownMistakeScenarios(commands, configuration), {
     commands,
-    callOptions: { patience: 60, maxDeliveries: 4 },
+    callOptions: { timeout: 60, maxDeliveries: 4 },
     checkOptions: {},
   });
   expect(report.verdict).toBe('violated');

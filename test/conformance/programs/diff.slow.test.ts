@@ -68,7 +68,7 @@ function compared(variant: Variant): Comparison {
     'acceptor',
     selves.filter(({ role: name }) => name === 'acceptor'),
     selves.map(({ id }) => id),
-    { command: 'a function', patience: 1, maxDeliveries: 4 },
+    { command: 'a function', timeout: 1, maxDeliveries: 4 },
     transportOf(variant),
   );
   role.begin();

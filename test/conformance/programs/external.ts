@@ -23,12 +23,12 @@ export type Kind = 'stateless' | 'stateful' | 'history';
 export async function checked(
   of: PaxosConfiguration | Setup,
   commands: Commands,
-  options: CheckOptions & { patience?: number; maxDeliveries?: number; mostOtherPaths?: number } = {},
+  options: CheckOptions & { timeout?: number; maxDeliveries?: number; mostOtherPaths?: number } = {},
   restrict: (system: OpaqueSystem) => OpaqueSystem = (system) => system,
 ): Promise<Report> {
   const setup = 'system' in of ? of : paxosSetup(of);
-  const { patience = 60, maxDeliveries = 4, ...rest } = options;
-  return await withRoles(setup, commands, { patience, maxDeliveries }, (roles) =>
+  const { timeout = 60, maxDeliveries = 4, ...rest } = options;
+  return await withRoles(setup, commands, { timeout, maxDeliveries }, (roles) =>
     checkExternal(setup, roles, { ...rest, system: restrict(withPrograms(setup, roles)) }),
   );
 }

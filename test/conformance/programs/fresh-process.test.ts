@@ -41,7 +41,7 @@ test.each([
     'acceptor',
     setup.selves.filter((self) => self.role === 'acceptor'),
     setup.selves.map(({ id }) => id),
-    { command: 'a function', patience: 1, maxDeliveries: 4 },
+    { command: 'a function', timeout: 1, maxDeliveries: 4 },
     global(freshProcess),
   );
   role.begin();

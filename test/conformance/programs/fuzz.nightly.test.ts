@@ -234,7 +234,7 @@ async function checkedWith(transport: LineTransport) {
   const configuration = PaxosConfiguration.parse({ acceptors: 1, proposers: 2, ballots: 1, crashes: 1 });
   const selves = selvesOf(topologyOf(configuration));
   const everybody = selves.map(({ id }) => id);
-  const options = { command: 'a function', patience: 1, maxDeliveries: 4 };
+  const options = { command: 'a function', timeout: 1, maxDeliveries: 4 };
   const role = new ExternalRole(
     'acceptor',
     selves.filter(({ id }) => id === 'a1'),

@@ -43,7 +43,7 @@ export function functionAs(name: ExternalRoleName, setup: Setup, program: Progra
     name,
     setup.selves.filter((self) => self.role === name),
     setup.selves.map(({ id }) => id),
-    { command: 'a function', patience: 1, maxDeliveries: 4 },
+    { command: 'a function', timeout: 1, maxDeliveries: 4 },
     transportOf(program),
   );
   role.begin();

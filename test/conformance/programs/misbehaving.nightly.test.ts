@@ -89,7 +89,7 @@ describe('a program', () => {
   });
 
   test('that hangs is reported once, and not asked again', async () => {
-    const report = await checked(small, acceptor('stateless', 'hangs'), { patience: 1 });
+    const report = await checked(small, acceptor('stateless', 'hangs'), { timeout: 1 });
     expect(report.verdict).toBe('violated');
     expect(findingsOf(report).map(({ kind }) => kind)).toEqual(['hang']);
     expect(report.counterexample?.facts).toMatch(

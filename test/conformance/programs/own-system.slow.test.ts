@@ -12,7 +12,7 @@ import { refused } from '../../cli/words.ts';
 import { has } from '../../programs.ts';
 import { type Program, transportOf } from './in-process.ts';
 
-const how = { patience: 60, maxDeliveries: 4 };
+const how = { timeout: 60, maxDeliveries: 4 };
 const [customer, ...others] = shop.actors;
 
 /** The customer of the example, in TypeScript. */
@@ -148,8 +148,8 @@ test.each([
     console.log(JSON.stringify({ id, ...(type === 'hello' ? { protocol: 1, kind: 'stateless' } : { state: 1 }) }));
   })`;
   const command = `'${process.execPath}' -e "${source.replaceAll('\n', ' ')}"`;
-  const patience = kind === 'hang' ? 2 : 60;
-  const report = await checkOwnSystem(shopOf({ command }), { ...how, patience }, {});
+  const timeout = kind === 'hang' ? 2 : 60;
+  const report = await checkOwnSystem(shopOf({ command }), { ...how, timeout }, {});
   expect(report.foreign?.[0]?.findings[0]?.kind).toBe(kind);
   expect(report).toMatchObject({ verdict: 'violated', counterexample: { property: 'well-behaved' } });
 });

@@ -59,7 +59,7 @@ test.each(plays)('the answers of our %j do not depend on labels: %j', async (rol
   const program = ours('none', 'stateless', configuration);
   const { report } = await checkInAll({ configuration, setup: logSetup(configuration) }, [], {
     commands: Object.fromEntries(roles.map((role) => [role, program])),
-    callOptions: { patience: 60, maxDeliveries: 4 },
+    callOptions: { timeout: 60, maxDeliveries: 4 },
     checkOptions: {},
   });
   expect(report.verdict).toBe('holds');

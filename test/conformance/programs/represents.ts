@@ -18,7 +18,7 @@ function scenarioOf(role: OurRoleName, bounds: object): Scenario {
 
 /** The report of a program in one role, in small bounds. */
 export async function reportOn(role: OurRoleName, command: string, bounds: object = {}): Promise<Report> {
-  const callOptions = { patience: 60, maxDeliveries: 4 };
+  const callOptions = { timeout: 60, maxDeliveries: 4 };
   const programs = { commands: { [role]: command }, callOptions, checkOptions: {} };
   return (await checkInAll(scenarioOf(role, bounds), [], programs)).report;
 }

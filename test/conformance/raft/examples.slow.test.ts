@@ -31,7 +31,7 @@ function go(build = ['build']): string {
 
 const serversOf = (commands: string | string[]) => ({
   commands: [commands].flat(),
-  callOptions: { patience: 60, maxDeliveries: 4 },
+  callOptions: { timeout: 60, maxDeliveries: 4 },
   checkOptions: {},
 });
 

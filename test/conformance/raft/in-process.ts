@@ -44,7 +44,7 @@ export async function firstFailure(
       'server',
       servers.map((id) => ({ role: 'server', id, servers })),
       servers,
-      { patience: 1, maxDeliveries: 4, command },
+      { timeout: 1, maxDeliveries: 4, command },
       transportOf(playing(role)),
     );
     program.begin();

@@ -209,9 +209,9 @@ describe('the report', () => {
     expect(work.states).toBeGreaterThan(2000);
   });
 
-  test('of a system that outgrows the memory of the kernels: one thread goes on, and says so', async () => {
+  test('of a system that outgrows the memory of the kernels: one thread continues, and says so', async () => {
     withKernel(shared);
-    withStripes(2 ** 14);
+    withStripes(2 ** 11);
     withRounds({ size: 2, room: 8 });
     const work = roundWork();
     const system = lamport(3);
@@ -240,7 +240,7 @@ describe('what goes wrong', () => {
       message.kind === 'kernel' ? { ...message, setup: { ...message.setup, module: {} } } : message,
     );
     await expect(check(counters([40, 40], 2), { workers: pool })).rejects.toThrow(
-      /a worker thread failed: no instance/,
+      /a worker thread failed: cannot instantiate/,
     );
     await pool.stop();
   });

@@ -95,6 +95,6 @@ test.skipIf(!has('python3')).each([
   });
   const isPaid = always('paid', [view(customer, (next) => next - 1), shop], (done, { paid }) => done <= paid);
   const both = system('shop', { actors: [customer, shop], properties: [isPaid] });
-  const report = await checkOwnSystem(both, { patience: 60, maxDeliveries: 4 }, { enough: () => true });
+  const report = await checkOwnSystem(both, { timeout: 60, maxDeliveries: 4 }, { enough: () => true });
   expect(report.verdict).toBe(expected);
 });
