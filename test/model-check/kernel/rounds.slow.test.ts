@@ -15,7 +15,7 @@ import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import type { WorkerThreads } from '../../../src/workers/worker-pool.ts';
-import { budget, sampled } from '../../budget.ts';
+import { atNight, budget, sampled } from '../../budget.ts';
 import { alike, counters, expectedAlike } from '../counters.ts';
 import { exploreOrbits } from '../symmetry/orbits.ts';
 import { buildSymmetric, SymmetricSpec } from '../symmetry/symmetric-system.ts';
@@ -189,7 +189,7 @@ describe('the report', () => {
   test.each([
     { limits: [25, 25, 25], inert: 45 },
     { limits: [9, 9, 9, 9], inert: 46 },
-    { limits: [300, 20], inert: 50 },
+    ...atNight({ limits: [300, 20], inert: 50 }),
   ])('$limits counters, whose states outgrow their fields in mid-run', async ({ limits, inert }) => {
     withKernel(shared);
     withRounds({ size: 16 });
