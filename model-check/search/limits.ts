@@ -31,7 +31,8 @@ export class Limits {
   /** How many states to expand next: a small part of those found, and of those still allowed. */
   sliceAt(size: number): number {
     const { maxStates = Infinity } = this.options;
-    return Math.max(SHORTEST_SLICE, Math.floor(Math.min(size, maxStates - size) / 64));
+    const shortest = Math.min(SHORTEST_SLICE, 1 + Math.floor(maxStates / 64));
+    return Math.max(shortest, Math.floor(Math.min(size, maxStates - size) / 64));
   }
 
   /** Why a search has to end, if it has. */

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { type CheckOptions, check } from '../../model-check/check.ts';
 import { Report } from '../../model-check/system/report.ts';
 import { simulate } from '../../model-check/walks/simulate.ts';
@@ -250,4 +250,14 @@ test('progress is told while a long run goes on, and only grows', async () => {
     expect(seconds).toBeGreaterThan(before.seconds);
     expect(frontier).toBeLessThanOrEqual(states);
   }
+});
+
+test('the bound of states ends a search at the same state, whatever the clock says', async () => {
+  const options = { maxStates: 500, properties: ['impossible'] };
+  const fast = await check(watched(6, 9), options);
+  let now = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 50));
+  const slow = await check(watched(6, 9), options).finally(() => clock.mockRestore());
+  expect([slow.distinctStates, slow.transitions]).toEqual([fast.distinctStates, fast.transitions]);
+  expect(fast.distinctStates).toBeLessThan(550);
 });
