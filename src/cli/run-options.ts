@@ -91,7 +91,7 @@ export const runOptions = {
   maxStates: {
     group: 'Limits:',
     value: 'n',
-    help: 'stop after this number of distinct states (5000, 10k, 2M): incomplete',
+    help: 'stop after this number of distinct states (5000, 10k, 2M), with the verdict incomplete',
     schema: positive('a whole number of states')
       .int({ error: 'expected a whole number of states' })
       .optional(),
@@ -101,7 +101,7 @@ export const runOptions = {
   timeLimit: {
     group: 'Limits:',
     value: 'time',
-    help: 'stop after this time (90s, 5m, 1h30m): incomplete',
+    help: 'stop after this time (90s, 5m, 1h30m), with the verdict incomplete',
     schema: time(),
     resumes: true,
   },

@@ -88,7 +88,9 @@ export class Session {
     const onKeys = Object.hasOwn(keyCommands, name) ? keyCommands[name] : undefined;
     const known = own ?? onKeys;
     if (!known)
-      throw new Refused(`ERR unknown command '${word.slice(0, 64)}': not supported; COMMAND lists what is`);
+      throw new Refused(
+        `ERR unknown command '${word.slice(0, 64)}': not supported; COMMAND lists the supported ones`,
+      );
     if (!fits(known.arity, rest.length + 1)) throw wrongArity(name);
     if (own) return { atOnce: own.atOnce, parse: () => own.run(this, rest) };
     return { parse: this.parseKeyCommand(name, onKeys!, rest) };
