@@ -81,7 +81,7 @@ export async function simulate<S, M extends Envelope, E>(
 ): Promise<SimulationReport> {
   const started = performance.now();
   refuseUnknownOptions('simulate', WALK_OPTIONS satisfies Record<keyof SimulationOptions, unknown>, options);
-  const { seed = 1, shard = { index: 0, of: 1 }, walks = 10_000, steps = 1_000 } = options;
+  const { seed = 1, shard = { index: 0, of: 1 }, walks = 10_000, steps = 1_000, onProgress } = options;
   refuseUnwalkable(system, options.properties);
   const search = new BreadthFirstSearch(selectProperties(system, options.properties), false, false);
   const walker = new Walker(search, seed);
@@ -95,21 +95,31 @@ export async function simulate<S, M extends Envelope, E>(
   };
   const limits = new Limits(options);
   const pace = pacing(SLICE);
-  const pause = pausing(options, limits, started, () => ({
-    walked: tally.walked,
-    of: Math.max(0, Math.ceil((walks - shard.index) / shard.of)),
-    stepsTaken: tally.stepsTaken,
-    violated: search.checker.properties
-      .filter((_, at) => tally.found[at]?.first !== undefined)
-      .map(({ name }) => name),
-  }));
+  const violated = () =>
+    search.checker.properties.filter((_, at) => tally.found[at]?.first !== undefined).map(({ name }) => name);
+  const rest = resting();
+  let reportedAt = started;
+  const reportProgress = () => {
+    const now = performance.now();
+    if (now - reportedAt < 1000) return;
+    reportedAt = now;
+    onProgress?.({
+      walked: tally.walked,
+      of: Math.max(0, Math.ceil((walks - shard.index) / shard.of)),
+      stepsTaken: tally.stepsTaken,
+      violated: violated(),
+      seconds: (now - started) / 1000,
+    });
+  };
   let stopped: string | null = null;
   let untilPause = pace();
   for (let walk = shard.index; walk < walks && stopped === null; walk += shard.of) {
     walker.begin(walk);
     while (walker.depth < steps && stopped === null) {
       if (untilPause === 0) {
-        stopped = await pause();
+        reportProgress();
+        await rest();
+        stopped = limits.endOfSearch(0, 0);
         untilPause = pace();
       }
       untilPause -= 1;
@@ -121,8 +131,12 @@ export async function simulate<S, M extends Envelope, E>(
     }
     count(tally, walker, walk);
   }
-  const isViolated = search.checker.properties.some((_, at) => tally.found[at]?.first !== undefined);
-  await repeatCalls(search.gateway, resting(), () => limits.endOfRepetition(0) !== null, isViolated);
+  await repeatCalls(
+    search.gateway,
+    resting(),
+    () => limits.endOfRepetition(0) !== null,
+    violated().length > 0,
+  );
   return report(search, walker, tally, { ...options, seed, shard, walks, steps }, stopped, started);
 }
 
@@ -142,27 +156,6 @@ function refuseUnwalkable<S, M extends Envelope, E>(
         `${property.name} is about ${what}, which random walks do not tell: expected no simulation of it`,
       );
   }
-}
-
-/** Reports progress, yields, and returns the reason to stop, if there is one. */
-function pausing(
-  { onProgress }: SimulationOptions,
-  limits: Limits,
-  started: number,
-  progress: () => Omit<SimulationProgress, 'seconds'>,
-): () => Promise<string | null> {
-  const pause = resting();
-  let reportedAt = started;
-  return async () => {
-    const now = performance.now();
-    const seconds = (now - started) / 1000;
-    if (now - reportedAt >= 1000) {
-      reportedAt = now;
-      onProgress?.({ ...progress(), seconds });
-    }
-    await pause();
-    return limits.endOfSearch(0, 0);
-  };
 }
 
 function count<S, M extends Envelope, E>(tally: WalkCounts, walker: Walker<S, M, E>, walk: number): void {
