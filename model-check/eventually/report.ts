@@ -31,10 +31,9 @@ export async function withEventual<S, M extends Envelope, E>(
   let after = report;
   for (const property of eventual) {
     const { name, kind, statement, notApplicable } = property;
-    const row = { name, kind, statement };
     const add = (more: Pick<Report['properties'][number], 'verdict' | 'length' | 'notApplicable'>) => ({
       ...after,
-      properties: [...after.properties, { ...row, ...more }],
+      properties: [...after.properties, { name, kind, statement, ...more }],
     });
     if (after.verdict !== 'holds') after = add({ verdict: 'incomplete' });
     else if (notApplicable !== undefined) after = add({ verdict: 'holds', notApplicable });

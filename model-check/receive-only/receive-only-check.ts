@@ -115,18 +115,11 @@ function withFired<S, M extends Envelope, E>(
   receiveOnly: readonly ReceiveOnlyActor<S, M, E>[],
   idle: Readonly<Record<string, string>>,
 ): Report['rules'] {
-  const names = new Set([
-    ...rules.map(({ name }) => name),
-    ...receiveOnly.flatMap(({ fired }) => [...fired.keys()]),
-  ]);
-  return [...names].map((name) => {
-    const known = rules.find((rule) => rule.name === name);
-    const theirs = receiveOnly.reduce((sum, { fired }) => sum + (fired.get(name) ?? 0), 0);
+  const counts = new Map(rules.map(({ name, tabulated }) => [name, tabulated]));
+  for (const { fired } of receiveOnly)
+    for (const [name, times] of fired) counts.set(name, (counts.get(name) ?? 0) + times);
+  return [...counts].map(([name, tabulated]) => {
     const because = own(idle, name);
-    return {
-      name,
-      tabulated: (known?.tabulated ?? 0) + theirs,
-      ...(because === undefined ? {} : { idle: because }),
-    };
+    return { name, tabulated, ...(because === undefined ? {} : { idle: because }) };
   });
 }
