@@ -14,7 +14,7 @@ import { Scheduler } from '../node/scheduler.ts';
 import { Settings } from '../node/settings.ts';
 import { Chance } from './chance.ts';
 import { Clients } from './clients.ts';
-import { type Count, type Effect, type Effects, effectsBy } from './effects.ts';
+import { type Count, type Effects, effectsBy } from './effects.ts';
 import { Faults } from './faults.ts';
 import { type Environment, Host } from './host.ts';
 import { LockClients } from './locks.ts';
@@ -96,8 +96,13 @@ class Simulation {
     this.discards = mutant?.discards ?? false;
     const { scheduler } = this;
     this.all = [...plan.nodes, ...plan.spare];
-    const note = (what: string, ...of: readonly (string | number)[]) => this.note(what, ...of);
-    const count: Count = (effect, times) => this.count(effect, times);
+    const note: Environment['note'] = (what, ...of) => {
+      if (what in this.notes) this.notes[what as keyof typeof this.notes] += 1;
+      this.trace.update(`${scheduler.now} ${what} ${of.join(' ')}\n`);
+    };
+    const count: Count = (effect, times = 1) => {
+      this.effects[effect] += times;
+    };
     const environment: Environment = {
       scheduler,
       seed: plan.seed,
@@ -135,7 +140,7 @@ class Simulation {
     if (this.plan.locks) this.locks.start();
     const areDone = () => this.clients.done && (this.locks.done || !this.plan.locks);
     await this.until('progress', MOST_BUSY, areDone, 'clients have not finished');
-    this.count('locked', this.locks.acquired);
+    this.effects.locked += this.locks.acquired;
     this.faults.heal();
     await this.readAll();
     await this.until('replicas agree', MOST_QUIET, () => this.agree(), 'the replicas differ');
@@ -236,7 +241,7 @@ class Simulation {
     const known = this.chosen.get(slot);
     if (known === undefined) {
       this.chosen.set(slot, value);
-      this.count('moved', changesIn([{ slot, value }]).length);
+      this.effects.moved += changesIn([{ slot, value }]).length;
     } else if (known !== value)
       this.fail(
         'agreement',
@@ -253,15 +258,6 @@ class Simulation {
 
   private fail(what: Wrong, ...told: readonly string[]): void {
     this.wrong ??= { what, told };
-  }
-
-  private count(effect: Effect, times = 1): void {
-    this.effects[effect] += times;
-  }
-
-  private note(what: string, ...rest: readonly (string | number)[]): void {
-    if (what in this.notes) this.notes[what as keyof typeof this.notes] += 1;
-    this.trace.update(`${this.scheduler.now} ${what} ${rest.join(' ')}\n`);
   }
 
   private outcome(): Outcome {
