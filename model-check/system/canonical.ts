@@ -1,6 +1,9 @@
 /** Strings that JSON does not escape. */
 const PLAIN = /^[\w.-]*$/;
 
+/** Inside a `for...in` V8 removes this call, but not one of `Object.hasOwn`. */
+export const { hasOwnProperty: isOwn } = Object.prototype;
+
 /** Canonical JSON: keys are sorted, so that equal values have equal texts. Arrays keep their order. */
 export function canonical(value: unknown): string {
   if (value === null || typeof value !== 'object') return scalar(value);
@@ -34,7 +37,7 @@ export function refuseWithoutJson(value: unknown): void {
   if (!isPlain(value)) throw notJson(value);
   for (const key in value) {
     const item: unknown = value[key as keyof typeof value];
-    if (item !== undefined) refuseWithoutJson(item);
+    if (item !== undefined && isOwn.call(value, key)) refuseWithoutJson(item);
   }
 }
 
@@ -149,6 +152,7 @@ function copied(value: object, each: <P>(part: P) => P): object {
   }
   const copy: Record<string, unknown> = { ...value };
   for (const key in copy) {
+    if (!isOwn.call(copy, key)) continue;
     const part = copy[key];
     // Equal values must not differ in what `key in value` says.
     if (part === undefined) delete copy[key];

@@ -1,10 +1,7 @@
 /** Equality of JSON values: that of their canonical texts, at a fraction of their cost. */
-import { canonical, isPlain } from './canonical.ts';
+import { canonical, isOwn, isPlain } from './canonical.ts';
 
 type Parts = Readonly<Record<string, unknown>>;
-
-/** Inside a `for...in` V8 removes this call, but not one of `Object.hasOwn`. */
-const { hasOwnProperty: isOwn } = Object.prototype;
 
 /** @throws TypeError if it is no JSON value */
 export function hashOfJson(value: unknown): number {
