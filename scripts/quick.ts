@@ -1,6 +1,6 @@
 /**
- * npm run quick: types, lint, layers, and the tests that import what has changed since the last commit, or since another
- * (`npm run quick -- main`). For the others there is npm test.
+ * npm run quick: types, layers, lint of the changed files, and the tests that import them. Changes count from the last commit,
+ * or from another (`npm run quick -- main`). For the other tests there is npm test.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -45,10 +45,18 @@ function run(name: string, [program, ...args]: readonly [string, ...string[]]): 
 }
 
 const types = ['--noEmit', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
+const lint = ['check', '--error-on-warnings', '--no-errors-on-unmatched', '--files-ignore-unknown=true'];
 const results = await Promise.all([
   run('types', ['typescript-native/bin/tsc', ...types]),
-  run('lint', ['@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.']),
-  run('layers', ['dependency-cruiser/bin/dependency-cruise.mjs', '--config', '.dependency-cruiser.cjs', '.']),
+  changed.size === 0 || run('lint', ['@biomejs/biome/bin/biome', ...lint, ...changed]),
+  run('layers', [
+    'dependency-cruiser/bin/dependency-cruise.mjs',
+    '--config',
+    '.dependency-cruiser.cjs',
+    '--cache',
+    '--',
+    '.',
+  ]),
   tests.length === 0 || run(`${tests.length} files of tests`, ['vitest/vitest.mjs', 'run', ...tests]),
 ]);
 if (tests.length === 0) console.log('- no fast test imports a changed file directly: run npm test');
