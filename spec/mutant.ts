@@ -74,14 +74,16 @@ export function mapRules<R>(rules: Readonly<Record<string, R>>, change: (rule: R
   return Object.fromEntries(Object.entries(rules).map(([name, rule]) => [name, change(rule, name)]));
 }
 
-/** The roles with another durable part of the state of one of them. */
-export function withDurable<Roles extends object, Name extends keyof Roles>(
+/** The roles in which one field of a role's state is no longer durable: a crash resets it. */
+export function forgetting<Roles extends Record<Name, AnyRole>, Name extends keyof Roles>(
   roles: Roles,
   name: Name,
-  durable: z.ZodObject,
+  field: keyof Roles[Name]['initial'] & string,
 ): Roles {
+  const durable = roles[name].durable.omit({ [field]: true } as never);
   return { ...roles, [name]: { ...roles[name], durable } };
 }
+type AnyRole = { readonly initial: object; readonly durable: z.ZodObject };
 
 /** The same rule, which then overwrites some fields of its new state. */
 export function overwriting<C, S, E, M>(

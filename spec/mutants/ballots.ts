@@ -1,6 +1,7 @@
 import type { AcceptorRule } from '../acceptor.ts';
 import { compareBallots } from '../ballot.ts';
 import type { Topology } from '../configuration.ts';
+import { rewriting } from '../mutant.ts';
 import { nextRound, type ProposerRule } from '../proposer.ts';
 import type { Roles } from '../single-decree.ts';
 import { type Mutant, withAcceptor, withProposer } from './mutant.ts';
@@ -30,13 +31,11 @@ function shared(roles: Roles, { ballots }: Topology): Roles {
 /** Phase 1b as it should be, with the promise sent to these. */
 function promising(roles: Roles, to: (from: string) => readonly string[]): Roles {
   const phase1b: AcceptorRule = (context, state, event) => {
-    const effect = roles.acceptor.rules['1b']?.(context, state, event);
-    return (
-      effect && {
-        ...effect,
-        send: effect.send.map((promise) => ({ ...promise, to: to(event.message.from) })),
-      }
-    );
+    const readdressed = rewriting(roles.acceptor.rules['1b'], (promise) => ({
+      ...promise,
+      to: to(event.message.from),
+    }));
+    return readdressed(context, state, event);
   };
   return withAcceptor(roles, { '1b': phase1b });
 }

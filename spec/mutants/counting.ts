@@ -19,8 +19,7 @@ const eachMessage: typeof promisesWith = (state, event) => {
   return { ...promises, [`message ${Object.keys(promises).length + 1}`]: event.message.accepted };
 };
 
-const bySize = (size: number) => (acceptors: readonly ActorId[]) => subsets(acceptors, size);
-const half = (acceptors: readonly ActorId[]) => bySize(Math.ceil(acceptors.length / 2))(acceptors);
+const half = (acceptors: readonly ActorId[]) => subsets(acceptors, Math.ceil(acceptors.length / 2));
 
 /** All of `members`, in `phase`, and nobody else. */
 const split = (acceptors: readonly ActorId[]): QuorumSystem => {
@@ -43,10 +42,10 @@ export const counting: readonly Mutant[] = [
     name: 'old-promises-kept',
     breaks: 'The proposer does not clear its list of promises when it starts a new ballot.',
     who: 'Implementations that reset the ballot and forget the set next to it.',
-    roles: (roles) => {
-      const phase1a = overwriting(roles.proposer.rules['1a'], ({ promises }) => ({ promises }));
-      return withProposer(roles, { '1a': phase1a });
-    },
+    roles: (roles) =>
+      withProposer(roles, {
+        '1a': overwriting(roles.proposer.rules['1a'], ({ promises }) => ({ promises })),
+      }),
     smallest: { acceptors: 3, proposers: 2, ballots: [2, 1] },
   },
   {
@@ -85,7 +84,7 @@ export const counting: readonly Mutant[] = [
     breaks: 'Phase 2 waits for a majority, and phase 1 for the promise of any one acceptor.',
     who: 'Another wrong reading of Flexible Paxos: a smaller phase 1 quorum without a larger phase 2 quorum to pay for it.',
     source: 'H. Howard, D. Malkhi, A. Spiegelman, "Flexible Paxos: Quorum Intersection Revisited" (2016)',
-    quorums: (acceptors) => ({ phase1: bySize(1)(acceptors), phase2: majorities(acceptors).phase2 }),
+    quorums: (acceptors) => ({ phase1: subsets(acceptors, 1), phase2: majorities(acceptors).phase2 }),
     smallest: { acceptors: 3, proposers: 2, ballots: 1 },
   },
 ];

@@ -5,7 +5,7 @@ import { factsOf } from '../facts.ts';
 import { type LearnerRule, learns, votesWith } from '../learner.ts';
 import type { PaxosProperty } from '../properties.ts';
 import type { Proposal } from '../proposal.ts';
-import { includesQuorum } from '../quorum.ts';
+import { includesQuorum, votesOfQuorum } from '../quorum.ts';
 import { type Mutant, withLearner, withProposer } from './mutant.ts';
 
 /** A quorum of votes for one value, whatever the ballots. */
@@ -24,14 +24,9 @@ const fromOne: LearnerRule = (context, state, { message }) =>
 /** Where this fails, two learners of `byValue` need only receive the votes to learn different values. */
 function learnersAgree(topology: Topology): PaxosProperty {
   const check = (acceptors: { acceptor: ActorId; votes: Proposal[] }[]) => {
-    const values = [...new Set(acceptors.flatMap(({ votes }) => votes.map(({ value }) => value)))];
-    const learnable = values.filter((value) => {
-      const voters = acceptors.filter(({ votes }) => votes.some((vote) => vote.value === value));
-      return includesQuorum(
-        topology.quorums.phase2,
-        voters.map(({ acceptor }) => acceptor),
-      );
-    });
+    const learnable = votesOfQuorum(topology.quorums.phase2, acceptors, ({ value }) => value).map(
+      ({ value }) => value,
+    );
     return learnable.length > 1
       ? `${learnable.join(' and ')} each have the votes of a phase 2 quorum, cast in different ballots`
       : undefined;
@@ -54,11 +49,9 @@ export const learning: readonly Mutant[] = [
     smallest: { acceptors: 2, proposers: 1, learners: 1, ballots: 2 },
     also: [
       { acceptors: 3, proposers: 2, learners: 1, ballots: 1 },
-      ...[
-        [1, 2],
-        [2, 1],
-        [2, 2],
-      ].map((ballots) => ({ acceptors: 3, proposers: 2, ballots })),
+      { acceptors: 3, proposers: 2, ballots: [1, 2] },
+      { acceptors: 3, proposers: 2, ballots: [2, 1] },
+      { acceptors: 3, proposers: 2, ballots: [2, 2] },
       { acceptors: 3, proposers: 3, ballots: 1 },
     ],
     statements: (topology) => [learnersAgree(topology)],

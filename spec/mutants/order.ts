@@ -18,13 +18,8 @@ export interface Size {
 export function sizeOf(bounds: Bounds): Size {
   const configuration = PaxosConfiguration.parse(bounds);
   const { acceptors, proposers, learners, crashes } = configuration;
-  return {
-    acceptors,
-    proposers,
-    learners,
-    crashes,
-    ballots: Object.values(topologyOf(configuration).bounds),
-  };
+  const ballots = Object.values(topologyOf(configuration).bounds);
+  return { acceptors, proposers, learners, crashes, ballots };
 }
 
 /** Acceptors, proposers, learners, crashes and ballots, all added up. */
@@ -40,21 +35,21 @@ export function total({ acceptors, proposers, learners, crashes, ballots }: Size
 export function smallerThan(bounds: Bounds): Size[] {
   const size = sizeOf(bounds);
   const totals = Array.from({ length: total(size) }, (_, at) => at + 1);
-  return totals.flatMap(ofTotal).filter((other) => compareSizes(other, size) < 0);
+  return totals
+    .flatMap(ofTotal)
+    .filter((other) => compareSizes(other, size) < 0)
+    .sort(compareSizes);
 }
 
 /** The order of configurations: negative if `a` is the smaller. */
 export function compareSizes(a: Size, b: Size): number {
-  const [left, right] = [a, b].map((size) => [
-    total(size),
-    size.acceptors,
-    size.proposers,
-    size.learners,
-    size.crashes,
-    ...size.ballots,
-  ]) as [number[], number[]];
-  const differs = left.findIndex((part, at) => part !== right[at]);
-  return differs === -1 ? 0 : (left[differs] as number) - (right[differs] as number);
+  const counts = ['acceptors', 'proposers', 'learners', 'crashes'] as const;
+  const differences = [
+    total(a) - total(b),
+    ...counts.map((count) => a[count] - b[count]),
+    ...a.ballots.map((ballots, at) => ballots - (b.ballots[at] ?? 0)),
+  ];
+  return differences.find((difference) => difference !== 0) ?? 0;
 }
 
 /** What is left of a configuration when one thing is taken from it; of acceptors, any number of them. */
@@ -76,20 +71,17 @@ export function lessOne(bounds: Bounds): Size[] {
   ];
 }
 
+/** Learners and crashes may be 0, so each is counted as one more than it is. */
 function ofTotal(sum: number): Size[] {
-  return upTo(sum).flatMap((acceptors) =>
-    upTo(sum - acceptors).flatMap((proposers) =>
-      [0, ...upTo(sum)].flatMap((learners) =>
-        [0, ...upTo(sum)].flatMap((crashes) =>
-          sums(sum - acceptors - proposers - learners - crashes, proposers).map((ballots) => ({
-            acceptors,
-            proposers,
-            learners,
-            crashes,
-            ballots,
-          })),
-        ),
-      ),
+  return upTo(sum).flatMap((proposers) =>
+    sums(sum - proposers + 2, proposers + 3).map(
+      ([acceptors = 1, learners = 1, crashes = 1, ...ballots]) => ({
+        acceptors,
+        proposers,
+        learners: learners - 1,
+        crashes: crashes - 1,
+        ballots,
+      }),
     ),
   );
 }

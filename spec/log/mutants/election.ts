@@ -3,7 +3,7 @@ import type { LogMessage } from '../message.ts';
 import { logRoles } from '../multi-paxos.ts';
 import { acceptRequests } from '../requests.ts';
 import { snapshotOf } from '../snapshots.ts';
-import type { LeaderRule, LeaderState, ReplicaRule, ReplicaState } from '../states.ts';
+import type { LeaderRule, ReplicaRule, ReplicaState } from '../states.ts';
 import { type LogMutant, withLeader, withReplica } from './mutant.ts';
 
 const leads: LeaderRule = (context, state, event) =>
@@ -24,7 +24,7 @@ const keepingProposals = (name: string) =>
   });
 
 /** Sends again whatever it has proposed and does not know to be chosen, in the ballot that it has now. */
-const resendsAll: LeaderRule = (context, { ...state }: LeaderState, event) =>
+const resendsAll: LeaderRule = (context, state, event) =>
   event.type === 'resend' && state.phase === 'lead' && state.ballot
     ? { state, send: acceptRequests(context, state, state.ballot, state.proposed) }
     : undefined;

@@ -2,11 +2,13 @@ import type { z } from 'zod';
 import { asMutant, type MutantOf, replacingRules } from '../../mutant.ts';
 import type { Value } from '../../proposal.ts';
 import { includesQuorum } from '../../quorum.ts';
+import type { Effect } from '../../role.ts';
 import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../configuration.ts';
-import type { Slot, SlotProposal } from '../entry.ts';
-import { firstOpen, leads, logPromisesWith } from '../leader.ts';
+import type { Decided, Slot, SlotProposal } from '../entry.ts';
+import { firstOpen, highestReported, leads, logPromisesWith } from '../leader.ts';
+import type { LogMessage } from '../message.ts';
 import { type LogRoles, logRoles, type MultiPaxosSystem, multiPaxos } from '../multi-paxos.ts';
-import type { LeaderRule, LeaderState, ReplicaRule } from '../states.ts';
+import type { LeaderContext, LeaderRule, LeaderState, ReplicaRule, ReplicaState } from '../states.ts';
 
 /** A mutant of Multi-Paxos: the same roles with one rule, or the durable part of a state, replaced. */
 export interface LogMutant extends MutantOf<z.input<typeof MultiPaxosConfiguration>> {
@@ -32,15 +34,43 @@ export function withLearning(roles: LogRoles, change: (rule: ReplicaRule) => Rep
   return withReplica(roles, { learn: changed('learn'), 'learn-decision': changed('learn-decision') });
 }
 
-/** The roles with a new leader that takes something else for what was reported: from the promises of a quorum and the first open slot. */
-export function withReported(
+/** A leader passes a read on to the replicas, confirmed or not. */
+export function handOver(
+  { id, replicas }: LeaderContext,
+  state: LeaderState,
+  read: { client: string; number: number; query: string; index: number },
+): Effect<LeaderState, LogMessage> {
+  return {
+    state: { ...state, reads: { ...state.reads, [read.client]: { number: read.number, waiting: null } } },
+    send: [{ type: 'read-index', from: id, to: replicas, ...read }],
+  };
+}
+
+/** The slot whose value a step of a replica has found out, if there is one. */
+export const newlyDecided = (before: ReplicaState, after: ReplicaState | undefined): Decided | undefined =>
+  after?.decided.find(({ slot }) => !before.decided.some((known) => known.slot === slot));
+
+/** Whether the promises of these acceptors end phase 1. */
+export type Suffice = (promised: string[], context: LeaderContext, state: LeaderState) => boolean;
+
+/** What phase 2a does, in parts that a mutant may replace one at a time. */
+interface Phase2a {
+  readonly suffice?: Suffice;
+  /** What is to be proposed again, from the first open slot on. */
+  readonly reported?: (promises: LeaderState['promises'], first: Slot) => SlotProposal[];
+}
+
+const isQuorum: Suffice = (promised, { quorums }) => includesQuorum(quorums.phase1, promised);
+
+/** The roles with a part of phase 2a replaced. */
+export function withPhase2a(
   roles: LogRoles,
-  reported: (promises: LeaderState['promises'], first: Slot) => SlotProposal[],
+  { suffice = isQuorum, reported = highestReported }: Phase2a,
 ): LogRoles {
   return withLeader(roles, {
     '2a': (context, state, event) => {
       const promises = logPromisesWith(state, event);
-      if (!promises || !includesQuorum(context.quorums.phase1, Object.keys(promises))) return undefined;
+      if (!promises || !suffice(Object.keys(promises), context, state)) return undefined;
       const first = firstOpen(promises, state.next);
       return leads(context, state, first, reported(promises, first));
     },

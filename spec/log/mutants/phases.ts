@@ -1,5 +1,5 @@
 import { compareBallots } from '../../ballot.ts';
-import { rewriting, withDurable } from '../../mutant.ts';
+import { forgetting, rewriting } from '../../mutant.ts';
 import { acceptedWith } from '../acceptor.ts';
 import { bySlot, type Decided, type Slot, type SlotProposal } from '../entry.ts';
 import { journal } from '../journal.ts';
@@ -7,32 +7,23 @@ import { highestReported, nextLeaderRound } from '../leader.ts';
 import { type LogRoles, logRoles } from '../multi-paxos.ts';
 import { logVotesWith } from '../replica.ts';
 import { decide, decodeCommand, type Replicated } from '../state-machine.ts';
-import {
-  type LeaderRule,
-  LeaderState,
-  type LogAcceptorRule,
-  LogAcceptorState,
-  type ReplicaRule,
-  ReplicaState,
-  type Reported,
-} from '../states.ts';
+import type { LeaderRule, LeaderState, LogAcceptorRule, ReplicaRule, Reported } from '../states.ts';
 import {
   type LogMutant,
+  newlyDecided,
   withAcceptor,
   withHoles,
   withLeader,
   withLearning,
+  withPhase2a,
   withReplica,
-  withReported,
 } from './mutant.ts';
 
 /** The roles with another way to make something of a decided command. */
 function withDecide(roles: LogRoles, make: (state: Replicated, entry: Decided) => Replicated): LogRoles {
   return withLearning(roles, (rule) => (context, state, event) => {
     const effect = rule(context, state, event);
-    const entry = effect?.state.decided.find(
-      ({ slot }) => !state.decided.some((known) => known.slot === slot),
-    );
+    const entry = newlyDecided(state, effect?.state);
     if (!effect || !entry) return effect;
     const { votes: _votes, ...before } = state;
     return { ...effect, state: { votes: effect.state.votes, ...make(before, entry) } };
@@ -85,15 +76,18 @@ const believesOne: ReplicaRule = (context, state, event) => {
   return logRoles.replica.rules['learn']?.({ ...context, quorums: everyAcceptorAlone }, state, event);
 };
 
+const firstSlotOnly: typeof highestReported = (promises, first) =>
+  highestReported(promises, first).filter(({ slot }) => slot === first);
+
 /** The reports of the acceptor whose log ends with the highest ballot, and, of several, whose log is the longest. */
-function lastLog(promises: LeaderState['promises']): LeaderState['promises'] {
+function lastLog(promises: LeaderState['promises'], first: Slot): SlotProposal[] {
   const end = ({ accepted }: Reported) => accepted.at(-1);
   const logs = Object.entries(promises).sort(
     ([, a], [, b]) =>
       compareBallots(end(b)?.ballot ?? null, end(a)?.ballot ?? null) ||
       (end(b)?.slot ?? 0) - (end(a)?.slot ?? 0),
   );
-  return Object.fromEntries(logs.slice(0, 1));
+  return highestReported(Object.fromEntries(logs.slice(0, 1)), first);
 }
 
 /** In each slot from the first open one on, the lowest-numbered proposal of those reported. */
@@ -119,10 +113,7 @@ export const phases: readonly LogMutant[] = [
     name: 'phase-1-for-one-slot',
     breaks: 'A new leader asks about the first slot only, and takes all slots after it for free.',
     who: 'Implementations that run phase 1 for the instances they know to be open, and not for all after them.',
-    roles: (roles) =>
-      withReported(roles, (promises, first) =>
-        highestReported(promises, first).filter(({ slot }) => slot === first),
-      ),
+    roles: (roles) => withPhase2a(roles, { reported: firstSlotOnly }),
     smallest: twoLeaders,
   },
   {
@@ -145,14 +136,14 @@ export const phases: readonly LogMutant[] = [
     breaks:
       'A new leader takes the whole log of the acceptor whose log ends with the highest ballot, instead of choosing slot by slot.',
     who: 'Those who have Raft in mind, where logs have no holes and the most recent one can be copied.',
-    roles: (roles) => withReported(roles, (promises, first) => highestReported(lastLog(promises), first)),
+    roles: (roles) => withPhase2a(roles, { reported: lastLog }),
     smallest: { acceptors: 3, leaders: 2 },
   },
   {
     name: 'lowest-reported-in-each-slot',
     breaks: 'A new leader takes, in each slot, the lowest-numbered proposal that is reported to it.',
     who: 'Implementations that sort what is reported and take the first, or compare ballots the wrong way round.',
-    roles: (roles) => withReported(roles, lowestReported),
+    roles: (roles) => withPhase2a(roles, { reported: lowestReported }),
     // An acceptor without a vote, whose report is an old one: three ballots of three acceptors show it as well, in more states.
     smallest: {
       ...twoLeaders,
@@ -182,8 +173,7 @@ export const phases: readonly LogMutant[] = [
     name: 'log-promise-not-durable',
     breaks: 'An acceptor that restarts has forgotten its promise; it remembers only what it accepted.',
     who: 'Implementations that save the log and keep the other protocol state in memory.',
-    roles: (roles) =>
-      withDurable(roles, 'acceptor', LogAcceptorState.pick({ accepted: true, truncated: true })),
+    roles: (roles) => forgetting(roles, 'acceptor', 'promised'),
     smallest: { ...twoLeaders, slots: 1, crashes: 1 },
   },
   {
@@ -191,7 +181,7 @@ export const phases: readonly LogMutant[] = [
     breaks:
       'A leader that restarts has forgotten its ballot, leads in it again by the old promises, and begins again with the same slot.',
     who: 'Implementations that count ballots in memory.',
-    roles: (roles) => withDurable(roles, 'leader', LeaderState.pick({})),
+    roles: (roles) => forgetting(roles, 'leader', 'ballot'),
     smallest: { acceptors: 1, leaders: 1, slots: 1, requests: 'any', crashes: 1 },
   },
   {
@@ -220,24 +210,14 @@ export const phases: readonly LogMutant[] = [
     breaks:
       "A replica that restarts has the user's state as it was, and has forgotten which commands are in it.",
     who: 'Implementations whose table of sessions is a cache, or is missing from the snapshot.',
-    roles: (roles) =>
-      withDurable(
-        roles,
-        'replica',
-        ReplicaState.pick({ decided: true, applied: true, truncated: true, machine: true }),
-      ),
+    roles: (roles) => forgetting(roles, 'replica', 'sessions'),
     smallest: { ...oneOfEach, commands: 1, crashes: 1 },
   },
   {
     name: 'machine-not-durable',
     breaks: "A replica that restarts knows how far it has applied the log, and has lost the user's state.",
     who: "Implementations that save the log and its index in one place and the user's state in another.",
-    roles: (roles) =>
-      withDurable(
-        roles,
-        'replica',
-        ReplicaState.pick({ decided: true, applied: true, truncated: true, sessions: true }),
-      ),
+    roles: (roles) => forgetting(roles, 'replica', 'machine'),
     smallest: { ...oneOfEach, slots: 1, crashes: 1 },
   },
 ];

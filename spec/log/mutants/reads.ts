@@ -1,22 +1,25 @@
 import { z } from 'zod';
 import { compareBallots } from '../../ballot.ts';
-import { misreading, overwriting, rewriting } from '../../mutant.ts';
+import { assuming, misreading, overwriting, rewriting } from '../../mutant.ts';
+import type { QuorumSystem } from '../../quorum.ts';
 import { includesQuorum, meetsEvery } from '../../quorum.ts';
 import { journal } from '../journal.ts';
 import type { LogMessage } from '../message.ts';
 import { logRoles } from '../multi-paxos.ts';
-import { answer, confirmedRead, withConfirmation } from '../reads.ts';
+import { answer, confirm, confirmedRead, withConfirmation } from '../reads.ts';
 import { membersFrom } from '../reconfiguration.ts';
+import type { Command } from '../state-machine.ts';
 import { decodeCommand } from '../state-machine.ts';
+import { type LeaderEvent, type LeaderRule, LeaderState, type ReplicaRule } from '../states.ts';
 import {
-  type LeaderEvent,
-  type LeaderRule,
-  LeaderState,
-  type LogAcceptorRule,
-  type ReplicaRule,
-  type Waiting,
-} from '../states.ts';
-import { type LogMutant, withAcceptor, withLeader, withLearning, withReplica } from './mutant.ts';
+  handOver,
+  type LogMutant,
+  newlyDecided,
+  withAcceptor,
+  withLeader,
+  withLearning,
+  withReplica,
+} from './mutant.ts';
 
 const rightRead = logRoles.leader.rules['read'] as LeaderRule;
 const right2a = logRoles.leader.rules['2a'] as LeaderRule;
@@ -26,34 +29,29 @@ const unconfirmed: LeaderRule = (context, state, event) => {
   const effect = rightRead(context, state, event);
   if (!effect || event.type !== 'receive' || event.message.type !== 'read') return effect;
   const { from: client, number, query } = event.message;
-  const reads = { ...effect.state.reads, [client]: { number, waiting: null } };
-  const handed = { type: 'read-index', from: context.id, to: context.replicas } as const;
-  return {
-    state: { ...effect.state, reads },
-    send: [{ ...handed, client, number, query, index: state.next - 1 }],
-  };
+  return handOver(context, effect.state, { client, number, query, index: state.next - 1 });
 };
 
-/** Hands a read over when these acceptors have confirmed it, in the sense of `enough`. */
+/** Whether the acceptors that have confirmed a read are enough, given the quorums of each set of acceptors from its slot on. */
+type Enough = (confirmed: readonly string[], quorums: readonly QuorumSystem[]) => boolean;
+
+/** Hands a read over when enough acceptors have confirmed it. */
 const handsOver =
-  (
-    confirmed: (state: LeaderState, event: LeaderEvent) => ReturnType<typeof confirmedRead>,
-    enough: (
-      context: Parameters<LeaderRule>[0],
-      waiting: z.infer<typeof Waiting>,
-      state: LeaderState,
-    ) => boolean,
-  ): LeaderRule =>
+  (confirmation: typeof confirmedRead, enough: Enough): LeaderRule =>
   (context, state, event) => {
-    const read = confirmed(state, event);
-    if (!read || !enough(context, read.waiting, state)) return undefined;
+    const read = confirmation(state, event);
+    if (!read) return undefined;
     const { client, number, waiting } = read;
-    const handed = { type: 'read-index', from: context.id, to: context.replicas } as const;
-    return {
-      state: { ...state, reads: { ...state.reads, [client]: { number, waiting: null } } },
-      send: [{ ...handed, client, number, query: waiting.query, index: waiting.index }],
-    };
+    const { query, index, confirmed } = waiting;
+    const quorums = membersFrom(context, state.changes, index + 1).map((members) => members.quorums);
+    return enough(confirmed, quorums)
+      ? handOver(context, state, { client, number, query, index })
+      : undefined;
   };
+
+const byPhase1Quorum: Enough = (confirmed, all) =>
+  all.every(({ phase1 }) => includesQuorum(phase1, confirmed));
+const byOneSet: Enough = (confirmed, all) => all.some(({ phase1 }) => meetsEvery(phase1, confirmed));
 
 /** Takes a confirmation of any read of that client in the present ballot for one of the read that waits. */
 function anyRound(state: LeaderState, event: LeaderEvent): ReturnType<typeof confirmedRead> {
@@ -84,11 +82,7 @@ const readAt =
 const RememberingLeader = LeaderState.extend({ adopted: z.int().min(0) });
 const adoptedBy = (state: LeaderState) => RememberingLeader.parse(state).adopted;
 
-const confirmsAlways: LogAcceptorRule = ({ id }, state, { message }) => {
-  if (message.type !== 'confirm') return undefined;
-  const { from, ballot, client, number } = message;
-  return { state, send: [{ type: 'confirmed', from: id, to: [from], ballot, client, number }] };
-};
+const confirmsAlways = assuming(confirm, () => ({ promised: null }));
 
 const answersAtOnce = misreading(answer(journal), 'read-index', () => ({ index: 0 }));
 
@@ -98,25 +92,20 @@ const repliesWithCurrentState = (rule: ReplicaRule) =>
     message.type === 'reply' ? { ...message, reply: String(machine) } : message,
   );
 
+function replyOf(from: string, { client, number }: Command, reply: string): LogMessage {
+  return { type: 'reply', from, to: [client], number, reply };
+}
+
 /** Answers a command as soon as it is known to be chosen, without waiting for the slots before it. */
 const repliesBeforeApplying =
   (rule: ReplicaRule): ReplicaRule =>
   (context, state, event) => {
     const effect = rule(context, state, event);
-    const found = effect?.state.decided.find(
-      ({ slot }) => !state.decided.some((known) => known.slot === slot),
-    );
+    const found = newlyDecided(state, effect?.state);
     const command = found && decodeCommand(found.value);
     if (!effect || !command || effect.state.applied >= found.slot) return effect;
     const { reply } = journal.apply(String(effect.state.machine), command.operation);
-    const early = {
-      type: 'reply',
-      from: context.id,
-      to: [command.client],
-      number: command.number,
-      reply,
-    } as const;
-    return { ...effect, send: [...effect.send, early] };
+    return { ...effect, send: [...effect.send, replyOf(context.id, command, reply)] };
   };
 
 /** Answers a command that comes again after a newer one of its client with the reply to that one. */
@@ -129,8 +118,7 @@ const repliesToOvertaken =
       const last = command && state.sessions[command.client];
       if (slot <= state.applied || slot > effect.state.applied || !last || last.number <= command.number)
         return [];
-      const { client, number } = command;
-      return [{ type: 'reply', from: context.id, to: [client], number, reply: last.reply }];
+      return [replyOf(context.id, command, last.reply)];
     });
     return effect && { ...effect, send: [...effect.send, ...(overtaken ?? [])] };
   };
@@ -161,14 +149,7 @@ export const reads: readonly LogMutant[] = [
     who: 'Those who move from majorities, where it is the same, to flexible quorums.',
     harmless:
       'What was chosen in a higher ballot was accepted by a phase 2 quorum, each of which has promised that ballot by accepting in it; and a phase 1 quorum meets that.',
-    roles: (roles) =>
-      withLeader(roles, {
-        'read-index': handsOver(confirmedRead, (context, { index, confirmed }, { changes }) =>
-          membersFrom(context, changes, index + 1).every(({ quorums }) =>
-            includesQuorum(quorums.phase1, confirmed),
-          ),
-        ),
-      }),
+    roles: (roles) => withLeader(roles, { 'read-index': handsOver(confirmedRead, byPhase1Quorum) }),
     smallest: {
       ...small,
       replicas: 1,
@@ -181,14 +162,7 @@ export const reads: readonly LogMutant[] = [
     breaks:
       'While the acceptors change, a leader takes the confirmation of the old ones, or of the new ones, for enough.',
     who: 'Implementations in which a read asks the members of the moment.',
-    roles: (roles) =>
-      withLeader(roles, {
-        'read-index': handsOver(confirmedRead, (context, { index, confirmed }, { changes }) =>
-          membersFrom(context, changes, index + 1).some(({ quorums }) =>
-            meetsEvery(quorums.phase1, confirmed),
-          ),
-        ),
-      }),
+    roles: (roles) => withLeader(roles, { 'read-index': handsOver(confirmedRead, byOneSet) }),
     smallest: { ...small, slots: 2, window: 1, learning: 'distinguished', reconfigure: 'a2' },
   },
   {

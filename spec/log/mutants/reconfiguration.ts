@@ -1,13 +1,12 @@
-import { mapRules, withDurable } from '../../mutant.ts';
+import { mapRules } from '../../mutant.ts';
 import { includesQuorum } from '../../quorum.ts';
 import type { Rule } from '../../role.ts';
 import { journal } from '../journal.ts';
-import { firstOpen, highestReported, leads, logPromisesWith } from '../leader.ts';
 import { type LogRoles, logRoles } from '../multi-paxos.ts';
 import { askedFrom } from '../requests.ts';
 import { install } from '../snapshots.ts';
 import { type LeaderRule, LeaderState, type ReplicaRule } from '../states.ts';
-import { type LogMutant, withLeader, withReplica } from './mutant.ts';
+import { type LogMutant, type Suffice, withLeader, withPhase2a, withReplica } from './mutant.ts';
 
 /** A change is in force in the next slot, for leaders and replicas alike. */
 function atOnce(roles: LogRoles): LogRoles {
@@ -20,13 +19,8 @@ function atOnce(roles: LogRoles): LogRoles {
 }
 
 /** Leads when the acceptors of the last slots of its window have promised. */
-const asksNewest: LeaderRule = (context, state, event) => {
-  const promises = logPromisesWith(state, event);
-  const newest = askedFrom(context, state, state.next).at(-1);
-  if (!promises || !newest || !includesQuorum(newest.quorums.phase1, Object.keys(promises))) return undefined;
-  const first = firstOpen(promises, state.next);
-  return leads(context, state, first, highestReported(promises, first));
-};
+const ofNewest: Suffice = (promised, context, state) =>
+  includesQuorum(askedFrom(context, state, state.next).at(-1)?.quorums.phase1 ?? [], promised);
 
 /** Leads in whatever slots come, by the promises that it has. */
 const leadsOn: LeaderRule = (context, state, event) => {
@@ -35,16 +29,10 @@ const leadsOn: LeaderRule = (context, state, event) => {
 };
 
 /** Leads when the number of promises is a majority of each set, whoever they are from. */
-const countsPromises: LeaderRule = (context, state, event) => {
-  const promises = logPromisesWith(state, event);
-  if (!promises) return undefined;
-  const many = Object.keys(promises).length;
-  const enough = askedFrom(context, state, state.next).every(({ quorums }) =>
-    quorums.phase1.some(({ length }) => length <= many),
+const byNumber: Suffice = (promised, context, state) =>
+  askedFrom(context, state, state.next).every(({ quorums }) =>
+    quorums.phase1.some(({ length }) => length <= promised.length),
   );
-  const first = firstOpen(promises, state.next);
-  return enough ? leads(context, state, first, highestReported(promises, first)) : undefined;
-};
 
 /** Counts votes in a slot whose acceptors it does not know yet as if they were those of the beginning. */
 const countsTooEarly: ReplicaRule = (context, state, event) => {
@@ -53,6 +41,8 @@ const countsTooEarly: ReplicaRule = (context, state, event) => {
   const believed = isKnown ? context : { ...context, changesAfter: undefined };
   return logRoles.replica.rules['learn']?.(believed, state, event);
 };
+
+const withoutChanges = LeaderState.pick({ ballot: true, chosenUpTo: true });
 
 /** As nodes are connected: every replica is informed of votes. */
 const asNodes = {
@@ -99,7 +89,7 @@ export const reconfiguration: readonly LogMutant[] = [
     breaks:
       'A new leader needs the promises of the acceptors of the last slots of its window only, and proposes in all of it.',
     who: 'Implementations that replace the list of members when they learn of the change, while slots of the old ones are open.',
-    roles: (roles) => withLeader(roles, { '2a': asksNewest }),
+    roles: (roles) => withPhase2a(roles, { suffice: ofNewest }),
     smallest: { ...one, reconfigure: 'a2' },
   },
   {
@@ -114,7 +104,7 @@ export const reconfiguration: readonly LogMutant[] = [
     breaks:
       'A new leader counts promises, and does not look who has promised: one who was removed stands for one who has come.',
     who: 'Implementations that keep the number of members, and a counter for each ballot.',
-    roles: (roles) => withLeader(roles, { '2a': countsPromises }),
+    roles: (roles) => withPhase2a(roles, { suffice: byNumber }),
     smallest: { ...one, reconfigure: 'a2' },
   },
   {
@@ -149,7 +139,7 @@ export const reconfiguration: readonly LogMutant[] = [
     breaks:
       'A leader that restarts knows up to which slot all is chosen, and has forgotten that a change of the acceptors was there.',
     who: 'Implementations that save one of two fields that belong together.',
-    roles: (roles) => withDurable(roles, 'leader', LeaderState.pick({ ballot: true, chosenUpTo: true })),
+    roles: (roles) => ({ ...roles, leader: { ...roles.leader, durable: withoutChanges } }),
     smallest: { ...one, slots: 2, window: 1, reconfigure: 'a2', ballots: [2, 1], crashes: 1 },
   },
 ];

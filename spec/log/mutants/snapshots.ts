@@ -1,46 +1,41 @@
-import { assuming, misreading, overwriting, withDurable } from '../../mutant.ts';
+import { assuming, forgetting, misreading, overwriting } from '../../mutant.ts';
 import { logRoles } from '../multi-paxos.ts';
-import { type LeaderRule, type LogAcceptorRule, LogAcceptorState, type ReplicaRule } from '../states.ts';
+import type { LeaderRule, ReplicaRule } from '../states.ts';
 import { type LogMutant, withAcceptor, withLeader, withReplica } from './mutant.ts';
 
-const right1b = logRoles.acceptor.rules['1b'] as LogAcceptorRule;
-const right2b = logRoles.acceptor.rules['2b'] as LogAcceptorRule;
-const right2a = logRoles.leader.rules['2a'] as LeaderRule;
-const rightForget = logRoles.acceptor.rules['forget'] as LogAcceptorRule;
-const rightTruncate = logRoles.replica.rules['truncate'] as ReplicaRule;
-const rightInstall = logRoles.replica.rules['install'] as ReplicaRule;
+const { acceptor, leader, replica } = logRoles;
 
 /** "Nothing accepted" in slots of which it has forgotten what was. */
-const silent1b = assuming(right1b, () => ({ truncated: 0 }));
+const silent1b = assuming(acceptor.rules['1b'], () => ({ truncated: 0 }));
 
-const acceptsAnywhere = assuming(right2b, () => ({ truncated: 0 }));
+const acceptsAnywhere = assuming(acceptor.rules['2b'], () => ({ truncated: 0 }));
 
-const forgetsEverything = overwriting(rightForget, () => ({ promised: null }));
+const forgetsEverything = overwriting(acceptor.rules['forget'], () => ({ promised: null }));
 
 /** Takes the reports as they would be if nothing were truncated. */
 const fillsTruncated: LeaderRule = (context, state, event) => {
-  if (event.type !== 'receive' || event.message.type !== 'promise') return undefined;
   const promises = Object.fromEntries(
     Object.entries(state.promises).map(([id, report]) => [id, { ...report, truncated: 0 }]),
   );
-  return right2a(context, { ...state, promises }, { ...event, message: { ...event.message, truncated: 0 } });
+  const phase2a = misreading(leader.rules['2a'], 'promise', () => ({ truncated: 0 }));
+  return phase2a(context, { ...state, promises }, event);
 };
 
 /** Truncates at the last slot that it knows of, whatever is missing before it. */
 const truncatesWhatItKnows: ReplicaRule = (context, state, event) => {
   const last = Math.max(state.applied, ...state.decided.map(({ slot }) => slot));
-  return rightTruncate(context, last === 0 ? state : { ...state, applied: last }, event);
+  return replica.rules['truncate']?.(context, last === 0 ? state : { ...state, applied: last }, event);
 };
 
-const truncatesOneMore = overwriting(rightTruncate, (_, { truncated }) => ({ truncated: truncated + 1 }));
+const truncatesOneMore = overwriting(replica.rules['truncate'], (_, { truncated }) => ({
+  truncated: truncated + 1,
+}));
 
-const installsWithoutSessions = misreading(rightInstall, 'snapshot', () => ({ sessions: {} }));
+const installsWithoutSessions = misreading(replica.rules['install'], 'snapshot', () => ({ sessions: {} }));
 
 /** Goes back to an older snapshot. What it has forgotten meanwhile it does not get back. */
-const installsOlder: ReplicaRule = (context, state, event) => {
-  if (event.type !== 'receive' || event.message.type !== 'snapshot') return undefined;
-  return rightInstall(context, { ...state, applied: 0 }, event);
-};
+const installsOlder: ReplicaRule = (context, state, event) =>
+  replica.rules['install']?.(context, { ...state, applied: 0 }, event);
 
 /** Every phase 1 quorum is all acceptors, so that one of them decides, and one that has forgotten is one that is asked. */
 const oneDecides = {
@@ -92,8 +87,7 @@ export const snapshots: readonly LogMutant[] = [
     name: 'truncation-not-durable',
     breaks: 'An acceptor that restarts has forgotten that it has truncated its log.',
     who: 'Implementations that delete a file of the log, and keep where it began in memory.',
-    roles: (roles) =>
-      withDurable(roles, 'acceptor', LogAcceptorState.pick({ promised: true, accepted: true })),
+    roles: (roles) => forgetting(roles, 'acceptor', 'truncated'),
     smallest: { ...oneAcceptor, crashes: 1 },
   },
   {

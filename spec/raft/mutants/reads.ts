@@ -1,4 +1,4 @@
-import { mapRules } from '../../mutant.ts';
+import { mapRules, misreading } from '../../mutant.ts';
 import { confirmRead, query } from '../extensions/reads.ts';
 import { Term } from '../log.ts';
 import { server } from '../server.ts';
@@ -19,10 +19,7 @@ const doesNotWait: ServerRule = ({ id, others }, state, event) => {
   };
 };
 
-const countsOldPongs: ServerRule = (context, state, event) =>
-  event.type === 'receive' && event.message.type === 'pong' && state.read
-    ? confirmRead(context, state, { ...event, message: { ...event.message, query: state.read.query } })
-    : undefined;
+const countsOldPongs = misreading(confirmRead, 'pong', (_, { read }) => (read ? { query: read.query } : {}));
 
 /** A server that writes its term to disk in each rule that changes it, except in one. */
 function notSavingTermIn(forgetful: string): ServerRole {

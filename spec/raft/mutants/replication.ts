@@ -1,4 +1,4 @@
-import { misreading } from '../../mutant.ts';
+import { misreading, rewriting } from '../../mutant.ts';
 import { termAt } from '../log.ts';
 import type { Append } from '../message.ts';
 import { answerTo, append, catchUp, commit, replicated } from '../replication.ts';
@@ -19,23 +19,34 @@ const acceptsOld: ServerRule = (context, state, event) => {
   return effect && { ...effect, state: { ...effect.state, term: Math.max(state.term, event.message.term) } };
 };
 
-/** The rule of a follower that does something else where it confirms entries. */
+/** The rule of a follower that changes its new state where it confirms entries, up to `index`. */
 const confirming =
-  (change: (effect: Confirmed, message: Append) => Confirmed): ServerRule =>
+  (change: (after: ServerState, index: number, request: Append) => Partial<ServerState>): ServerRule =>
   (context, state, event) => {
     const effect = append(context, state, event);
     const [answer] = effect?.send ?? [];
     if (event.type !== 'receive' || event.message.type !== 'append') return undefined;
     if (!effect || answer?.type !== 'appended' || !answer.success) return effect;
-    const { state: after, index } = change({ state: effect.state, index: answer.index }, event.message);
-    return { state: after, send: [{ ...answer, index }] };
+    return { ...effect, state: { ...effect.state, ...change(effect.state, answer.index, event.message) } };
   };
 
-interface Confirmed {
-  readonly state: ServerState;
-  /** Up to which the log is confirmed. */
-  readonly index: number;
-}
+const truncatesAfter = confirming(({ log }, index) => ({ log: log.slice(0, index) }));
+
+const commitsBeyond = confirming(({ log, commit }, _, request) => ({
+  commit: Math.max(commit, Math.min(request.commit, log.length)),
+}));
+
+const copiesCommit = confirming((_, index, request) => ({ commit: Math.min(request.commit, index) }));
+
+const confirmsLength = rewriting(append, (message, { log }) =>
+  message.type === 'appended' && message.success ? { ...message, index: log.length } : message,
+);
+
+/** Takes the entry before those of a request for a match, in some requests. */
+const notComparing = (isSkipped: (request: Append) => boolean) =>
+  misreading(append, 'append', (request, { log }) =>
+    isSkipped(request) ? { prevTerm: termAt(log, request.prevIndex) } : {},
+  );
 
 /** Commits whatever a majority has. */
 const countsAnyTerm: ServerRule = (context, state, event) => {
@@ -44,10 +55,7 @@ const countsAnyTerm: ServerRule = (context, state, event) => {
 };
 
 /** Takes any confirmation for one of its current term. */
-const countsOldAnswers: ServerRule = (context, state, event) =>
-  event.type === 'receive' && event.message.type === 'appended' && event.message.success
-    ? commit(context, state, { ...event, message: { ...event.message, term: state.term } })
-    : undefined;
+const countsOldAnswers = misreading(onSuccess(commit), 'appended', (_, { term }) => ({ term }));
 
 /** Mistakes with entries: what a follower accepts, what it answers, and what is committed. */
 export const replication: readonly RaftMutant[] = [
@@ -63,11 +71,7 @@ export const replication: readonly RaftMutant[] = [
     breaks: 'A follower accepts entries without looking at the one before them.',
     who: 'akka-raft (#32).',
     source: 'https://github.com/ktoso/akka-raft/issues/32',
-    server: withRules({
-      append: misreading(append, 'append', (message, { log }) => ({
-        prevTerm: termAt(log, message.prevIndex),
-      })),
-    }),
+    server: withRules({ append: notComparing(() => true) }),
     smallest: { campaigns: [1, 1, 0], entries: 2 },
   },
   {
@@ -75,11 +79,7 @@ export const replication: readonly RaftMutant[] = [
     breaks: 'A follower confirms a heartbeat without comparing logs.',
     who: 'C5 (#43): a request without entries was answered before it was checked.',
     source: 'https://github.com/cloud-software-foundation/c5/issues/43',
-    server: withRules({
-      append: misreading(append, 'append', ({ prevIndex, prevTerm, entries }, { log }) => ({
-        prevTerm: entries.length === 0 ? termAt(log, prevIndex) : prevTerm,
-      })),
-    }),
+    server: withRules({ append: notComparing(({ entries }) => entries.length === 0) }),
     smallest: { campaigns: [2, 2, 0] },
   },
   {
@@ -87,12 +87,7 @@ export const replication: readonly RaftMutant[] = [
     breaks: 'A follower cuts off its log after the entries of each request, also of one that comes late.',
     who: 'akka-raft (#66), where a fuzz test found it.',
     source: 'https://github.com/ktoso/akka-raft/issues/66',
-    server: withRules({
-      append: confirming(({ state, index }) => ({
-        state: { ...state, log: state.log.slice(0, index) },
-        index,
-      })),
-    }),
+    server: withRules({ append: truncatesAfter }),
     smallest: { campaigns: [1, 1, 0], entries: 2 },
     hears: { s2: ['request-vote 1', 'append 1'], s3: ['request-vote 2', 'append 2'] },
     large: [{ campaigns: [1, 1, 0], entries: 2 }],
@@ -102,7 +97,7 @@ export const replication: readonly RaftMutant[] = [
     breaks: 'A follower confirms its whole log, and not only what the request has shown to match.',
     who: 'CCF (#6016), Apache Ratis (RATIS-2605).',
     source: 'https://github.com/microsoft/CCF/pull/6016',
-    server: withRules({ append: confirming(({ state }) => ({ state, index: state.log.length })) }),
+    server: withRules({ append: confirmsLength }),
     smallest: { campaigns: [2, 1, 0], entries: 2 },
     hears: {
       s1: ['append 2'],
@@ -117,21 +112,14 @@ export const replication: readonly RaftMutant[] = [
       'A follower applies its log up to the commit index of the leader, and not only what the request has shown to match.',
     who: 'Copycat (#265), ScyllaDB (#9965).',
     source: 'https://github.com/scylladb/scylladb/issues/9965',
-    server: withRules({
-      append: confirming(({ state, index }, { commit }) => ({
-        state: { ...state, commit: Math.max(state.commit, Math.min(commit, state.log.length)) },
-        index,
-      })),
-    }),
+    server: withRules({ append: commitsBeyond }),
     smallest: { campaigns: [1, 1, 0], entries: 2 },
   },
   {
     name: 'applied-when-received',
     breaks: 'A follower applies entries as soon as it has them.',
     who: 'Implementations that apply what they append, since nearly all of it is committed in the end.',
-    server: withRules({
-      append: confirming(({ state, index }) => ({ state: { ...state, commit: index }, index })),
-    }),
+    server: withRules({ append: confirming((_, index) => ({ commit: index })) }),
     smallest: { servers: 5, campaigns: [1, 1, 0, 0, 0] },
   },
   {
@@ -139,12 +127,7 @@ export const replication: readonly RaftMutant[] = [
     breaks: 'A follower takes over the commit index of a leader that knows less than it does.',
     who: "The TLA+ specification of the paper's first author (raft.tla #22), where nothing is applied.",
     source: 'https://github.com/ongardie/raft.tla/pull/22',
-    server: withRules({
-      append: confirming(({ state, index }, { commit }) => ({
-        state: { ...state, commit: Math.min(commit, index) },
-        index,
-      })),
-    }),
+    server: withRules({ append: copiesCommit }),
     smallest: { campaigns: [1, 1, 0] },
   },
   {

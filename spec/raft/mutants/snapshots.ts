@@ -1,4 +1,4 @@
-import { assuming } from '../../mutant.ts';
+import { assuming, overwriting } from '../../mutant.ts';
 import { vote } from '../election.ts';
 import { installSnapshot } from '../extensions/snapshots.ts';
 import type { ServerRule } from '../states.ts';
@@ -9,11 +9,9 @@ const compactsAll: ServerRule = (_context, state, event) =>
     ? { state: { ...state, snapshot: state.log.length }, send: [] }
     : undefined;
 
-const retainsNothing: ServerRule = (context, state, event) => {
-  const effect = installSnapshot(context, state, event);
-  if (!effect || effect.state.commit === state.commit) return effect;
-  return { ...effect, state: { ...effect.state, log: effect.state.log.slice(0, effect.state.commit) } };
-};
+const retainsNothing = overwriting(installSnapshot, (before, { commit, log }) =>
+  commit === before.commit ? {} : { log: log.slice(0, commit) },
+);
 
 const comparesRemainder = assuming(vote, ({ snapshot, log }) => ({
   log: snapshot === log.length ? [] : log,

@@ -1,7 +1,8 @@
 /** Mistakes in the roles of a node, or in the code around them: a simulation must notice each. */
 
-import type { LogMessage } from '../../../spec/log/message.ts';
+import { handOver } from '../../../spec/log/mutants/mutant.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
+import { replies } from '../../../spec/log/snapshots.ts';
 import { applied } from '../../../spec/log/state-machine.ts';
 import type { LeaderRule, ReplicaRule } from '../../../spec/log/states.ts';
 import { mapRules, replacingRules } from '../../../spec/mutant.ts';
@@ -39,11 +40,8 @@ const readsAtOnce: LeaderRule = (context, state, event) => {
   if (!effect || event.type !== 'receive' || event.message.type !== 'read') return effect;
   const { from: client, number, query } = event.message;
   const index = effect.state.reads[client]?.waiting?.index ?? 0;
-  const handed = { type: 'read-index' as const, from: context.id, to: context.replicas };
-  return {
-    state: { ...effect.state, reads: { ...effect.state.reads, [client]: { number, waiting: null } } },
-    send: [...effect.send, { ...handed, client, number, query, index }],
-  };
+  const { state: after, send } = handOver(context, effect.state, { client, number, query, index });
+  return { state: after, send: [...effect.send, ...send] };
 };
 
 /** A decision beyond a gap is applied at once; the one that fills the gap is not. */
@@ -58,14 +56,7 @@ const overGaps =
     if (!found) return effect;
     const { votes, ...replicated } = effect.state;
     const { state: after, answer } = applied(nodeRoles.machine, replicated, found.value);
-    const reply = answer && {
-      type: 'reply' as const,
-      from: context.id,
-      to: [answer.client],
-      number: answer.number,
-      reply: answer.reply,
-    };
-    const send: LogMessage[] = reply ? [...effect.send, reply] : [...effect.send];
+    const send = [...effect.send, ...replies(context, answer ? [answer] : [])];
     return { state: { votes, ...after, applied: found.slot }, send };
   };
 
