@@ -1,4 +1,22 @@
-import type { Clause, Fact, Predicate } from '../model-check/index.ts';
+import type { Clause, Fact, Local, Predicate } from '../model-check/index.ts';
+
+/** The fact that lists a view of each of some actors, in their order. */
+export function viewsOf<S, M, View>(
+  name: string,
+  actors: readonly string[],
+  view: (local: Local<S, M>, actor: string) => View,
+): Fact<S, M, View[]> {
+  return { name, of: actors, view, combine: (views) => views as View[] };
+}
+
+/** The fact that is a view of one actor, or of an observer. */
+export function viewOf<S, M, View>(
+  name: string,
+  actor: string,
+  view: (local: Local<S, M>) => View,
+): Fact<S, M, View> {
+  return { name, of: [actor], view, combine: ([only]) => only as View };
+}
 
 /** A fact for each value. */
 type FactsOf<S, M, Values extends readonly unknown[]> = {

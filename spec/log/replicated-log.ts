@@ -96,7 +96,8 @@ export function replicatedLog(
   const topology = logTopologyOf(asMultiPaxos(configuration));
   const { crashes, unrepaired } = configuration;
   const deciding = unrepaired ? decider.actors.map(mortal) : decider.actors;
-  const replicas = topology.replicas.map((id) => replicaActor(replica, decider, id));
+  const context = { quorums: decider.quorums, announcesTo: [], replies: false, peers: [], acceptors: [] };
+  const replicas = topology.replicas.map((id): DeciderActor => actorOf(replica, { id, ...context }));
   const mayCrash = unrepaired ? deciding : [...deciding, ...replicas];
   return {
     name: 'replicated-log',
@@ -111,10 +112,6 @@ export function replicatedLog(
     tell: (each) => describe(each, decider),
     show: (value) => (isDown(Object(value)) ? 'down' : showLog(value)),
   };
-}
-
-function replicaActor(role: LogRoles['replica'], { quorums }: Decider, id: string): DeciderActor {
-  return actorOf(role, { id, quorums, announcesTo: [], replies: false, peers: [], acceptors: [] });
 }
 
 /** The claims of Multi-Paxos that are about what replicas make of the log, and not about how it is decided. */
@@ -172,14 +169,17 @@ function claims(topology: LogTopology, { decided, exhausted }: Decider): LogClai
       kind: 'requirement',
       statement:
         'From every reachable state one can be reached in which a value is decided in every slot, unless the last ballot that may be started was lost.',
-      alwaysReachable: {
-        facts: slots.map((slot) => decidedIn(slot)),
-        holds: (...all) => all.every((values) => (values as Value[]).length > 0),
-        ...(exhausted ? { unless: exhausted } : {}),
-      },
+      alwaysReachable: { ...allDecided(topology, decidedIn), ...(exhausted && { unless: exhausted }) },
     },
   ];
 }
+
+/** The states in which a value is decided in every slot. */
+const allDecided = ({ slots }: LogTopology, decided: Decider['decided']) =>
+  predicate(
+    slots.map((slot) => decided(slot)),
+    (...all) => all.every((values) => values.length > 0),
+  );
 
 function coverageGoals(
   { crashes, unrepaired }: ReplicatedLogConfiguration,
@@ -192,10 +192,7 @@ function coverageGoals(
     {
       name: 'all-decided',
       statement: 'a value is decided in every slot',
-      state: {
-        facts: slots.map((slot) => decided(slot)),
-        holds: (...all) => all.every((values) => (values as Value[]).length > 0),
-      },
+      state: allDecided(topology, decided),
     },
     {
       name: 'all-applied',

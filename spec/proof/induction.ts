@@ -7,13 +7,14 @@
 import type { Actor, JointStep, Local, Property, System } from '../../model-check/index.ts';
 import type { AcceptorState } from '../acceptor.ts';
 import { type ActorId, type Ballot, compareBallots } from '../ballot.ts';
-import { clause } from '../clause.ts';
+import { clause, viewOf } from '../clause.ts';
 import type { Topology } from '../configuration.ts';
 import { type AcceptorAt, factsOf, isSameProposal, type RoleState, sent } from '../facts.ts';
 import type { Message, PromiseMessage } from '../message.ts';
 import { propertiesOf } from '../properties.ts';
 import { highest, type Proposal } from '../proposal.ts';
 import type { Start } from '../proposer.ts';
+import { powerSet } from '../quorum.ts';
 import { actorOf, step } from '../role.ts';
 import { showProposal } from '../show.ts';
 import { paxosRoles, type Roles } from '../single-decree.ts';
@@ -165,18 +166,13 @@ function ofEachAcceptor(
   { acceptors }: Topology,
   holds: (state: AcceptorState, votes: readonly Proposal[], promises: readonly PromiseMessage[]) => boolean,
 ): Conjunct {
-  const clauses = acceptors.map((acceptor) => ({
-    facts: [
-      {
-        name,
-        of: [acceptor],
-        view: (local: Local<RoleState, Message>) =>
-          holds(local.state as AcceptorState, sent(local, 'accepted').map(proposal), sent(local, 'promise')),
-        combine: ([isTrue]: readonly unknown[]) => isTrue,
-      },
-    ],
-    check: (isTrue: unknown) => (isTrue ? undefined : `it is not so of ${acceptor}`),
-  }));
+  const holdsOf = (local: Local<RoleState, Message>) =>
+    holds(local.state as AcceptorState, sent(local, 'accepted').map(proposal), sent(local, 'promise'));
+  const clauses = acceptors.map((acceptor) =>
+    clause([viewOf(name, acceptor, holdsOf)], (isTrue) =>
+      isTrue ? undefined : `it is not so of ${acceptor}`,
+    ),
+  );
   return { name, kind: 'lemma', statement, clauses };
 }
 
@@ -195,14 +191,14 @@ export function conceivable(topology: Topology): Record<ActorId, Local<RoleState
 function leaderStates({ acceptors }: Topology, from: ActorId, values: readonly string[]) {
   const message = { from, to: acceptors, ballot: { round: 1, proposer: from } };
   const state = paxosRoles.proposer.initial;
-  return subsets<Message>([
+  return powerSet<Message>([
     { type: 'prepare', ...message },
     ...values.map((value) => ({ type: 'accept' as const, ...message, value })),
   ]).map((sent) => ({ state, sent }));
 }
 
 function acceptorStates(from: ActorId, ballots: readonly Ballot[], proposals: readonly Proposal[]) {
-  const votes = subsets(proposals.map((each) => ({ type: 'accepted' as const, from, to: [], ...each })));
+  const votes = powerSet(proposals.map((each) => ({ type: 'accepted' as const, from, to: [], ...each })));
   const promises = ballots.reduce<Message[][]>(
     (all, ballot) => {
       const promise = { type: 'promise' as const, from, to: [ballot.proposer], ballot };
@@ -218,8 +214,4 @@ function acceptorStates(from: ActorId, ballots: readonly Ballot[], proposals: re
   return states.flatMap((state) =>
     promises.flatMap((some) => votes.map((others) => ({ state, sent: [...some, ...others] }))),
   );
-}
-
-function subsets<T>(items: readonly T[]): T[][] {
-  return items.reduce<T[][]>((all, item) => all.flatMap((some) => [some, [...some, item]]), [[]]);
 }

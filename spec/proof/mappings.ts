@@ -9,6 +9,7 @@ import type { lamportPaxos } from '../abstract/lamport-paxos.ts';
 import type { voting } from '../abstract/voting.ts';
 import type { AcceptorState } from '../acceptor.ts';
 import { type Ballot, compareBallots } from '../ballot.ts';
+import { viewOf } from '../clause.ts';
 import type { Topology } from '../configuration.ts';
 import { type PaxosFact, sent } from '../facts.ts';
 
@@ -18,10 +19,8 @@ type FactOf<T> = T extends System<infer S, infer M, infer _> ? Fact<S, M> : neve
 export function rolesAsLamportPaxos(topology: Topology): PaxosFact[] {
   const number = (ballot: Ballot | null) =>
     topology.ballots.findIndex((each) => compareBallots(each, ballot) === 0);
-  const acceptor = (name: string): PaxosFact => ({
-    name,
-    of: [name],
-    view: (local) => {
+  const acceptor = (name: string): PaxosFact =>
+    viewOf(name, name, (local) => {
       const { promised, accepted } = local.state as AcceptorState;
       const vote = (last: AcceptorState['accepted']) => ({
         maxVBal: number(last?.ballot ?? null),
@@ -43,9 +42,7 @@ export function rolesAsLamportPaxos(topology: Topology): PaxosFact[] {
           ...sent(local, 'accepted').map(({ ballot, value }) => ({ ...message('2b', ballot), value })),
         ],
       };
-    },
-    combine: ([local]) => local,
-  });
+    });
   const leader = (_: Ballot, ballot: number): PaxosFact => ({
     name: `b${ballot}`,
     of: topology.proposers,
@@ -68,17 +65,12 @@ export function rolesAsLamportPaxos(topology: Topology): PaxosFact[] {
 
 /** Lamport's Paxos as voting: a vote is a 2b message. */
 export function lamportPaxosAsVoting(configuration: AbstractConfiguration) {
-  return boundsOf(configuration).acceptors.map(
-    (name): FactOf<ReturnType<typeof lamportPaxos>> => ({
-      name,
-      of: [name],
-      view: ({ state, sent }) => ({
-        state: { maxBal: 'maxBal' in state ? state.maxBal : -1, votes: votesIn(sent) },
-        sent: [],
-      }),
-      combine: ([local]) => local,
-    }),
-  );
+  const voter = (name: string): FactOf<ReturnType<typeof lamportPaxos>> =>
+    viewOf(name, name, ({ state, sent }) => ({
+      state: { maxBal: 'maxBal' in state ? state.maxBal : -1, votes: votesIn(sent) },
+      sent: [],
+    }));
+  return boundsOf(configuration).acceptors.map(voter);
 }
 
 function votesIn(sent: readonly object[]): Vote[] {

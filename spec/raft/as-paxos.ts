@@ -8,9 +8,10 @@ import type { ActorId } from '../ballot.ts';
 import { clause } from '../clause.ts';
 import { includesQuorum, majorities, votesOfQuorum } from '../quorum.ts';
 import { type RaftConfiguration, raftTopologyOf } from './configuration.ts';
-import { type Log, lastOf, showEntry } from './log.ts';
+import { lastOf, showEntry } from './log.ts';
 import type { RaftMessage } from './message.ts';
 import type { RaftProperty, RaftStep } from './properties.ts';
+import { byServer } from './properties.ts';
 import type { ServerEvent, ServerState } from './states.ts';
 import { type RaftSystem, raft } from './system.ts';
 
@@ -68,12 +69,10 @@ function votingFacts(servers: readonly ActorId[]) {
     view: ({ state }) => state,
     combine: ([record]) => (record as string[]).map((vote) => JSON.parse(vote)),
   };
-  const states: Fact<ServerState, RaftMessage, { term: number; committed: Log }[]> = {
-    name: 'terms and what is committed',
-    of: servers,
-    view: ({ state: { term, log, commit } }) => ({ term, committed: log.slice(0, commit) }),
-    combine: (views) => views as { term: number; committed: Log }[],
-  };
+  const states = byServer('terms and what is committed', servers, ({ state: { term, log, commit } }) => ({
+    term,
+    committed: log.slice(0, commit),
+  }));
   return { votes, states, quorums: majorities(servers).phase2 };
 }
 
@@ -97,7 +96,7 @@ export function p2c(servers: readonly ActorId[]): RaftProperty {
     clauses: [
       clause([votes, states], (all, now) => {
         const wrong = all.find((vote) => {
-          const joined = servers.filter((_, at) => (now[at]?.term as number) >= vote.ballot);
+          const joined = servers.filter((_, at) => now[at]!.term >= vote.ballot);
           return !quorums.some(
             (quorum) => quorum.every((id) => joined.includes(id)) && isHighest(quorum, vote, all),
           );

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { ActorId } from '../ballot.ts';
 import { count, names, plural } from '../configuration.ts';
 
 const EXTENSIONS = ['memberships', 'snapshots', 'preVote', 'queries'] as const;
@@ -62,37 +61,27 @@ export const RaftConfiguration = z
 export type RaftConfiguration = z.infer<typeof RaftConfiguration>;
 
 /** A configuration spelled out. */
-export interface RaftTopology {
-  readonly servers: readonly ActorId[];
-  /** By server: the number of elections that it may begin, and the command that its clients ask for. */
-  readonly campaigns: Readonly<Record<ActorId, number>>;
-  readonly asks: Readonly<Record<ActorId, string>>;
-  /** The length of a log, at most. */
-  readonly entries: number;
-  readonly crashes: number;
-  /** Whether time-outs wait for elections, and for leaders to fail. */
-  readonly isTimely: boolean;
-  /** The initial members, then those that leaders are asked to change to. */
-  readonly memberships: readonly (readonly ActorId[])[];
-  /** The number of read-only queries that each server may accept. */
-  readonly queries: number;
-  readonly extensions: readonly ExtensionName[];
-}
+export type RaftTopology = Readonly<ReturnType<typeof raftTopologyOf>>;
 
 /** The servers of a configuration: s1, s2, ..., whose clients ask for x, y, ... */
-export function raftTopologyOf(given: z.input<typeof RaftConfiguration>): RaftTopology {
+export function raftTopologyOf(given: z.input<typeof RaftConfiguration>) {
   const configuration = RaftConfiguration.parse(given);
   const { servers, campaigns, entries, crashes, election, memberships, queries = 0 } = configuration;
   const ids = names('s', servers);
   const each = <T>(value: (at: number) => T) => Object.fromEntries(ids.map((id, at) => [id, value(at)]));
   return {
     servers: ids,
+    /** By server: the number of elections that it may begin, and the command that its clients ask for. */
     campaigns: each((at) => (typeof campaigns === 'number' ? campaigns : (campaigns[at] as number))),
     asks: each((at) => 'xyzuvwabc'[at] as string),
+    /** The length of a log, at most. */
     entries,
     crashes,
+    /** Whether time-outs wait for elections, and for leaders to fail. */
     isTimely: election === 'timely',
+    /** The initial members, then those that leaders are asked to change to. */
     memberships: listsIn(memberships) ?? [ids],
+    /** The number of read-only queries that each server may accept. */
     queries,
     extensions: extensionsOf(configuration),
   };

@@ -3,7 +3,6 @@ import { needs, predicate } from '../clause.ts';
 import { plural } from '../configuration.ts';
 import { crashesCovered, NETWORK, reasons } from '../coverage.ts';
 import type { RaftTopology } from './configuration.ts';
-import type { Log } from './log.ts';
 import type { RaftMessage } from './message.ts';
 import type { RaftFacts } from './properties.ts';
 import type { ServerEvent, ServerState } from './states.ts';
@@ -54,12 +53,8 @@ export function raftCoverageGoals(
   topology: RaftTopology,
   facts: RaftFacts,
 ): CoverageGoal<ServerState, RaftMessage, ServerEvent>[] {
-  const {
-    memberships: [members = []],
-    entries,
-    crashes,
-    isTimely,
-  } = topology;
+  const { memberships, entries, crashes, isTimely } = topology;
+  const [members = []] = memberships;
   const tooFew =
     (members.length < 3 && 'needs at least 3 servers') ||
     (entries < 1 && 'needs at least 1 entry') ||
@@ -89,8 +84,7 @@ export function raftCoverageGoals(
       statement: 'a follower deletes an entry that conflicts with those of the leader',
       notApplicable: tooFew,
       step: ({ rule, before, after }) =>
-        rule === 'append' &&
-        before.state.log.some(({ term }, at) => term !== (after.state.log as Log)[at]?.term),
+        rule === 'append' && before.state.log.some(({ term }, at) => term !== after.state.log[at]?.term),
     },
     {
       name: 'applied-by-follower',

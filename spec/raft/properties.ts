@@ -1,10 +1,10 @@
 /** What is claimed of Raft: the five properties of Figure 3, and that nothing is applied twice, and no term forgotten. */
-import type { Fact, LocalStep, Property } from '../../model-check/index.ts';
+import type { Fact, Local, LocalStep, Property } from '../../model-check/index.ts';
 import type { ActorId } from '../ballot.ts';
-import { clause, needs } from '../clause.ts';
+import { clause, needs, viewsOf } from '../clause.ts';
 import { sent } from '../facts.ts';
 import type { RaftTopology } from './configuration.ts';
-import { type Entry, isSameEntry, type Log, showEntry, termAt } from './log.ts';
+import { type Entry, isSameEntry, showEntry } from './log.ts';
 import type { RaftMessage } from './message.ts';
 import type { ServerEvent, ServerState } from './states.ts';
 
@@ -18,40 +18,36 @@ export interface Placed {
   readonly entry: Entry;
 }
 
-/** A view of each server. */
-export function byServer<View>(
-  servers: readonly ActorId[],
+/** A fact with a view of each server. */
+export const byServer = <View>(
   name: string,
-  view: RaftFact<unknown>['view'],
-): RaftFact<View[]> {
-  return { name, of: servers, view, combine: (views) => views as View[] };
-}
+  servers: readonly ActorId[],
+  view: (local: Local<ServerState, RaftMessage>) => View,
+) => viewsOf(name, servers, view);
 
 /** What properties speak of. Replies to clients outlast a crash of the leader that sent them. */
 export function raftFactsOf({ servers }: RaftTopology) {
-  const ofEach = <View>(name: string, view: RaftFact<unknown>['view']) => byServer<View>(servers, name, view);
-
   /** By server, the terms that it has led: it leads, or has sent entries or heartbeats. */
-  const led = ofEach<number[]>('led', (local) => {
+  const led = byServer('led', servers, (local) => {
     const { role, term } = local.state;
     const terms = sent(local, 'append').map((message) => message.term);
     return [...new Set(role === 'leader' ? [...terms, term] : terms)].sort((a, b) => a - b);
   });
 
-  const logs = ofEach<Log>('logs', ({ state }) => state.log);
+  const logs = byServer('logs', servers, ({ state }) => state.log);
 
   /** By server, the log and the term of one that leads. */
-  const leaders = ofEach<{ term: number; log: Log } | null>('leaders', ({ state: { role, term, log } }) =>
+  const leaders = byServer('leaders', servers, ({ state: { role, term, log } }) =>
     role === 'leader' ? { term, log } : null,
   );
 
   /** What leaders have committed, and in which term. */
-  const committed = ofEach<(Placed & { term: number })[]>('committed', (local) =>
+  const committed = byServer('committed', servers, (local) =>
     sent(local, 'reply').map(({ term, index, entry }) => ({ term, index, entry })),
   );
 
   /** What servers have applied: the entries acknowledged to clients, and all up to their commit indices. */
-  const applied = ofEach<Placed[]>('applied', (local) => [
+  const applied = byServer('applied', servers, (local): Placed[] => [
     ...sent(local, 'reply').map(({ index, entry }) => ({ index, entry })),
     ...local.state.log.slice(0, local.state.commit).map((entry, at) => ({ index: at + 1, entry })),
   ]);
@@ -63,38 +59,21 @@ export type RaftFacts = ReturnType<typeof raftFactsOf>;
 
 export function raftPropertiesOf(topology: RaftTopology, facts: RaftFacts): RaftProperty[] {
   const { servers } = topology;
-  const name = (at: number) => servers[at] as ActorId;
-  const oneLeader = (led: number[][]) => {
-    for (const [at, terms] of led.entries()) {
-      const other = led.findIndex((others, next) => next > at && others.some((term) => terms.includes(term)));
-      if (other > 0) return `${name(at)} and ${name(other)} have both led one term`;
-    }
-    return undefined;
-  };
-  const matching = (logs: Log[]) => {
-    for (const [at, log] of logs.entries())
-      for (const other of logs.slice(at + 1)) {
-        const last = log.findLastIndex((entry, index) => entry.term === other[index]?.term);
-        const wrong = log.findIndex((entry, index) => index <= last && !isSameEntry(entry, other[index]));
-        if (wrong >= 0)
-          return `two logs have an entry of term ${termAt(log, last + 1)} at index ${last + 1}, and different ones at index ${wrong + 1}`;
-      }
-    return undefined;
-  };
-  const complete = (
-    committed: (Placed & { term: number })[][],
-    leaders: ({ term: number; log: Log } | null)[],
-  ) => {
+  const oneLeader = clause([facts.led], (led) => {
+    const rivals = leadersOfOneTerm(servers, led);
+    return rivals && `${rivals} have both led one term`;
+  });
+  const complete = clause([facts.committed, facts.leaders], (committed, leaders) => {
     for (const { term, index, entry } of committed.flat()) {
       const at = leaders.findIndex(
         (leader) => leader && leader.term > term && !isSameEntry(leader.log[index - 1], entry),
       );
       if (at >= 0)
-        return `${showEntry(entry)} is committed at index ${index} in term ${term}, and ${name(at)}, the leader of term ${leaders[at]?.term}, does not have it`;
+        return `${showEntry(entry)} is committed at index ${index} in term ${term}, and ${servers[at]}, the leader of term ${leaders[at]?.term}, does not have it`;
     }
     return undefined;
-  };
-  const agreed = (applied: Placed[][]) => {
+  });
+  const agreed = clause([facts.applied], (applied) => {
     const all = applied.flat();
     for (const { index, entry } of all) {
       const other = all.find((each) => each.index === index && !isSameEntry(each.entry, entry));
@@ -102,7 +81,7 @@ export function raftPropertiesOf(topology: RaftTopology, facts: RaftFacts): Raft
         return `${showEntry(entry)} and ${showEntry(other.entry)} are both applied at index ${index}`;
     }
     return undefined;
-  };
+  });
   const notApplicable = needs(topology.entries >= 1, 'at least 1 entry');
   return [
     {
@@ -111,7 +90,7 @@ export function raftPropertiesOf(topology: RaftTopology, facts: RaftFacts): Raft
       notApplicable,
       statement:
         'If a server has applied a log entry at a given index to its state machine, no other server will ever apply a different log entry for the same index.',
-      clauses: [clause([facts.applied], agreed)],
+      clauses: [agreed],
     },
     {
       name: 'applied-once',
@@ -139,7 +118,7 @@ export function raftPropertiesOf(topology: RaftTopology, facts: RaftFacts): Raft
       name: 'election-safety',
       kind: 'lemma',
       statement: 'At most one leader can be elected in a given term.',
-      clauses: [clause([facts.led], oneLeader)],
+      clauses: [oneLeader],
     },
     {
       name: 'leader-append-only',
@@ -154,7 +133,7 @@ export function raftPropertiesOf(topology: RaftTopology, facts: RaftFacts): Raft
       notApplicable,
       statement:
         'If two logs contain an entry with the same index and term, then the logs are identical in all entries up through the given index.',
-      clauses: [clause([facts.logs], matching)],
+      clauses: [clause([facts.logs], (logs) => logMismatch(logs, isSameEntry))],
     },
     {
       name: 'leader-completeness',
@@ -162,9 +141,33 @@ export function raftPropertiesOf(topology: RaftTopology, facts: RaftFacts): Raft
       notApplicable,
       statement:
         'If a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all higher-numbered terms.',
-      clauses: [clause([facts.committed, facts.leaders], complete)],
+      clauses: [complete],
     },
   ];
+}
+
+/** Two servers that have led the same term, as `s1 and s2`, given the terms that each has led. */
+export function leadersOfOneTerm(servers: readonly ActorId[], led: readonly (readonly unknown[])[]) {
+  for (const [at, terms] of led.entries()) {
+    const other = led.findIndex((others, next) => next > at && others.some((term) => terms.includes(term)));
+    if (other > 0) return `${servers[at]} and ${servers[other]}`;
+  }
+  return undefined;
+}
+
+/** A violation of Log Matching in words, if there is one. */
+export function logMismatch<E extends Pick<Entry, 'term'>>(
+  logs: readonly (readonly E[])[],
+  isSame: (one: E, other: E | undefined) => boolean,
+): string | undefined {
+  for (const [at, log] of logs.entries())
+    for (const other of logs.slice(at + 1)) {
+      const last = log.findLastIndex((entry, index) => entry.term === other[index]?.term);
+      const wrong = log.findIndex((entry, index) => index <= last && !isSame(entry, other[index]));
+      if (wrong >= 0)
+        return `two logs have an entry of term ${log[last]?.term} at index ${last + 1}, and different ones at index ${wrong + 1}`;
+    }
+  return undefined;
 }
 
 /** The term in a pre-vote is only a proposal. */

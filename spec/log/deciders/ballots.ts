@@ -1,9 +1,11 @@
-import type { Fact, Predicate } from '../../../model-check/index.ts';
-import { type ActorId, type Ballot, compareBallots } from '../../ballot.ts';
+import type { Predicate } from '../../../model-check/index.ts';
+import { type Ballot, compareBallots } from '../../ballot.ts';
+import { viewsOf } from '../../clause.ts';
 import type { LogTopology } from '../configuration.ts';
 import { nextLeaderRound } from '../leader.ts';
 import type { LeaderState } from '../states.ts';
-import { type DeciderLocal, type DeciderMessage, isDown } from './decider.ts';
+import type { DeciderFact } from './decider.ts';
+import { type DeciderMessage, isDown } from './decider.ts';
 
 /** What a proposer has done and can do in an instance of consensus, or in all of them. */
 export interface Ballots {
@@ -14,30 +16,29 @@ export interface Ballots {
   readonly next: Ballot | null;
 }
 
-/** What is read of a proposer's state: whether it pursues a ballot, and the round of the next. */
-interface ProposerView {
-  readonly pursues: boolean;
-  readonly nextRound: number;
-}
+/** What is read of a proposer's state: its phase, and the round of its next ballot. */
+type Progress = (state: object) => { readonly phase: string; readonly round: number };
 
 /**
- * The ballots of a proposer, in one slot or in all: which were started is read off the messages sent, and so is known of one
- * that has stopped permanently.
+ * The ballots of each proposer, in one slot or in all. The started ones are read off the messages sent, and so are also known of a
+ * proposer that has stopped permanently.
  */
 export function ballotsOf(
-  proposer: ActorId,
-  { state, sent }: DeciderLocal,
-  bound: number,
+  name: string,
+  { leaders, bounds }: Pick<LogTopology, 'leaders' | 'bounds'>,
   isPrepare: (message: DeciderMessage) => boolean,
-  viewOf: (state: object) => ProposerView,
-): Ballots {
-  const started = sent
-    .filter(isPrepare)
-    .map((message) => (message as DeciderMessage & { ballot: Ballot }).ballot);
-  const last = started.sort(compareBallots).at(-1) ?? null;
-  if (isDown(state)) return { last, pursued: false, next: null };
-  const { pursues, nextRound: round } = viewOf(state);
-  return { last, pursued: pursues, next: round <= bound ? { round, proposer } : null };
+  progressOf: Progress,
+): DeciderFact<Ballots[]> {
+  return viewsOf(name, leaders, ({ state, sent }, proposer) => {
+    const started = sent
+      .filter(isPrepare)
+      .map((message) => (message as DeciderMessage & { ballot: Ballot }).ballot);
+    const last = started.sort(compareBallots).at(-1) ?? null;
+    if (isDown(state)) return { last, pursued: false, next: null };
+    const { phase, round } = progressOf(state);
+    const next = round <= (bounds[proposer] as number) ? { round, proposer } : null;
+    return { last, pursued: phase !== 'idle', next };
+  });
 }
 
 /**
@@ -53,19 +54,13 @@ export const lastBallotLost: Predicate<never, never>['holds'] = (...instances) =
   });
 
 /** Where it may be that no leader of Multi-Paxos gets anything chosen any more, because ballots are bounded. */
-export function ballotsUsedUp({
-  leaders,
-  bounds,
-}: Pick<LogTopology, 'leaders' | 'bounds'>): Predicate<object, DeciderMessage> {
-  const viewOf = (state: object) => ({
-    pursues: (state as LeaderState).phase !== 'idle',
-    nextRound: nextLeaderRound(state as LeaderState),
+export function ballotsUsedUp(
+  topology: Pick<LogTopology, 'leaders' | 'bounds'>,
+): Predicate<object, DeciderMessage> {
+  const progressOf: Progress = (state) => ({
+    phase: (state as LeaderState).phase,
+    round: nextLeaderRound(state as LeaderState),
   });
-  const ballots: Fact<object, DeciderMessage> = {
-    name: 'ballots',
-    of: leaders,
-    view: (local, id) => ballotsOf(id, local, bounds[id] as number, ({ type }) => type === 'prepare', viewOf),
-    combine: (views) => views,
-  };
+  const ballots = ballotsOf('ballots', topology, ({ type }) => type === 'prepare', progressOf);
   return { facts: [ballots], holds: lastBallotLost };
 }

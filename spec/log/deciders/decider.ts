@@ -1,9 +1,4 @@
-/**
- * What the log asks of whatever decides. The paper's replicated machine (section 3) needs a sequence of decided commands, and
- * does not care how they come to be decided: by Multi-Paxos, by instances of single-decree Paxos, or by one server.
- */
-import { z } from 'zod';
-import type { Actor, Fact, Local, LocalStep, Permutation, Predicate } from '../../../model-check/index.ts';
+import type { Actor, Fact, LocalStep, Permutation, Predicate } from '../../../model-check/index.ts';
 import type { ActorId } from '../../ballot.ts';
 import type { Value } from '../../proposal.ts';
 import type { QuorumSystem } from '../../quorum.ts';
@@ -15,7 +10,6 @@ export interface DeciderMessage {
   readonly from: ActorId;
   readonly to: readonly ActorId[];
 }
-export type DeciderLocal = Local<object, DeciderMessage>;
 export type DeciderEvent = { readonly type: string };
 export type DeciderActor = Actor<object, DeciderMessage, DeciderEvent>;
 export type DeciderStep = LocalStep<object, DeciderMessage, DeciderEvent>;
@@ -45,12 +39,10 @@ export interface Decider {
 }
 
 /** What is left of a process that has stopped permanently; what it sent stays sent. */
-const Down = z.strictObject({ down: z.literal(true) });
+const DOWN = { down: true };
 
 /** Whether a process has stopped permanently. */
-export function isDown(state: object): boolean {
-  return Down.safeParse(state).success;
-}
+export const isDown = (state: object): boolean => 'down' in state;
 
 /** The same process, but a crash of it is never repaired. */
 export function mortal(actor: DeciderActor): DeciderActor {
@@ -59,6 +51,6 @@ export function mortal(actor: DeciderActor): DeciderActor {
     transition: (state, event) =>
       isDown(state) ? { rule: null, state, send: [] } : actor.transition(state, event),
     internal: (state) => (isDown(state) ? [] : (actor.internal?.(state) ?? [])),
-    restart: () => ({ down: true }),
+    restart: () => DOWN,
   };
 }

@@ -72,6 +72,16 @@ export function singleDecree(topology: LogTopology, roles: Roles = paxosRoles): 
         .map((slot): StartIn => ({ type: 'start', slot, value: topology.asked(id, slot)[0] as string }));
     },
   });
+  const ballotsIn = (slot: Slot) =>
+    ballotsOf(
+      `ballots in slot ${slot}`,
+      topology,
+      (message) => message.type === 'prepare' && (message as InSlot).slot === slot,
+      (state) => {
+        const instance = (state as Instances<ProposerState>).instances[slot - 1] as ProposerState;
+        return { phase: instance.phase, round: nextRound(instance) };
+      },
+    );
   return {
     covers: [
       `an instance of single-decree Paxos for each slot: ${plural(acceptors.length, 'acceptor')}; in each instance ${proposersCovered(topology)}`,
@@ -82,25 +92,7 @@ export function singleDecree(topology: LogTopology, roles: Roles = paxosRoles): 
     ],
     quorums,
     decided: valuesChosen(topology),
-    exhausted: {
-      facts: slots.map((slot) => ({
-        name: `ballots in slot ${slot}`,
-        of: proposers,
-        view: (local, id) =>
-          ballotsOf(
-            id,
-            local,
-            bounds[id] as number,
-            (message) => message.type === 'prepare' && (message as InSlot).slot === slot,
-            (state) => {
-              const instance = (state as Instances<ProposerState>).instances[slot - 1] as ProposerState;
-              return { pursues: instance.phase !== 'idle', nextRound: nextRound(instance) };
-            },
-          ),
-        combine: (views) => views,
-      })),
-      holds: lastBallotLost,
-    },
+    exhausted: { facts: slots.map(ballotsIn), holds: lastBallotLost },
     interchangeable: quorumSymmetries(acceptors, quorums),
     rules: [roles.proposer, roles.acceptor].flatMap((role) => Object.keys(role.rules)),
     idleRules: {

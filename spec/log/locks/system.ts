@@ -1,10 +1,19 @@
 /** A lock service over a log that decides, with clocks whose rates differ within a bound. That the log decides is checked elsewhere. */
 
 import { z } from 'zod';
-import type { Actor, Envelope, Fact, JointStep, LocalStep, System } from '../../../model-check/index.ts';
-import { clause, needs } from '../../clause.ts';
+import type {
+  Actor,
+  Envelope,
+  Fact,
+  JointStep,
+  Local,
+  LocalStep,
+  System,
+} from '../../../model-check/index.ts';
+import { clause, needs, viewsOf } from '../../clause.ts';
 import { count, names, plural } from '../../configuration.ts';
 import { NETWORK } from '../../coverage.ts';
+import { powerSet } from '../../quorum.ts';
 import type { LockCommand } from './machine.ts';
 import {
   type ClientState,
@@ -16,21 +25,14 @@ import {
   RATES,
 } from './roles.ts';
 
+const Attempts = count('attempt', 1, 9);
+
 /** The bounds of the system `locks`. */
 export const LocksConfiguration = z.strictObject({
   attempts: z
-    .union(
-      [
-        count('attempt', 1, 9),
-        z
-          .array(count('attempt', 1, 9))
-          .min(1)
-          .max(4),
-      ],
-      {
-        error: 'expected a whole number of attempts for each of 1 to 4 clients, such as 2,1',
-      },
-    )
+    .union([Attempts, z.array(Attempts).min(1).max(4)], {
+      error: 'expected a whole number of attempts for each of 1 to 4 clients, such as 2,1',
+    })
     .default([1, 1])
     .describe('requests of each client for a lease, new or renewed (2,1)'),
   nodes: count('node', 1, 3).default(1).describe('number of nodes, each with a clock'),
@@ -75,17 +77,13 @@ const request = (from: string, name: string, command: LockCommand): Request => (
   command,
 });
 
-/** Some of the names: every choice. */
-const subsets = (all: readonly string[]): string[][] =>
-  all.reduce<string[][]>((sets, name) => sets.flatMap((set) => [set, [...set, name]]), [[]]);
-
 function time(readers: readonly string[], most: number): LocksActor {
   return {
     name: 'time',
     role: 'time',
     initial: { passed: 0, clocks: Object.fromEntries(readers.map((name) => [name, 0])) },
     internal: (state) =>
-      (state as Time).passed < most ? subsets(readers).map((fast) => ({ type: 'pass', fast })) : [],
+      (state as Time).passed < most ? powerSet(readers).map((fast) => ({ type: 'pass', fast })) : [],
     transition(state, event) {
       if (event.type !== 'pass') return { rule: null, state, send: [] };
       const { passed, clocks } = state as Time;
@@ -211,40 +209,38 @@ function jointSteps(
         },
       },
     ]),
-    ...clients.flatMap((name, at) =>
-      (['ask', 'renew'] as const).map(
-        (type): LocksStep => ({
-          name: type,
-          actor: name,
-          of: ['time'],
-          when: ({ state }) =>
-            (state as ClientState).phase === (type === 'ask' ? 'idle' : 'holds') &&
-            (state as ClientState).requests < (attempts[at] as number),
-          view: ({ state }) => clockOf(name)(state),
-          events: (_self, [now]) => [{ type, now: now as number }],
-        }),
-      ),
-    ),
-    // It receives a reply: any that a node has ever sent.
-    ...clients.map(
-      (name): LocksStep => ({
-        name: 'answer',
-        actor: name,
-        of: ['time', ...nodes],
-        when: ({ state }) => (state as ClientState).asked !== null,
-        view: ({ state, sent }, actor) =>
-          actor === 'time' ? clockOf(name)(state) : sent.filter(({ to }) => to.includes(name)),
-        events({ state }, [now, ...replies]) {
-          const { requests } = state as ClientState;
-          const awaited = (replies as Reply[][])
-            .flat()
-            .find((reply) => reply.name === named(name, requests - 1));
-          return awaited ? [{ type: 'answer', token: awaited.token, now: now as number }] : [];
-        },
-      }),
-    ),
+    ...clients.flatMap((name, at) => [
+      requesting(name, 'ask', 'idle', attempts[at] as number),
+      requesting(name, 'renew', 'holds', attempts[at] as number),
+    ]),
+    ...clients.map((name) => answering(name, nodes)),
   ];
 }
+
+/** A client in this phase asks for a lease, unless it has used up its attempts. */
+const requesting = (name: string, type: 'ask' | 'renew', phase: string, attempts: number): LocksStep => ({
+  name: type,
+  actor: name,
+  of: ['time'],
+  when: ({ state }) => (state as ClientState).phase === phase && (state as ClientState).requests < attempts,
+  view: ({ state }) => clockOf(name)(state),
+  events: (_self, [now]) => [{ type, now: now as number }],
+});
+
+/** A client receives a reply: any that a node has ever sent. */
+const answering = (name: string, nodes: readonly string[]): LocksStep => ({
+  name: 'answer',
+  actor: name,
+  of: ['time', ...nodes],
+  when: ({ state }) => (state as ClientState).asked !== null,
+  view: ({ state, sent }, actor) =>
+    actor === 'time' ? clockOf(name)(state) : sent.filter(({ to }) => to.includes(name)),
+  events({ state }, [now, ...replies]) {
+    const last = named(name, (state as ClientState).requests - 1);
+    const awaited = (replies as Reply[][]).flat().find((reply) => reply.name === last);
+    return awaited ? [{ type: 'answer', token: awaited.token, now: now as number }] : [];
+  },
+});
 
 /** A step in words. */
 function tell({ actor, event, after }: LocalStep<State, Message, Event>): string {
@@ -287,12 +283,11 @@ export function locks(given: z.input<typeof LocksConfiguration>, rules: LockRule
         holds(states[at] as ClientState, clockOf(name)(now as Time), rules.holdFor(lease)),
       ),
   };
-  const tokens: Fact<State, Message, (number | null)[]> = {
-    name: 'tokens',
-    of: clients,
-    view: ({ state }) => (state as ClientState).token,
-    combine: (all) => all as (number | null)[],
-  };
+  const tokens = viewsOf(
+    'tokens',
+    clients,
+    ({ state }: Local<State, Message>) => (state as ClientState).token,
+  );
   return {
     name: 'locks',
     covers: [

@@ -1,7 +1,7 @@
 /** One property for each extension, in addition to those of Figure 3. */
 import type { Observer } from '../../../model-check/index.ts';
 import type { ActorId } from '../../ballot.ts';
-import { clause } from '../../clause.ts';
+import { clause, viewOf } from '../../clause.ts';
 import { newlySent, sent } from '../../facts.ts';
 import type { ExtensionName, RaftTopology } from '../configuration.ts';
 import { isSameEntry, type Log, showEntry } from '../log.ts';
@@ -47,9 +47,7 @@ function oneChange({ servers }: RaftTopology, facts: RaftFacts): RaftProperty {
 }
 
 function snapshotCommitted({ servers }: RaftTopology, facts: RaftFacts): RaftProperty {
-  const snapshots = byServer<Log>(servers, 'snapshots', ({ state }) =>
-    state.log.slice(0, state.snapshot ?? 0),
-  );
+  const snapshots = byServer('snapshots', servers, ({ state }) => state.log.slice(0, state.snapshot ?? 0));
   return {
     name: 'snapshot-committed',
     kind: 'lemma',
@@ -64,8 +62,8 @@ function snapshotCommitted({ servers }: RaftTopology, facts: RaftFacts): RaftPro
 }
 
 function termPreVoted({ servers, memberships }: RaftTopology): RaftProperty {
-  const terms = byServer<number>(servers, 'terms', ({ state }) => state.term);
-  const preVotes = byServer<RaftMessage[]>(servers, 'pre-votes', (local) => sent(local, 'pre-vote'));
+  const terms = byServer('terms', servers, ({ state }) => state.term);
+  const preVotes = byServer('pre-votes', servers, (local) => sent(local, 'pre-vote'));
   const isGranted = (term: number, granted: readonly RaftMessage[]) =>
     servers.some((id) => {
       const voters = granted
@@ -128,12 +126,7 @@ export const freshness: Observer<ServerState, RaftMessage, ServerEvent> = {
   },
 };
 
-const observed: RaftFact<Freshness> = {
-  name: freshness.name,
-  of: [freshness.name],
-  view: ({ state }) => state,
-  combine: ([record]) => record as Freshness,
-};
+const observed: RaftFact<Freshness> = viewOf(freshness.name, freshness.name, ({ state }) => state as never);
 
 const freshReads: RaftProperty = {
   name: 'fresh-reads',

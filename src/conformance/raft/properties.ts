@@ -1,8 +1,9 @@
 /** What is claimed of external Raft servers. The lemmas break some steps before the requirement, and name the mistake. */
-import type { Fact, LocalStep, Observer, Property } from '../../../model-check/index.ts';
-import { clause, predicate } from '../../../spec/clause.ts';
+import type { Local, LocalStep, Observer, Property } from '../../../model-check/index.ts';
+import { clause, predicate, viewOf, viewsOf } from '../../../spec/clause.ts';
 import type { RaftTopology } from '../../../spec/raft/configuration.ts';
 import { isUpToDate } from '../../../spec/raft/election.ts';
+import { leadersOfOneTerm, logMismatch } from '../../../spec/raft/properties.ts';
 import type { RaftServerState } from '../programs/protocol.ts';
 import { logOf, standard } from './messages.ts';
 
@@ -26,6 +27,7 @@ export type ServerEvent =
   | { readonly type: 'time-out' }
   | { readonly type: 'command'; readonly command: string };
 
+type ServerLocal = Local<RaftServerState, ServerMessage>;
 type Step = LocalStep<RaftServerState, ServerMessage, ServerEvent>;
 type ServerProperty = Property<RaftServerState, ServerMessage, ServerEvent>;
 
@@ -59,34 +61,19 @@ export const history: Observer<RaftServerState, ServerMessage, ServerEvent> = {
 };
 
 function factsOf(servers: readonly string[]) {
-  const ofEach = <View>(
-    name: string,
-    view: Fact<RaftServerState, ServerMessage>['view'],
-  ): Fact<RaftServerState, ServerMessage, View[]> => ({
-    name,
-    of: servers,
-    view,
-    combine: (views) => views as View[],
-  });
+  const ofEach = <View>(name: string, view: (local: ServerLocal) => View) => viewsOf(name, servers, view);
   return {
-    committed: {
-      name: 'committed',
-      of: [history.name],
-      view: ({ state }: { readonly state: unknown }) => state,
-      combine: ([record]: readonly unknown[]) => record as Committed,
-    },
-    logs: ofEach<readonly Entry[]>('logs', ({ state }) =>
-      state.log.map(({ term, command }) => ({ term, command })),
-    ),
-    commits: ofEach<number>('commits', ({ state }) => state.commit),
-    leads: ofEach<number | null>('leads', ({ state: { role, term } }) => (role === 'leader' ? term : null)),
+    committed: viewOf('committed', history.name, ({ state }: ServerLocal) => state as unknown as Committed),
+    logs: ofEach('logs', ({ state }) => state.log.map(({ term, command }) => ({ term, command }))),
+    commits: ofEach('commits', ({ state }) => state.commit),
+    leads: ofEach('leads', ({ state: { role, term } }) => (role === 'leader' ? term : null)),
     /** The terms that each has led, as far as its messages show. */
-    led: ofEach<readonly unknown[]>('led', ({ state: { role, term }, sent }) => {
+    led: ofEach('led', ({ state: { role, term }, sent }) => {
       const terms = sent.filter(({ type }) => type === 'append').map((message) => message.term);
       return [...new Set(role === 'leader' ? [...terms, term] : terms)].sort();
     }),
     /** The votes of each, as far as its messages show: `[term, candidate]`. */
-    votes: ofEach<readonly (readonly [term: unknown, candidate: string])[]>('votes', ({ sent }) =>
+    votes: ofEach('votes', ({ sent }) =>
       sent.flatMap(({ type, from, to, term, granted }) => {
         if (type === 'request-vote') return [[term, from] as const];
         return type === 'vote' && granted !== false ? to.map((candidate) => [term, candidate] as const) : [];
@@ -133,13 +120,8 @@ export function raftPropertiesOf(servers: readonly string[]): ServerProperty[] {
       statement: 'A term has one leader at most.',
       clauses: [
         clause([led], (each) => {
-          for (const [at, terms] of each.entries()) {
-            const other = each.findIndex(
-              (others, next) => next > at && others.some((term) => terms.includes(term)),
-            );
-            if (other > 0) return `${servers[at]} and ${servers[other]} lead the same term`;
-          }
-          return undefined;
+          const rivals = leadersOfOneTerm(servers, each);
+          return rivals && `${rivals} lead the same term`;
         }),
       ],
     },
@@ -147,7 +129,7 @@ export function raftPropertiesOf(servers: readonly string[]): ServerProperty[] {
       name: 'log-matching',
       kind: 'lemma',
       statement: 'Two logs with an entry of one term at an index are the same up to it.',
-      clauses: [clause([logs], mismatch)],
+      clauses: [clause([logs], (each) => logMismatch(each, isSame))],
     },
     {
       name: 'majority-keeps',
@@ -193,17 +175,6 @@ export function raftPropertiesOf(servers: readonly string[]): ServerProperty[] {
           : `the commit index of ${actor} falls from ${old.commit} to ${state.commit}`,
     },
   ];
-}
-
-function mismatch(logs: readonly (readonly Entry[])[]): string | undefined {
-  for (const [at, log] of logs.entries())
-    for (const other of logs.slice(at + 1)) {
-      const last = log.findLastIndex(({ term }, index) => term === other[index]?.term);
-      const wrong = log.findIndex((entry, index) => index <= last && !isSame(entry, other[index]));
-      if (wrong >= 0)
-        return `two logs have an entry of term ${log[last]?.term} at index ${last + 1}, and different ones at index ${wrong + 1}`;
-    }
-  return undefined;
 }
 
 /** The request that a step receives, if it sends a new positive reply of this type. */

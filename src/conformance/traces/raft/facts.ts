@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { ActorId } from '../../../../spec/index.ts';
 import { Index, Term } from '../../../../spec/raft/log.ts';
+import { Append, Appended, RequestVote, Vote } from '../../../../spec/raft/message.ts';
 import type { Change, Configuration } from './configuration.ts';
 
 /** The state that a server reports. */
@@ -22,28 +23,14 @@ export interface State extends Readonly<z.infer<typeof ReportedState>> {
   readonly hasUntracedTerm?: boolean;
 }
 
-const common = { from: ActorId, to: ActorId, term: Term };
-
-/** The messages of Figure 2. A heartbeat is an `append` without entries; a snapshot is one with all entries up to its last. */
+/** The messages of Figure 2, each with one recipient. A heartbeat is an `append` without entries; a snapshot is one with all entries up to its last. */
 export const Message = z.discriminatedUnion('type', [
-  z.strictObject({ type: z.literal('request-vote'), ...common, lastIndex: Index, lastTerm: Term }),
-  z.strictObject({ type: z.literal('vote'), ...common, granted: z.boolean() }),
-  z.strictObject({
-    type: z.literal('append'),
-    ...common,
-    prevIndex: Index,
-    prevTerm: Term,
-    /** The number of entries; their terms are those in the sender's log. */
-    entries: z.int().min(0),
-    commit: Index,
-  }),
-  z.strictObject({
-    type: z.literal('appended'),
-    ...common,
-    success: z.boolean(),
-    /** If successful: `prevIndex` and the number of entries. */
-    index: Index,
-  }),
+  RequestVote.extend({ to: ActorId }),
+  Vote.extend({ to: ActorId, granted: z.boolean() }),
+  // `entries` is their number; their terms are those in the sender's log.
+  Append.extend({ to: ActorId, entries: z.int().min(0) }),
+  // If it is successful, `index` is `prevIndex` plus the number of entries.
+  Appended.extend({ to: ActorId }),
 ]);
 export type Message = z.infer<typeof Message>;
 
