@@ -1,4 +1,5 @@
 import type { Operation } from './format.ts';
+import { endpointsOf } from './operations.ts';
 
 export const NONE = -1;
 /** The event before all others. */
@@ -33,7 +34,9 @@ export class EventList {
     this.previous = new Int32Array(count).fill(NONE);
     this.listed = new Uint8Array(count);
     this.places = new Int32Array(count);
-    this.events = eventsOf(operations);
+    this.events = endpointsOf(operations).map(({ operation, isResponse }) =>
+      isResponse ? answerOf(operation) : invocationOf(operation),
+    );
     let last = HEAD;
     for (const [place, event] of this.events.entries()) {
       this.places[event] = place;
@@ -100,12 +103,4 @@ export class EventList {
     while (this.listed[this.events[last]!] === 0) last -= 1;
     return this.events[last]!;
   }
-}
-
-function eventsOf(operations: readonly Operation[]): number[] {
-  const events = operations.flatMap(({ invoked, returned }, at) => [
-    { line: invoked, event: invocationOf(at) },
-    ...(returned === null ? [] : [{ line: returned, event: answerOf(at) }]),
-  ]);
-  return events.sort((a, b) => a.line - b.line).map(({ event }) => event);
 }

@@ -4,19 +4,20 @@
  */
 
 import type { Operation } from './format.ts';
+import { endpointsOf } from './operations.ts';
 import { firstIndex } from './places.ts';
 
 /** The operations, with the expiry of each key that was written with a `ttl`. */
 export function withExpiries(operations: readonly Operation[]): readonly Operation[] {
   const leased = operations.filter(({ command }) => command.op === 'set' && command.ttl !== undefined);
   if (leased.length === 0) return operations;
-  const moments = momentsOf(operations);
+  const firstLineAt = lineFinder(operations);
   const expiries = leased.flatMap(({ command, invoked, times }): Operation[] => {
     if (command.op !== 'set') return [];
     const { key, ttl = 0 } = command;
     const [begun] = times ?? [];
     // Without times it may have expired at once.
-    const line = typeof begun === 'number' ? firstFrom(moments, begun + ttl) : invoked + 1;
+    const line = typeof begun === 'number' ? firstLineAt(begun + ttl) : invoked + 1;
     if (line === undefined) return [];
     const expiry = { op: 'expire' as const, key, lease: invoked };
     const client = `expiry of line ${invoked}`;
@@ -38,27 +39,10 @@ export function firstUntimed(operations: readonly Operation[]): Operation | unde
   );
 }
 
-/** A line of the history, and the latest time up to there. */
-interface Moment {
-  readonly line: number;
-  readonly time: number;
+/** Returns a function that finds the first line with at least a given time. The times of a history need not increase. */
+function lineFinder(operations: readonly Operation[]): (time: number) => number | undefined {
+  const latest: { line: number; time: number }[] = [];
+  for (const { line, time } of endpointsOf(operations))
+    if (typeof time === 'number') latest.push({ line, time: Math.max(time, latest.at(-1)?.time ?? time) });
+  return (time) => latest[firstIndex(latest, (each) => each.time >= time)]?.line;
 }
-
-function momentsOf(operations: readonly Operation[]): Moment[] {
-  const known = operations.flatMap(({ invoked, returned, times }) => [
-    { line: invoked, time: times?.[0] },
-    ...(returned === null ? [] : [{ line: returned, time: times?.[1] }]),
-  ]);
-  let latest = Number.NEGATIVE_INFINITY;
-  return known
-    .filter((moment): moment is Moment => typeof moment.time === 'number')
-    .sort((a, b) => a.line - b.line)
-    .map(({ line, time }) => {
-      latest = Math.max(latest, time);
-      return { line, time: latest };
-    });
-}
-
-/** The first line at a time, or later. */
-const firstFrom = (moments: readonly Moment[], time: number) =>
-  moments[firstIndex(moments, (moment) => moment.time >= time)]?.line;

@@ -2,8 +2,8 @@
 
 import { getOrAdd } from '../../collections.ts';
 import type { Window } from './event-list.ts';
-import type { HistoryCommand, Operation } from './format.ts';
-import { keysOf } from './operations.ts';
+import type { Operation } from './format.ts';
+import { isRefused, keysOf } from './operations.ts';
 import { type Interval, nextAfter, nextInvoked } from './places.ts';
 import { type KeyAndValue, readsOf } from './values.ts';
 
@@ -129,14 +129,12 @@ function foundBy(operation: Operation): KeyAndValue[] {
 }
 
 /** What an operation may write to one of its keys; null if nothing. */
-function writeOf({ command, reply }: Operation, key: string): Write | null {
-  if (reply !== null && 'refused' in reply) return null;
-  if (command.op !== 'all') return written(command);
-  return command.operations.every((each) => each.key !== key || each.op === 'get') ? null : 'anything';
-}
-
-function written(command: Exclude<HistoryCommand, { op: 'all' }>): Write | null {
+function writeOf(operation: Operation, key: string): Write | null {
+  if (isRefused(operation)) return null;
+  const { command } = operation;
   switch (command.op) {
+    case 'all':
+      return command.operations.every((each) => each.key !== key || each.op === 'get') ? null : 'anything';
     case 'get':
       return null;
     case 'set':

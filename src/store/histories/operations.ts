@@ -92,6 +92,18 @@ export function upTo(operations: readonly Operation[], line: number): Operation[
     );
 }
 
+/** The invocations and responses of some operations, in the order of their lines. */
+export function endpointsOf(operations: readonly Operation[]) {
+  const endpoints = operations.flatMap(({ invoked, returned, times }, operation) => [
+    { operation, isResponse: false, line: invoked, time: times?.[0] },
+    ...(returned === null ? [] : [{ operation, isResponse: true, line: returned, time: times?.[1] }]),
+  ]);
+  return endpoints.sort((a, b) => a.line - b.line);
+}
+
+/** Whether an operation was refused, so that it has changed nothing. */
+export const isRefused = ({ reply }: Operation) => reply !== null && 'refused' in reply;
+
 /** The keys of a command. */
 export function keysOf({ command }: Pick<Operation, 'command'>): string[] {
   return command.op === 'all' ? command.operations.map(({ key }) => key) : [command.key];

@@ -6,7 +6,7 @@ import { getOrAdd } from '../../collections.ts';
 import { escapeXml } from '../../escape.ts';
 import type { Operation, Violation } from './format.ts';
 import { apply } from './models/machine.ts';
-import { keysOf, type Operations, upTo } from './operations.ts';
+import { endpointsOf, keysOf, type Operations, upTo } from './operations.ts';
 import { explain, showOperation, showState, showTime } from './words.ts';
 
 /** Only the last operations are drawn: a larger picture is unreadable. */
@@ -14,40 +14,23 @@ const MOST_DRAWN = 200;
 /** Sizes in pixels. */
 const [LEFT, LANE, BAR, TOP] = [90, 46, 24, 34] as const;
 
-/** An operation in the picture. */
-interface Drawn extends Operation {
-  readonly text: string;
-  /** The columns of its ends. */
-  readonly from: number;
-  readonly to: number;
-  /** Its place in the longest partial linearization, from 1 on; undefined if it is not in it. */
-  readonly place: number | undefined;
-  readonly offends: boolean;
-}
+type Picture = ReturnType<typeof pictureOf>;
+type Drawn = Picture['drawn'][number];
 
-/** What is drawn, and what is left out. */
-interface Picture {
-  readonly drawn: readonly Drawn[];
-  readonly clients: readonly string[];
-  /** The line of each column. */
-  readonly columns: readonly number[];
-  readonly left: number;
-}
-
-function pictureOf(operations: readonly Operation[], { keys, line, order }: Violation): Picture {
+/** The operations to draw, with a column for each invocation and response, and the number of those that are left out. */
+function pictureOf(operations: readonly Operation[], { keys, line, order }: Violation) {
   const known = new Set(keys);
   const all = upTo(operations, line).filter((each) => keysOf(each).some((key) => known.has(key)));
   const shown = all.filter((each, at) => at >= all.length - MOST_DRAWN || each.returned === line);
-  const columns = shown
-    .flatMap(({ invoked, returned }) => [invoked, ...(returned === null ? [] : [returned])])
-    .sort((a, b) => a - b);
-  const column = new Map(columns.map((each, at) => [each, at]));
+  const columns = endpointsOf(shown);
+  const column = new Map(columns.map((each, at) => [each.line, at]));
   const whole = new Map(operations.map((each) => [each.invoked, each]));
   const drawn = shown.map((each) => ({
     ...each,
     text: showOperation(whole.get(each.invoked)!, line),
     from: column.get(each.invoked)!,
     to: each.returned === null ? columns.length : column.get(each.returned)!,
+    /** Its position in the longest partial linearization, from 1. */
     place: order.includes(each.invoked) ? order.indexOf(each.invoked) + 1 : undefined,
     offends: each.returned === line,
   }));
@@ -103,14 +86,8 @@ function svg({ drawn, clients, columns }: Picture): string {
       `<text class="number" x="${x(column).toFixed(1)}" y="${y(each.client) + BAR / 2 + 4}">${each.place}</text>`,
   );
   const bottom = TOP + clients.length * LANE + 8;
-  const times = new Map(
-    drawn.flatMap(({ invoked, returned, times }) => [
-      [invoked, times?.[0]] as const,
-      [returned, times?.[1]] as const,
-    ]),
-  );
-  const ticks = columns.map((line, column) => {
-    const time = showTime(times.get(line));
+  const ticks = columns.map(({ line, time: given }, column) => {
+    const time = showTime(given);
     const said =
       time === '' ? '' : `<text class="tick" x="${x(column)}" y="${bottom + 13}">${escaped(time)}</text>`;
     return `<text class="tick" x="${x(column)}" y="${bottom}">${line}</text>${column % 3 === 0 ? said : ''}`;

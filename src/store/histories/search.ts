@@ -25,11 +25,12 @@
  * So there is no least way, and there are none.
  */
 import type { KeyValues } from '../../../spec/log/key-value.ts';
+import { getOrAdd } from '../../collections.ts';
 import { answerOf, EventList, invocationOf, NONE, type Window } from './event-list.ts';
 import type { Operation } from './format.ts';
 import { Independence } from './independence.ts';
 import { allows, Lookahead } from './lookahead.ts';
-import { keysOf } from './operations.ts';
+import { isRefused, keysOf } from './operations.ts';
 import { Tabulated } from './tabulated.ts';
 import { type AnyOtherReply, withoutUnreadValues } from './unread-values.ts';
 
@@ -113,8 +114,16 @@ export class Search {
     this.free = operations.findIndex(({ invoked }) => invoked === free?.operation.invoked);
     this.than = new Set(free?.than.map((reply) => machine.reply(reply)));
     this.reads = operations.map((each, at) => onlyReads(each) || (at !== this.free && isRefused(each)));
-    this.successor = successorsOf(operations, this.commands);
-    this.predecessor = predecessorsOf(operations, this.commands, this.replies, this.free);
+    const indexes = [...operations.keys()];
+    const unanswered = indexes.filter((at) => this.replies[at] === NONE).reverse();
+    this.successor = previousEqual(indexes.length, unanswered, (at) => this.commands[at]);
+    const answered = indexes.filter((at) => at !== this.free && this.replies[at] !== NONE);
+    answered.sort((a, b) => operations[a]!.returned! - operations[b]!.returned!);
+    this.predecessor = previousEqual(
+      indexes.length,
+      answered,
+      (at) => `${this.commands[at]} ${this.replies[at]}`,
+    );
     const events = new EventList(operations, new Set(this.successor));
     this.events = events;
     const places = operations.map((_, at) => ({
@@ -179,8 +188,7 @@ export class Search {
     return (operation) => {
       const after = machine.apply(state, this.commands[operation]!).state;
       return keysOf(this.operations[operation]!).every((key) => {
-        if (!known.has(key)) known.set(key, lookahead.at(key, window));
-        const pending = known.get(key);
+        const pending = getOrAdd(known, key, () => lookahead.at(key, window));
         return (
           !pending || allows(pending, operation, machine.valueAt(state, key), machine.valueAt(after, key))
         );
@@ -313,37 +321,14 @@ function onlyReads({ command }: Operation): boolean {
   return command.op === 'get' || (command.op === 'all' && command.operations.every(({ op }) => op === 'get'));
 }
 
-/** Whether an operation with this answer has changed nothing. */
-function isRefused({ reply }: Operation): boolean {
-  return reply !== null && 'refused' in reply;
-}
-
-/** By operation without an answer, the next without one that has the same command; else NONE. */
-function successorsOf(operations: readonly Operation[], commands: readonly number[]): number[] {
-  const next = new Map<number, number>();
-  const successors = operations.map(() => NONE);
-  for (let at = operations.length - 1; at >= 0; at--) {
-    if (operations[at]!.returned !== null) continue;
-    successors[at] = next.get(commands[at]!) ?? NONE;
-    next.set(commands[at]!, at);
+/** For each of `count` operations, the nearest one before it in `order` with the same key; NONE if there is none. */
+function previousEqual(count: number, order: readonly number[], keyOf: (operation: number) => unknown) {
+  const last = new Map<unknown, number>();
+  const previous = new Array<number>(count).fill(NONE);
+  for (const operation of order) {
+    const key = keyOf(operation);
+    previous[operation] = last.get(key) ?? NONE;
+    last.set(key, operation);
   }
-  return successors;
-}
-
-/** By operation with an answer, the last one before it, by their answers, with the same command and answer; else NONE. */
-function predecessorsOf(
-  operations: readonly Operation[],
-  commands: readonly number[],
-  replies: readonly number[],
-  free: number,
-): number[] {
-  const last = new Map<string, number>();
-  const predecessors = operations.map(() => NONE);
-  const answered = [...operations.keys()].filter((at) => at !== free && replies[at] !== NONE);
-  for (const at of answered.sort((a, b) => operations[a]!.returned! - operations[b]!.returned!)) {
-    const alike = `${commands[at]} ${replies[at]}`;
-    predecessors[at] = last.get(alike) ?? NONE;
-    last.set(alike, at);
-  }
-  return predecessors;
+  return previous;
 }

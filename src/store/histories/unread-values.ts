@@ -14,7 +14,7 @@ export interface AnyOtherReply {
  * @param free an operation whose answer is free: it may read any value, and distinguishes those that it may not
  */
 export function withoutUnreadValues(operations: readonly Operation[], free?: AnyOtherReply): Operation[] {
-  const readers = new Readers(operations);
+  const mayBeRead = readersOf(operations);
   const kept = new Set(free?.than.flatMap(valuesIn));
   const first = new Map<string, string>();
   return operations.map((operation) => {
@@ -25,7 +25,7 @@ export function withoutUnreadValues(operations: readonly Operation[], free?: Any
     if (isValue && reply.value !== command.value) return operation;
     // The right answer says no more than that the write was done.
     const same: Operation = isValue ? { ...operation, reply: { done: true } } : operation;
-    if (kept.has(command.value) || readers.reads(command.key, command.value, invoked)) return same;
+    if (kept.has(command.value) || mayBeRead(command.key, command.value, invoked)) return same;
     const value = getOrAdd(first, command.key, () => command.value);
     return { ...same, command: { ...command, value } };
   });
@@ -36,34 +36,23 @@ function valuesIn(reply: HistoryReply): (string | null)[] {
   return 'value' in reply ? [reply.value] : [];
 }
 
-/** Until which line somebody may read a value. */
-class Readers {
-  private readonly lines = new Map<string, Map<string, number>>();
-  /** Keys of which values are read in ways that do not name them. */
-  private readonly opaque = new Set<string>();
-
-  constructor(operations: readonly Operation[]) {
-    for (const { command, reply, returned } of operations) {
-      const until = returned ?? Infinity;
-      const several = command.op === 'all';
-      for (const [at, each] of (several ? command.operations : [command]).entries()) {
-        const answer =
-          reply && 'values' in reply ? reply.values[at] : reply && 'value' in reply ? reply.value : null;
-        if (each.op === 'get' || each.op === 'delete') this.add(each.key, answer, until);
-        else if (each.op === 'compare-and-set') this.add(each.key, each.expected, until);
-        else if (each.op !== 'set') this.opaque.add(each.key);
-      }
+/** Returns a function that says whether an operation that ends after a line may read a value. */
+function readersOf(operations: readonly Operation[]) {
+  /** By key and value, the last line at which it may be read. */
+  const lastReads = new Map<string, Map<string | null | undefined, number>>();
+  /** Keys with commands that depend on a value without naming it. */
+  const opaque = new Set<string>();
+  for (const { command, reply, returned } of operations) {
+    for (const [at, each] of (command.op === 'all' ? command.operations : [command]).entries()) {
+      const answer =
+        reply && 'values' in reply ? reply.values[at] : reply && 'value' in reply ? reply.value : null;
+      if (each.op === 'get' || each.op === 'delete' || each.op === 'compare-and-set') {
+        const value = each.op === 'compare-and-set' ? each.expected : answer;
+        const lines = getOrAdd(lastReads, each.key, () => new Map());
+        lines.set(value, Math.max(returned ?? Infinity, lines.get(value) ?? 0));
+      } else if (each.op !== 'set') opaque.add(each.key);
     }
   }
-
-  /** Whether a value may be read in an operation that ends after a line. */
-  reads(key: string, value: string, after: number): boolean {
-    return this.opaque.has(key) || (this.lines.get(key)?.get(value) ?? 0) > after;
-  }
-
-  private add(key: string, value: string | null | undefined, until: number): void {
-    if (value === null || value === undefined) return;
-    const lines = getOrAdd(this.lines, key, () => new Map());
-    lines.set(value, Math.max(until, lines.get(value) ?? 0));
-  }
+  return (key: string, value: string, after: number) =>
+    opaque.has(key) || (lastReads.get(key)?.get(value) ?? 0) > after;
 }
