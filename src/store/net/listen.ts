@@ -21,7 +21,8 @@ const ATTEMPTS = { pause: 500, most: 20 };
  */
 export async function listen(server: Server, address: Address, warn: Log = () => {}): Promise<void> {
   for (let attempt = 1; ; attempt++) {
-    const error = await tryToListen(server, address);
+    const listening = once(server.listen(address.port, address.host), 'listening');
+    const error = await listening.then(() => null).catch((error: NodeJS.ErrnoException) => error);
     if (!error) break;
     if (!NOT_YET.has(error.code ?? '') || attempt === ATTEMPTS.most)
       throw new AddressError(`${address.host}: ${reasonOf(error, address)}`);
@@ -29,18 +30,6 @@ export async function listen(server: Server, address: Address, warn: Log = () =>
     await sleep(ATTEMPTS.pause);
   }
   server.on('error', ({ message }) => warn('a connection cannot be accepted', { error: message }));
-}
-
-async function tryToListen(
-  server: Server,
-  { host, port }: Address,
-): Promise<NodeJS.ErrnoException | undefined> {
-  try {
-    await once(server.listen(port, host), 'listening');
-    return undefined;
-  } catch (error) {
-    return error as NodeJS.ErrnoException;
-  }
 }
 
 function reasonOf({ code, message }: NodeJS.ErrnoException, { port }: Address): string {

@@ -1,18 +1,8 @@
 /** The actors of each node: n2 hosts acceptor a2, leader p2, replica r2 and the clients c2-w0, c2-r0, ... */
 import type { ActorId } from '../../../spec/ballot.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
-import { majorities, type QuorumSystem } from '../../../spec/quorum.ts';
+import { majorities } from '../../../spec/quorum.ts';
 import type { NodeId } from './interfaces.ts';
-
-/** The actors of a cluster. */
-export interface ClusterActors {
-  readonly self: NodeId;
-  readonly nodes: readonly NodeId[];
-  readonly acceptors: readonly ActorId[];
-  readonly leaders: readonly ActorId[];
-  readonly replicas: readonly ActorId[];
-  readonly quorums: QuorumSystem;
-}
 
 type Kind = 'a' | 'p' | 'r';
 
@@ -32,7 +22,9 @@ export function nodeOf(actor: ActorId): NodeId | null {
   return number === undefined ? null : `n${number}`;
 }
 
-export function clusterActors(self: NodeId, nodes: readonly NodeId[]): ClusterActors {
+/** The actors of a cluster. */
+export type ClusterActors = Readonly<ReturnType<typeof clusterActors>>;
+export function clusterActors(self: NodeId, nodes: readonly NodeId[]) {
   const acceptors = nodes.map((node) => actorOf('a', node)).sort();
   const leaders = nodes.map((node) => actorOf('p', node)).sort();
   const replicas = nodes.map((node) => actorOf('r', node)).sort();

@@ -54,7 +54,7 @@ export class Hosted<
     if (rule === null) return [];
     const send = isUseful ? all.filter(isUseful) : all;
     this.state = state;
-    if (this.durablyDiffers(before)) this.changes++;
+    if (this.fields.some((field) => before[field] !== state[field])) this.changes++;
     this.observe?.({ actor: this.id, role: this.role.name, rule, event, before, after: state, send: all });
     if (this.changes === this.synced) return send;
     this.held.push(...send.filter(this.waits));
@@ -85,9 +85,5 @@ export class Hosted<
       this.synced = upTo;
       return held;
     };
-  }
-
-  private durablyDiffers(before: S): boolean {
-    return this.fields.some((field) => before[field] !== this.state[field]);
   }
 }

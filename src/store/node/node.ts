@@ -121,7 +121,8 @@ export async function runNode(
     // Where nothing is chosen, the others may never have started.
     records.begin(runtime.status().applied > 0 ? peersOf(runtime) : []);
     closing.push(async () => runtime.stop());
-    const level = () => levelOf(runtime, records);
+    /** The version of the protocol between nodes that all members are known to have. */
+    const level = () => Math.min(PROTOCOL, ...peersOf(runtime).map((id) => records.protocolOf(id)));
     const clients = await serveClients({
       listen: addressOf(own.client),
       password,
@@ -188,21 +189,13 @@ function recordTo(path: string, header: TraceHeader, warn: Logs['warn']) {
 /** Cuts off an incomplete last line of a killed process: its effects have not left the node. */
 function cutTornLine(file: number): void {
   const chunk = Buffer.alloc(2 ** 16);
-  let end = fstatSync(file).size;
-  for (let from = end; end > 0; end = from) {
-    from = Math.max(0, end - chunk.length);
-    const length = readSync(file, chunk, 0, end - from, from);
-    const last = chunk.subarray(0, length).lastIndexOf('\n');
-    if (last < 0) continue;
-    end = from + last + 1;
-    break;
+  let length = 0;
+  for (let end = fstatSync(file).size; end > 0 && length === 0; end -= chunk.length) {
+    const from = Math.max(0, end - chunk.length);
+    const last = chunk.subarray(0, readSync(file, chunk, 0, end - from, from)).lastIndexOf('\n');
+    if (last >= 0) length = from + last + 1;
   }
-  ftruncateSync(file, end);
-}
-
-/** The version of the protocol between nodes that all members are known to have. */
-function levelOf(runtime: Runtime, records: PeerRecords): number {
-  return Math.min(PROTOCOL, ...peersOf(runtime).map((id) => records.protocolOf(id)));
+  ftruncateSync(file, length);
 }
 
 /** The other members. */

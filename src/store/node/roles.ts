@@ -66,15 +66,11 @@ export class HostedRoles {
   ) {
     const { acceptor, leader, replica } = roles;
     const contexts = contextsOf(beginning, actors);
+    const restored = <S>({ initial }: { initial: S }, durable?: Partial<S>) => ({ ...initial, ...durable });
     this.beginning = beginning;
-    this.acceptor = new Hosted(
-      acceptor,
-      contexts.acceptor,
-      { ...acceptor.initial, ...stored?.acceptor },
-      observe,
-    );
-    this.leader = new Hosted(leader, contexts.leader, { ...leader.initial, ...stored?.leader }, observe);
-    const known = { ...replica.initial, ...stored?.replica };
+    this.acceptor = new Hosted(acceptor, contexts.acceptor, restored(acceptor, stored?.acceptor), observe);
+    this.leader = new Hosted(leader, contexts.leader, restored(leader, stored?.leader), observe);
+    const known = restored(replica, stored?.replica);
     this.replica = new Hosted(replica, contexts.replica, known, observe, isReliedOn);
   }
 

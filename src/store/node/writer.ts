@@ -38,11 +38,6 @@ export class Writer {
     this.stored = stored;
   }
 
-  /** Writes the new number of starts. */
-  begin(done: (error?: Error) => void): void {
-    this.put(done);
-  }
-
   /** Begins a write of all changes, unless one is in progress or no message waits for it. */
   write(): void {
     this.writeIf((role) => role.urgent);
@@ -73,7 +68,8 @@ export class Writer {
     });
   }
 
-  private put(done: (error?: Error) => void): void {
+  /** Writes all changes now. A starting node calls it to store its number of starts. */
+  put(done: (error?: Error) => void): void {
     const { roles, machine, starts, storage, recorder } = this.writes;
     const durable = roles.durable(starts);
     storage.write(changesBetween(machine, this.stored, durable), (error) => {

@@ -15,31 +15,24 @@ export interface KeyCommand {
   readonly keys: readonly [number, number, number];
   readonly read: (words: readonly string[]) => StoreCommand;
   /** Writes the reply, if not as usual. */
-  readonly encode?: Encode;
+  readonly encode: Encode | undefined;
 }
 
 const allKeys = (words: readonly string[]) => words.map(keyOf);
-const at = (words: readonly string[], place: number) => words[place] as string;
 
 const encodeCount: Encode = (reply) => integer(Number(reply));
 
 /** By name. */
 export const keyCommands: Readonly<Record<string, KeyCommand>> = {
-  get: command(2, ['readonly', 'fast'], [1, 1, 1], (words) => ({ op: 'get', key: keyOf(at(words, 0)) })),
+  get: command(2, ['readonly', 'fast'], [1, 1, 1], ([key = '']) => ({ op: 'get', key: keyOf(key) })),
   set: command(-3, ['write'], [1, 1, 1], readSet),
   setex: command(4, ['write'], [1, 1, 1], (words) => setFor(words, 1000, 'setex')),
   psetex: command(4, ['write'], [1, 1, 1], (words) => setFor(words, 1, 'psetex')),
-  setnx: {
-    ...command(3, ['write', 'fast'], [1, 1, 1], (words) => readSet([...words, 'NX'])),
-    encode: encodeNumber,
-  },
+  setnx: command(3, ['write', 'fast'], [1, 1, 1], (words) => readSet([...words, 'NX']), encodeNumber),
   del: command(-2, ['write'], [1, -1, 1], del),
   unlink: command(-2, ['write', 'fast'], [1, -1, 1], del),
-  delex: { ...command(-2, ['write', 'fast'], [1, 1, 1], delex), encode: encodeCount },
-  delifeq: {
-    ...command(3, ['write', 'fast'], [1, 1, 1], ([key = '', equals = '']) => delex([key, 'IFEQ', equals])),
-    encode: encodeCount,
-  },
+  delex: command(-2, ['write', 'fast'], [1, 1, 1], delex, encodeCount),
+  delifeq: command(3, ['write', 'fast'], [1, 1, 1], deleteIfEqual, encodeCount),
   expire: command(-3, ['write', 'fast'], [1, 1, 1], (words) => readExpire(words, 1000, 'expire')),
   pexpire: command(-3, ['write', 'fast'], [1, 1, 1], (words) => readExpire(words, 1, 'pexpire')),
   persist: command(2, ['write', 'fast'], [1, 1, 1], ([key = '']) => ({
@@ -48,13 +41,13 @@ export const keyCommands: Readonly<Record<string, KeyCommand>> = {
     lasts: null,
     leased: true,
   })),
-  ttl: { ...command(2, ['readonly', 'fast'], [1, 1, 1], leaseOf), encode: encodeLeft(1000) },
-  pttl: { ...command(2, ['readonly', 'fast'], [1, 1, 1], leaseOf), encode: encodeLeft(1) },
+  ttl: command(2, ['readonly', 'fast'], [1, 1, 1], leaseOf, encodeLeft(1000)),
+  pttl: command(2, ['readonly', 'fast'], [1, 1, 1], leaseOf, encodeLeft(1)),
   exists: command(-2, ['readonly', 'fast'], [1, -1, 1], (words) => ({ op: 'exists', keys: allKeys(words) })),
-  incr: command(2, ['write', 'fast'], [1, 1, 1], (words) => ({ op: 'incr', key: keyOf(at(words, 0)) })),
-  incrby: command(3, ['write', 'fast'], [1, 1, 1], (words) => add(words, integerOf(at(words, 1)))),
-  decr: command(2, ['write', 'fast'], [1, 1, 1], (words) => add(words, -1n)),
-  decrby: command(3, ['write', 'fast'], [1, 1, 1], (words) => add(words, -integerOf(at(words, 1)))),
+  incr: command(2, ['write', 'fast'], [1, 1, 1], ([key = '']) => ({ op: 'incr', key: keyOf(key) })),
+  incrby: command(3, ['write', 'fast'], [1, 1, 1], ([key = '', by = '']) => add(key, integerOf(by))),
+  decr: command(2, ['write', 'fast'], [1, 1, 1], ([key = '']) => add(key, -1n)),
+  decrby: command(3, ['write', 'fast'], [1, 1, 1], ([key = '', by = '']) => add(key, -integerOf(by))),
   dbsize: command(1, ['readonly', 'fast'], [0, 0, 0], () => ({ op: 'size' })),
   mget: command(-2, ['readonly', 'fast'], [1, -1, 1], (words) => ({ op: 'mget', keys: allKeys(words) })),
   mset: command(-3, ['write'], [1, -1, 2], mset),
@@ -65,8 +58,9 @@ function command(
   flags: readonly string[],
   keys: readonly [number, number, number],
   read: KeyCommand['read'],
+  encode?: Encode,
 ): KeyCommand {
-  return { arity, flags, keys, read };
+  return { arity, flags, keys, read, encode };
 }
 
 /** `SETEX key seconds value`, or in milliseconds. */
@@ -92,21 +86,23 @@ function delex(words: readonly string[]): StoreCommand {
   return { op: 'remove', key: keyOf(key), if: condition };
 }
 
+function deleteIfEqual([key = '', equals = '']: readonly string[]): StoreCommand {
+  return { op: 'remove', key: keyOf(key), if: { equals } };
+}
+
 function del(words: readonly string[]): StoreCommand {
   return { op: 'del', keys: allKeys(words) };
 }
 
-function add(words: readonly string[], by: bigint): StoreCommand {
+function add(key: string, by: bigint): StoreCommand {
   if (!isLong(by)) throw new Refused('ERR decrement would overflow');
-  return { op: 'add', key: keyOf(at(words, 0)), by: String(by) };
+  return { op: 'add', key: keyOf(key), by: String(by) };
 }
 
 function mset(words: readonly string[]): StoreCommand {
   if (words.length % 2 !== 0) throw wrongArity('mset');
-  const pairs = Array.from({ length: words.length / 2 }, (_, place): [string, string] => [
-    keyOf(at(words, 2 * place)),
-    at(words, 2 * place + 1),
-  ]);
+  const pairs: [string, string][] = [];
+  for (let at = 0; at < words.length; at += 2) pairs.push([keyOf(words[at]!), words[at + 1]!]);
   return { op: 'mset', pairs };
 }
 

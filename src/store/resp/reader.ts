@@ -2,16 +2,14 @@
 
 import { wordsOf } from './inline.ts';
 
-export interface RequestLimits {
-  /** Arguments of one request, its name among them. */
-  readonly arguments: number;
+export const LIMITS = {
+  /** Arguments of one request, including its name. */
+  arguments: 16_384,
   /** Bytes of one argument. */
-  readonly argument: number;
+  argument: 2 ** 20,
   /** Bytes of all arguments of a request. */
-  readonly request: number;
-}
-
-export const LIMITS: RequestLimits = { arguments: 16_384, argument: 2 ** 20, request: 8 * 2 ** 20 };
+  request: 8 * 2 ** 20,
+};
 
 /** The longest line: a request as text, or a length. */
 const LINE = 16_384;
@@ -38,7 +36,6 @@ const TLS = 22;
 
 /** Parses a stream of bytes into requests. Its memory is bounded by the limits. */
 export class RequestReader {
-  private readonly limits: RequestLimits;
   private chunks: Buffer[] = [];
   private length = 0;
   /** The bytes needed to continue. */
@@ -50,10 +47,6 @@ export class RequestReader {
   private found: string[] = [];
   private size = 0;
   private expected: number | null = null;
-
-  constructor(limits: RequestLimits = LIMITS) {
-    this.limits = limits;
-  }
 
   push(chunk: Buffer): void {
     this.chunks.push(chunk);
@@ -113,9 +106,8 @@ export class RequestReader {
     if (this.bytes[this.at] === TLS) throw new ProtocolError('TLS is not enabled on this port');
     for (let line = this.line(); line !== undefined; line = this.line()) {
       if (line.startsWith('*')) {
-        const count = this.number(line.slice(1), 'multibulk length', this.limits.arguments);
-        this.missing = count;
-        if (count > 0) return true;
+        this.missing = line === '*-1' ? 0 : lengthIn(line, 'multibulk length', LIMITS.arguments);
+        if (this.missing > 0) return true;
       } else {
         if (HTTP.test(line)) throw new HttpRequest('HTTP is not supported on this port');
         const words = wordsOf(line);
@@ -132,10 +124,10 @@ export class RequestReader {
       const line = this.line();
       if (line === undefined) return false;
       if (!line.startsWith('$')) throw new ProtocolError(`expected '$', got '${line.slice(0, 1)}'`);
-      this.expected = this.number(line.slice(1), 'bulk length', this.limits.argument);
+      this.expected = lengthIn(line, 'bulk length', LIMITS.argument);
       this.size += this.expected;
-      if (this.size > this.limits.request)
-        throw new ProtocolError(`a request of more than ${this.limits.request} bytes`);
+      if (this.size > LIMITS.request)
+        throw new ProtocolError(`a request of more than ${LIMITS.request} bytes`);
     }
     const end = this.at + this.expected;
     if (this.bytes.length < end + 2) {
@@ -161,20 +153,18 @@ export class RequestReader {
       this.needed = this.bytes.length - this.at + 1;
       return undefined;
     }
-    const line = this.bytes.toString(
-      'latin1',
-      this.at,
-      this.bytes[end - 1] === CR && end > this.at ? end - 1 : end,
-    );
+    const hasReturn = end > this.at && this.bytes[end - 1] === CR;
+    const line = this.bytes.toString('latin1', this.at, hasReturn ? end - 1 : end);
     this.at = end + 1;
     this.needed = 1;
     return line;
   }
+}
 
-  private number(text: string, what: string, most: number): number {
-    if (what === 'multibulk length' && text === '-1') return 0;
-    if (!/^\d{1,15}$/.test(text)) throw new ProtocolError(`invalid ${what}`);
-    if (Number(text) > most) throw new ProtocolError(`invalid ${what}: ${text}, at most ${most}`);
-    return Number(text);
-  }
+/** The number after the type character of a line. */
+function lengthIn(line: string, what: string, most: number): number {
+  const text = line.slice(1);
+  if (!/^\d{1,15}$/.test(text)) throw new ProtocolError(`invalid ${what}`);
+  if (Number(text) > most) throw new ProtocolError(`invalid ${what}: ${text}, at most ${most}`);
+  return Number(text);
 }

@@ -12,7 +12,10 @@ import { keyOf, Refused } from './words.ts';
 
 interface Call {
   readonly key: string;
-  readonly args: readonly string[];
+  /** The arguments: the owner's value, a duration, and for redis-py whether the duration replaces the remaining time. */
+  readonly value: string;
+  readonly duration: string;
+  readonly replaces: string;
   /** The time that is left of the key's lease. */
   readonly rest: ReturnType<ReplyContext['left']>;
 }
@@ -22,30 +25,20 @@ type Script = (call: Call) => {
   readonly encode?: (reply: StoreReply) => string;
 };
 
-const [value, duration] = [0, 1];
 /** No lease has this number. */
 const UNKNOWN_LEASE = { number: 0, left: 0 };
-const arg = ({ args }: Call, at: number) => args[at] ?? '';
 /** The argument for PEXPIRE or EXPIRE. */
-const lastsOf = (call: Call, unit: 1 | 1000 = 1) =>
-  Math.max(0, millisecondsIn(arg(call, duration), unit, unit === 1 ? 'pexpire' : 'expire'));
+const lastsOf = (duration: string, unit: 1 | 1000 = 1) =>
+  Math.max(0, millisecondsIn(duration, unit, unit === 1 ? 'pexpire' : 'expire'));
 
-const acquire: Script = (call) => ({
-  command: {
-    op: 'put',
-    key: call.key,
-    value: arg(call, value),
-    if: 'absent',
-    lasts: durationOf(arg(call, duration), 1, 'set'),
-  },
+const acquire: Script = ({ key, value, duration }) => ({
+  command: { op: 'put', key, value, if: 'absent', lasts: durationOf(duration, 1, 'set') },
 });
-const release: Script = (call) => ({
-  command: { op: 'remove', key: call.key, if: { equals: arg(call, value) } },
-});
+const release: Script = ({ key, value }) => ({ command: { op: 'remove', key, if: { equals: value } } });
 const extend =
   (unit: 1 | 1000): Script =>
-  (call) => ({
-    command: { op: 'lease', key: call.key, lasts: lastsOf(call, unit), if: { equals: arg(call, value) } },
+  ({ key, value, duration }) => ({
+    command: { op: 'lease', key, lasts: lastsOf(duration, unit), if: { equals: value } },
   });
 
 /** The ways to write "compare, and then make this call", as in the documentation of Redis. */
@@ -69,16 +62,10 @@ const scripts: Readonly<Record<string, Script>> = {
   // redis-py, Lock: release, reacquire, extend.
   '65f18a8c05dab0ed3973f4127afc00f7bdb036a8': release,
   '360b00d6bc0c520bcb6872f3ed66589a8bb72fc7': extend(1),
-  '66fe8603e31b9eab3da421e07e0bfb8190a546f9': (call) => ({
-    command: {
-      op: 'lease',
-      key: call.key,
-      lasts: lastsOf(call),
-      if: { equals: arg(call, value) },
-      leased: true,
-      ...(arg(call, 2) === '0' ? { rest: call.rest ?? UNKNOWN_LEASE } : {}),
-    },
-  }),
+  '66fe8603e31b9eab3da421e07e0bfb8190a546f9': ({ key, value, duration, replaces, rest = UNKNOWN_LEASE }) => {
+    const lease = { key, lasts: lastsOf(duration), if: { equals: value }, leased: true };
+    return { command: { op: 'lease', ...lease, ...(replaces === '0' ? { rest } : {}) } };
+  },
   // redlock for Node, 4 and 5: acquire, extend, release.
   e91f2355856c64a79d2951dec1827cbe8a5ebba7: acquire,
   '9fecd690e195a22f3ca18b74786be8e88d041269': extend(1),
@@ -142,7 +129,10 @@ export class Scripts {
     if (!script) throw new Refused('NOSCRIPT No matching script. Please use EVAL.');
     if (count !== '1' || key === undefined)
       throw new Refused(`ERR a script with ${count} keys: expected a lock of one key`);
-    const { command, encode = encodeNumber } = script({ key: keyOf(key), args, rest: left(key) });
-    return { command, encode };
+    const [value = '', duration = '', replaces = ''] = args;
+    return {
+      encode: encodeNumber,
+      ...script({ key: keyOf(key), value, duration, replaces, rest: left(key) }),
+    };
   }
 }

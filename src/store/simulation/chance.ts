@@ -1,18 +1,7 @@
 import { RandomStream } from '../../../model-check/internal.ts';
 
 /** Random choices from one seed, with a stream for each purpose, so that the draws of one do not influence the others. */
-export class Chance {
-  private readonly stream: RandomStream;
-
-  constructor(seed: number, stream: number) {
-    this.stream = new RandomStream(seed, stream);
-  }
-
-  /** A whole number from 0 to `count` - 1. */
-  below(count: number): number {
-    return this.stream.below(count);
-  }
-
+export class Chance extends RandomStream {
   /** From 0 up to, but not, 1. */
   unit(): number {
     return this.below(2 ** 32) / 2 ** 32;

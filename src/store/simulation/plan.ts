@@ -13,46 +13,42 @@ export interface ClientRequest {
   readonly command: StoreCommand;
 }
 
-interface During {
-  /** The start and the duration, in milliseconds. */
-  readonly at: number;
-  readonly lasts: number;
-}
-
 /** A node, or the current leader when the fault begins. */
 export type Target = NodeId | 'leader';
 
-/** A fault, with its time. */
-export type Fault =
+/** A fault, with its start and its duration in milliseconds. */
+export type Fault = { readonly at: number; readonly lasts: number } & FaultKind;
+
+type FaultKind =
   /**
    * The nodes die together, at the `io`th time after `at` that the first of them sends, begins a write or ends one; they restart `lasts`
    * later. Of the unsynced writes, the first part `keeps` remains on disk, perhaps with a torn write; 1 means that power has not failed. If
    * `damages`, the disk of the first node has also lost a synced record.
    */
-  | (During & {
+  | {
       readonly type: 'crash';
       readonly nodes: readonly Target[];
       readonly io: number;
       readonly keeps: number;
       readonly damages: boolean;
-    })
+    }
   /** The node is suspended. */
-  | (During & { readonly type: 'pause'; readonly node: Target })
+  | { readonly type: 'pause'; readonly node: Target }
   /** No message gets from one side to the others (`out`), back (`in`), or either way. One of the others may be spared. */
-  | (During & {
+  | {
       readonly type: 'partition';
       readonly side: readonly Target[];
       readonly spared: NodeId | null;
       readonly ways: 'out' | 'in' | 'both';
-    })
+    }
   /** A part of the messages is lost, or arrives twice, or takes up to `most` milliseconds longer. */
-  | (During & { readonly type: 'loss' | 'duplication'; readonly rate: number })
-  | (During & { readonly type: 'delay'; readonly most: number })
+  | { readonly type: 'loss' | 'duplication'; readonly rate: number }
+  | { readonly type: 'delay'; readonly most: number }
   /** The disk has room for a part of a write only (with 1, the whole write fits but cannot be synced); or each sync takes longer. */
-  | (During & { readonly type: 'disk-full'; readonly node: Target; readonly fits: number })
-  | (During & { readonly type: 'slow-disk'; readonly node: Target; readonly sync: number })
+  | { readonly type: 'disk-full'; readonly node: Target; readonly fits: number }
+  | { readonly type: 'slow-disk'; readonly node: Target; readonly sync: number }
   /** The node's clock is too fast or too slow by this factor. */
-  | (During & { readonly type: 'drift'; readonly node: Target; readonly rate: number });
+  | { readonly type: 'drift'; readonly node: Target; readonly rate: number };
 
 /** A change of the voting nodes, requested from some time on until it is in force or given up. */
 export interface Reconfiguration {
@@ -180,7 +176,8 @@ function faultsBy(chance: Chance, nodes: readonly NodeId[]): Fault[] {
   const count = kinds.length === 0 ? 0 : chance.below(20);
   const faults = Array.from({ length: count }, () => {
     const during = { at: chance.between(0, BUSY), lasts: chance.between(10, BUSY / 2) };
-    return MAKERS[chance.oneOf(kinds)](chance, during, nodes);
+    const type = chance.oneOf(kinds);
+    return { type, ...during, ...detailsBy(chance, nodes)[type]() } as Fault;
   });
   const mayBeDamaged = nodes.slice((nodes.length + 1) / 2);
   return faults.map((fault) =>
@@ -188,48 +185,27 @@ function faultsBy(chance: Chance, nodes: readonly NodeId[]): Fault[] {
   );
 }
 
-function targetBy(chance: Chance, nodes: readonly NodeId[]): Target {
-  return chance.happens(0.5) ? 'leader' : chance.oneOf(nodes);
+/** For each kind of fault, a function that draws its details. */
+function detailsBy(chance: Chance, nodes: readonly NodeId[]) {
+  const target = (): Target => (chance.happens(0.5) ? 'leader' : chance.oneOf(nodes));
+  return {
+    crash: () => ({
+      nodes: [target(), ...(chance.happens(0.25) ? nodes : [])],
+      io: 1 + chance.below(8),
+      keeps: chance.oneOf([0, 0, 1, chance.unit()]),
+      damages: chance.happens(0.4),
+    }),
+    pause: () => ({ node: target() }),
+    partition: () => ({
+      side: Array.from({ length: 1 + chance.below(Math.max(1, (nodes.length - 1) >> 1)) }, target),
+      spared: chance.happens(0.2) ? chance.oneOf(nodes) : null,
+      ways: chance.oneOf(['out', 'in', 'both', 'both', 'both'] as const),
+    }),
+    loss: () => ({ rate: chance.between(0.05, 0.6) }),
+    duplication: () => ({ rate: chance.between(0.05, 0.8) }),
+    delay: () => ({ most: chance.between(5, 400) }),
+    'disk-full': () => ({ node: target(), fits: chance.oneOf([0, 1, chance.unit()]) }),
+    'slow-disk': () => ({ node: target(), sync: chance.between(5, 150) }),
+    drift: () => ({ node: target(), rate: chance.between(0.2, 4) }),
+  } satisfies { [Type in Fault['type']]: () => Omit<FaultKind & { type: Type }, 'type'> };
 }
-
-const MAKERS: Record<Fault['type'], (chance: Chance, during: During, nodes: readonly NodeId[]) => Fault> = {
-  crash: (chance, during, nodes) => ({
-    type: 'crash',
-    ...during,
-    nodes: [targetBy(chance, nodes), ...(chance.happens(0.25) ? nodes : [])],
-    io: 1 + chance.below(8),
-    keeps: chance.oneOf([0, 0, 1, chance.unit()]),
-    damages: chance.happens(0.4),
-  }),
-  pause: (chance, during, nodes) => ({ type: 'pause', ...during, node: targetBy(chance, nodes) }),
-  partition: (chance, during, nodes) => ({
-    type: 'partition',
-    ...during,
-    side: Array.from({ length: 1 + chance.below(Math.max(1, (nodes.length - 1) >> 1)) }, () =>
-      targetBy(chance, nodes),
-    ),
-    spared: chance.happens(0.2) ? chance.oneOf(nodes) : null,
-    ways: chance.oneOf(['out', 'in', 'both', 'both', 'both']),
-  }),
-  loss: (chance, during) => ({ type: 'loss', ...during, rate: chance.between(0.05, 0.6) }),
-  duplication: (chance, during) => ({ type: 'duplication', ...during, rate: chance.between(0.05, 0.8) }),
-  delay: (chance, during) => ({ type: 'delay', ...during, most: chance.between(5, 400) }),
-  'disk-full': (chance, during, nodes) => ({
-    type: 'disk-full',
-    ...during,
-    node: targetBy(chance, nodes),
-    fits: chance.oneOf([0, 1, chance.unit()]),
-  }),
-  'slow-disk': (chance, during, nodes) => ({
-    type: 'slow-disk',
-    ...during,
-    node: targetBy(chance, nodes),
-    sync: chance.between(5, 150),
-  }),
-  drift: (chance, during, nodes) => ({
-    type: 'drift',
-    ...during,
-    node: targetBy(chance, nodes),
-    rate: chance.between(0.2, 4),
-  }),
-};

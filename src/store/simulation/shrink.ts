@@ -21,8 +21,7 @@ export async function shrink(
       size = size === 1 ? 0 : Math.ceil(size / 2)
     ) {
       for (let at = 0; at < best[part].length && tried < most; ) {
-        const rest = [...best[part].slice(0, at), ...best[part].slice(at + size)];
-        const smaller = { ...best, [part]: rest };
+        const smaller = { ...best, [part]: best[part].toSpliced(at, size) };
         tried += 1;
         if (await fails(smaller)) best = smaller;
         else at += size;
