@@ -1,7 +1,6 @@
-import type { Report } from '../../../model-check/index.ts';
 import { labelDifferences } from '../programs/label-check.ts';
 import { withRoles } from '../programs/open.ts';
-import type { Programs, Scenario } from '../programs/scenario.ts';
+import type { Checked, Programs, Scenario } from '../programs/scenario.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { checkInAll } from '../programs/suite.ts';
 import { withPrograms } from '../programs/system.ts';
@@ -25,10 +24,7 @@ export function lockablePaxos(main: Scenario, others: readonly Scenario[], progr
       answer: ({ send }) => `sends ${send.map(showAnyMessage).join('; ') || 'nothing'}`,
     },
     check: () => checkInAll(main, others, programs),
-    async confirm(lock) {
-      const report = await confirmed(lock, scenarios, programs);
-      return report && { report, system: main.setup.system };
-    },
+    confirm: (lock) => confirmed(lock, scenarios, programs),
   };
 }
 
@@ -36,8 +32,8 @@ async function confirmed(
   { report, systemLines, tables }: Lock,
   scenarios: readonly Scenario[],
   { commands, callOptions, checkOptions }: Programs,
-): Promise<Report | undefined> {
-  let main: Report | undefined;
+): ReturnType<Lockable['confirm']> {
+  let main: Pick<Checked, 'report' | 'system'> | undefined;
   for (const [at, { setup }] of scenarios.entries()) {
     const current = await withRoles(setup, commands, callOptions, async (roles) => {
       // The command lines may have changed, and so may their number.
@@ -47,7 +43,7 @@ async function confirmed(
       return { ...report, covers: [...covers, ...report.covers.slice(systemLines)], foreign };
     });
     if (!current) return undefined;
-    main ??= current;
+    main ??= { report: current, system: setup.system };
   }
   return main;
 }

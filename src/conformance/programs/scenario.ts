@@ -22,8 +22,8 @@ export interface Checked {
 }
 
 /** The programs, and the options of their checks. */
-export interface Programs {
-  readonly commands: Commands;
+export interface Programs<C = Commands> {
+  readonly commands: C;
   readonly callOptions: CallOptions;
   readonly checkOptions: ExternalCheckOptions;
 }

@@ -7,8 +7,8 @@ import type { AnySystem } from '../../systems/registry.ts';
 import type { ExternalCheckOptions } from '../programs/check.ts';
 import { begin, whileRunning } from '../programs/open.ts';
 import { checkWithRoles } from '../programs/own-system.ts';
-import { type CallOptions, ExternalRole } from '../programs/role.ts';
-import type { Checked } from '../programs/scenario.ts';
+import { ExternalRole } from '../programs/role.ts';
+import type { Checked, Programs } from '../programs/scenario.ts';
 import { raftServers } from './system.ts';
 import { withWrongAnswers } from './wrong-answers.ts';
 
@@ -27,13 +27,8 @@ export const USUAL_BOUNDS = [
 
 const VACUOUS = 'servers that make no progress';
 
-/** Programs, and how they are called and checked. */
-export interface Servers {
-  /** Command lines: one for all servers, or `s1=COMMAND` for one. */
-  readonly commands: readonly string[];
-  readonly callOptions: CallOptions;
-  readonly checkOptions: ExternalCheckOptions;
-}
+/** The command lines are one for all servers, or `s1=COMMAND` for one. */
+export type Servers = Programs<readonly string[]>;
 
 /**
  * Checks servers in several configurations, until a violation or a limit. The report is that of the last one, and says which others were

@@ -9,9 +9,9 @@ import { groupBy } from '../../collections.ts';
 import type { TraceMessage } from '../../systems/trace-format.ts';
 import type { TraceBounds } from './bounds.ts';
 import { type Explanation, explainerOf, type Local, type SentMessages } from './explainer.ts';
-import { keyOf, Network, type Sent } from './network.ts';
+import { keyOf, messagesIn, Network, type Sent } from './network.ts';
 import type { AnyMessage, Event, Participants } from './participants.ts';
-import { gap, type Line, type Plan, Run, type RunState, type Stuck } from './run.ts';
+import { gap, type Line, type Plan, Run, type RunState } from './run.ts';
 
 /** The lines of a trace that are kept, in their order, and the state of the run before them. */
 export interface Kept {
@@ -69,11 +69,7 @@ export class BridgeSearch {
     this.lines = groupBy(kept.lines, ({ entry }) => entry.actor);
     const values = new Set<string>();
     for (const { entry } of kept.lines) {
-      const messages = [
-        ...('sent' in entry ? (entry.sent ?? []) : []),
-        ...('message' in entry ? [entry.message] : []),
-      ];
-      for (const message of messages) {
+      for (const message of messagesIn(entry)) {
         this.messages.set(keyOf(message), message);
         if ('value' in message) values.add(message.value);
       }
@@ -109,18 +105,23 @@ export class BridgeSearch {
     const { front } = run;
     if (!front || front.number > this.target.number) return { plan, run };
     if (more === 0) return undefined;
-    const candidates = this.every(run, plan, this.causesOf(run, front.entry.actor), more > 1);
-    // The last step has to be a solution.
-    const promising = more === 1 ? solutions(candidates) : bestFirst(candidates);
-    for (const candidate of promising) {
+    const candidates = this.candidates(run, plan, this.causesOf(run, front.entry.actor), more > 1);
+    for (const candidate of more === 1 ? candidates : bestFirst(candidates)) {
+      // The last step has to be a solution.
+      if (more === 1 && !candidate.isSolution) continue;
       const found = this.extend(candidate.plan, more - 1);
       if (found || this.attempts > this.bounds.attempts) return found;
     }
     return undefined;
   }
 
-  private *every(run: Run, plan: Plan, causes: readonly Cause[], guessing: boolean): Generator<Candidate> {
-    for (const cause of causes) yield* this.candidates(run, plan, cause, guessing);
+  private *candidates(
+    run: Run,
+    plan: Plan,
+    causes: readonly Cause[],
+    guessing: boolean,
+  ): Generator<Candidate> {
+    for (const cause of causes) yield* this.candidatesFor(run, plan, cause, guessing);
   }
 
   /** The actors that need one more step: one whose line is refused, or those that have not sent a message that others wait for. */
@@ -130,21 +131,14 @@ export class BridgeSearch {
     const why = stuck?.why ?? run.hiddenWaitsAt(actor);
     if (!why || seen.has(node)) return [];
     seen.add(node);
-    if (!('waitsFor' in why)) {
-      const { line } = stuck as Stuck;
-      return [{ actor: line.entry.actor, line }];
-    }
+    if (!('waitsFor' in why)) return [{ actor: stuck!.line.entry.actor, line: stuck!.line }];
     const { key, message } = why.waitsFor;
     return [{ actor: message.from, needs: key }, ...this.causesOf(run, message.from, seen)];
   }
 
   /** All plans with one more step of an actor. */
-  private *candidates(
-    run: Run,
-    plan: Plan,
-    { actor, needs, line }: Cause,
-    guessing: boolean,
-  ): Generator<Candidate> {
+  private *candidatesFor(run: Run, plan: Plan, cause: Cause, guessing: boolean): Generator<Candidate> {
+    const { actor, needs, line } = cause;
     const explainer = explainerOf(this.participants, actor);
     const before = this.alone(actor, plan);
     const least = needs === undefined ? 0 : before.reach;
@@ -157,15 +151,11 @@ export class BridgeSearch {
       for (const event of events) {
         const explanation = explainer.hidden(local, event, anything(run.network, []));
         if (!('local' in explanation)) continue;
-        const changes = differ(explanation.local, local);
-        if (
-          !changes &&
-          explanation.release.every(({ key: sent }) => run.network.recipients(sent) !== undefined)
-        )
-          continue;
+        const sendsNews = explanation.release.some((sent) => !run.network.recipients(sent.key));
+        if (!sendsNews && !differ(explanation.local, local)) continue;
         this.attempts += 1;
         if (this.attempts > this.bounds.attempts) return;
-        const more: Plan = new Map([...plan, [key, [...steps.slice(0, at), event, ...steps.slice(at)]]]);
+        const more: Plan = new Map([...plan, [key, steps.toSpliced(at, 0, event)]]);
         const after = this.alone(actor, more);
         const isSolution =
           needs === undefined
@@ -260,10 +250,6 @@ export class BridgeSearch {
     }
     return [...found.values()];
   }
-}
-
-function* solutions(candidates: Iterable<Candidate>): Generator<Candidate> {
-  for (const candidate of candidates) if (candidate.isSolution) yield candidate;
 }
 
 function bestFirst(candidates: Iterable<Candidate>): Candidate[] {

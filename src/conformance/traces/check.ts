@@ -1,7 +1,7 @@
 import { countOf } from '../../words.ts';
 import { DEFAULT_BOUNDS, type TraceBounds } from './bounds.ts';
 import { BridgeSearch, type Kept, runOf } from './bridge.ts';
-import { type Contradiction, ContradictionChecker } from './contradictions.ts';
+import { ContradictionChecker } from './contradictions.ts';
 import { allowedSteps, describeHidden, describeLine, reasonOf } from './describe.ts';
 import { eventOf } from './explainer.ts';
 import { keyOf, Network } from './network.ts';
@@ -32,7 +32,6 @@ export class TraceChecker {
   private run: Run;
   private plan: Plan = new Map();
   private lines = 1;
-  private readonly places = new Map<Contradiction, string>();
   private refusal: Refusal | undefined;
   /** The message that the refused line waits for, which may be recorded later on. */
   private wanted: { readonly from: string; readonly key: string } | undefined;
@@ -41,19 +40,17 @@ export class TraceChecker {
   constructor(participants: Participants, bounds: Partial<TraceBounds> = {}) {
     this.participants = participants;
     this.bounds = { ...DEFAULT_BOUNDS, ...bounds };
-    const { remember } = this.bounds;
+    const { remember, bridge } = this.bounds;
     this.contradictions = new ContradictionChecker(participants.quorums, remember);
-    this.base = new Run(participants, initialRun(participants, new Network(remember)));
-    this.run =
-      this.bounds.bridge === 0
-        ? new Run(participants, initialRun(participants, new Network(remember)))
-        : runOf(participants, this.history(), this.plan, this.bounds);
+    const newRun = () => new Run(participants, initialRun(participants, new Network(remember)));
+    this.base = newRun();
+    this.run = bridge === 0 ? newRun() : runOf(participants, this.history(), this.plan, this.bounds);
   }
 
   /** Takes the next line. After a refused line, the others are only searched for contradictions. */
   feed(line: Line): void {
     this.lines = line.number;
-    this.checkContradictions(line);
+    this.contradictions.feed(line);
     const isBridging = this.bounds.bridge > 0;
     if (!this.refusal && !isBridging && this.overdue(line)) this.settle();
     if (this.refusal) this.checkSkew(line);
@@ -90,8 +87,7 @@ export class TraceChecker {
     for (const taken of this.run.trail ?? []) this.finalize(taken);
     const { refusal, bridged, bounds, lines } = this;
     const { system } = this.participants.header;
-    const { found, forgotten } = this.contradictions;
-    const contradictions = found.map((each) => ({ ...each, place: this.places.get(each) ?? '' }));
+    const { found: contradictions, forgotten } = this.contradictions;
     const explained = [...this.run.done.values()].reduce((sum, each) => sum + each, 0);
     return withVerdict(
       { system, lines, explained, bounds, bridged, refusal, stopped, contradictions },
@@ -176,17 +172,6 @@ export class TraceChecker {
     if (!isSilent && !('sent' in entry && entry.sent?.some((message) => keyOf(message) === key))) return;
     this.refusal.bound = `lines at most ${this.bounds.skew} lines too late (--skew)`;
     this.wanted = undefined;
-  }
-
-  private checkContradictions(line: Line): void {
-    const { entry, number, place } = line;
-    const known = this.contradictions.found.length;
-    for (const message of 'sent' in entry ? (entry.sent ?? []) : [])
-      this.contradictions.message(message, number);
-    if (entry.event === 'received') this.contradictions.message(entry.message, number);
-    if ((entry.event === 'learned' || entry.event === 'applied') && entry.value !== undefined)
-      this.contradictions.learned(entry.actor, entry.slot ?? 0, entry.value, number);
-    for (const each of this.contradictions.found.slice(known)) this.places.set(each, place);
   }
 
   /** Finalizes the oldest steps. */

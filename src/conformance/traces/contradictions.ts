@@ -1,8 +1,9 @@
 import { type ActorId, includesQuorum, type QuorumSystem, showBallot } from '../../../spec/index.ts';
 import { getOrAdd } from '../../collections.ts';
 import type { TraceMessage } from '../../systems/trace-format.ts';
-import { weight } from './network.ts';
+import { messagesIn, weight } from './network.ts';
 import type { TraceReport } from './report.ts';
+import type { Line } from './run.ts';
 
 /** The votes for a proposal. */
 interface Votes {
@@ -25,7 +26,8 @@ interface Instance {
 const NONE: readonly never[] = [];
 
 /** A requirement that the lines of a trace contradict, whether or not a run explains them. */
-export type Contradiction = Omit<TraceReport['contradictions'][number], 'place'>;
+type Contradiction = TraceReport['contradictions'][number];
+type Position = Pick<Line, 'number' | 'place'>;
 
 /** Finds contradictions among the votes and the learned values of a trace, independently of the states of its actors. */
 export class ContradictionChecker {
@@ -43,8 +45,15 @@ export class ContradictionChecker {
     this.most = most;
   }
 
-  /** Records a message that was sent, or received and therefore sent. */
-  message(message: TraceMessage, line: number): void {
+  /** Records the votes and the learned values in a line. */
+  feed(line: Line): void {
+    const { entry } = line;
+    for (const message of messagesIn(entry)) this.message(message, line);
+    if ((entry.event === 'learned' || entry.event === 'applied') && entry.value !== undefined)
+      this.learned(entry.actor, entry.slot ?? 0, entry.value, line);
+  }
+
+  message(message: TraceMessage, line: Position): void {
     const slot = 'slot' in message ? message.slot : 0;
     if (message.type === 'decision') this.learned(message.from, slot, message.value, line);
     if (message.type !== 'accepted') return;
@@ -62,23 +71,15 @@ export class ContradictionChecker {
     votes.by = [...votes.by, from];
     if (valueIn(instance.chosen, value) || !includesQuorum(this.phase2, votes.by)) return;
     instance.chosen = [...instance.chosen, [votes.value, proposal]];
-    if (instance.chosen.length > 1)
-      this.report(
-        'agreement',
-        line,
-        `${instance.chosen.map(([, each]) => each).join(' and ')} are both chosen${inSlot(slot)}`,
-      );
+    if (instance.chosen.length > 1) {
+      const both = instance.chosen.map(([, each]) => each).join(' and ');
+      this.report('agreement', line, `${both} are both chosen${inSlot(slot)}`);
+    }
     const other = instance.learned.find(([each]) => !valueIn(instance.chosen, each));
-    if (other)
-      this.report(
-        'learned-is-chosen',
-        line,
-        `${other[1]} has learned ${other[0]}${inSlot(slot)}, and ${proposal} is chosen`,
-      );
+    if (other) this.report('learned-is-chosen', line, notChosen(other, slot, proposal));
   }
 
-  /** Records that an actor has learned a value. */
-  learned(actor: ActorId, slot: number, value: string, line: number): void {
+  private learned(actor: ActorId, slot: number, value: string, line: Position): void {
     const instance = this.instance(slot);
     if (!valueIn(instance.learned, value)) {
       const voted = [...instance.votes.values()].find((each) => each.value === value)?.value;
@@ -90,17 +91,17 @@ export class ContradictionChecker {
       const both = learned.map(([each, by]) => `${each} by ${by}`).join(', ');
       this.report('agreement', line, `two values are learned${inSlot(slot)}: ${both}`);
     }
-    const other = chosen.find(([each]) => each !== value);
-    if (other && !valueIn(chosen, value))
-      this.report(
-        'learned-is-chosen',
-        line,
-        `${actor} has learned ${value}${inSlot(slot)}, and ${other[1]} is chosen`,
-      );
+    if (chosen[0] && !valueIn(chosen, value))
+      this.report('learned-is-chosen', line, notChosen([value, actor], slot, chosen[0][1]));
   }
 
-  private report(property: Contradiction['property'], line: number, facts: string): void {
-    if (!this.found.some((each) => each.property === property)) this.found.push({ property, line, facts });
+  private report(
+    property: Contradiction['property'],
+    { number: line, place }: Position,
+    facts: string,
+  ): void {
+    if (this.found.every((each) => each.property !== property))
+      this.found.push({ property, line, facts, place });
   }
 
   /** Adds to the size of an instance. If the total is too large, the oldest slots are forgotten, and then the oldest votes of this one. */
@@ -134,3 +135,5 @@ export class ContradictionChecker {
 
 const valueIn = (list: Instance['chosen'], value: string) => list.some(([each]) => each === value);
 const inSlot = (slot: number) => (slot === 0 ? '' : ` in slot ${slot}`);
+const notChosen = ([value, actor]: Instance['learned'][number], slot: number, chosen: string) =>
+  `${actor} has learned ${value}${inSlot(slot)}, and ${chosen} is chosen`;

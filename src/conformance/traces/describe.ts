@@ -6,41 +6,41 @@ import { keyOf } from './network.ts';
 import type { Event, Participant, Participants } from './participants.ts';
 import type { RunState, Stuck } from './run.ts';
 
+/** The events of timers, in words. */
+const TIMERS = {
+  heartbeat: 'fires its heartbeat timer',
+  resent: 'repeats its requests',
+  asked: 'requests missing decisions',
+  truncated: 'truncates its log',
+};
+
 /** Describes a line. */
-export function describeLine(participants: Participants, line: TraceLine): string {
-  const { actor } = line;
+export function describeLine({ byName, show }: Participants, line: TraceLine): string {
   const messages = (list: readonly TraceMessage[]) =>
-    list.length === 0 ? 'nothing' : list.map((message) => participants.show(complete(message))).join(' and ');
-  const role = participants.byName.get(actor)?.role ?? 'actor';
+    list.length === 0 ? 'nothing' : list.map((message) => show(complete(message))).join(' and ');
+  const who = `${byName.get(line.actor)?.role ?? 'actor'} ${line.actor}`;
   const sending = 'sent' in line && line.sent !== undefined ? `, and sends ${messages(line.sent)}` : '';
-  const inSlot = 'slot' in line && line.slot !== undefined ? ` in slot ${line.slot}` : '';
   switch (line.event) {
     case 'received':
-      return `${role} ${actor} receives ${messages([line.message])} from ${line.message.from}${sending}`;
+      return `${who} receives ${messages([line.message])} from ${line.message.from}${sending}`;
     case 'timed-out':
-      return `${role} ${actor} begins a ballot${line.value === undefined ? '' : ` for ${line.value}`}${sending}`;
+      return `${who} begins a ballot${line.value === undefined ? '' : ` for ${line.value}`}${sending}`;
     case 'requested':
-      return `${role} ${actor} receives a request for ${line.value}${sending}`;
-    case 'heartbeat':
-      return `${role} ${actor} fires its heartbeat timer${sending}`;
-    case 'resent':
-      return `${role} ${actor} repeats its requests${sending}`;
-    case 'asked':
-      return `${role} ${actor} requests missing decisions${sending}`;
-    case 'truncated':
-      return `${role} ${actor} truncates its log${sending}`;
+      return `${who} receives a request for ${line.value}${sending}`;
     case 'sent':
-      return `${role} ${actor} has sent ${messages(line.sent)}`;
+      return `${who} has sent ${messages(line.sent)}`;
     case 'persisted':
-      return `${role} ${actor} has written ${line.persisted ? participants.show(line.persisted) : 'its state'}`;
+      return `${who} has written ${line.persisted ? show(line.persisted) : 'its state'}`;
     case 'crashed':
-      return `${role} ${actor} crashes`;
+      return `${who} crashes`;
     case 'restarted':
-      return `${role} ${actor} restarts${line.state ? ` with ${participants.show(line.state)}` : ''}`;
+      return `${who} restarts${line.state ? ` with ${show(line.state)}` : ''}`;
     case 'learned':
-      return `${role} ${actor} has learned ${line.value}${inSlot}`;
+      return `${who} has learned ${line.value}${line.slot === undefined ? '' : ` in slot ${line.slot}`}`;
     case 'applied':
-      return `${role} ${actor} has applied its log up to slot ${line.slot}${line.value === undefined ? '' : `, where ${line.value} is chosen`}`;
+      return `${who} has applied its log up to slot ${line.slot}${line.value === undefined ? '' : `, where ${line.value} is chosen`}`;
+    default:
+      return `${who} ${TIMERS[line.event]}${sending}`;
   }
 }
 

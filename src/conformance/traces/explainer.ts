@@ -56,6 +56,14 @@ export function initialLocal(participant: Participant): Local {
   };
 }
 
+/** The events of the specification's timers, by their names in a trace. */
+const TIMERS: Readonly<Record<string, Event>> = {
+  heartbeat: { type: 'beat' },
+  resent: { type: 'resend' },
+  truncated: { type: 'truncate' },
+  asked: { type: 'catch-up' },
+};
+
 /** The event that a line records, the same object for the same line; undefined if there is none. */
 export const eventOf = memoize((line: TraceLine): Event | undefined => {
   switch (line.event) {
@@ -65,18 +73,12 @@ export const eventOf = memoize((line: TraceLine): Event | undefined => {
       return line.value === undefined ? { type: 'time-out' } : { type: 'start', value: line.value };
     case 'requested':
       return { type: 'request', value: line.value };
-    case 'heartbeat':
-      return { type: 'beat' };
-    case 'resent':
-      return { type: 'resend' };
-    case 'truncated':
-      return { type: 'truncate' };
-    case 'asked':
-      return { type: 'catch-up' };
     default:
-      return undefined;
+      return TIMERS[line.event];
   }
 });
+
+const CRASHED: Refused = { because: 'it has crashed', instead: 'that it restarts' };
 
 /** The messages of clients, which are no actors of a trace. */
 const FROM_CLIENTS: readonly string[] = ['request', 'read'];
@@ -97,8 +99,7 @@ class Explainer {
 
   /** Explains a line, if possible. */
   line(local: Local, line: TraceLine, sentMessages: SentMessages): Explanation {
-    if (local.down && line.event !== 'restarted')
-      return { because: 'it has crashed', instead: 'that it restarts' };
+    if (local.down && line.event !== 'restarted') return CRASHED;
     switch (line.event) {
       case 'crashed':
         return { local: { ...local, down: true }, release: [] };
@@ -120,27 +121,23 @@ class Explainer {
   /** Takes a hidden step, if possible: `restart`, `write`, or an event of the role. */
   hidden(local: Local, event: Event, sentMessages: SentMessages): Explanation {
     if (event.type === 'restart') return this.restarted(local, undefined);
-    if (local.down) return { because: 'it has crashed', instead: 'that it restarts' };
+    if (local.down) return CRASHED;
     if (event.type === 'write') return this.written(local, undefined);
-    return this.missing(event, sentMessages) ?? this.afterStep(local, event, undefined);
+    return this.missing(event, sentMessages) ?? this.afterStep(local, event);
   }
 
-  private stepped(
-    local: Local,
-    line: TraceLine & { readonly state?: State | undefined },
-    sentMessages: SentMessages,
-  ): Explanation {
+  private stepped(local: Local, line: TraceLine, sentMessages: SentMessages): Explanation {
     const event = eventOf(line) as Event;
     const missing = this.missing(event, sentMessages);
     if (missing) return missing;
     const reported = 'sent' in line ? line.sent : undefined;
     const after = this.afterStep(local, event, reported);
     if (!('local' in after)) return after;
-    const { persisted } = line as { persisted?: State };
+    const { persisted, state } = line as { persisted?: State; state?: State };
     const written = persisted ? this.written(after.local, persisted) : { ...after, release: [] };
     if (!('local' in written)) return written;
     const release = [...after.release, ...written.release];
-    return this.differs(written.local.state, line.state) ?? { local: written.local, release };
+    return this.differs(written.local.state, state) ?? { local: written.local, release };
   }
 
   /** The reason why a message cannot be received, or not yet. */
@@ -154,11 +151,7 @@ class Explainer {
     return { because: `${message.from} is no actor of this trace`, instead: 'a message of one of them' };
   }
 
-  private afterStep(
-    local: Local,
-    event: Event,
-    reported: readonly TraceMessage[] | undefined,
-  ): Explained | Refused {
+  private afterStep(local: Local, event: Event, reported?: readonly TraceMessage[]): Explained | Refused {
     const { state, send } = this.participant.transition(local.state, event);
     // Two clients may receive the same reply.
     const allowed = new Map<string, readonly ActorId[]>();
@@ -210,14 +203,6 @@ class Explainer {
     return { local: { ...local, disk: durable, unwritten: unwritten.slice(last + 1) }, release };
   }
 
-  private tooEarly({ unwritten }: Local, message: TraceMessage): Refused {
-    const { durable } = unwritten.at(-1) ?? {};
-    return {
-      because: `it sends ${this.show(complete(message))} before the state that it depends on is on disk`,
-      instead: `that it first writes ${this.show(durable)}`,
-    };
-  }
-
   private sent(local: Local, reported: readonly TraceMessage[], sentMessages: SentMessages): Explanation {
     const release: Sent[] = [];
     for (const message of reported) {
@@ -228,9 +213,13 @@ class Explainer {
         release.push({ key, message: again });
         continue;
       }
-      const held = local.unwritten.some(({ messages }) => messages.some((each) => each.key === key));
-      if (held) return this.tooEarly(local, message);
-      return { because: `nothing that it has done sends ${this.show(complete(message))}` };
+      const shown = this.show(complete(message));
+      const isHeld = local.unwritten.some(({ messages }) => messages.some((each) => each.key === key));
+      if (!isHeld) return { because: `nothing that it has done sends ${shown}` };
+      return {
+        because: `it sends ${shown} before the state that it depends on is on disk`,
+        instead: `that it first writes ${this.show(local.unwritten.at(-1)!.durable)}`,
+      };
     }
     return { local, release };
   }

@@ -1,6 +1,7 @@
 /** Logs in other formats: a mapping translates their lines into those of a trace. */
 import { z } from 'zod';
 import { canonical } from '../../../model-check/index.ts';
+import { mapValues, withoutUndefined } from '../../collections.ts';
 
 const Template = z.json();
 
@@ -31,7 +32,7 @@ export type TraceMapping = z.infer<typeof TraceMapping>;
 /** The line of a trace for a line of a log; null if it is ignored, undefined if no rule matches. */
 export function mapped({ lines, values }: TraceMapping, line: unknown): unknown {
   const rule = lines.find(({ when }) =>
-    Object.entries(when).every(([path, value]) => same(at(line, path.split('.')), value)),
+    Object.entries(when).every(([path, value]) => same(at(line, path), value)),
   );
   return rule && filled(rule.becomes, line, values);
 }
@@ -41,32 +42,29 @@ const same = (found: unknown, value: unknown) =>
     ? found === undefined || found === null
     : found !== undefined && canonical(found) === canonical(value);
 
-function at(value: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>(
-    (part, key) =>
-      typeof part === 'object' && part !== null && Object.hasOwn(part, key)
-        ? (part as Record<string, unknown>)[key]
-        : undefined,
-    value,
-  );
-}
+type Fields = Record<string, unknown>;
+
+const field = (value: unknown, key: string) =>
+  typeof value === 'object' && value !== null && Object.hasOwn(value, key)
+    ? (value as Fields)[key]
+    : undefined;
+
+/** The value at a path such as `msg.from`. */
+const at = (value: unknown, path: string) => path.split('.').reduce(field, value);
 
 function filled(template: unknown, line: unknown, values: TraceMapping['values']): unknown {
-  if (typeof template === 'string') {
-    if (!template.startsWith('$.')) return template;
-    return renamed(at(line, template.slice(2).split('.')), values);
-  }
+  if (typeof template === 'string')
+    return template.startsWith('$.') ? renamed(at(line, template.slice(2)), values) : template;
   if (Array.isArray(template))
     return template.map((item) => filled(item, line, values)).filter((item) => item !== undefined);
   if (typeof template !== 'object' || template === null) return template;
-  const entries = Object.entries(template).map(([key, item]) => [key, filled(item, line, values)] as const);
-  return Object.fromEntries(entries.filter(([, item]) => item !== undefined));
+  return withoutUndefined(mapValues(template as Fields, (item) => filled(item, line, values)));
 }
 
 /** A value of a log with its names replaced. */
 function renamed(value: unknown, values: TraceMapping['values']): unknown {
   if (Array.isArray(value)) return value.map((item) => renamed(item, values));
   if (typeof value === 'object' && value !== null)
-    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, renamed(item, values)]));
+    return mapValues(value as Fields, (item) => renamed(item, values));
   return Object.hasOwn(values, `${value}`) ? values[`${value}`] : value;
 }

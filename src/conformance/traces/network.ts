@@ -1,11 +1,17 @@
 import { canonical } from '../../../model-check/index.ts';
 import type { ActorId } from '../../../spec/index.ts';
 import { memoize } from '../../collections.ts';
-import type { TraceMessage } from '../../systems/trace-format.ts';
+import type { TraceLine, TraceMessage } from '../../systems/trace-format.ts';
 import type { AnyMessage } from './participants.ts';
 
 /** The canonical JSON of a message without its recipients. */
 export const keyOf = memoize((message: TraceMessage) => canonical({ ...message, to: undefined }));
+
+/** The messages that a line records as sent, or as received and therefore sent. */
+export const messagesIn = (line: TraceLine): readonly TraceMessage[] => [
+  ...('sent' in line ? (line.sent ?? []) : []),
+  ...('message' in line ? [line.message] : []),
+];
 
 /** A message that may have left its sender. */
 export interface Sent {
@@ -63,7 +69,12 @@ export class Network {
     if (known && to.length === known.length) return false;
     if (!this.sent.has(key)) this.size += weight(key);
     this.sent.set(key, this.shared(to));
-    while (this.size > this.most && this.sent.size > 1) this.forgetFirst();
+    while (this.size > this.most && this.sent.size > 1) {
+      const oldest = this.sent.keys().next().value!;
+      this.sent.delete(oldest);
+      this.size -= weight(oldest);
+      this.lost = true;
+    }
     return true;
   }
 
@@ -72,13 +83,6 @@ export class Network {
     for (const [key, to] of [...this.sent].reverse())
       if (to.includes(actor)) yield { ...JSON.parse(key), to } as AnyMessage;
     if (this.below) yield* this.below.receivable(actor);
-  }
-
-  private forgetFirst(): void {
-    const first = this.sent.keys().next().value as string;
-    this.sent.delete(first);
-    this.size -= weight(first);
-    this.lost = true;
   }
 
   private shared(to: readonly ActorId[]): readonly ActorId[] {

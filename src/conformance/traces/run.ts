@@ -134,13 +134,11 @@ export class Run implements RunState {
       : explainer.hidden(local, step.hidden, this.network);
   }
 
-  private advance(nodes: readonly string[]): void {
-    const due = [...nodes];
+  /** Explains the lines of some nodes, and then of those that waited for their messages. */
+  private advance(due: string[]): void {
     for (let node = due.pop(); node !== undefined; node = due.pop()) {
       const woken = new Set<string>();
-      while (this.next(node, woken)) {
-        // One line at a time.
-      }
+      while (this.next(node, woken));
       due.push(...woken);
     }
   }

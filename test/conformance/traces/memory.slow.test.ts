@@ -64,6 +64,7 @@ describe('contradictions among votes', () => {
     return { type: 'accepted', from, to: [], slot, ballot, value } as const;
   };
   const checker = () => new ContradictionChecker({ phase1: [], phase2: [['a1', 'a2']] }, 10);
+  const line = (number: number) => ({ number, place: `line ${number}` });
 
   test.each([
     [6, ['(1.p1, v) and (2.p1, w) are both chosen in slot 6']],
@@ -71,22 +72,22 @@ describe('contradictions among votes', () => {
     [3, []],
   ])('slots are forgotten by how much there is of them: slot %d', (slot, wrong) => {
     const votes = checker();
-    for (let each = 1; each <= 6; each++) votes.message(vote('a1', each, 1, 'v'), each);
+    for (let each = 1; each <= 6; each++) votes.message(vote('a1', each, 1, 'v'), line(each));
     expect(votes.forgotten).toBe(false);
-    votes.message(vote('a1', 7, 1, 'v'.repeat(2000)), 7);
+    votes.message(vote('a1', 7, 1, 'v'.repeat(2000)), line(7));
     expect(votes.forgotten).toBe(true);
-    votes.message(vote('a2', slot, 1, 'v'), 8);
-    for (const acceptor of ['a1', 'a2']) votes.message(vote(acceptor, slot, 2, 'w'), 9);
+    votes.message(vote('a2', slot, 1, 'v'), line(8));
+    for (const acceptor of ['a1', 'a2']) votes.message(vote(acceptor, slot, 2, 'w'), line(9));
     expect(votes.found.map(({ facts }) => facts)).toEqual(wrong);
   });
 
   test('of one slot with ever new ballots, what was voted for first', () => {
     const votes = checker();
-    for (let round = 1; round <= 10; round++) votes.message(vote('a1', 0, round, `v${round}`), round);
+    for (let round = 1; round <= 10; round++) votes.message(vote('a1', 0, round, `v${round}`), line(round));
     expect(votes.forgotten).toBe(false);
-    votes.message(vote('a1', 0, 11, 'v11'), 11);
+    votes.message(vote('a1', 0, 11, 'v11'), line(11));
     expect(votes.forgotten).toBe(true);
-    for (const round of [1, 11, 10]) votes.message(vote('a2', 0, round, `v${round}`), 12);
+    for (const round of [1, 11, 10]) votes.message(vote('a2', 0, round, `v${round}`), line(12));
     expect(votes.found.map(({ facts }) => facts)).toEqual(['(11.p1, v11) and (10.p1, v10) are both chosen']);
   });
 });
