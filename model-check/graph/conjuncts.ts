@@ -18,15 +18,11 @@ export function conjunctsOf<S, M extends Envelope, E>(
   return properties.flatMap(({ name, clauses = [] }) =>
     clauses.map((clause) => ({
       name,
-      places: placesOf(graph, clause),
+      places: [...new Set(clause.facts.flatMap((fact) => graph.placesOf(fact)))],
       broken: memoizedClause(graph, clause),
     })),
   );
 }
-
-const placesOf = <S, M extends Envelope, E>(graph: Graph<S, M, E>, { facts }: Clause<S, M>) => [
-  ...new Set(facts.flatMap((fact) => graph.placesOf(fact))),
-];
 
 /** Evaluated once for each combination of facts. */
 function memoizedClause<S, M extends Envelope, E>(graph: Graph<S, M, E>, { facts, check }: Clause<S, M>) {

@@ -45,10 +45,7 @@ export class Exploration<S, M extends Envelope, E> {
 
   /** A shortest run to a state. */
   pathTo(state: number): Edge<S, M, E>[] {
-    const edges: Edge<S, M, E>[] = [];
-    for (let parent = this.parents[state]; parent; parent = this.parents[parent.from])
-      edges.unshift(parent.edge);
-    return edges;
+    return [state, ...this.before(state)].flatMap((each) => this.parents[each]?.edge ?? []).reverse();
   }
 
   /** The initial state of that run. */
@@ -58,8 +55,10 @@ export class Exploration<S, M extends Envelope, E> {
 
   /** The predecessors on that run, the last one first. */
   before(state: number): number[] {
-    const parent = this.parents[state];
-    return parent ? [parent.from, ...this.before(parent.from)] : [];
+    const states: number[] = [];
+    for (let parent = this.parents[state]; parent; parent = this.parents[parent.from])
+      states.push(parent.from);
+    return states;
   }
 
   /** A shortest run whose last step is such. */

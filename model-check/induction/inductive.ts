@@ -47,22 +47,17 @@ export function inductive<S, M extends Envelope, E>(
 ): Induction<S, M, E> {
   const { gateway, system } = openWith(given, [...invariant, ...given.properties]);
   const conjuncts = system.properties.slice(0, invariant.length);
-  refuseUndecidable(system, conjuncts);
-  const search = new InductionSearch(system, locals, conjuncts);
-  const found = search.run();
+  const { name, restricted } = system;
+  if (restricted !== undefined)
+    throw new SystemError(`${name} has only some of its runs: expected all of them`);
+  const empty = conjuncts.find(({ clauses }) => !clauses?.length);
+  if (empty) throw new SystemError(`${name}: expected clauses in the conjunct ${empty.name}`);
+  const found = new InductionSearch(system, locals, conjuncts).run();
   gateway.repeatCalls();
   return found;
 }
 
-function refuseUndecidable<S, M extends Envelope, E>(
-  { name, restricted }: System<S, M, E>,
-  invariant: readonly Property<S, M, E>[],
-): void {
-  if (restricted !== undefined)
-    throw new SystemError(`${name} has only some of its runs: expected all of them`);
-  const empty = invariant.find(({ clauses }) => !clauses?.length);
-  if (empty) throw new SystemError(`${name}: expected clauses in the conjunct ${empty.name}`);
-}
+type Kind = 'violation' | 'leaving';
 
 class InductionSearch<S, M extends Envelope, E> {
   private readonly graph: Graph<S, M, E>;
@@ -72,9 +67,9 @@ class InductionSearch<S, M extends Envelope, E> {
   private readonly wrongSteps = new Map<LocalStep<S, M, E>, Broken>();
   /** By index in a global state: the numbers that it may have there. */
   private readonly ids: Set<number>[];
-  private readonly smallest: Smallest<S, M, E>;
-  /** Steps to local states that are not considered. */
-  private readonly leaving: Smallest<S, M, E>;
+  /** The counterexample with the fewest messages so far: of a violation, and of a step to a local state that is not considered. */
+  private readonly smallest: Partial<Record<Kind, CounterexampleToInduction<S, M, E>>> = {};
+  private readonly fewest = { violation: Infinity, leaving: Infinity };
 
   constructor(
     system: System<S, M, E>,
@@ -88,8 +83,6 @@ class InductionSearch<S, M extends Envelope, E> {
       throw new SystemError(`${system.name}: local states of ${unknown}: expected the name of an actor`);
     this.conjuncts = conjunctsOf(this.graph, invariant);
     this.claims = conjunctsOf(this.graph, system.properties.slice(invariant.length));
-    this.smallest = new Smallest(this.graph);
-    this.leaving = new Smallest(this.graph);
     const budget = system.crashes?.budget ?? 0;
     const readsCrashes = [...this.conjuncts, ...this.claims].some(({ places }) =>
       places.includes(names.length),
@@ -104,20 +97,18 @@ class InductionSearch<S, M extends Envelope, E> {
 
   run(): Induction<S, M, E> {
     for (const initial of this.graph.initials)
-      this.smallest.note(initial, [], firstBroken(this.conjuncts, initial));
+      this.note('violation', initial, [], firstBroken(this.conjuncts, initial));
     let distinctStates = 0;
     for (let known = -1; known < this.size; ) {
       known = this.size;
       distinctStates = 0;
-      for (const state of satisfying(
-        this.ids.map((each) => [...each]),
-        this.conjuncts,
-      )) {
+      const ids = this.ids.map((each) => [...each]);
+      for (const state of satisfying(ids, this.conjuncts)) {
         distinctStates += 1;
         this.visit(state);
       }
     }
-    const counterexample = this.smallest.counterexample ?? this.leaving.counterexample;
+    const counterexample = this.smallest.violation ?? this.smallest.leaving;
     return {
       verdict: counterexample ? 'violated' : 'holds',
       distinctStates,
@@ -130,10 +121,10 @@ class InductionSearch<S, M extends Envelope, E> {
   }
 
   private visit(state: GlobalState): void {
-    this.smallest.note(state, [], firstBroken(this.claims, state));
+    this.note('violation', state, [], firstBroken(this.claims, state));
     for (const { steps, next } of this.graph.moves(state)) {
       const wrongStep = steps.map((step) => this.wrongSteps.get(step)).find(Boolean);
-      this.smallest.note(state, steps, firstBroken(this.conjuncts, next, state) ?? wrongStep);
+      this.note('violation', state, steps, firstBroken(this.conjuncts, next, state) ?? wrongStep);
       for (const [at, id] of next.entries()) if (id !== state[at]) this.arrive(state, steps, at, id);
     }
   }
@@ -146,11 +137,24 @@ class InductionSearch<S, M extends Envelope, E> {
     if (name === undefined || ids.has(id)) return;
     const known = graph.numberOf(at, graph.local(at, id));
     if (!ids.has(known))
-      this.leaving.note(state, steps, {
+      this.note('leaving', state, steps, {
         name: 'local states',
         message: `${name} comes to a local state that is not among those given`,
       });
     else if (graph.system.actors[at]?.restart && graph.system.crashes?.budget) ids.add(id);
+  }
+
+  private note(kind: Kind, state: GlobalState, steps: readonly LocalStep<S, M, E>[], broken?: Broken): void {
+    if (!broken) return;
+    const crashes = state.at(-1) === 0 ? [] : [CRASHES];
+    const locals = [...this.graph.names, ...crashes].map(
+      (name, at) => [name, this.graph.local(at, state[at] as number)] as const,
+    );
+    const messages = locals.reduce((sum, [, { sent }]) => sum + sent.length, 0);
+    if (messages >= this.fewest[kind]) return;
+    this.fewest[kind] = messages;
+    const { name, message } = broken;
+    this.smallest[kind] = { state: Object.fromEntries(locals), steps, broken: name, message };
   }
 
   private isWrong(step: LocalStep<S, M, E>): boolean {
@@ -217,28 +221,4 @@ function firstBroken(
     if (message !== undefined) return { name, message };
   }
   return undefined;
-}
-
-/** The counterexample with the fewest messages so far. */
-class Smallest<S, M extends Envelope, E> {
-  counterexample: CounterexampleToInduction<S, M, E> | undefined;
-  private size = Number.POSITIVE_INFINITY;
-  private readonly graph: Graph<S, M, E>;
-
-  constructor(graph: Graph<S, M, E>) {
-    this.graph = graph;
-  }
-
-  note(state: GlobalState, steps: readonly LocalStep<S, M, E>[], broken: Broken | undefined): void {
-    if (!broken) return;
-    const crashes = state.at(-1) === 0 ? [] : [CRASHES];
-    const locals = [...this.graph.names, ...crashes].map(
-      (name, at) => [name, this.graph.local(at, state[at] as number)] as const,
-    );
-    const size = locals.reduce((sum, [, { sent }]) => sum + sent.length, 0);
-    if (size >= this.size) return;
-    this.size = size;
-    const { name, message } = broken;
-    this.counterexample = { state: Object.fromEntries(locals), steps, broken: name, message };
-  }
 }

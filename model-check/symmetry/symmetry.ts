@@ -1,7 +1,7 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { crashGroups } from '../steps/steps.ts';
-import { canonical } from '../system/canonical.ts';
+import { canonical, canonicalSet } from '../system/canonical.ts';
 import { own } from '../system/own.ts';
 import type { Break, Crash, Envelope, LocalStep, Permutation, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -57,11 +57,8 @@ export class Symmetry<S, M extends Envelope, E> {
   readonly actors: number;
   /** By actor, local state and event: whether the images of the step are checked. */
   private readonly verified: readonly PairTable[];
-  /** The step predicates of properties and coverage goals, by name. */
-  private readonly stepPredicates: readonly (readonly [
-    by: string,
-    holds: (step: LocalStep<S, M, E>) => boolean,
-  ])[];
+  /** The step predicates of properties and coverage goals. */
+  private readonly stepPredicates: { name: string; holds: (step: LocalStep<S, M, E>) => boolean }[] = [];
 
   /** @param fields the number of fields. Those after the actors' and the links' are not renamed */
   constructor(
@@ -82,12 +79,12 @@ export class Symmetry<S, M extends Envelope, E> {
     this.actors = names.length + links.length;
     this.verified = names.map(() => new PairTable());
     const { properties, situations = [] } = system;
-    const stepPredicates: (readonly [string, (taken: LocalStep<S, M, E>) => boolean])[] = [];
+    const add = (name: string, holds: (step: LocalStep<S, M, E>) => boolean) =>
+      this.stepPredicates.push({ name, holds });
     for (const { name, step } of properties)
-      if (step) stepPredicates.push([`the property ${name}`, (taken) => step(taken) !== undefined]);
+      if (step) add(`the property ${name}`, (taken) => step(taken) !== undefined);
     for (const { name, step } of situations)
-      if (step) stepPredicates.push([`the coverage goal ${name}`, (taken) => Boolean(step(taken))]);
-    this.stepPredicates = stepPredicates;
+      if (step) add(`the coverage goal ${name}`, (taken) => Boolean(step(taken)));
     const { group, generators } = closure(symmetry.permutations);
     this.generators = generators.map((permutation, at) => this.element(permutation, at, names, fields));
     this.images = this.generators.map((element) => ({
@@ -140,11 +137,7 @@ export class Symmetry<S, M extends Envelope, E> {
 
   /** Groups that crash together must have images that do. */
   private verifyGroups(): void {
-    const text = (groups: readonly (readonly string[])[]) =>
-      groups
-        .map((group) => [...group].sort().join())
-        .sort()
-        .join(' ');
+    const text = (groups: readonly (readonly string[])[]) => canonicalSet(groups.map(canonicalSet));
     const groups = crashGroups(this.system);
     for (const { permutation } of this.generators) {
       const images = groups.map((group) => group.map((name) => own(permutation, name) ?? name));
@@ -178,7 +171,7 @@ export class Symmetry<S, M extends Envelope, E> {
         const other = this.valuesOn(image);
         const at = values.findIndex((each, index) => each !== other[index]);
         if (at !== -1)
-          throw new SystemError(`${this.stepPredicates[at]?.[0]} is not symmetric: expected --symmetry off`);
+          throw new SystemError(`${this.stepPredicates[at]?.name} is not symmetric: expected --symmetry off`);
         if (this.isNew(image)) open.push(image);
       }
     }
@@ -196,7 +189,7 @@ export class Symmetry<S, M extends Envelope, E> {
 
   /** What the step predicates say of a step. */
   valuesOf(step: LocalStep<S, M, E>): readonly boolean[] {
-    return this.stepPredicates.map(([, holds]) => holds(step));
+    return this.stepPredicates.map(({ holds }) => holds(step));
   }
 
   private isBreak(event: number): boolean {
@@ -235,24 +228,20 @@ export class Symmetry<S, M extends Envelope, E> {
     const event = this.renamedEvent(element, taken);
     const from = this.renamedLocal(element, taken.actor, taken.from);
     const to = this.renamedLocal(element, taken.actor, taken.to);
+    const image = { actor, from, to, event, crash: taken.crash };
     const same = taken.crash
       ? this.restarts(actor, from, event, tabulation.localOf(actor, to).state)
       : this.isBreak(event) ||
-        (tabulation.leadsTo(actor, from, event) === to && this.queuesImage(element, taken));
+        (tabulation.leadsTo(actor, from, event) === to && this.queuesImage(element, taken, image));
     if (!same) this.refuse(taken, element);
-    return { actor, from, to, event, crash: taken.crash };
+    return image;
   }
 
   /** Whether the image of a step sends the images of its messages over ordered links, in the same order. */
-  private queuesImage(element: Element, taken: LocalTransition): boolean {
-    const { tabulation, links } = this;
-    if (links.length === 0) return true;
-    const [actor, from] = [
-      element.toField[taken.actor] as number,
-      this.renamedLocal(element, taken.actor, taken.from),
-    ];
-    const queued = tabulation.queuedOf(taken.actor, taken.from, taken.event);
-    const others = tabulation.queuedOf(actor, from, this.renamedEvent(element, taken));
+  private queuesImage(element: Element, taken: LocalTransition, image: LocalTransition): boolean {
+    if (this.links.length === 0) return true;
+    const queued = this.tabulation.queuedOf(taken.actor, taken.from, taken.event);
+    const others = this.tabulation.queuedOf(image.actor, image.from, image.event);
     return canonical(queued.map((message) => this.renamedValue(element, message))) === canonical(others);
   }
 
@@ -284,14 +273,9 @@ export class Symmetry<S, M extends Envelope, E> {
   }
 
   private imageOf(element: Element, locals: Int32Array): Int32Array {
-    return locals.map((_, field) => this.valueAt(element, field, locals));
-  }
-
-  /** The value that moves to a field. */
-  private valueAt(element: Element, field: number, locals: Int32Array): number {
-    const from = element.fromField[field] as number;
-    const local = locals[from] as number;
-    return from < this.actors ? this.renamedLocal(element, from, local) : local;
+    return element.fromField.map((from) =>
+      from < this.actors ? this.renamedLocal(element, from, locals[from]!) : locals[from]!,
+    );
   }
 
   private renamedValue<T>({ generator, made, permutation }: Element, value: T): T {

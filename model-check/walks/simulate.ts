@@ -1,4 +1,3 @@
-import type { TrackedProperty } from '../properties/property-checker.ts';
 import { BreadthFirstSearch } from '../search/breadth-first-search.ts';
 import { describePath } from '../search/counterexample.ts';
 import { Limits } from '../search/limits.ts';
@@ -82,7 +81,13 @@ export async function simulate<S, M extends Envelope, E>(
   const started = performance.now();
   refuseUnknownOptions('simulate', WALK_OPTIONS satisfies Record<keyof SimulationOptions, unknown>, options);
   const { seed = 1, shard = { index: 0, of: 1 }, walks = 10_000, steps = 1_000, onProgress } = options;
-  refuseUnwalkable(system, options.properties);
+  for (const property of system.properties) {
+    const what = options.properties?.includes(property.name) && beyondWalks(property);
+    if (what)
+      throw new SystemError(
+        `${property.name} is about ${what}, which random walks do not tell: expected no simulation of it`,
+      );
+  }
   const search = new BreadthFirstSearch(selectProperties(system, options.properties), false, false);
   const walker = new Walker(search, seed);
   const tally: WalkCounts = {
@@ -145,19 +150,6 @@ function beyondWalks<S, M extends Envelope, E>({ alwaysReachable, eventually }: 
   return alwaysReachable ? 'what remains reachable' : eventually && 'what happens eventually';
 }
 
-function refuseUnwalkable<S, M extends Envelope, E>(
-  { properties }: System<S, M, E>,
-  names: readonly string[] = [],
-): void {
-  for (const property of properties.filter(({ name }) => names.includes(name))) {
-    const what = beyondWalks(property);
-    if (what !== undefined)
-      throw new SystemError(
-        `${property.name} is about ${what}, which random walks do not tell: expected no simulation of it`,
-      );
-  }
-}
-
 function count<S, M extends Envelope, E>(tally: WalkCounts, walker: Walker<S, M, E>, walk: number): void {
   tally.walked += 1;
   tally.longest = Math.max(tally.longest, walker.depth);
@@ -209,7 +201,9 @@ function report<S, M extends Envelope, E>(
     return { name, walks: fired.get(name) ?? 0, ...(idle === undefined ? {} : { idle }) };
   });
   const shown = shownProperty(properties);
-  const counterexample = shown?.first && replayed(search, walker, shown.name, shown.first);
+  const tracked = checker.properties.find(({ name }) => name === shown?.name)!;
+  // Walks are not stored: the one with the counterexample is repeated.
+  const path = shown?.first && walker.path(shown.first.walk, tracked, shown.first.length);
   const seconds = (performance.now() - started) / 1000;
   return {
     format: 'synod-simulation/1',
@@ -234,17 +228,6 @@ function report<S, M extends Envelope, E>(
     properties,
     reached: situations,
     rules,
-    ...(counterexample ? { counterexample } : {}),
+    ...(path && { counterexample: describePath(search, tracked, path) }),
   };
-}
-
-/** Walks are not stored: the one with the counterexample is repeated. */
-function replayed<S, M extends Envelope, E>(
-  search: BreadthFirstSearch<S, M, E>,
-  walker: Walker<S, M, E>,
-  name: string,
-  { walk, length }: { walk: number; length: number },
-) {
-  const property = search.checker.properties.find((property) => property.name === name) as TrackedProperty;
-  return describePath(search, property, walker.path(walk, property, length));
 }

@@ -90,15 +90,8 @@ export type SimulationReport = z.infer<typeof SimulationReport>;
  * The property to show a counterexample of: a requirement before a lemma, then the lowest walk, then the fewest
  * steps.
  */
-export function shownProperty(
-  properties: SimulationReport['properties'],
-): SimulationReport['properties'][number] | undefined {
-  const rank = ({ kind, first }: SimulationReport['properties'][number]) =>
-    [kind === 'requirement' ? 0 : 1, first?.walk ?? 0, first?.length ?? 0] as const;
-  return properties
-    .filter(({ first }) => first !== undefined)
-    .sort((a, b) => {
-      const [one, other] = [rank(a), rank(b)];
-      return one[0] - other[0] || one[1] - other[1] || one[2] - other[2];
-    })[0];
+export function shownProperty(properties: SimulationReport['properties']) {
+  const violated = properties.filter(({ first }) => first !== undefined);
+  violated.sort((a, b) => a.first!.walk - b.first!.walk || a.first!.length - b.first!.length);
+  return violated.find(({ kind }) => kind === 'requirement') ?? violated[0];
 }

@@ -28,7 +28,7 @@ export class Walker<S, M extends Envelope, E> implements Visitor {
   /** By transition: the properties that it violates, and the step consisting of it alone. */
   private readonly findings: (readonly number[])[] = [];
   private readonly alone: Taken[] = [];
-  private readonly order: (a: Taken, b: Taken) => number;
+  private readonly order = (a: Taken, b: Taken) => compareSteps(this.search, a, b);
 
   constructor(search: BreadthFirstSearch<S, M, E>, seed: number) {
     this.search = search;
@@ -37,21 +37,16 @@ export class Walker<S, M extends Envelope, E> implements Visitor {
     this.found = new Int32Array(this.tracked.length);
     this.locals = search.initials[0] as Int32Array;
     this.random = new RandomStream(seed, 0);
-    this.order = (a, b) => compareSteps(search, a, b);
   }
 
   begin(walk: number): void {
     this.random = new RandomStream(this.seed, walk);
-    this.locals = this.initialState();
+    const { initials } = this.search;
+    this.locals = initials[initials.length === 1 ? 0 : this.random.below(initials.length)] as Int32Array;
     this.depth = 0;
     this.found.fill(-1);
     this.rules.clear();
     this.check(this.search.checker.checkSets.all);
-  }
-
-  private initialState(): Int32Array {
-    const { initials } = this.search;
-    return initials[initials.length === 1 ? 0 : this.random.below(initials.length)] as Int32Array;
   }
 
   /** Returns undefined if no step changes the state. */
