@@ -37,7 +37,8 @@ const SEVERITIES: Readonly<Record<Kind, string>> = {
 /** `synod diff`: where programs do not send what our roles send. Returns the exit status. */
 export async function runDiff({ json = false, ...given }: Record<string, unknown>): Promise<number> {
   const request = checkRequest('paxos', { ...EVERY_RULE, ...given });
-  if (!hasPrograms(request.run))
+  const { run } = request;
+  if (!hasPrograms(run))
     throw new InputError(
       `diff: no program is named: expected ${programRoles.map((role) => `${flagName(role)} <command>`).join(', ')}`,
     );
@@ -45,21 +46,16 @@ export async function runDiff({ json = false, ...given }: Record<string, unknown
   const configuration = PaxosConfiguration.parse(built.configuration);
   const machines = await machinesOf(configuration);
   const setup = paxosSetup(configuration);
-  const compared = await withRoles(
-    setup,
-    commandsOf(setup, request.run),
-    callOptions(request.run),
-    async (roles) =>
-      roles.map(
-        (role): Compared => ({
-          role: role.name,
-          command: role.options.command,
-          actors: machines
-            .filter(({ self }) => role.actors.includes(self.id))
-            .map((each) => compare(each, role, configuration.crashes)),
-          labels: labelDifferences(role, setup),
-        }),
-      ),
+  const comparedWith = (role: ExternalRole): Compared => ({
+    role: role.name,
+    command: role.options.command,
+    actors: machines
+      .filter(({ self }) => role.actors.includes(self.id))
+      .map((each) => compare(each, role, configuration.crashes)),
+    labels: labelDifferences(role, setup),
+  });
+  const compared = await withRoles(setup, commandsOf(setup, run), callOptions(run), async (roles) =>
+    roles.map(comparedWith),
   );
   if (json) printJson(compared);
   else print(...compared.flatMap((each, at) => [...(at === 0 ? [] : ['']), ...printed(each)]));
@@ -88,14 +84,11 @@ function rows({ actor, steps, differences, isCut }: Comparison): string[] {
 
 function row({ kind, times, example }: Difference): string[] {
   const { path, input, ours, theirs, text } = example;
-  const sends = (messages: typeof ours) =>
-    messages.map((message) => showAnyMessage(message)).join(', ') || 'nothing';
+  const sends = (messages: typeof ours) => messages.map(showAnyMessage).join(', ') || 'nothing';
   return [
     '',
     `    ${digits(times)} × ${SEVERITIES[kind]}`,
     `      ${path.length === 0 ? 'at first' : `after ${path.map(showInput).join(', ')}`}, given ${showInput(input)}`,
-    ...(text === undefined
-      ? [`      it sends ${sends(theirs)}; ours sends ${sends(ours)}`]
-      : [`      ${text}`]),
+    `      ${text ?? `it sends ${sends(theirs)}; ours sends ${sends(ours)}`}`,
   ];
 }

@@ -56,10 +56,8 @@ function linkTo(
   system: AnySystem,
   { system: name, configuration, mutant, demonstration = false }: Recipe,
 ): Link {
-  const { run, places } = replay(
-    system,
-    steps.map(({ actor, event }) => ({ actor, event: canonical(event) })),
-  );
+  const taken = steps.map(({ actor, event }) => ({ actor, event: canonical(event) }));
+  const { run, places } = replay(system, taken);
   if (places.length < steps.length)
     throw new Error(`the explorer does not offer step ${places.length + 1} of the counterexample`);
   return {

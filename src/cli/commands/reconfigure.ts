@@ -107,33 +107,25 @@ function newcomer(text: string, { nodes }: NodeConfig): { id: NodeId; at: Addres
 
 /** Runs a membership change, and prints its outcome. */
 async function run(
-  { config: file, timeout, json = false, quiet = false }: ReconfigureOptions,
+  options: ReconfigureOptions,
   perform: (change: Change) => Promise<string>,
 ): Promise<number> {
-  const seconds = parseInteger('--timeout', timeout, 1, 86_400);
-  const progress = progressLine(quiet || json);
-  const change = new Change(readConfig(file), seconds * 1000, (text) => progress.note(text));
-  const finish = (status: number, text: string, mark: string) => {
-    progress.end();
+  const seconds = parseInteger('--timeout', options.timeout, 1, 86_400);
+  const progress = progressLine(Boolean(options.quiet || options.json));
+  const change = new Change(readConfig(options.config), seconds * 1000, progress.note);
+  const finish = (status: number, verdict: string, mark: string, text: string) => {
     const { voters = [], nodes = {} } = change.last ?? {};
-    const verdict = { 0: 'in force', 1: 'refused', 3: 'incomplete' }[status];
-    if (json) printJson({ verdict, text, voters, nodes: Object.keys(nodes) });
+    if (options.json) printJson({ verdict, text, voters, nodes: Object.keys(nodes) });
     else print(`${mark} ${text}; voters: ${voters.join(', ') || 'unknown'}`);
     return status;
   };
   try {
-    return finish(0, await perform(change), '✓');
+    return finish(0, 'in force', '✓', await perform(change).finally(progress.end));
   } catch (error) {
-    if (error instanceof TimedOut)
-      return finish(
-        3,
-        `timed out after ${seconds} s in this step: ${error.message}; run the same command to continue`,
-        '…',
-      );
-    if (error instanceof Refused) return finish(1, error.message, '✗');
-    throw error;
-  } finally {
-    progress.end();
+    if (error instanceof Refused) return finish(1, 'refused', '✗', error.message);
+    if (!(error instanceof TimedOut)) throw error;
+    const text = `timed out after ${seconds} s in this step: ${error.message}; run the same command to continue`;
+    return finish(3, 'incomplete', '…', text);
   }
 }
 

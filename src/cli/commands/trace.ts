@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Envelope, type LocalStep, recordedWalks } from '../../../model-check/internal.ts';
+import { type Envelope, recordedWalks } from '../../../model-check/internal.ts';
 import { extensionsOf } from '../../../spec/raft/configuration.ts';
 import { withoutUndefined } from '../../collections.ts';
 import { TraceChecker } from '../../conformance/traces/check.ts';
@@ -51,14 +51,10 @@ export async function runTraceRecord(
       : walkTraces(name, configuration, built.system, seed);
   if (itf !== undefined) {
     const walk = recordedWalks<object, Envelope, { readonly type: string }>(built.system, seed)(0, steps);
-    const taken = walk.map(
-      ([first]) => first?.step as LocalStep<object, Envelope, { readonly type: string }>,
-    );
-    const shown = taken.map((step) => ({
-      actor: step.actor,
-      event: step.event,
-      text: built.system.tell?.(step) ?? step.event.type,
-    }));
+    const shown = walk.map(([first]) => {
+      const { step } = first!;
+      return { actor: step.actor, event: step.event, text: built.system.tell?.(step) ?? step.event.type };
+    });
     writeWhole(itf, `${jsonText(itfOf(built.system, shown, `random walk, seed ${seed ?? 1}`))}\n`);
   }
   for (const line of [header, ...trace(0, steps)]) printJson(line);
