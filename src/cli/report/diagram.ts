@@ -38,13 +38,12 @@ const ROOM = 45_000;
 /** The last steps, as many as a diagram has room for. */
 function lastThatFit(parts: readonly (readonly string[])[]): readonly (readonly string[])[] {
   let length = 0;
-  let first = parts.length;
-  while (first > 0 && length <= ROOM) {
-    first -= 1;
+  const lastOmitted = parts.findLastIndex((lines) => {
     // A line is indented, and ends.
-    for (const line of parts[first] as readonly string[]) length += line.length + 3;
-  }
-  return parts.slice(length <= ROOM ? first : first + 1);
+    for (const line of lines) length += line.length + 3;
+    return length > ROOM;
+  });
+  return parts.slice(lastOmitted + 1);
 }
 
 type Naming = (actor: string) => string;

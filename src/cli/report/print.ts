@@ -168,17 +168,13 @@ function wrongAnswers({ guiltyAnswers, counterexample }: Report): string[] {
   if (!guiltyAnswers || !counterexample) return [];
   const { alone, answers, others } = guiltyAnswers;
   const which = answers.length === 1 ? 'this one' : alone ? 'each of these' : 'these together';
+  const breaks = answers.length > 1 && !alone ? 'break' : 'breaks';
+  const note = 'differs, but is not needed';
   return table(
-    `wrong answers: with all others corrected, ${which} still ${answers.length > 1 && !alone ? 'break' : 'breaks'} ${counterexample.property}`,
+    `wrong answers: with all others corrected, ${which} still ${breaks} ${counterexample.property}`,
     [
       ...answers.map(({ actor, text }): Row => ({ status: 'violated', name: actor, text })),
-      ...others.map(
-        ({ actor, text }): Row => ({
-          status: 'skipped',
-          name: actor,
-          text: `differs, but is not needed: ${text}`,
-        }),
-      ),
+      ...others.map(({ actor, text }): Row => ({ status: 'skipped', name: actor, text: `${note}: ${text}` })),
     ],
   );
 }
