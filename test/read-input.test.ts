@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { InputError } from '../src/input-error.ts';
 import { parseJson } from '../src/json.ts';
 import { linesOf, readJson, readJsonLines, readText } from '../src/read-input.ts';
+import { budget } from './budget.ts';
 import { temporaryFolder } from './cli/run.ts';
 
 const utf16le = (text: string) => Buffer.from(text, 'utf16le');
@@ -67,7 +68,7 @@ describe.each(Object.keys(forms))('a file saved so: %s', (form) => {
           expect(read.length === 3 && read.every((text, at) => text === lines[at])).toBe(true);
         },
       ),
-      { numRuns: 8, seed: 16 },
+      { numRuns: budget({ ci: 2, night: 8 }), seed: 16 },
     );
   });
 });

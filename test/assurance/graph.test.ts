@@ -6,6 +6,7 @@ import { Exploration } from '../../model-check/graph/exploration.ts';
 import { Graph } from '../../model-check/graph/graph.ts';
 import { exploreNaively } from '../../model-check/internal.ts';
 import { paxos } from '../../spec/index.ts';
+import { budget } from '../budget.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 
 /** Without what the graph does not follow. */
@@ -33,9 +34,9 @@ test('random systems', () => {
       const { distinctStates, transitions } = exploreNaively(system);
       expect(ours).toEqual({ distinctStates, transitions });
     }),
-    { numRuns: 50, seed: 7 },
+    { numRuns: budget({ ci: 20, night: 50 }), seed: 7 },
   );
-  expect(compared).toBeGreaterThan(15);
+  expect(compared).toBeGreaterThan(budget({ ci: 6, night: 15 }));
 });
 
 test('Paxos has the states and steps that the checker counts', () => {

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Graph } from '../../model-check/graph/graph.ts';
 import { refines } from '../../model-check/index.ts';
+import { budget } from '../budget.ts';
 import { refinesByDefinition } from '../model-check/by-definition.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 
@@ -27,14 +28,16 @@ const identity = ({ actors }) =>
   actors.map(({ name }) => ({ name, of: [name], view: (local) => local, combine: ([local]) => local }));
 
 const pairs = fc
-  .sample(Pair, { seed: 11, numRuns: 60 })
+  .sample(Pair, { seed: 11, numRuns: budget({ ci: 25, night: 60 }) })
   .map((pair) => ({ pair, expected: refinesByDefinition(pair.system, pair.level) }));
 const decided = pairs.filter(({ expected }) => expected !== undefined);
 const verdict = ({ system, level }) => refines(system, level, identity(level)).verdict === 'holds';
 
 test('agrees with brute force', () => {
   for (const answer of [true, false])
-    expect(decided.filter(({ expected }) => expected === answer).length).toBeGreaterThan(5);
+    expect(decided.filter(({ expected }) => expected === answer).length).toBeGreaterThan(
+      budget({ ci: 2, night: 5 }),
+    );
   for (const { pair, expected } of decided) expect(verdict(pair)).toBe(expected);
 });
 

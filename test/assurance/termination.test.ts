@@ -5,7 +5,7 @@ import { canonical, endless, eventually } from '../../model-check/index.ts';
 import { decided, isDue, patient } from '../../spec/distinguished-proposer.ts';
 import { paxos, topologyOf } from '../../spec/index.ts';
 import { raiseRounds } from '../../spec/proof/duel.ts';
-import { atNight } from '../budget.ts';
+import { atNight, budget } from '../budget.ts';
 
 const bounds = { acceptors: 1, proposers: 2, learners: 1, ballots: [2, 1], nacks: true };
 const verdict = (configuration, due = isDue) =>
@@ -14,15 +14,14 @@ const verdict = (configuration, due = isDue) =>
 describe('with a distinguished proposer every fair run chooses a value, and learns it', () => {
   test.each([
     bounds,
-    { ...bounds, ballots: [3, 1], crashes: 1 },
-    ...atNight({ ...bounds, acceptors: 2, learners: 0 }),
+    ...atNight<object>({ ...bounds, ballots: [3, 1], crashes: 1 }, { ...bounds, acceptors: 2, learners: 0 }),
   ])('of %o', (configuration) => expect(verdict(configuration).verdict).toBe('holds'));
 
   const withoutDeliveries = (step) => isDue(step) && step.event.type !== 'receive';
   const withoutLearning = (step) => isDue(step) && step.role !== 'learner';
   test.each([
     ['it is told when it is refused', { ...bounds, nacks: false }, isDue, 3],
-    ['the other proposer comes to an end', { ...bounds, ballots: 2 }, isDue, 6],
+    ...atNight(['the other proposer comes to an end', { ...bounds, ballots: 2 }, isDue, 6]),
     ['it has a ballot left after a crash', { ...bounds, crashes: 1 }, isDue, 9],
     ['messages arrive', bounds, withoutDeliveries, 1],
     ['learners hear of votes', bounds, withoutLearning, 4],
@@ -43,7 +42,8 @@ describe('the duel', () => {
     expect(new Set(duel.cycle.map(({ actor }) => actor))).toEqual(new Set(['a1', 'p1', 'p2']));
   });
 
-  test('runs 200 times through the shipped functions, and nothing is accepted', () => {
+  const repetitions = budget({ ci: 20, night: 200 });
+  test(`runs ${repetitions} times through the shipped functions, and nothing is accepted`, () => {
     const states = new Map(system.actors.map(({ name, initial }) => [name, initial]));
     const sent = new Set();
     const take = ({ actor, event }) => {
@@ -59,7 +59,7 @@ describe('the duel', () => {
     };
     duel.steps.forEach(take);
     const begun = new Map(states);
-    for (let times = 1; times <= 200; times++) {
+    for (let times = 1; times <= repetitions; times++) {
       for (const step of duel.cycle) take(raiseRounds(step, duel.by * (times - 1)));
       for (const [name, state] of begun)
         expect(states.get(name)).toEqual(raiseRounds(state, duel.by * times));

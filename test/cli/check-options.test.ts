@@ -7,6 +7,7 @@ import { PaxosConfiguration } from '../../spec/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { checkOptions, presentName } from '../../src/cli/options.ts';
 import { systems } from '../../src/systems/registry.ts';
+import { atNight, nightly, sampled } from '../budget.ts';
 import { report, reportIn, synod, temporaryFile, temporaryFolder, timeless } from './run.ts';
 
 const small = ['paxos', '--acceptors', '2', '--proposers', '2', '--ballots', '1'];
@@ -180,14 +181,16 @@ describe('options', () => {
     const paths: Record<string, unknown> = { '{quorums}': quorums, '{apart}': apart };
     const given = flags.map((flag) => (flag in paths ? temporaryFile('quorums.json', paths[flag]) : flag));
     const byFlag = await report(...given);
-    const config = temporaryFile('options.json', file);
-    expect(timeless(await report('--config', config))).toEqual(timeless(byFlag));
     // `json` is an option as well.
     const json = temporaryFile('options.json', { ...file, json: true });
     expect(timeless(reportIn(await synod('check', '--config', json)))).toEqual(timeless(byFlag));
     // What was asked for is what was checked.
     const asked = Object.entries(file).filter(([name]) => name in byFlag.configuration);
     for (const [name, value] of asked) expect(byFlag.configuration[name]).toEqual(value);
+    if (nightly)
+      expect(timeless(await report('--config', temporaryFile('options.json', file)))).toEqual(
+        timeless(byFlag),
+      );
   });
 
   test('the diagram by flag and by file is the same', async () => {
@@ -302,7 +305,8 @@ describe('options', () => {
     const large = ['lamport-paxos', '--ballots', '3'];
     const alone = await counted(...large);
     expect(alone.distinctStates).toBe(185_369);
-    for (const workers of ['2', '3']) expect(await counted(...large, '--workers', workers)).toEqual(alone);
+    for (const workers of ['2', ...atNight('3')])
+      expect(await counted(...large, '--workers', workers)).toEqual(alone);
   });
 
   test('--verbose says which path has expanded how many states', async () => {
@@ -315,16 +319,19 @@ describe('options', () => {
   const quick = mutants.filter(
     ({ hears, harmless, smallest }) => !hears && !harmless && (smallest.acceptors ?? 3) <= 2,
   );
-  test.each(quick)('--mutant $name alone takes its smallest configuration', async ({ name, smallest }) => {
-    const { mutant, configuration, verdict, properties } = await report('--mutant', name);
-    expect(mutant).toBe(name);
-    expect(configuration).toEqual(PaxosConfiguration.parse(smallest));
-    const requirements = properties.filter(({ kind }) => kind === 'requirement');
-    expect({ verdict, broken: requirements.some((property) => property.verdict === 'violated') }).toEqual({
-      verdict: 'violated',
-      broken: true,
-    });
-  });
+  test.each(sampled(quick, 4))(
+    '--mutant $name alone takes its smallest configuration',
+    async ({ name, smallest }) => {
+      const { mutant, configuration, verdict, properties } = await report('--mutant', name);
+      expect(mutant).toBe(name);
+      expect(configuration).toEqual(PaxosConfiguration.parse(smallest));
+      const requirements = properties.filter(({ kind }) => kind === 'requirement');
+      expect({ verdict, broken: requirements.some((property) => property.verdict === 'violated') }).toEqual({
+        verdict: 'violated',
+        broken: true,
+      });
+    },
+  );
 
   test('--mutant with another bound takes that, and the rest from its smallest configuration', async () => {
     const { configuration } = await report(

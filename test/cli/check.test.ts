@@ -7,6 +7,7 @@ import { exploreNaively, Report } from '../../model-check/internal.ts';
 import { checkOptions } from '../../src/cli/options.ts';
 import { describeProgress, progressLine } from '../../src/cli/report/progress.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
+import { atNight } from '../budget.ts';
 import { command, report, reportIn, root, spawnSynod, start, synod, timeless } from './run.ts';
 
 /** The report's JSON Schema as it is published, read by Zod's own reader of JSON Schema. */
@@ -36,7 +37,7 @@ describe('exit status and verdict', () => {
   });
 
   test('2: bad input', async () => {
-    expect(await spawnSynod(['check', '--acceptors', '0'])).toEqual({
+    expect(await synod('check', '--acceptors', '0')).toEqual({
       status: 2,
       stdout: '',
       stderr: 'synod: --acceptors: 0: expected at least 1 acceptor\n',
@@ -61,7 +62,7 @@ describe('exit status and verdict', () => {
   );
 
   test('3: incomplete, by a bound of states', async () => {
-    const ended = await spawnSynod(['check', ...large, '--max-states', '5000']);
+    const ended = await synod('check', ...large, '--max-states', '5000');
     expect(ended).toMatchObject({ status: 3, stderr: '' });
     expect(ended.stdout).toMatch(
       /\? incomplete: stopped by the bound of 5000 states\. No violation up to depth \d+; [\d,]+ states left in the queue\. Covered:\n {2}- 3 acceptors/,
@@ -97,29 +98,18 @@ describe('exit status and verdict', () => {
 });
 
 describe('the report', () => {
-  test.each([
+  type Counted = [args: string[], states: number, transitions: number];
+  test.each<Counted>([
     // TLC's count of the module of the same name.
     [['lamport-paxos', '--acceptors', '3', '--values', '2', '--ballots', '2'], 3921, 9442],
     [['consensus', '--values', '3'], 4, 3],
-    [['voting', '--acceptors', '3', '--values', '2', '--ballots', '3'], 6752, 26_904],
+    ...atNight<Counted>([['voting', '--acceptors', '3', '--values', '2', '--ballots', '3'], 6752, 26_904]),
     [['paxos', '--acceptors', '3', '--proposers', '2', '--ballots', '1', '--crashes', '2'], 19_275, 101_968],
-    [
-      [
-        'paxos',
-        '--acceptors',
-        '3',
-        '--proposers',
-        '2',
-        '--learners',
-        '1',
-        '--ballots',
-        '1',
-        '--crashes',
-        '1',
-      ],
+    ...atNight<Counted>([
+      'paxos --acceptors 3 --proposers 2 --learners 1 --ballots 1 --crashes 1'.split(' '),
       45_634,
       242_836,
-    ],
+    ]),
   ])('%j has the known counts', async (args, distinctStates, transitions) => {
     expect(await report(...args)).toMatchObject({
       system: args[0],
@@ -150,7 +140,7 @@ describe('the report', () => {
     ['holds', [...small, '--json']],
     ['violated', ['--mutant', 'own-value', '--json']],
     ['incomplete', [...large, '--max-states', '1000', '--json']],
-    ['holds', [join(root, 'test/cli/fixtures/token.ts'), '--json']],
+    ...atNight<[string, string[]]>(['holds', [join(root, 'test/cli/fixtures/token.ts'), '--json']]),
   ])(
     'of a run that ended in %s is one JSON object, which Zod and the published JSON Schema take',
     async (verdict, args) => {
@@ -256,10 +246,13 @@ describe("a system of a user's own", () => {
 describe('what is printed', () => {
   const code = '\u001b';
 
-  test.each([
-    ['piped', {}, false],
+  type Coloring = [name: string, env: Record<string, string>, colored: boolean];
+  test.each<Coloring>([
+    ...atNight<Coloring>(
+      ['piped', {}, false],
+      ['piped, with NO_COLOR set', { NO_COLOR: '1', FORCE_COLOR: '1' }, false],
+    ),
     ['piped, with CI set', { CI: 'true' }, false],
-    ['piped, with NO_COLOR set', { NO_COLOR: '1', FORCE_COLOR: '1' }, false],
     ['with FORCE_COLOR set', { FORCE_COLOR: '1' }, true],
   ])('%s: escape codes %o: %s', async (_, env, colored) => {
     const [good, bad] = await Promise.all([

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { Checkpoint } from '../../model-check/index.ts';
 import { openCheckpoint, writeCheckpoint } from '../../src/cli/checkpoint.ts';
 import { InputError } from '../../src/input-error.ts';
-import { atNight, budget } from '../budget.ts';
+import { atNight, budget, nightly } from '../budget.ts';
 import { killedAndResumed } from './kill.ts';
 import {
   command,
@@ -65,7 +65,7 @@ describe('a run that a limit ends', () => {
   });
 
   test('by a signal, SIGTERM as well, saves what it has', async () => {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    for (const signal of ['SIGTERM', ...atNight('SIGINT' as const)] as const) {
       const file = last(temporaryFolder());
       const { child, ended } = start([
         ...command,
@@ -92,7 +92,10 @@ describe('a run that a limit ends', () => {
 });
 
 test('a process that is killed again and again comes to the same end', async () => {
-  await killedAndResumed('--crashes 1 --ballots 2,1 --acceptors 2 --learners 1', { seed: 3, kills: 3 });
+  await killedAndResumed('--crashes 1 --ballots 2,1 --acceptors 2 --learners 1', {
+    seed: 3,
+    kills: budget({ ci: 2, night: 3 }),
+  });
 });
 
 /** A checkpoint of a small run, as a file. */
@@ -173,25 +176,26 @@ describe('a checkpoint that is not as it was written is refused', () => {
     expect(line).toMatch(sentence);
   });
 
-  test('with a module that answers otherwise by now', async () => {
-    const folder = temporaryFolder();
-    const module = join(folder, 'counter.mjs');
-    const text = readFileSync(join(root, 'test/cli/fixtures/counter.mjs'), 'utf8');
-    writeFileSync(module, text);
-    const run = (...args: string[]) => start([...command, 'check', ...args]).ended;
-    expect(await run(module, '--max-states', '50', '--checkpoint', last(folder))).toMatchObject({
-      status: 3,
+  if (nightly)
+    test('with a module that answers otherwise by now', async () => {
+      const folder = temporaryFolder();
+      const module = join(folder, 'counter.mjs');
+      const text = readFileSync(join(root, 'test/cli/fixtures/counter.mjs'), 'utf8');
+      writeFileSync(module, text);
+      const run = (...args: string[]) => start([...command, 'check', ...args]).ended;
+      expect(await run(module, '--max-states', '50', '--checkpoint', last(folder))).toMatchObject({
+        status: 3,
+      });
+      const kept = join(folder, 'kept');
+      copyFileSync(last(folder), kept);
+      writeFileSync(module, text.replace('at + 1', 'at + 2'));
+      expect(refusal(await run('--resume', last(folder)))).toMatch(
+        /run\.checkpoint: .*counter\.mjs does not answer as it did when this was written: expected the specification to be the same$/,
+      );
+      expect(readFileSync(last(folder)).equals(readFileSync(kept))).toBe(true);
+      writeFileSync(module, text);
+      expect(await run('--resume', last(folder))).toMatchObject({ status: 0 });
     });
-    const kept = join(folder, 'kept');
-    copyFileSync(last(folder), kept);
-    writeFileSync(module, text.replace('at + 1', 'at + 2'));
-    expect(refusal(await run('--resume', last(folder)))).toMatch(
-      /run\.checkpoint: .*counter\.mjs does not answer as it did when this was written: expected the specification to be the same$/,
-    );
-    expect(readFileSync(last(folder)).equals(readFileSync(kept))).toBe(true);
-    writeFileSync(module, text);
-    expect(await run('--resume', last(folder))).toMatchObject({ status: 0 });
-  });
 });
 
 describe('what is asked wrongly is refused', () => {

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { InputError } from '../../src/input-error.ts';
+import { atNight } from '../budget.ts';
 import { reportIn, spawnSynod, synod, temporaryFile, temporaryFolder } from './run.ts';
 import { refused, type Words } from './words.ts';
 
@@ -161,11 +162,13 @@ describe('on the command line', () => {
 
   test.each([
     [['check', '--acceptors', 'abc'], 'synod: --acceptors: "abc": expected a whole number of acceptors\n'],
-    [['chekc'], "synod: unknown command 'chekc' (Did you mean check?)\n"],
-    [
-      ['replay', 'no-such-file.json'],
-      'synod: no-such-file.json: cannot be read (ENOENT): expected a JSON file\n',
-    ],
+    ...atNight<[string[], string]>(
+      [['chekc'], "synod: unknown command 'chekc' (Did you mean check?)\n"],
+      [
+        ['replay', 'no-such-file.json'],
+        'synod: no-such-file.json: cannot be read (ENOENT): expected a JSON file\n',
+      ],
+    ),
   ])('%j, as a process of its own', async (args, stderr) => {
     expect(await spawnSynod(args)).toEqual({ status: 2, stdout: '', stderr });
   });

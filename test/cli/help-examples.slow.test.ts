@@ -24,9 +24,11 @@ test('the examples in the help run', async () => {
     [...text.matchAll(/^ {2}(synod .*)$/gm)].map(([, line]) => line as string),
   );
   expect(all.length).toBeGreaterThanOrEqual(7);
-  // A correct external program takes long to check within the default bounds, and so do 500 random walks.
+  // A correct external program takes long to check within the default bounds, and so do 500 random walks and the larger bounds.
   const examples = all.filter((example) =>
-    nightly ? hasPython || !example.includes('python3') : !/python3|random-walks|merge/.test(example),
+    nightly
+      ? hasPython || !example.includes('python3')
+      : !/python3|random-walks|merge|--learners|--ballots 3/.test(example),
   );
   for (const example of examples) {
     const ended = await start(['sh', '-c', example], { cwd: folder, env }).ended;

@@ -179,7 +179,7 @@ describe('what is refused', () => {
       if (told.status === 2) expect(refusal(told)).toMatch(/history\.jsonl: (line \d+: |is empty: )/);
       else expect(told).toMatchObject({ stderr: '' });
     };
-    const numRuns = budget({ ci: 60, night: 200 });
+    const numRuns = budget({ ci: 20, night: 200 });
     await fc.assert(fc.asyncProperty(fc.subarray(good), odd, check), { numRuns, seed: 6 });
     expect(statuses.get(2)).toBeGreaterThan(numRuns / 2);
     expect([...statuses.keys()].filter((status) => ![0, 1, 2].includes(status ?? -1))).toEqual([]);

@@ -138,7 +138,7 @@ describe('synod list', () => {
 
   test('every property that is listed can be checked alone', async () => {
     const { properties } = await list();
-    for (const { system, name } of sampled(properties, 9)) {
+    for (const { system, name } of sampled(properties, 20)) {
       const bound = ['consensus', 'locks', 'raft'].includes(system) ? [] : ['--acceptors', '1'];
       const ended = await synod('check', system, ...bound, '--property', name, '--json');
       if (ended.stderr.includes('not applicable in this configuration')) continue;

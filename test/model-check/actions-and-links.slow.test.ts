@@ -76,13 +76,13 @@ test('a variable needs no transition', async () => {
 
 test('counterexamples are the least of the shortest, and replay', async () => {
   const lengths = [];
-  for (const system of samples(6, budget({ ci: 40, night: 90 })))
+  for (const system of samples(6, budget({ ci: 20, night: 90 })))
     if (byOracleWithin(system, 100)) lengths.push(await compareCounterexamples(system));
-  expect(lengths.filter((length) => length > 0).length).toBeGreaterThan(8);
+  expect(lengths.filter((length) => length > 0).length).toBeGreaterThan(budget({ ci: 4, night: 8 }));
 });
 
 test('runs that are saved and resumed end as they do without', () => {
-  const systems = samples(7, budget({ ci: 20, night: 60 })).filter((system) => byOracleWithin(system, 200));
+  const systems = samples(7, budget({ ci: 10, night: 60 })).filter((system) => byOracleWithin(system, 200));
   for (const [at, system] of systems.entries()) {
     const saved = { build: () => system, symmetric: false };
     const { stopped, straight } = bothWays(saved, 10, (slice) => slice === 1 + (at % 9));

@@ -8,7 +8,7 @@ import { voting } from '../../spec/abstract/voting.ts';
 import { PaxosConfiguration } from '../../spec/configuration.ts';
 import { raft } from '../../spec/raft/system.ts';
 import { paxos } from '../../spec/single-decree.ts';
-import { atNight, budget } from '../budget.ts';
+import { atNight, budget, nightly } from '../budget.ts';
 import { byEngine, byOracle } from './compare.ts';
 
 describe('counts that were published or found independently', () => {
@@ -21,11 +21,12 @@ describe('counts that were published or found independently', () => {
     expect(report.verdict).toBe('holds');
   });
 
-  test('paxos, 3 acceptors, 2 proposers, ballots [2, 1]', async () => {
-    const report = await check(paxos(PaxosConfiguration.parse({ ballots: [2, 1] })));
-    expect(report).toMatchObject({ distinctStates: 119_865, verdict: 'holds', frontier: 0 });
-    expect(report.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
-  });
+  if (nightly)
+    test('paxos, 3 acceptors, 2 proposers, ballots [2, 1]', async () => {
+      const report = await check(paxos(PaxosConfiguration.parse({ ballots: [2, 1] })));
+      expect(report).toMatchObject({ distinctStates: 119_865, verdict: 'holds', frontier: 0 });
+      expect(report.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
+    });
 
   test('paxos, 3 acceptors, 2 proposers, 1 ballot each, 1 crash', async () => {
     // 7,337 was found by a search to which the crashes used are not part of the state. All states without a crash are
@@ -60,7 +61,12 @@ describe('the abstract levels against the oracle', () => {
     { acceptors: 1, values: 2, ballots: 2 },
     { acceptors: 2, values: 2, ballots: 2 },
     { acceptors: 3, values: 2, ballots: 1 },
-    { acceptors: 2, ballots: 2, quorums: { phase1: [['a1']], phase2: [['a2']] }, allowDisjointQuorums: true },
+    ...atNight({
+      acceptors: 2,
+      ballots: 2,
+      quorums: { phase1: [['a1']], phase2: [['a2']] },
+      allowDisjointQuorums: true,
+    }),
   ])('lamport-paxos, %o', async (bounds) => {
     const system = lamportPaxos(AbstractConfiguration.parse(bounds));
     expect(await byEngine(system)).toEqual(byOracle(system));
@@ -71,28 +77,29 @@ describe('the abstract levels against the oracle', () => {
 const small = [
   { acceptors: 1, proposers: 1 },
   { acceptors: 1, proposers: 1, ballots: budget({ ci: 2, night: 3 }), nacks: true },
-  { acceptors: 1, proposers: 2, ballots: [2, 1] },
   { acceptors: 1, proposers: 2, nacks: true },
   { acceptors: 1, proposers: 2, crashes: 1 },
   { acceptors: 1, proposers: 2, learners: 1, values: 1 },
   { acceptors: 2, proposers: 1, learners: 1 },
   { acceptors: 2, proposers: 1, crashes: 1 },
   { acceptors: 2, proposers: 1, learners: 2, learning: 'distinguished' },
-  { acceptors: 2, proposers: 2 },
   { acceptors: 2, proposers: 1, quorums: { phase1: [['a1', 'a2']], phase2: [['a1'], ['a2']] }, learners: 1 },
-  {
-    acceptors: 2,
-    proposers: 2,
-    quorums: { phase1: [['a1']], phase2: [['a2']] },
-    allowDisjointQuorums: true,
-  },
+  ...atNight<object>(
+    { acceptors: 2, proposers: 2 },
+    { acceptors: 1, proposers: 2, ballots: [2, 1] },
+    {
+      acceptors: 2,
+      proposers: 2,
+      quorums: { phase1: [['a1']], phase2: [['a2']] },
+      allowDisjointQuorums: true,
+    },
+  ),
 ];
 
 describe('raft against the oracle', () => {
   test.each([
     { servers: 2, crashes: 1 },
-    { servers: 2, campaigns: [2, 1] },
-    ...atNight({ campaigns: [1, 1, 0] }),
+    ...atNight({ servers: 2, campaigns: [2, 1] }, { campaigns: [1, 1, 0] }),
   ])('%o', async (bounds) => {
     const system = raft(bounds);
     expect(await byEngine(system)).toEqual(byOracle(system));

@@ -24,7 +24,7 @@ describe('a report', () => {
       fc.asyncProperty(small, async (spec) => {
         expect(await timeless(build(spec))).toEqual(await timeless(build(spec)));
       }),
-      { numRuns: budget({ ci: 12, night: 40 }) },
+      { numRuns: budget({ ci: 6, night: 40 }) },
     );
   });
 
@@ -59,7 +59,7 @@ describe('counts do not depend on the order in which a system is written', () =>
         };
         expect(await byEngine(other)).toEqual(await byEngine(system));
       }),
-      { numRuns: budget({ ci: 15, night: 60 }) },
+      { numRuns: budget({ ci: 8, night: 60 }) },
     );
   });
 

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Graph } from '../../model-check/graph/graph.ts';
 import { eventually } from '../../model-check/index.ts';
+import { budget } from '../budget.ts';
 import { eventuallyByDefinition } from './by-definition.ts';
 import { build, Spec } from './random-system.ts';
 
@@ -25,7 +26,7 @@ const goalOf = ({ actors: [{ name }] }, at) => ({
 const isDelivery = ({ event }) => event.type === 'receive';
 const isStep = ({ event }) => event.type !== 'crash';
 
-const systems = fc.sample(Spec, { seed: 3, numRuns: 200 }).flatMap((spec) => {
+const systems = fc.sample(Spec, { seed: 3, numRuns: budget({ ci: 80, night: 200 }) }).flatMap((spec) => {
   const system = { ...build({ ...spec, ballast: { actors: 0, observers: 0 } }), observers: [] };
   return [isDelivery, isStep].flatMap((isDue, at) => {
     const goal = goalOf(system, 1 + at);

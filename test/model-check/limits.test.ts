@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { type CheckOptions, check } from '../../model-check/check.ts';
 import { Report } from '../../model-check/system/report.ts';
 import { simulate } from '../../model-check/walks/simulate.ts';
+import { budget } from '../budget.ts';
 import { type Counters, counters, countsOf, neverReached } from './counters.ts';
 
 /** Some counters; `early` is violated in one step, `late` when all have counted to their limit. */
@@ -143,9 +144,10 @@ describe('a limit', () => {
   });
 
   test('in the middle of a level finds the same shortest counterexample as a run to the end', async () => {
-    const system = watched(2, 200);
+    const limit = budget({ ci: 90, night: 200 });
+    const system = watched(2, limit);
     const whole = await check(system, { properties: ['late'], enough: never });
-    expect(whole).toMatchObject({ distinctStates: 201 ** 2, counterexample: { length: 400 } });
+    expect(whole).toMatchObject({ distinctStates: (limit + 1) ** 2, counterexample: { length: 2 * limit } });
     const level = await check(system, { properties: ['late'] });
     expect(level.counterexample).toEqual(whole.counterexample);
   });
@@ -238,7 +240,7 @@ test('progress is told while a long run goes on, and only grows', async () => {
     signal: stop.signal,
     enough: never,
     onProgress: (progress) => {
-      if (told.push(progress) === 2) stop.abort();
+      if (told.push(progress) === budget({ ci: 1, night: 2 })) stop.abort();
     },
   });
   expect(told.length).toBeGreaterThanOrEqual(1);

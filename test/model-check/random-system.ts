@@ -178,7 +178,8 @@ export function most({ ballast }: Spec, states: number): number {
 /** A number from any JSON value, the same each time. */
 function dice(...values: readonly unknown[]): number {
   let h = 0x811c9dc5;
-  for (const char of canonical(values)) h = Math.imul(h ^ char.charCodeAt(0), 0x01000193);
+  const text = canonical(values);
+  for (let at = 0; at < text.length; at++) h = Math.imul(h ^ text.charCodeAt(at), 0x01000193);
   return (h ^ (h >>> 15)) >>> 0;
 }
 

@@ -1,7 +1,7 @@
 /** The format stated a second time, from Apalache's ADR-015 and not from our code, in Effect's Schema. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Schema as S } from 'effect';
+import * as S from 'effect/Schema';
 import { describe, expect, test } from 'vitest';
 import { itfValue } from '../../src/runs/itf.ts';
 import { folderForAll, synod } from '../cli/run.ts';

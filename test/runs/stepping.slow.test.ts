@@ -18,7 +18,7 @@ import {
   runOf,
   runText,
 } from '../../src/runs/stepping.ts';
-import { nightly } from '../budget.ts';
+import { atNight, nightly, sampled } from '../budget.ts';
 
 const small = { acceptors: 1, proposers: 2, ballots: 1 };
 const broken: Question[] = [
@@ -33,7 +33,7 @@ const broken: Question[] = [
 ];
 
 describe('a run that is made by hand', () => {
-  test.each(broken)('is told as a report tells it: %j', async (question) => {
+  test.each(sampled(broken, 2))('is told as a report tells it: %j', async (question) => {
     const { system } = systemOf(question);
     const { counterexample } = await check(system);
     const steps = counterexample?.steps ?? [];
@@ -85,10 +85,12 @@ describe('a run that is made by hand', () => {
   });
 
   test.each<Question>([
-    { system: 'paxos', configuration: { ballots: 2, nacks: true } },
+    ...atNight<Question>(
+      { system: 'paxos', configuration: { ballots: 2, nacks: true } },
+      { system: 'paxos', mutant: 'promises-again' },
+      { system: 'multi-paxos', mutant: 'read-nonce-reused' },
+    ),
     { system: 'paxos', mutant: 'shared-ballots' },
-    { system: 'paxos', mutant: 'promises-again' },
-    { system: 'multi-paxos', mutant: 'read-nonce-reused' },
     { system: 'multi-paxos', mutant: 'deposer-forgotten' },
   ])('is never offered two steps that read the same: %j', (question) => {
     const { system } = systemOf(question);

@@ -2,7 +2,7 @@
  * The published formats stated a second time, independently, in Effect's Schema: from their description, not from the Zod
  * schemas. Arbitraries are derived from this statement.
  */
-import { Schema as S } from 'effect';
+import * as S from 'effect/Schema';
 
 const Name = S.String.pipe(S.minLength(1));
 const Value = S.String;

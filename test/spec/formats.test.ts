@@ -1,4 +1,5 @@
-import { Arbitrary, Schema as S } from 'effect';
+import * as Arbitrary from 'effect/Arbitrary';
+import * as S from 'effect/Schema';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
@@ -108,12 +109,12 @@ describe.each(Object.entries(formats))('%s', (_name, each) => {
         expect(accepts.effect(each, value)).toBe(true);
         expect(each.zod.parse(value)).toEqual(value);
       }),
-      { numRuns: budget({ ci: 15, night: 100 }) },
+      { numRuns: budget({ ci: 8, night: 100 }) },
     );
   });
 
   test('in Zod and in Effect takes the same of what differs from that in one place', () => {
-    const numRuns = budget({ ci: 40, night: 300 });
+    const numRuns = budget({ ci: 25, night: 300 });
     let refused = 0;
     fc.assert(
       fc.property(arbitrary(each), fc.nat({ max: 2 }), fc.nat(), fc.nat(), (value, how, where, what) => {

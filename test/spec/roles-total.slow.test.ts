@@ -1,5 +1,6 @@
 /** What holds of every role in every state that its schema allows, with every event that it may be given. */
-import { Arbitrary, Schema } from 'effect';
+import * as Arbitrary from 'effect/Arbitrary';
+import * as Schema from 'effect/Schema';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ZodError } from 'zod';

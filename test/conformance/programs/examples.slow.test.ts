@@ -86,17 +86,18 @@ describe.skipIf(without.python3)('in Python', () => {
     expect(verdict).toBe('holds');
   });
 
-  test('all three roles together are Paxos', async () => {
-    const commands = {
-      acceptor: python('acceptor'),
-      proposer: python('proposer'),
-      learner: python('learner'),
-    };
-    const report = await checked(PaxosConfiguration.parse({ ...small, crashes: 0 }), commands, {
-      mostOtherPaths: 500,
+  if (nightly)
+    test('all three roles together are Paxos', async () => {
+      const commands = {
+        acceptor: python('acceptor'),
+        proposer: python('proposer'),
+        learner: python('learner'),
+      };
+      const report = await checked(PaxosConfiguration.parse({ ...small, crashes: 0 }), commands, {
+        mostOtherPaths: 500,
+      });
+      expect([report.verdict, report.foreign?.length]).toEqual(['holds', 3]);
     });
-    expect([report.verdict, report.foreign?.length]).toEqual(['holds', 3]);
-  });
 });
 
 describe.skipIf(without.go)('in Go', () => {

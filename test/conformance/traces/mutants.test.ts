@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import { walkTraces } from '../../../src/conformance/traces/walks.ts';
+import { sampled } from '../../budget.ts';
 import { checked, systemOf } from './checked.ts';
 
 /** Single-decree mutants that misbehave in what they send or remember, and in which words their traces are refused. */
@@ -19,7 +20,7 @@ const MUTANTS: readonly (readonly [string, string | RegExp])[] = [
 ];
 
 describe('traces of mutants', () => {
-  test.each(MUTANTS)('%s: refused, with the reason', (name, words) => {
+  test.each(sampled(MUTANTS, 3))('%s: refused, with the reason', (name, words) => {
     // Random walks crash early: what is forgotten of an accepted proposal shows where there is little else to do.
     const one = name.endsWith('not-durable');
     const learning = { learners: 2, learning: 'distinguished' };
@@ -73,9 +74,9 @@ describe('traces of mutants', () => {
         systemOf('multi-paxos', configuration, name),
         3,
       );
-      const refused = Array.from({ length: 40 }, (_, walk) => checked(header, trace(walk, 100))).find(
-        ({ verdict }) => verdict === 'violated',
-      );
+      let refused: ReturnType<typeof checked> | undefined;
+      for (let walk = 0; walk < 40 && refused?.verdict !== 'violated'; walk++)
+        refused = checked(header, trace(walk, 100));
       expect(refused?.refusal?.because, name).toMatch(/^it (sends|says)|has not sent/);
     }
   });

@@ -9,6 +9,7 @@ import { Layout } from '../../../model-check/states/layout.ts';
 import { canonical, deepFreeze } from '../../../model-check/system/canonical.ts';
 import { hashOfJson } from '../../../model-check/system/equality.ts';
 import { Interner, TupleInterner } from '../../../model-check/tables/interner.ts';
+import { budget } from '../../budget.ts';
 
 /** Small numbers mostly, so that a grid serves, and now and then one that no grid has room for. */
 const coordinate = fc.oneof(
@@ -46,7 +47,7 @@ describe('PairTable', () => {
         expect(table.bytes).toBeLessThanOrEqual(GRID_BYTES);
         if (wide) hashed += 1;
       }),
-      { numRuns: 60 },
+      { numRuns: budget({ ci: 15, night: 60 }) },
     );
     expect(hashed).toBeGreaterThan(5);
   });

@@ -5,6 +5,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Entries } from '../../../model-check/distributed/entries.ts';
 import { type ClusterOptions, checkOnCluster, LostStates } from '../../../model-check/distributed/index.ts';
 import { ChangedSystem, check, type Report, type System } from '../../../model-check/index.ts';
+import { budget } from '../../budget.ts';
 import { byOracleWithin, countsIn } from '../compare.ts';
 import { Additions, build, extended, Spec } from '../random-system.ts';
 import { flaw } from '../shortest.ts';
@@ -29,7 +30,7 @@ async function stoppedAt(system: System, maxStates: number, cluster = new Memory
 
 describe('random systems', () => {
   const samples = fc
-    .sample(fc.tuple(Spec, Additions), { seed: 39, numRuns: 50 })
+    .sample(fc.tuple(Spec, Additions), { seed: 39, numRuns: budget({ ci: 24, night: 50 }) })
     .flatMap(([spec, more], at) => {
       const plain = build({ ...spec, observers: [], reachable: [], ballast: { actors: 0, observers: 0 } });
       const random = (at % 2 ? extended(plain, { ...more, links: null }) : plain) as System;
@@ -44,7 +45,7 @@ describe('random systems', () => {
     });
 
   test('have the counts and findings of the reference checker, also when resumed', async () => {
-    expect(samples.length).toBeGreaterThan(15);
+    expect(samples.length).toBeGreaterThan(budget({ ci: 7, night: 15 }));
     for (const { system, expected } of samples) {
       const report = await checked(system);
       expect(countsIn(report)).toEqual(expected);

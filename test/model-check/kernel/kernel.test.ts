@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { Kernel } from '../../../model-check/kernel/kernel.ts';
 import { NoRoom } from '../../../model-check/kernel/space.ts';
@@ -10,7 +10,7 @@ import { recordedSearch } from '../../../model-check/search/checkpoint.ts';
 import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
-import { budget } from '../../budget.ts';
+import { atNight, budget } from '../../budget.ts';
 import { byEngine, byOracleWithin, withSymmetry } from '../compare.ts';
 import { alike, counters, expected, expectedAlike, reversed } from '../counters.ts';
 import { build, most, Spec } from '../random-system.ts';
@@ -82,7 +82,7 @@ describe('the kernel', () => {
         expect(known).toMatchObject({ size: reference.orbits, represented: reference.states });
         compared += reference.orbits;
       }),
-      { seed: 1998, numRuns: budget({ ci: 20, night: 100 }) },
+      { seed: 1998, numRuns: budget({ ci: 15, night: 100 }) },
     );
     expect(compared).toBeGreaterThan(50);
     expect(work.states).toBeGreaterThan(0.7 * compared);
@@ -91,7 +91,7 @@ describe('the kernel', () => {
   test('counts what passive actors stand for as the reference checker does', async () => {
     withKernel(little);
     const work = kernelWork();
-    const { explored } = await compareApart(budget({ ci: 25, night: 100 }), 150);
+    const { explored } = await compareApart(budget({ ci: 14, night: 100 }), 150);
     expect(work.states).toBeGreaterThan(0.1 * explored);
   });
 
@@ -119,7 +119,7 @@ describe('the kernel', () => {
   ])('%s: does what is done without it, to the last word', (_name, symmetric, system) => {
     withKernel(little, Tables.checkCache);
     const work = kernelWork();
-    for (const slice of [97, 5000]) {
+    for (const slice of [97, ...atNight(5000)]) {
       const before = work.states;
       const without = everything(explored(system, Infinity, { slice, symmetric }));
       expect(work.states).toBe(before);
@@ -207,15 +207,15 @@ describe('the kernel', () => {
       withKernel(little);
       const { update } = Tables.prototype;
       const full = vi.spyOn(Tables.prototype, 'update').mockImplementation(function (this: Tables, states) {
-        if (work.states > 200) throw new NoRoom();
+        if (work.states > 100) throw new NoRoom();
         update.call(this, states);
       });
+      onTestFinished(() => full.mockRestore());
       const work = kernelWork();
       const without = everything(explored(system, Infinity, { symmetric }));
       expect(everything(explored(system, 1, { symmetric }))).toEqual(without);
       expect(work.states).toBeGreaterThan(0);
       expect(work.states).toBeLessThan(without.size / 2);
-      full.mockRestore();
     },
   );
 

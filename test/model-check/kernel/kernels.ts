@@ -10,6 +10,7 @@ import { SEGMENTS } from '../../../model-check/states/shape.ts';
 import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { AbstractConfiguration, lamportPaxos, PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
+import { budget } from '../../budget.ts';
 
 const MEBI = 2 ** 20;
 
@@ -25,9 +26,13 @@ export const lamport = (ballots: number): AnySystem => lamportPaxos(AbstractConf
 export const familiar: [name: string, symmetric: boolean, system: AnySystem][] = [
   ['lamport-paxos', false, lamport(2)],
   ['paxos', false, paxos(PaxosConfiguration.parse({ learners: 1 }))],
-  ['paxos with crashes', false, paxos(PaxosConfiguration.parse({ crashes: 2 }))],
-  ['lamport-paxos with symmetry', true, lamport(3)],
-  ['paxos with crashes and symmetry', true, paxos(PaxosConfiguration.parse({ crashes: 2 }))],
+  ['paxos with crashes', false, paxos(PaxosConfiguration.parse({ crashes: budget({ ci: 1, night: 2 }) }))],
+  ['lamport-paxos with symmetry', true, lamport(budget({ ci: 2, night: 3 }))],
+  [
+    'paxos with crashes and symmetry',
+    true,
+    paxos(PaxosConfiguration.parse({ crashes: budget({ ci: 1, night: 2 }) })),
+  ],
 ];
 
 /** Until the end of the test, the kernel is had from so many states on, and in so much memory; and keeps so much of what was looked at. */

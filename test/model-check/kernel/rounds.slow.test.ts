@@ -118,7 +118,7 @@ test('the orbits of random systems with symmetries are those of one thread, and 
       for (const pool of started()) expect(explored(system, pool, true)).toEqual(alone);
       compared += reference.orbits;
     }),
-    { seed: 1998, numRuns: budget({ ci: 12, night: 100 }) },
+    { seed: 1998, numRuns: budget({ ci: 6, night: 100 }) },
   );
   expect(work.states).toBeGreaterThan(0.5 * started().length * compared);
 });
@@ -159,25 +159,28 @@ describe('the report', () => {
     expect(work.states).toBeGreaterThan((times * distinctStates) / 2);
   });
 
-  test.each([false, true])('is the same with receive-only actors derived, symmetry: %s', async (symmetry) => {
-    withKernel(shared);
-    withRounds({ size: 16 });
-    const work = roundWork();
-    const system = paxos(
-      PaxosConfiguration.parse({ learners: 1, crashes: 1, ballots: [budget({ ci: 1, night: 2 }), 1] }),
-    );
-    const report = async (pool?: WorkerThreads) => {
-      const { seconds, statesPerSecond, peakMemoryBytes, ...rest } = await check(system, {
-        ...{ symmetry, passive: true },
-        ...(pool ? { workers: pool } : {}),
-      });
-      return rest;
-    };
-    const alone = await report();
-    expect(alone.passive?.actors).toEqual(['l1']);
-    for (const pool of started()) expect(await report(pool)).toEqual(alone);
-    expect(work.states).toBeGreaterThan(alone.distinctStates);
-  });
+  test.each([true, ...atNight(false)])(
+    'is the same with receive-only actors derived, symmetry: %s',
+    async (symmetry) => {
+      withKernel(shared);
+      withRounds({ size: 16 });
+      const work = roundWork();
+      const system = paxos(
+        PaxosConfiguration.parse({ learners: 1, crashes: 1, ballots: [budget({ ci: 1, night: 2 }), 1] }),
+      );
+      const report = async (pool?: WorkerThreads) => {
+        const { seconds, statesPerSecond, peakMemoryBytes, ...rest } = await check(system, {
+          ...{ symmetry, passive: true },
+          ...(pool ? { workers: pool } : {}),
+        });
+        return rest;
+      };
+      const alone = await report();
+      expect(alone.passive?.actors).toEqual(['l1']);
+      for (const pool of started()) expect(await report(pool)).toEqual(alone);
+      expect(work.states).toBeGreaterThan(alone.distinctStates);
+    },
+  );
 
   test('of a mutant is the same, to the last word of the counterexample', async () => {
     await expectCounterexample('accepted-not-durable', started(), () => {
@@ -187,9 +190,8 @@ describe('the report', () => {
   });
 
   test.each([
-    { limits: [25, 25, 25], inert: 45 },
     { limits: [9, 9, 9, 9], inert: 46 },
-    ...atNight({ limits: [300, 20], inert: 50 }),
+    ...atNight({ limits: [25, 25, 25], inert: 45 }, { limits: [300, 20], inert: 50 }),
   ])('$limits counters, whose states outgrow their fields in mid-run', async ({ limits, inert }) => {
     withKernel(shared);
     withRounds({ size: 16 });

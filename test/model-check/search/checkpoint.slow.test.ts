@@ -163,13 +163,21 @@ describe('what these comparisons would notice', () => {
     vi.restoreAllMocks();
   });
 
-  test.each(Object.entries(EntryKind))('a journal that does not note: %s', (_name, kind) => {
-    const { note } = ReplayLog.prototype;
-    vi.spyOn(ReplayLog.prototype, 'note').mockImplementation(function (this: ReplayLog, noted, values, more) {
-      if (noted !== kind) note.call(this, noted, values, more);
-    });
-    expectNoticed(unchanged);
-  });
+  test.each(Object.entries(EntryKind).filter(([name]) => nightly || name !== 'act'))(
+    'a journal that does not note: %s',
+    (_name, kind) => {
+      const { note } = ReplayLog.prototype;
+      vi.spyOn(ReplayLog.prototype, 'note').mockImplementation(function (
+        this: ReplayLog,
+        noted,
+        values,
+        more,
+      ) {
+        if (noted !== kind) note.call(this, noted, values, more);
+      });
+      expectNoticed(unchanged);
+    },
+  );
 });
 
 function journalIn({ position, words }: Copy): { entries: Int32Array[]; rest: Int32Array } {

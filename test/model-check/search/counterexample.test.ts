@@ -17,9 +17,10 @@ describe('counterexamples of random systems', () => {
     await fc.assert(
       fc.asyncProperty(Spec, async (spec) => {
         const system = build(spec);
-        if (byOracleWithin(system, most(spec, 120))) lengths.push(await compareCounterexamples(system));
+        if (byOracleWithin(system, most(spec, budget({ ci: 60, night: 120 }))))
+          lengths.push(await compareCounterexamples(system));
       }),
-      { numRuns: budget({ ci: 30, night: 60 }) },
+      { numRuns: budget({ ci: 25, night: 60 }) },
     );
     expect(lengths.filter((length) => length >= 0).length).toBeGreaterThan(4);
     expect(lengths.filter((length) => length > 1).length).toBeGreaterThan(0);
@@ -47,10 +48,10 @@ describe('counterexamples of broken Paxos', () => {
   test.each(
     sampled(
       [
+        'own-value',
         'accepted-not-durable',
         'promise-not-durable',
         'send-before-write',
-        'own-value',
         'old-promises-counted',
         'half-is-a-quorum',
         'quorums-apart',
@@ -59,7 +60,7 @@ describe('counterexamples of broken Paxos', () => {
         'learner-believes-one',
         'announced-after-phase-1',
       ],
-      6,
+      11,
     ),
   )('%s, for every property that it breaks', async (name) => {
     const mutant = findMutant(name);

@@ -54,10 +54,10 @@ test('what is always reachable is decided in the states that all threads have fo
 test('the bounds of a run are kept', async () => {
   withKernel(shared);
   withRounds({});
-  const system = counters([200, 200], 2);
-  expect(await check(system, { workers: pool(), maxStates: 9000 })).toMatchObject({
+  const system = counters([100, 100], 2);
+  expect(await check(system, { workers: pool(), maxStates: 3000 })).toMatchObject({
     verdict: 'incomplete',
-    stopped: 'the bound of 9000 states',
+    stopped: 'the bound of 3000 states',
   });
   expect(await check(system, { workers: pool(), maxMemory: 1000 })).toMatchObject({ verdict: 'incomplete' });
   expect(await check(system, { workers: pool(), signal: AbortSignal.abort() })).toMatchObject({

@@ -11,7 +11,7 @@ import { factsOf, type PaxosFact } from '../../../spec/facts.ts';
 import type { PaxosProperty } from '../../../spec/properties.ts';
 import { nextRound, type ProposerState } from '../../../spec/proposer.ts';
 import { paxos } from '../../../spec/single-decree.ts';
-import { budget } from '../../budget.ts';
+import { atNight, budget } from '../../budget.ts';
 import { byEngine, byOracle, explored } from '../compare.ts';
 import { compareCounterexamples } from '../compare-counterexamples.ts';
 
@@ -124,7 +124,7 @@ describe('a choice in single-decree Paxos', () => {
 
   test.each([
     { acceptors: 1, proposers: 2, crashes: 1 },
-    { acceptors: 1, proposers: 2, crashes: 1, nacks: true },
+    ...atNight({ acceptors: 1, proposers: 2, crashes: 1, nacks: true }),
     { acceptors: 1, proposers: 1, ballots: 2, crashes: 2 },
   ])('as the oracle has it: %o', async (small) => {
     const system = choosing(small, false);

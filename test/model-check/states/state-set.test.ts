@@ -6,6 +6,7 @@ import { Stripes } from '../../../model-check/kernel/stripes.ts';
 import { hashOf, toState } from '../../../model-check/states/hash.ts';
 import { Shape } from '../../../model-check/states/shape.ts';
 import { StateSet } from '../../../model-check/states/state-set.ts';
+import { atNight, budget } from '../../budget.ts';
 
 const stripes = () =>
   new Stripes(instantiated(prepared(KERNEL)!, memoryOf(2 ** 28, 2 ** 28)!, () => {})!, 4096, 1, 0);
@@ -29,9 +30,10 @@ test.each([false, true])(
     const set = new StateSet(packing);
     if (inKernel) expect(set.moveInto(stripes())).toBe(true);
     const plain = new Set<string>();
+    const turns = budget({ ci: 800, night: 3000 });
     for (const bits of [9, 32, 33, 41, 47, 64, 65, 90, 128, 200]) {
       Object.assign(packing, { bits, words: 2 * Math.ceil(bits / 64) });
-      for (let turn = 0; turn < 3000; turn++) {
+      for (let turn = 0; turn < turns; turn++) {
         // Few hashes, and one bit besides: many keys differ only in that bit.
         const state = new Int32Array(packing.words);
         state[0] = random(random(turn, bits) % 700);
@@ -51,19 +53,22 @@ test.each([false, true])(
   },
 );
 
-test.each([false, true])('a large segment keeps its keys at every scale; in the kernel: %s', (inKernel) => {
-  const set = new StateSet({ words: 2, bits: 50 });
-  if (inKernel) set.moveInto(stripes());
-  const total = 240_000;
-  const keyOf = (at: number) => Int32Array.of(random(at) >>> 6, at);
-  for (let at = 0; at < total; at++) set.addKey(keyOf(at));
-  const seen = new Set<number>();
-  for (const keys of set.keys(0))
-    for (let at = 0; at < keys.length; at += 2)
-      if (keys[at] === keyOf(keys[at + 1]!)[0]) seen.add(keys[at + 1]!);
-  expect(seen.size).toBe(total);
-  expect(set.bytes / total).toBeLessThan(6);
-});
+test.each([...atNight(false), true])(
+  'a large segment keeps its keys at every scale; in the kernel: %s',
+  (inKernel) => {
+    const set = new StateSet({ words: 2, bits: 50 });
+    if (inKernel) set.moveInto(stripes());
+    const total = 240_000;
+    const keyOf = (at: number) => Int32Array.of(random(at) >>> 6, at);
+    for (let at = 0; at < total; at++) set.addKey(keyOf(at));
+    const seen = new Set<number>();
+    for (const keys of set.keys(0))
+      for (let at = 0; at < keys.length; at += 2)
+        if (keys[at] === keyOf(keys[at + 1]!)[0]) seen.add(keys[at + 1]!);
+    expect(seen.size).toBe(total);
+    expect(set.bytes / total).toBeLessThan(6);
+  },
+);
 
 test.each([false, true])(
   'entries take three bytes while their keys allow it; in the kernel: %s',

@@ -6,6 +6,7 @@ import { StateSet } from '../../../model-check/states/state-set.ts';
 import type { System } from '../../../model-check/system/system.ts';
 import { AbstractConfiguration, lamportPaxos, PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
+import { atNight } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { withKernel } from '../kernel/kernels.ts';
 
@@ -86,11 +87,13 @@ describe('sleep sets', () => {
       'lamport-paxos, 3 acceptors, 2 values, ballots 0..1',
       lamportPaxos(AbstractConfiguration.parse({ ballots: 2 })),
     ],
-    [
-      'lamport-paxos, 3 acceptors, 2 values, ballots 0..2',
-      lamportPaxos(AbstractConfiguration.parse({ ballots: 3 })),
-    ],
-    ['paxos, 3 acceptors, ballots [2, 1]', paxos(PaxosConfiguration.parse({ ballots: [2, 1] }))],
+    ...atNight<[string, AnySystem]>(
+      [
+        'lamport-paxos, 3 acceptors, 2 values, ballots 0..2',
+        lamportPaxos(AbstractConfiguration.parse({ ballots: 3 })),
+      ],
+      ['paxos, 3 acceptors, ballots [2, 1]', paxos(PaxosConfiguration.parse({ ballots: [2, 1] }))],
+    ),
     ['paxos, 3 acceptors, 1 ballot each, 1 learner', paxos(PaxosConfiguration.parse({ learners: 1 }))],
   ])('%s: what they save is as decision 7 has it', (name, system) => {
     const { states, transitions, lookedUp } = explored(system);

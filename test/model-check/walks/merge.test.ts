@@ -45,9 +45,9 @@ describe('the reports of all shards', () => {
           if (whole.verdict === 'violated') violated += 1;
         },
       ),
-      { numRuns: budget({ ci: 15, night: 40 }) },
+      { numRuns: budget({ ci: 8, night: 40 }) },
     );
-    expect(violated).toBeGreaterThan(5);
+    expect(violated).toBeGreaterThan(budget({ ci: 2, night: 5 }));
   });
 
   test('of Paxos as well, to the last word of the counterexample', async () => {

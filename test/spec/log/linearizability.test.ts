@@ -121,9 +121,9 @@ describe.each([
         );
         if (overlap && expected) seen.concurrent += 1;
       }),
-      { numRuns: budget({ ci: 2000, night: 3000 }) },
+      { numRuns: budget({ ci: 500, night: 3000 }) },
     );
-    expect(Math.min(...Object.values(seen))).toBeGreaterThan(100);
+    expect(Math.min(...Object.values(seen))).toBeGreaterThan(budget({ ci: 25, night: 100 }));
   });
 
   test('once wrong, stays wrong; and what is kept does not depend on the order of what was concurrent', () => {

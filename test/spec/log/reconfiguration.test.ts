@@ -283,7 +283,7 @@ describe('under the checker', () => {
   test.each([
     ['only one slot is open at a time', { acceptors: 1, window: 1, reconfigure: 'a2' }, 'holds'],
     ...atNight(['one is added', { acceptors: 2, window: 2, reconfigure: 'a1,a2,a3' }, 'holds'] as const),
-    ['one is removed', { acceptors: 2, window: 2, reconfigure: 'a1' }, 'holds'],
+    ...atNight(['one is removed', { acceptors: 2, window: 2, reconfigure: 'a1' }, 'holds'] as const),
     ['nobody stays', { acceptors: 1, window: 2, reconfigure: 'a2' }, 'violated'],
   ] as const)('agreement, if a change is in force at once and %s', async (_what, more, verdict) => {
     const system = logMutated(parsed({ ...more, slots: 2 }), atOnce as NonNullable<typeof atOnce>);

@@ -13,7 +13,7 @@ import { type LogRoles, logRoles } from '../../../spec/log/multi-paxos.ts';
 import { asMultiPaxos, ReplicatedLogConfiguration, replicatedLog } from '../../../spec/log/replicated-log.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import { paxosRoles, type Roles } from '../../../spec/single-decree.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, sampled } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 
 type Bounds = z.input<typeof ReplicatedLogConfiguration>;
@@ -35,7 +35,14 @@ describe('against the oracle', () => {
       unrepaired: true,
     } as const),
     ...atNight({ decider: 'multi-paxos', acceptors: 1, proposers: 2, replicas: 1, crashes: 1 } as const),
-    { decider: 'multi-paxos', acceptors: 2, proposers: 1, replicas: 0, crashes: 1, unrepaired: true },
+    ...atNight({
+      decider: 'multi-paxos',
+      acceptors: 2,
+      proposers: 1,
+      replicas: 0,
+      crashes: 1,
+      unrepaired: true,
+    } as const),
   ] as const)('%o', async (bounds) => {
     const system = replicatedLog(of(bounds));
     const counts = await byEngine(system);
@@ -186,7 +193,7 @@ describe('every claim can fail', () => {
     return { ...replica, rules: Object.fromEntries(rules) } as LogRoles['replica'];
   };
 
-  test.each(deciders)('by replicas, over %s', async (decider) => {
+  test.each(sampled(deciders, 3))('by replicas, over %s', async (decider) => {
     const configuration = of({ ...small, crashes: 0, decider });
     const over = (replica: LogRoles['replica']) => violated(replicatedLog(configuration, undefined, replica));
     expect(await over(wrongly(({ decided }) => ({ applied: decided.length })))).toContain('no-gap');

@@ -9,7 +9,7 @@ import type { LogMessage } from '../../../spec/log/message.ts';
 import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { restart } from '../../../spec/role.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, nightly } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accept, accepted, at, decision, prepare, promise, receive, request, timeOut } from './log.ts';
@@ -144,12 +144,13 @@ describe('under the checker', () => {
     expect(counts.distinctStates).toBe(states);
   });
 
-  test('symmetry leaves the number of states as it is', async () => {
-    const system = systemOf({ acceptors: 3, replicas: 1, slots: 1 });
-    const plain = await check(system);
-    const reduced = await check(system, { symmetry: true });
-    expect(plain).toMatchObject({ verdict: 'holds', distinctStates: 31_348 });
-    expect(reduced).toMatchObject({ verdict: 'holds', symmetry: { represented: 31_348 } });
-    expect(reduced.reached).toEqual(plain.reached);
-  });
+  if (nightly)
+    test('symmetry leaves the number of states as it is', async () => {
+      const system = systemOf({ acceptors: 3, replicas: 1, slots: 1 });
+      const plain = await check(system);
+      const reduced = await check(system, { symmetry: true });
+      expect(plain).toMatchObject({ verdict: 'holds', distinctStates: 31_348 });
+      expect(reduced).toMatchObject({ verdict: 'holds', symmetry: { represented: 31_348 } });
+      expect(reduced.reached).toEqual(plain.reached);
+    });
 });

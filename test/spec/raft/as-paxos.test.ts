@@ -4,11 +4,11 @@ import { check } from '../../../model-check/index.ts';
 import { byHolding, p2c, raftAsPaxos } from '../../../spec/raft/as-paxos.ts';
 import { type RaftMutant, raftDemonstration, raftMutants } from '../../../spec/raft/mutants/index.ts';
 import { raftRestrictedTo } from '../../../spec/raft/mutants/mutant.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, nightly } from '../../budget.ts';
 
 test.each([
   { campaigns: [1, 1, 0] },
-  { campaigns: [2, 1, 0] },
+  ...atNight({ campaigns: [2, 1, 0] }),
   ...atNight({ servers: 2, campaigns: 2, entries: 2 }),
 ])('each index of the log is an instance of Paxos: %o', async (configuration) => {
   expect(await check(raftAsPaxos(configuration))).toMatchObject({ verdict: 'holds' });
@@ -33,19 +33,20 @@ test('a server that holds an old entry has not voted for it in its ballot', asyn
   expect(counterexample?.steps.at(-1)?.text).toBe('s2 changes its log to x@1, as s1 says');
 });
 
-test('Raft does without P2c: a leader need not propose again what its voters have beyond its log', async () => {
-  const bounds = { campaigns: [2, 2, 0], entries: 2 };
-  const system = raftRestrictedTo(raftAsPaxos(bounds), {
-    s1: ['request-vote 2', 'request-vote 4'],
-    s2: ['request-vote 1', 'request-vote 3', 'append 3'],
-    s3: ['request-vote 2', 'request-vote 3'],
+if (nightly)
+  test('Raft does without P2c: a leader need not propose again what its voters have beyond its log', async () => {
+    const bounds = { campaigns: [2, 2, 0], entries: 2 };
+    const system = raftRestrictedTo(raftAsPaxos(bounds), {
+      s1: ['request-vote 2', 'request-vote 4'],
+      s2: ['request-vote 1', 'request-vote 3', 'append 3'],
+      s3: ['request-vote 2', 'request-vote 3'],
+    });
+    const properties = [...system.properties, p2c(['s1', 's2', 's3'])];
+    const report = await check({ ...system, properties }, { enough: () => false });
+    expect(report.properties.filter(({ verdict }) => verdict === 'violated')).toMatchObject([
+      { name: 'P2c', length: 16 },
+    ]);
+    expect(report.counterexample?.facts).toBe(
+      's2 votes for y@4 at index 2 in ballot 4, and a member of each majority has voted for another value last',
+    );
   });
-  const properties = [...system.properties, p2c(['s1', 's2', 's3'])];
-  const report = await check({ ...system, properties }, { enough: () => false });
-  expect(report.properties.filter(({ verdict }) => verdict === 'violated')).toMatchObject([
-    { name: 'P2c', length: 16 },
-  ]);
-  expect(report.counterexample?.facts).toBe(
-    's2 votes for y@4 at index 2 in ballot 4, and a member of each majority has voted for another value last',
-  );
-});

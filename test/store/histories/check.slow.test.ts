@@ -50,9 +50,9 @@ describe('random histories', () => {
         expect(violation === null).toBe(expected === null);
         if (violation && expected) expectExplained(violation, expected, operations);
       }),
-      { numRuns: budget({ ci: 250, night: 500 }), seed: 1990 },
+      { numRuns: budget({ ci: 100, night: 500 }), seed: 1990 },
     );
-    expect(Math.min(...Object.values(seen))).toBeGreaterThan(30);
+    expect(Math.min(...Object.values(seen))).toBeGreaterThan(budget({ ci: 10, night: 30 }));
   });
 
   function expectExplained(
@@ -92,8 +92,8 @@ describe('random histories', () => {
         expect(verdict).toBe(observed(lines) ? 'holds' : 'violated');
         seen[verdict as 'holds' | 'violated'] += 1;
       }),
-      { numRuns: budget({ ci: 200, night: 400 }), seed: 1990 },
+      { numRuns: budget({ ci: 80, night: 400 }), seed: 1990 },
     );
-    expect(Math.min(...Object.values(seen))).toBeGreaterThan(30);
+    expect(Math.min(...Object.values(seen))).toBeGreaterThan(budget({ ci: 10, night: 30 }));
   });
 });

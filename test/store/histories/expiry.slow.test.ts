@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import type { HistoryLine, HistoryReply, Operation } from '../../../src/store/histories/format.ts';
 import { operationsOf } from '../../../src/store/histories/operations.ts';
+import { budget } from '../../budget.ts';
 
 /** What the key x holds, and from when on it may be gone. */
 interface Held {
@@ -87,8 +88,9 @@ const histories = fc
   });
 
 test('a history holds if and only if some order explains it, with keys that expire late or never', () => {
+  const numRuns = budget({ ci: 1000, night: 3000 });
   const verdicts = { holds: 0, violated: 0, byExpiry: 0 };
-  for (const lines of fc.sample(histories, { seed: 7, numRuns: 3000 })) {
+  for (const lines of fc.sample(histories, { seed: 7, numRuns })) {
     const history = operationsOf(lines);
     const expected = isExplained(history.operations, null, 0) ? 'holds' : 'violated';
     expect({ lines, verdict: checkHistory(history).verdict }).toEqual({ lines, verdict: expected });
@@ -98,7 +100,7 @@ test('a history holds if and only if some order explains it, with keys that expi
     );
     if (expected === 'holds' && !isExplained(permanent, null, 0)) verdicts.byExpiry++;
   }
-  expect(Math.min(...Object.values(verdicts))).toBeGreaterThan(15);
+  expect(Math.min(...Object.values(verdicts))).toBeGreaterThan(numRuns / 200);
 });
 
 test('a lock that is acquired again too early is found', () => {

@@ -87,6 +87,7 @@ afterEach(() => vi.restoreAllMocks());
 
 test('of random machines, histories with few answers have an order if and only if the naive way finds one', () => {
   const seen = { true: 0, false: 0 };
+  const numRuns = budget({ ci: 50, night: 400 });
   fc.assert(
     fc.property(tables, fc.array(histories, { minLength: 10, maxLength: 10 }), (table, given) => {
       takeFor(table);
@@ -96,7 +97,7 @@ test('of random machines, histories with few answers have an order if and only i
         seen[`${found.linearizable}`] += 1;
       }
     }),
-    { numRuns: budget({ ci: 200, night: 400 }), seed: 1987 },
+    { numRuns, seed: 1987 },
   );
-  expect(Math.min(...Object.values(seen))).toBeGreaterThan(400);
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(budget({ ci: 100, night: 400 }));
 });

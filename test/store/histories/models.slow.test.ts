@@ -7,6 +7,7 @@ import type { HistoryCommand } from '../../../src/store/histories/format.ts';
 import * as models from '../../../src/store/histories/models/append.ts';
 import { mutex } from '../../../src/store/histories/models/mutex.ts';
 import { operationsOf } from '../../../src/store/histories/operations.ts';
+import { budget } from '../../budget.ts';
 import { historiesOf, isLinearizable } from './histories.ts';
 
 vi.mock('../../../spec/log/key-value.ts', { spy: true });
@@ -74,9 +75,11 @@ const types: Readonly<Record<string, readonly [fc.Arbitrary<HistoryCommand>, () 
   ],
 };
 
+const numRuns = budget({ ci: 150, night: 400 });
+
 describe.each(Object.keys(types))('%s', (type) => {
   const [command, plantFault] = types[type]!;
-  const given = fc.sample(historiesOf(command, 5), { seed: 1993, numRuns: 400 }).map((lines) => {
+  const given = fc.sample(historiesOf(command, 5), { seed: 1993, numRuns }).map((lines) => {
     const history = operationsOf(lines);
     return { history, expected: isLinearizable(history.operations) ? 'holds' : 'violated' };
   });
@@ -85,7 +88,7 @@ describe.each(Object.keys(types))('%s', (type) => {
 
   test('holds if and only if some order explains the answers', () => {
     expect(mistakes()).toBe(0);
-    expect(given.filter(({ expected }) => expected === 'violated').length).toBeGreaterThan(30);
+    expect(given.filter(({ expected }) => expected === 'violated').length).toBeGreaterThan(0.075 * numRuns);
   });
 
   test('a fault is noticed', () => {

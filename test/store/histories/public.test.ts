@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import { readHistory } from '../../../src/store/histories/read.ts';
+import { sampled } from '../../budget.ts';
 
 const folder = fileURLToPath(new URL('../../../../shared/histories/', import.meta.url));
 
@@ -19,7 +20,7 @@ const files = existsSync(folder)
   : [];
 
 describe.skipIf(files.length === 0)('public histories have the verdict that is known', () => {
-  test.each(files.length === 0 ? ['none'] : files)('%s', async (file) => {
+  test.each(files.length === 0 ? ['none'] : sampled(files, 3))('%s', async (file) => {
     const { verdict, violation } = checkHistory(await readHistory(`${folder}${file}`));
     expect(verdict).toBe(isWrong(file) ? 'violated' : 'holds');
     if (violation) expect(violation).toMatchObject({ shortest: true, all: true });

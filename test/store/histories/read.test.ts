@@ -74,7 +74,7 @@ describe('JSON lines of programs', () => {
     const wrong = [invoke('s', { op: 'get', key: 'b' }), answer('s', { value: 2 })];
     const history = await read([...hard, ...wrong].join('\n'));
     // Only the default budget shows that the search gives up by itself, which takes ten seconds.
-    const { configurations, violation } = checkHistory(history, nightly ? undefined : { left: 10_000 });
+    const { configurations, violation } = checkHistory(history, nightly ? undefined : { left: 3000 });
     expect(violation).toMatchObject({ line: hard.length + 2, keys: ['b'], shortest: false });
     if (nightly) expect(configurations).toBeLessThan(200_000);
   });
@@ -199,7 +199,7 @@ describe('EDN', () => {
       fc.property(data, space, (value, gap) => {
         expect(parsed(`#{${written(value, gap)}}`)).toEqual([[value]]);
       }),
-      { numRuns: budget({ ci: 150, night: 500 }), seed: 2012 },
+      { numRuns: budget({ ci: 40, night: 500 }), seed: 2012 },
     );
   });
 

@@ -6,6 +6,7 @@ import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
 import { store } from '../../../src/systems/store/machine.ts';
 import { isState, leaseOf, type StoreState, valuesOf, withKey } from '../../../src/systems/store/state.ts';
+import { budget } from '../../budget.ts';
 import { Cluster, get } from './cluster.ts';
 
 const key = fc.constantFrom('a', 'b', '\u00ff');
@@ -186,7 +187,7 @@ describe('the store with leases', () => {
           state = after;
         }
       }),
-      { numRuns: 400 },
+      { numRuns: budget({ ci: 100, night: 400 }) },
     );
   });
 

@@ -10,7 +10,7 @@ import { Cluster, get, set } from './cluster.ts';
 const header = (cluster: Cluster) => traceHeader(cluster.nodes, Settings.parse({}));
 
 /** A cluster that has lived through something: a leader that crashes, a node that is away and takes over a snapshot. */
-async function lived(): Promise<Cluster> {
+async function live(): Promise<Cluster> {
   const cluster = new Cluster(3, { keptSlots: 5 });
   await cluster.startAll();
   cluster.until(() => cluster.leader() !== undefined);
@@ -25,6 +25,9 @@ async function lived(): Promise<Cluster> {
   expect(cluster.ask(first, get('k2'))).toEqual(['11']);
   return cluster;
 }
+
+let recorded: Promise<Cluster> | undefined;
+const lived = () => (recorded ??= live());
 
 describe('a trace of three nodes', () => {
   test('is explained by the specification', async () => {

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, ReplicaState } from '../../../spec/index.ts';
 import { logRoles, multiPaxos } from '../../../spec/log/multi-paxos.ts';
+import { atNight } from '../../budget.ts';
 
 type Durable = (typeof logRoles.replica)['durable'];
 
@@ -23,7 +24,7 @@ const withoutSessions = ReplicaState.pick({ decided: true, applied: true, trunca
 describe('replicas that forget', () => {
   test.each([
     { ...small, replicas: 2, slots: 2, commands: 2 },
-    { ...small, replicas: 1, slots: 2, clients: 'w,wr' },
+    ...atNight({ ...small, replicas: 1, slots: 2, clients: 'w,wr' }),
     { ...small, replicas: 2, slots: 1, clients: 'w,r' },
   ])('everything in a crash keep every requirement: %j', async (configuration) => {
     expect(await verdict(nothing, configuration)).toBe('holds');

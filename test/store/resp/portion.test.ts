@@ -4,6 +4,7 @@ import { type Holder, Memory } from '../../../src/store/resp/memory.ts';
 import { nextPortion } from '../../../src/store/resp/portion.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { isQuery } from '../../../src/systems/store/commands.ts';
+import { budget } from '../../budget.ts';
 
 describe('the portions of a pipeline', () => {
   const length = fc.oneof(fc.nat(100), fc.nat(100_000));
@@ -31,7 +32,7 @@ describe('the portions of a pipeline', () => {
           rest = rest.slice(count);
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: budget({ ci: 200, night: 1000 }) },
     );
   });
 
@@ -97,7 +98,7 @@ describe('the memory of connections', () => {
           }
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: budget({ ci: 400, night: 2000 }) },
     );
   });
 });

@@ -102,7 +102,7 @@ describe('requests', () => {
           expect(reader.waiting).toBeLessThanOrEqual(text.length);
         },
       ),
-      { numRuns: budget({ ci: 5000, night: 100_000 }) },
+      { numRuns: budget({ ci: 1000, night: 100_000 }) },
     );
   });
 });

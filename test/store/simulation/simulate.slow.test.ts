@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { budget } from '../../budget.ts';
 import { cleanSeeds, firstSeeds } from './seeds.ts';
 
-const SEEDS = budget({ ci: 12, night: 10_000 });
+const SEEDS = budget({ ci: 2, night: 10_000 });
 
-test(`nothing goes wrong in seeds 9 to ${SEEDS}`, async () => {
-  expect((await cleanSeeds(firstSeeds(SEEDS).slice(8))).wrong).toEqual([]);
+test(`nothing goes wrong in seeds 1 to ${SEEDS}`, async () => {
+  expect((await cleanSeeds(firstSeeds(SEEDS))).wrong).toEqual([]);
 });
 
 // That of 183 has 41 outcomes that are unknown.

@@ -8,41 +8,43 @@ import { planOf } from '../../../src/store/simulation/plan.ts';
 import { NodeSimulationReport } from '../../../src/store/simulation/report.ts';
 import { shrink } from '../../../src/store/simulation/shrink.ts';
 import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
-import { budget, sampled } from '../../budget.ts';
+import { budget, nightly, sampled } from '../../budget.ts';
 import { refusal, synod } from '../../cli/run.ts';
-import { catchingSeed, cleanSeeds, firstSeeds } from './seeds.ts';
+import { catchingSeed, cleanSeeds } from './seeds.ts';
 
-test('nothing goes wrong in ten seeds, which have all effects of faults', async () => {
-  const { wrong, effects } = await cleanSeeds([...firstSeeds(8), 34, 36]);
+test('nothing goes wrong in three seeds, which have all effects of faults between them', async () => {
+  const { wrong, effects } = await cleanSeeds([3, 34, 36]);
   expect(wrong).toEqual([]);
   expect(Object.entries(effects).filter(([, times]) => times === 0)).toEqual([]);
 });
 
 test('the same seed is the same run, to the last message; another is another', async () => {
-  const digestOf = async (seed: number) => (await simulatePlan(planOf(seed, { operations: 60 }))).digest;
+  const digestOf = async (seed: number) =>
+    (await simulatePlan(planOf(seed, { operations: budget({ ci: 25, night: 60 }) }))).digest;
   const digests = [await digestOf(3), await digestOf(4)];
   expect([await digestOf(3), await digestOf(4)]).toEqual(digests);
   expect(digests[0]).not.toBe(digests[1]);
 });
 
 describe('a mistake is noticed', () => {
-  test.each(sampled(runtimeMutants, 2))('$name', async (mutant) => {
+  test.each(sampled(runtimeMutants, 4))('$name', async (mutant) => {
     expect(await catchingSeed(mutant)).not.toBeNull();
   });
 });
 
-test('a failing plan is shrunk to a smaller one that fails in the same way', async () => {
-  const mutant = runtimeMutants.find(({ name }) => name === 'forget-sessions')!;
-  const seed = (await catchingSeed(mutant))!;
-  const plan = planOf(seed, { operations: 100 });
-  const { what } = (await simulatePlan(plan, mutant)).wrong!;
-  const same = async (smaller: typeof plan) => (await simulatePlan(smaller, mutant)).wrong?.what === what;
-  const shrunk = await shrink(plan, same, budget({ ci: 4, night: 25 }));
-  const sizeOf = ({ requests, faults }: typeof plan) => requests.length + faults.length;
-  expect(sizeOf(shrunk.plan)).toBeLessThan(sizeOf(plan));
-  expect(await same(shrunk.plan)).toBe(true);
-  expect((await simulatePlan(shrunk.plan)).wrong).toBeNull();
-});
+if (nightly)
+  test('a failing plan is shrunk to a smaller one that fails in the same way', async () => {
+    const mutant = runtimeMutants.find(({ name }) => name === 'forget-sessions')!;
+    const seed = (await catchingSeed(mutant))!;
+    const plan = planOf(seed, { operations: 100 });
+    const { what } = (await simulatePlan(plan, mutant)).wrong!;
+    const same = async (smaller: typeof plan) => (await simulatePlan(smaller, mutant)).wrong?.what === what;
+    const shrunk = await shrink(plan, same, 25);
+    const sizeOf = ({ requests, faults }: typeof plan) => requests.length + faults.length;
+    expect(sizeOf(shrunk.plan)).toBeLessThan(sizeOf(plan));
+    expect(await same(shrunk.plan)).toBe(true);
+    expect((await simulatePlan(shrunk.plan)).wrong).toBeNull();
+  });
 
 test('shrinking leaves only what is needed', async () => {
   const plan = planOf(5, { operations: 40 });

@@ -6,6 +6,7 @@ import type { Change } from '../../../src/store/node/interfaces.ts';
 import { StorageError, StorageUnavailable } from '../../../src/store/node/interfaces.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
 import { type LevelStorage, openStorage } from '../../../src/store/storage/level-storage.ts';
+import { budget, nightly } from '../../budget.ts';
 import { folderForAll } from '../../cli/run.ts';
 
 const base = folderForAll();
@@ -174,8 +175,9 @@ describe('rows on disk', () => {
     const folder = fresh();
     const expected = new Map([...(await filled(folder, 40))].sort());
     const chance = new Chance(5, 1);
+    const rounds = budget({ ci: 21, night: 60 });
     let refused = 0;
-    for (let round = 0; round < 60; round++) {
+    for (let round = 0; round < rounds; round++) {
       const copy = fresh();
       cpSync(folder, copy, { recursive: true });
       const files = [
@@ -199,7 +201,7 @@ describe('rows on disk', () => {
       }
       rmSync(copy, { recursive: true });
     }
-    expect(refused).toBeGreaterThan(20);
+    expect(refused).toBeGreaterThan(rounds / 3);
   });
 
   test.each([
@@ -242,24 +244,25 @@ describe('rows on disk', () => {
     );
   });
 
-  test('that are overwritten again and again take no more and more room', async () => {
-    const folder = fresh();
-    const storage = await openStorage(place(folder));
-    await storage.load();
-    const text = (at: number) => String(at).repeat(20_000);
-    for (let at = 1000; at < 1100; at++)
-      await write(
-        storage,
-        Array.from({ length: 5 }, (_, row) => [`k${row}`, text(at + row)]),
+  if (nightly)
+    test('that are overwritten again and again take no more and more room', async () => {
+      const folder = fresh();
+      const storage = await openStorage(place(folder));
+      await storage.load();
+      const text = (at: number) => String(at).repeat(20_000);
+      for (let at = 1000; at < 1100; at++)
+        await write(
+          storage,
+          Array.from({ length: 5 }, (_, row) => [`k${row}`, text(at + row)]),
+        );
+      await storage.close();
+      const size = readdirSync(join(folder, 'db')).reduce(
+        (sum, name) => sum + statSync(join(folder, 'db', name)).size,
+        0,
       );
-    await storage.close();
-    const size = readdirSync(join(folder, 'db')).reduce(
-      (sum, name) => sum + statSync(join(folder, 'db', name)).size,
-      0,
-    );
-    // 40 MB were written, of which 400 kB are left; LevelDB keeps a log of 4 MB and a few tables.
-    expect(size).toBeLessThan(30_000_000);
-  });
+      // 40 MB were written, of which 400 kB are left; LevelDB keeps a log of 4 MB and a few tables.
+      expect(size).toBeLessThan(30_000_000);
+    });
 });
 
 /** Changes bits of one byte of a file. */

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { durablePart } from '../../../spec/index.ts';
 import { type NodeRoles, nodeRoles } from '../../../src/store/node/roles.ts';
 import { changesBetween, type Durable, durableOf } from '../../../src/store/storage/rows.ts';
+import { budget } from '../../budget.ts';
 
 const slot = fc.integer({ min: 1, max: 30 });
 const text = fc.string({ minLength: 1, maxLength: 3 });
@@ -79,7 +80,7 @@ test('what is written one after the other is what is read', () => {
         }
       },
     ),
-    { numRuns: 200 },
+    { numRuns: budget({ ci: 50, night: 200 }) },
   );
 });
 

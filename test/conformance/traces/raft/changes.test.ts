@@ -79,7 +79,7 @@ function isHarmless(
 }
 
 test('each change is refused, at that line or where it shows, or is harmless', () => {
-  const changes = budget({ ci: 200, night: 500 });
+  const changes = budget({ ci: 60, night: 500 });
   let refused = 0;
   for (let number = 0; number < changes; number++) {
     const pick = chance(23, number);

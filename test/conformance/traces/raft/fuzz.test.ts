@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { openRaftTrace } from '../../../../src/conformance/traces/raft/open.ts';
 import { sourcesOf } from '../../../../src/conformance/traces/read.ts';
 import { InputError } from '../../../../src/input-error.ts';
+import { budget } from '../../../budget.ts';
 import { folderForAll, synod } from '../../../cli/run.ts';
 import { chance } from '../corrupt.ts';
 import { malformed } from '../malformed.ts';
@@ -23,8 +24,9 @@ test.each([
   ["etcd's format", founded.lines],
 ])('lines: %s', async (_, lines) => {
   const path = join(folder, 'fuzz.jsonl');
+  const count = budget({ ci: 32, night: 100 });
   let bad = 0;
-  for (let number = 0; number < 100; number++) {
+  for (let number = 0; number < count; number++) {
     const pick = chance(29, number);
     const at = pick(lines.length);
     writeFileSync(path, textOf((lines as unknown[]).with(at, malformed(lines[at], pick))));
@@ -42,7 +44,7 @@ test.each([
       bad += 1;
     }
   }
-  expect(bad).toBeGreaterThan(25);
+  expect(bad).toBeGreaterThan(count / 4);
 });
 
 describe('a file', () => {

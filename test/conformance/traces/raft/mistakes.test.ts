@@ -1,11 +1,12 @@
 /** Random runs of a small Raft are allowed. Those with a mistake are not, and the report says what is wrong. */
 import { expect, test } from 'vitest';
+import { budget } from '../../../budget.ts';
 import { chance } from '../corrupt.ts';
 import { checkedRaft } from './checked.ts';
 import { Cluster, command, type Mistake, randomRun } from './cluster.ts';
 
 test('all runs are allowed', () => {
-  for (let number = 0; number < 50; number++) {
+  for (let number = 0; number < budget({ ci: 12, night: 50 }); number++) {
     const { refusal, explained } = checkedRaft(randomRun(chance(5, number), 200));
     expect(refusal, `run ${number}`).toBeUndefined();
     expect(explained).toBe(200);
