@@ -1,9 +1,9 @@
 /**
- * npm run quick: types, layers, lint of the changed files, and the tests that import them. Changes count from the last commit,
+ * npm run quick: types, layers and lint of the changed files, and the tests that import them. Changes count from the last commit,
  * or from another (`npm run quick -- main`). For the other tests there is npm test.
  */
 import { execFileSync, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -16,7 +16,7 @@ const changed = new Set([
   ...git('diff', '--name-only', '--diff-filter=d', since),
   ...git('ls-files', '--others', '--exclude-standard'),
 ]);
-const files = [...new Set([...git('ls-files'), ...changed])];
+const files = [...new Set([...git('ls-files'), ...changed])].filter((path) => existsSync(`${root}${path}`));
 
 /** Whether a test has changed, or imports a file that has. */
 function isAffected(path: string): boolean {
@@ -28,6 +28,14 @@ function isAffected(path: string): boolean {
 const tests = files
   .filter((path) => /^test\/.*(?<!\.slow|\.nightly)\.test\.ts$/.test(path))
   .filter(isAffected);
+
+/**
+ * Where dependency-cruiser starts. It follows imports, so the changed files suffice for a new forbidden import or cycle, unless the
+ * rules or the dependencies have changed. Its cache does not help: any change discards it.
+ */
+const modules = ['.dependency-cruiser.cjs', 'package.json'].some((path) => changed.has(path))
+  ? ['.']
+  : [...changed].filter((path) => /\.([cm]?[jt]s|vue)$/.test(path));
 
 /** Runs a program of the installed packages; what it prints is shown if it fails. */
 function run(name: string, [program, ...args]: readonly [string, ...string[]]): Promise<boolean> {
@@ -46,17 +54,12 @@ function run(name: string, [program, ...args]: readonly [string, ...string[]]): 
 
 const types = ['--noEmit', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
 const lint = ['check', '--error-on-warnings', '--no-errors-on-unmatched', '--files-ignore-unknown=true'];
+const layers = ['--config', '.dependency-cruiser.cjs', '--'];
 const results = await Promise.all([
   run('types', ['typescript-native/bin/tsc', ...types]),
   changed.size === 0 || run('lint', ['@biomejs/biome/bin/biome', ...lint, ...changed]),
-  run('layers', [
-    'dependency-cruiser/bin/dependency-cruise.mjs',
-    '--config',
-    '.dependency-cruiser.cjs',
-    '--cache',
-    '--',
-    '.',
-  ]),
+  modules.length === 0 ||
+    run('layers', ['dependency-cruiser/bin/dependency-cruise.mjs', ...layers, ...modules]),
   tests.length === 0 || run(`${tests.length} files of tests`, ['vitest/vitest.mjs', 'run', ...tests]),
 ]);
 if (tests.length === 0) console.log('- no fast test imports a changed file directly: run npm test');
