@@ -1,6 +1,5 @@
 /** A bad module of a user's own: exit status 2, and one line that names the place, the value and what was expected. */
 import { describe, expect, test } from 'vitest';
-import { atNight } from '../budget.ts';
 import { refusal, reportIn, spawnSynod, synod, temporaryFile } from './run.ts';
 import { expectWords, refused, type Words } from './words.ts';
 
@@ -22,15 +21,15 @@ describe("in a module of a user's own", () => {
     expect(reportIn(ended).counterexample).toMatchObject({ property: 'p', length: 1, facts: 'it is 1' });
   });
 
-  test.each([
-    "setTimeout(() => { throw new Error('late'); })",
-    ...atNight("Promise.reject(new Error('late'))"),
-  ])('what it throws later is not taken for a verdict: %s', async (late) => {
-    const file = temporaryFile('late.mjs', `${late};\n${module({ property: 'step: () => undefined' })}`);
-    const { status, stderr } = await spawnSynod(['check', file]);
-    expect(stderr).toMatch(/^synod: this is a defect of synod, and no verdict; .*\nError: late\n/);
-    expect(status).toBe(70);
-  });
+  test.each(["setTimeout(() => { throw new Error('late'); })", "Promise.reject(new Error('late'))"])(
+    'what it throws later is not taken for a verdict: %s',
+    async (late) => {
+      const file = temporaryFile('late.mjs', `${late};\n${module({ property: 'step: () => undefined' })}`);
+      const { status, stderr } = await spawnSynod(['check', file]);
+      expect(stderr).toMatch(/^synod: this is a defect of synod, and no verdict; .*\nError: late\n/);
+      expect(status).toBe(70);
+    },
+  );
 
   test.each<[string, string, Words]>([
     [

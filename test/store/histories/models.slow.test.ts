@@ -88,7 +88,9 @@ describe.each(Object.keys(types))('%s', (type) => {
 
   test('holds if and only if some order explains the answers', () => {
     expect(mistakes()).toBe(0);
-    expect(given.filter(({ expected }) => expected === 'violated').length).toBeGreaterThan(0.075 * numRuns);
+    expect(given.filter(({ expected }) => expected === 'violated').length).toBeGreaterThan(
+      budget({ ci: 8, night: 30 }),
+    );
   });
 
   test('a fault is noticed', () => {
