@@ -19,7 +19,7 @@ jobs:
           - model-check
           - store
           - spec conformance/traces
-          - assurance cross-checks examples mutation proof runs
+          - assurance cross-checks examples mutation proof runs read-input shell-quote sync-folder
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -39,7 +39,7 @@ jobs:
       - name: npm run test:nightly
         env:
           TESTS: ${{ matrix.tests }}
-        run: npm run test:nightly -- $(printf 'test/%s/ ' $TESTS)
+        run: npm run test:nightly -- $(printf 'test/%s ' $TESTS)
   mutations:
     runs-on: ubuntu-latest
     timeout-minutes: 355
@@ -51,3 +51,15 @@ jobs:
       - run: npm ci
       - run: npm run gallery -- --check
       - run: npm run mutate
+  install-from-git:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # npm clones the checkout.
+          fetch-depth: 0
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - run: bash .ci/install-from-git
