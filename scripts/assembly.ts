@@ -1,4 +1,4 @@
-/** AssemblyScript to WebAssembly. */
+/** Compiles AssemblyScript to WebAssembly. */
 import { readdirSync, readFileSync } from 'node:fs';
 import asc from 'assemblyscript/asc';
 
@@ -11,7 +11,7 @@ const options = [
   '--importMemory',
   '--use',
   'abort=',
-  // For a memory that several threads may share.
+  // Several threads may share the memory.
   ...['--enable', 'threads,simd', '--sharedMemory', '--maximumMemory', '65536'],
 ];
 
@@ -24,7 +24,7 @@ export function kernelSource(): Record<string, string> {
   );
 }
 
-/** The module of a source, in base 64. */
+/** Compiles source files to a module, in base64. */
 export async function assembled(source: Readonly<Record<string, string>>): Promise<string> {
   const files: Record<string, string> = {
     ...source,

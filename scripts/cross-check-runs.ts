@@ -1,4 +1,4 @@
-/** The configurations in which the cross-checks (spec/cross-checks) are compared with our engine, and how each checker is run on one. */
+/** The configurations in which the Spin and TLC models (spec/cross-checks) are compared with our engine, and how each checker is run. */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
@@ -14,10 +14,10 @@ import { countOf } from '../src/words.ts';
 
 export const CROSS_CHECKS = new URL('../spec/cross-checks/', import.meta.url);
 
-/** What is compared. Of a broken variant, all of its states are explored, those beyond a violation too. */
+/** The counts that are compared. For a mutant all states are explored, including those after a violation. */
 export interface Counts {
   readonly distinctStates: number;
-  /** State-changing. */
+  /** Without stuttering steps. */
   readonly transitions: number;
   readonly diameter: number;
   /** Steps to the nearest violation of agreement; null if there is none. */
@@ -36,9 +36,9 @@ export type Configuration = (
   | { readonly level: 'roles'; readonly bounds: Bounds; readonly mutant?: string }
   | { readonly level: 'lamport'; readonly bounds: LamportBounds }
 ) & {
-  /** The configuration file for TLC that states the same, without its `.cfg`. */
+  /** The equivalent TLC configuration file, without `.cfg`. */
   readonly tlc?: string;
-  /** Takes a minute or more, in one of the checkers. */
+  /** Takes a minute or more in at least one checker. */
   readonly large?: true;
 };
 
@@ -110,7 +110,7 @@ export function described(configuration: Configuration): string {
   ].join(', ');
 }
 
-/** Our engine. */
+/** Runs our engine. */
 export async function bySynod(configuration: Configuration): Promise<Counts> {
   const options = { properties: ['agreement'], enough: () => false };
   const { distinctStates, transitions, diameter, properties } =
@@ -132,14 +132,14 @@ function roleSystem({ bounds, mutant }: Extract<Configuration, { level: 'roles' 
   return mutant === undefined ? paxos(configuration) : mutated(configuration, findMutant(mutant) as Mutant);
 }
 
-/** What Spin needs and is not here, in words; undefined if it can run. */
+/** Names the missing prerequisite of Spin; undefined if it can run. */
 export function missingForSpin(): string | undefined {
   const fails = (command: string, option: string) => spawnSync(command, [option]).status !== 0;
   if (fails('spin', '-V')) return 'spin (Debian package `spin`) is not installed';
   return fails('gcc', '--version') ? 'a C compiler, gcc is not installed' : undefined;
 }
 
-/** The -D options that state the bounds to the Promela texts. */
+/** The -D options that pass the bounds to the Promela models. */
 export function spinDefines(configuration: Configuration): string[] {
   return Object.entries(definitions(configuration)).map(([name, value]) => `-D${name}=${value}`);
 }
@@ -173,7 +173,7 @@ export function bySpin(configuration: Configuration): Promise<Counts> {
   return inCopy(async (directory) => {
     const text = configuration.level === 'lamport' ? 'lamport.pml' : 'paxos.pml';
     await run('spin', ['-a', ...spinDefines(configuration), text], directory);
-    // To optimise takes gcc longer than it saves, except where the search takes a minute.
+    // Optimising costs gcc more time than it saves, unless the search takes a minute.
     const effort = configuration.large ? '-O2' : '-O0';
     await run('gcc', [effort, ...VERIFIER, '-o', 'pan', 'pan.c'], directory);
     const size = configuration.large ? '-w24' : '-w20';
@@ -201,7 +201,7 @@ function spinCounts(output: string) {
 /** The class path of TLC: the environment variable TLC, if it is set. */
 export const tlcPath = process.env['TLC'];
 
-/** What TLC counts can be compared in: of a broken variant the length alone, since it stops there. */
+/** The comparable counts of TLC. For a mutant that is only the length of the counterexample, since TLC stops there. */
 export type TlcCounts = Pick<Counts, 'distinctStates' | 'diameter'> | Pick<Counts, 'shortest'>;
 
 /** TLC, with one worker, so that a counterexample is a shortest one. Its depth is a number of states. */
@@ -237,7 +237,7 @@ async function inCopy<T>(use: (directory: string) => Promise<T>): Promise<T> {
   }
 }
 
-/** Runs a command, and gives what it prints. Where `fails` is set, its exit status does not count. */
+/** Runs a command and returns its output. With `fails`, its exit status is ignored. */
 async function run(command: string, options: readonly string[], cwd: string, fails = false): Promise<string> {
   try {
     const { stdout } = await promisify(execFile)(command, options, { cwd, maxBuffer: 1 << 28 });

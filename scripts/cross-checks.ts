@@ -16,7 +16,7 @@ const COUNTS = 'spec/cross-checks/counts.json';
 const README = 'spec/cross-checks/README.md';
 
 type Checker = 'synod' | 'spin' | 'tlc';
-/** What each checker counted in one configuration. */
+/** The counts of each checker in one configuration. */
 type Row = { readonly configuration: string } & { readonly [checker in Checker]?: Partial<Counts> };
 
 const NAMES: Readonly<Record<Checker, string>> = { synod: 'Synod', spin: 'Spin', tlc: 'TLC' };

@@ -1,43 +1,43 @@
-/** What `npm run gallery` records of each mutant. */
+/** The results that `npm run gallery` records for each mutant. */
 
 export type Configuration = Readonly<Record<string, unknown>>;
 
-/** A property that breaks, and the number of steps of the shortest run that breaks it. */
+/** A violated property, and the length of its shortest counterexample. */
 export interface Broken {
   readonly name: string;
   readonly length: number;
 }
 
-/** What a search of one configuration of a mutant found. */
+/** The result of checking a mutant in one configuration. */
 export interface Run {
   readonly configuration: Configuration;
   readonly runs: 'all' | 'those of "hears"';
-  /** `all explored`, or why the search ended before that. */
+  /** `all explored`, or why the search stopped early. */
   readonly ended: string;
   readonly distinctStates: number;
-  /** Steps to the states farthest from the first; of a search that ended early, the depth that was explored. */
+  /** The diameter; if the search stopped early, the depth explored. */
   readonly steps: number;
   readonly requirements: readonly Broken[];
   readonly lemmas: readonly Broken[] | 'not checked';
-  /** Of the requirement that breaks first, or else the lemma: a shortest run. */
+  /** A shortest counterexample to the first violated requirement, or else lemma. */
   readonly story?: { readonly property: string; readonly steps: readonly string[]; readonly facts: string };
 }
 
-/** What was found of smaller configurations of single-decree Paxos: that none shows the mistake. */
+/** Evidence of minimality in single-decree Paxos: no smaller configuration shows the bug. */
 export interface Smaller {
   readonly which: 'all that are smaller' | 'those with one thing less';
   readonly safe: number;
   readonly distinctStates: number;
-  /** Those that were too large to be explored. */
+  /** The configurations that were too large to explore. */
   readonly undecided: readonly Configuration[];
 }
 
-/** A configuration of the log that shows a mistake, and of which nothing can be spared. */
+/** A minimal configuration of the log that shows the bug. */
 export interface Reduced {
   readonly configuration: Configuration;
-  /** With one less of these, no requirement is broken. */
+  /** The bounds for which one less violates no requirement. */
   readonly safe: readonly string[];
-  /** With one less of these, that is not known. */
+  /** The bounds for which one less is undecided. */
   readonly undecided: readonly string[];
 }
 

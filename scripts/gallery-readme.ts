@@ -1,4 +1,4 @@
-/** The tables in the README.md of a gallery, made from what `npm run gallery` found. */
+/** Generates the tables in the README.md of a gallery from the results of `npm run gallery`. */
 import { plural } from '../spec/configuration.ts';
 import { rooms } from '../spec/mutants/index.ts';
 import type { NamedMutant, NamedSystem } from '../src/systems/registry.ts';
@@ -24,7 +24,7 @@ export function fill(readme: string, system: NamedSystem, entries: readonly Entr
   });
 }
 
-/** What is counted of a configuration, and one of each. */
+/** The bounds that are printed as counts, with their singular nouns. */
 const COUNTED = {
   acceptors: 'acceptor',
   servers: 'server',
@@ -38,14 +38,14 @@ const COUNTED = {
   crashes: 'crash',
 };
 
-/** What those who propose may begin, by what they are called. */
+/** The name of an attempt (a ballot, a campaign) for each kind of proposer. */
 const TRIES: Readonly<Record<string, string>> = {
   proposers: 'ballots',
   leaders: 'ballots',
   servers: 'campaigns',
 };
 
-/** A configuration in short: `1 acceptor, 2 leaders with 1 ballot each, 2 slots, 2 commands, 1 crash, snapshots true`. */
+/** A short description of a configuration: `1 acceptor, 2 leaders with 1 ballot each, 2 slots, 2 commands, 1 crash, snapshots true`. */
 export function described({ configuration: schema }: NamedSystem, written: Configuration): string {
   const [configuration, plain] = [schema.parse(written), schema.parse({})];
   const counted = Object.entries(COUNTED).flatMap(([name, one]) => {
@@ -72,7 +72,7 @@ function eachOf(limits: unknown, proposers: number, tries: string): string {
   return `${each[0]} ${each[0] === 1 ? tries.slice(0, -1) : tries}${proposers > 1 ? ' each' : ''}`;
 }
 
-/** What a run found of the requirements, in few words. */
+/** A short verdict on the requirements. */
 export function verdictOf({ requirements, ended, runs, steps }: Run): string {
   const atMost = runs === 'all' ? '' : 'at most ';
   if (requirements.length > 0)
@@ -80,7 +80,7 @@ export function verdictOf({ requirements, ended, runs, steps }: Run): string {
   return ended === 'all explored' ? 'safe' : `nothing broken in ${steps} steps; ended by ${ended}`;
 }
 
-/** The lemmas that broke in a run, each with its length. */
+/** The violated lemmas, each with the length of its counterexample. */
 export function lemmasOf({ lemmas }: Run): string {
   if (lemmas === 'not checked') return lemmas;
   return lemmas.map(({ name, length }) => `${name} ${length}`).join(', ') || 'none';
@@ -98,7 +98,7 @@ const HEAD = [
   'lemmas, in steps',
 ];
 
-/** What the table of mutants says of one, after its name. */
+/** The cells of a mutant's row, after its name. */
 function cellsOf(system: NamedSystem, entry: Entry): Cells {
   const { harmless, smallest, large } = entry;
   const { breaks, who } = mutantOf(system, entry);
@@ -115,7 +115,7 @@ function cellsOf(system: NamedSystem, entry: Entry): Cells {
   ];
 }
 
-/** A room of the gallery of single-decree Paxos: its mutants, why some are harmless, and sources. */
+/** A section of the gallery of single-decree Paxos: its mutants, why some are harmless, and sources. */
 function roomOf(
   system: NamedSystem,
   { title, mutants }: (typeof rooms)[number],

@@ -1,4 +1,4 @@
-/** The runs of `npm run gallery`: a worker thread finds one part of an entry at a time. */
+/** The worker thread of `npm run gallery`: each job computes one part of an entry. */
 import { parentPort } from 'node:worker_threads';
 import { check, type Report } from '../model-check/index.ts';
 import { lessOne, sizeOf, smallerThan, total } from '../spec/mutants/index.ts';
@@ -18,9 +18,9 @@ export interface Job {
   readonly configuration: Configuration;
 }
 
-/** A configuration is explored completely, or up to this many states. */
+/** The state limits of a search. */
 const BOUND = { usual: 10_000_000, large: 400_000_000, smaller: 30_000_000, reduced: 4_000_000 };
-/** Up to this total all smaller configurations are searched; above it, those with one thing less. */
+/** Up to this total size all smaller configurations are searched; above it, only those with one bound reduced by 1. */
 const SEARCHABLE = 8;
 
 parentPort?.on('message', async ({ system, mutant: name, part, configuration }: Job) => {
@@ -39,13 +39,13 @@ async function explore(system: AnySystem, configuration: Configuration): Promise
   const report = await check(system, { enough: () => false, maxStates: BOUND.usual });
   const run = runOf(configuration, report);
   const { counterexample } = report;
-  // The page of single-decree Paxos has no stories.
+  // The page of single-decree Paxos shows no counterexamples.
   if (!counterexample || system.name === 'paxos') return run;
   const { property, steps, facts } = counterexample;
   return { ...run, story: { property, steps: steps.map(({ text }) => text), facts } };
 }
 
-/** Finds only whether a requirement breaks. */
+/** Checks only whether a requirement is violated. */
 async function exploreLarge(system: AnySystem, configuration: Configuration): Promise<Run> {
   const report = await check(system, { properties: requirementsOf(system), maxStates: BOUND.large });
   return { ...runOf(configuration, report), lemmas: 'not checked' };
@@ -73,7 +73,7 @@ function brokenBy({ properties }: Report, kind: 'requirement' | 'lemma'): Broken
 const requirementsOf = ({ properties }: AnySystem) =>
   properties.filter(({ kind }) => kind === 'requirement').map(({ name }) => name);
 
-/** Searches the configurations of single-decree Paxos that are smaller than the smallest. */
+/** Searches the configurations of single-decree Paxos below a mutant's `smallest`. */
 async function searchSmaller({ name, smallest, build }: NamedMutant): Promise<Smaller> {
   const all = total(sizeOf(smallest)) <= SEARCHABLE;
   const undecided: Configuration[] = [];
@@ -91,7 +91,7 @@ async function searchSmaller({ name, smallest, build }: NamedMutant): Promise<Sm
   return { which, safe: others.length - undecided.length, distinctStates, undecided };
 }
 
-/** Takes one thing after the other from a configuration of a log, as long as a requirement still breaks. */
+/** Shrinks a configuration of a log one bound at a time, as long as a requirement is still violated. */
 async function reduce(
   system: NamedSystem,
   mutant: NamedMutant,

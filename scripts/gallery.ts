@@ -40,7 +40,7 @@ const idle = Array.from(
 );
 const waiting: ((worker: Worker) => void)[] = [];
 
-/** Has the next idle worker do a job. */
+/** Runs a job on the next idle worker. */
 async function dispatch(job: Job): Promise<unknown> {
   const worker = idle.pop() ?? (await new Promise<Worker>((resolve) => waiting.push(resolve)));
   worker.postMessage(job);
@@ -51,7 +51,7 @@ async function dispatch(job: Job): Promise<unknown> {
   return result;
 }
 
-/** Finds the entry of a mutant. What takes minutes is reused from `old` where that is of the same configuration. */
+/** Computes the entry of a mutant. Results that take minutes are reused from `old` if their configuration is unchanged. */
 async function entryOf(system: NamedSystem, mutant: NamedMutant, old: Entry | undefined): Promise<Entry> {
   const { name, harmless, smallest, hears, also = [], large = [] } = mutant;
   const find = (part: Job['part'], configuration: Configuration) =>

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 const root = new URL('../', import.meta.url);
 
-/** The text of a generated file, empty where there is none yet. */
+/** The contents of a generated file; empty if it does not exist. */
 export function existing(path: string): string {
   try {
     return readFileSync(new URL(path, root), 'utf8');

@@ -6,7 +6,7 @@ export function table(head: Cells, rows: readonly Cells[], alignment: Cells = he
   return [head, alignment, ...rows].map(line).join('\n');
 }
 
-/** A page with its tables regenerated: whatever stands between `<!-- table NAME -->` and `<!-- end -->`. */
+/** Regenerates the tables of a page: the text between `<!-- table NAME -->` and `<!-- end -->`. */
 export function withTables(page: string, tables: Readonly<Record<string, () => string>>): string {
   return page.replace(/(<!-- table ([\w-]+) -->\n)[\s\S]*?(<!-- end -->)/g, (_all, begin, name, end) => {
     const text = tables[name];

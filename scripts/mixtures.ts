@@ -1,6 +1,7 @@
 /**
- * npm run mixtures: which two safe versions of Paxos are not safe in one cluster. Tries every pair of the gallery's harmless mutants and our
- * roles, in every way to share out acceptors and proposers among them, and prints the shortest run of each pair that breaks a requirement.
+ * npm run mixtures: finds pairs of safe versions of Paxos that are unsafe in one cluster. Tries every pair among our roles
+ * and the gallery's harmless mutants, with every assignment of acceptors and proposers, and prints the shortest
+ * counterexample of each pair that violates a requirement.
  */
 import { check } from '../model-check/index.ts';
 import { type Mutant, mutants, PaxosConfiguration, topologyOf } from '../spec/index.ts';
@@ -14,13 +15,13 @@ const BOUNDS = [{ ballots: [1, 2] }, { ballots: [2, 1] }].map((bounds) => PaxosC
 const versions: readonly Version[] = [undefined, ...mutants.filter(({ harmless }) => harmless)];
 const nameOf = (version: Version) => version?.name ?? 'ours';
 
-/** What plays an actor. Who ignores refusals does what ours do where refusals are lost, as all are in these bounds. */
+/** The version that runs an actor. A version that ignores nacks behaves like ours here, since these bounds have no nacks. */
 function playerOf(version: Version, role: 'acceptor' | 'proposer'): string {
   const isOurs = !version || !rolesOf(version).includes(role) || version.smallest.nacks === true;
   return isOurs ? 'ours' : version.name;
 }
 
-/** The ways to share out the actors among two versions, but for those in which all are alike. Acceptors are interchangeable. */
+/** The assignments of two versions to the actors, except the uniform ones. Acceptors are interchangeable. */
 function shares(one: Version, other: Version, configuration: PaxosConfiguration): string[][] {
   const { acceptors, proposers } = topologyOf(configuration);
   const players = (version: Version) => [
@@ -44,7 +45,7 @@ interface Found {
   readonly command: string;
 }
 
-/** Of runs of one length, that of the mixture that takes fewer words. */
+/** Ties are broken by the shorter description of the mixture. */
 const isShorter = (one: Found, other: Found) =>
   one.length === other.length ? one.command.length < other.command.length : one.length < other.length;
 
@@ -52,7 +53,7 @@ let tried = 0;
 let states = 0;
 const known = new Map<string, Found | undefined>();
 
-/** The shortest run that breaks a requirement, if there is one. */
+/** The shortest counterexample to a requirement, if there is one. */
 async function broken(
   share: readonly string[],
   configuration: PaxosConfiguration,

@@ -1,6 +1,6 @@
 /**
- * npm run prove: proves that Paxos is safe, for any number of acceptors, ballots and values, and that the proof fails where
- * it must; with `-- raft`, the same of Raft. Exits with 1 if anything is otherwise.
+ * npm run prove: proves that Paxos is safe for any number of acceptors, ballots and values, and that the negative controls
+ * fail. With `-- raft`, the same for Raft. Exits with 1 on an unexpected result.
  */
 import type { Control } from '../spec/proof/control.ts';
 import { paxos } from '../spec/proof/paxos.ts';

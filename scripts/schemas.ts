@@ -1,6 +1,6 @@
 /**
- * npm run schemas: writes the JSON Schemas of the published formats, generated from Zod, to docs/schemas/.
- * With --check: says which are stale, and exits with 1 if any is.
+ * npm run schemas: writes the JSON Schemas of the published formats, generated from Zod, to docs/schemas/. With --check:
+ * lists the stale ones, and exits with 1 if there are any.
  */
 
 import { mkdirSync } from 'node:fs';

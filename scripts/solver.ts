@@ -1,16 +1,16 @@
 /** Z3, compiled to WebAssembly. */
 import { init } from 'z3-solver';
 
-/** Far more than any query takes. It counts steps and not seconds, so that a busy machine gives the same result. */
+/** The resource limit, far above what any query needs. It counts steps instead of seconds, so that a busy machine gives the same result. */
 const LIMIT = 100_000_000;
 
 /**
- * Whether there is a model of what a script in SMT-LIB asserts. Each script gets a context of its own, and is read in this
- * thread: `eval_smtlib2_string` reads it in another, when its memory may already hold something else.
+ * Decides whether an SMT-LIB script is satisfiable. Each script gets its own context, and is parsed in this thread:
+ * `eval_smtlib2_string` parses it in another, when its memory may already have been reused.
  */
 export type Solve = (script: string) => Promise<'sat' | 'unsat' | 'unknown'>;
 
-/** Its threads keep the process alive: whoever starts it ends with `process.exit`. */
+/** Its threads keep the process alive, so the caller must end with `process.exit`. */
 export async function startSolver(): Promise<Solve> {
   const { Context, setParam } = await init();
   setParam('rlimit', LIMIT);

@@ -1,6 +1,7 @@
 /**
- * npm run why: why Paxos is safe and when it finishes, decided in small systems, and which of the gallery's mutants take a step
- * that is none of Lamport's Paxos, or break the invariant. Exits with 1 if what should hold does not.
+ * npm run why: checks refinement, the inductive invariant and liveness of Paxos in small systems, and lists the gallery's
+ * mutants that do not refine Lamport's Paxos or that violate the invariant. Exits with 1 if an expected result does not
+ * hold.
  */
 import { endless, eventually } from '../model-check/index.ts';
 import { decided, isDue, patient } from '../spec/distinguished-proposer.ts';
@@ -40,7 +41,7 @@ function duel() {
   for (const step of run.cycle) print(`  ${system.tell?.(step)}`);
 }
 
-/** Which step is none of Lamport's Paxos, and which conjunct breaks. */
+/** The step that does not refine Lamport's Paxos, and the violated conjunct. */
 function broken(mutant: Mutant): string[] {
   const step = asLamportPaxos(mutant.smallest, demonstration(mutant)).counterexample?.at(-1)?.rule;
   const topology = topologyOf(boundsOf(PaxosConfiguration.parse(inductionBounds), mutant));

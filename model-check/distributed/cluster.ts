@@ -1,18 +1,18 @@
 /**
- * What a distributed search needs of a data engine. The engine stores states and joins them with tables of integers: it
- * never calls a function of the system.
+ * The interface of a distributed search to its data engine. The engine stores states and joins them with tables of
+ * integers: it never calls a function of the system.
  */
 
 /** The value of each field (see `Fields`). */
 export type State = readonly number[];
 
-/** What a table reads of a state. By field and value: the least value that looks the same; null if the field is not read. */
+/** The part of a state that a table reads. For each field and value, the least equivalent value; null if the field is not read. */
 export type Mask = readonly [table: number, ...fields: (readonly number[] | null)[]];
 
 /** A state seen through the mask of a table, with 0 for the fields that are not read. */
 export type Key = readonly [table: number, ...fields: number[]];
 
-/** A step of all states that have a key: by field, what is added to its value. */
+/** A transition of all states with a key: the amount added to each field. */
 export type Row = readonly [key: Key, delta: readonly number[]];
 
 /** Holds the visited states, in named levels. */
@@ -34,7 +34,7 @@ export interface StoredLevel {
   readonly size: number;
 }
 
-/** A cluster does not have the states that it has stored. */
+/** The cluster has lost states that it had stored. */
 export class LostStates extends Error {
   override name = 'LostStates';
 

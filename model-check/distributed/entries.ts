@@ -7,7 +7,7 @@ import { maskOf, type Search, type Table, tablesOf } from './tables.ts';
 export interface Step {
   readonly key: Key;
   readonly taken: Taken;
-  /** By field: what it adds. */
+  /** The amount added to each field. */
   readonly delta: readonly number[];
 }
 
@@ -15,7 +15,7 @@ export interface Step {
 export class Entries {
   /** In the order of their computation. */
   readonly keys: TupleInterner;
-  /** By the number of a key that has some. */
+  /** The steps of each key that has any, by the number of the key. */
   readonly steps = new Map<number, readonly Step[]>();
   /** By property: a key of the first states that violate it. */
   readonly violations = new Map<TrackedProperty, Key>();
@@ -28,7 +28,7 @@ export class Entries {
     this.keys = new TupleInterner(1 + search.fields.count);
   }
 
-  /** Of the tables that the present level needs. */
+  /** The masks of the tables that the current level needs. */
   masks(): Mask[] {
     return this.tables.flatMap((table, at) => (table.isIdle?.() ? [] : [this.mask(at)]));
   }
@@ -41,7 +41,7 @@ export class Entries {
     return this.tables[table]?.steps !== undefined;
   }
 
-  /** Takes a key of the present level: records its findings, and returns its steps. */
+  /** Visits a key of the current level: records its findings, and returns its steps. */
   visit(key: Key): readonly Step[] {
     const { search, keys } = this;
     const tuple = new Int32Array(key);

@@ -20,7 +20,7 @@ import { reasonOf, Stop, stoppable } from './stop.ts';
 
 export * from './cluster.ts';
 
-/** The part of a checkpoint in JSON. Its words are the keys of the tables. */
+/** The JSON part of a checkpoint. The binary part holds the keys of the tables. */
 export const ClusterPosition = z.strictObject({
   seconds: z.number().min(0),
   properties: z.array(z.string()).readonly().optional(),
@@ -28,7 +28,7 @@ export const ClusterPosition = z.strictObject({
 });
 export type ClusterPosition = z.infer<typeof ClusterPosition>;
 
-/** As those of `check`. */
+/** These mean the same as in `check`. */
 export interface ClusterOptions extends Omit<LimitOptions, 'maxMemory'> {
   readonly properties?: readonly string[];
   /** Called after each level. */

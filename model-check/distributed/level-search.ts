@@ -13,10 +13,10 @@ const count = z.int().min(0);
 export const Level = z.strictObject({
   name: z.string().regex(/^\w+$/),
   size: count,
-  /** Of all earlier levels. */
+  /** The total of all earlier levels. */
   transitions: count,
   keys: count,
-  /** Of all return values, steps and masks so far. These determine the states of the level, and its keys. */
+  /** A digest of all return values, steps and masks so far. These determine the states of the level, and its keys. */
   digest: z.string(),
 });
 export type Level = z.infer<typeof Level>;
@@ -29,12 +29,12 @@ export class LevelSearch {
   readonly search: Search;
   readonly entries: Entries;
   readonly levels: Level[] = [];
-  /** Up to the last level that is inspected. */
+  /** The counts up to the last inspected level. */
   covered: { states: number; transitions: number; depth: number; frontier: number };
   readonly cluster: Cluster;
   isOpen = false;
   private readonly pause: () => Promise<void>;
-  /** Of the last level. */
+  /** The masks of the last level. */
   private masks: readonly Mask[] = [];
   private stepKeys: readonly (readonly [Key, number])[] = [];
 
@@ -90,7 +90,7 @@ export class LevelSearch {
   async inspect(): Promise<void> {
     const { entries, last } = this;
     const keys = await this.cluster.keys(last.name, this.masks);
-    // So the numbers of local states, and the counterexample, do not depend on the cluster.
+    // Sorting makes the numbers of local states, and the counterexample, independent of the cluster.
     keys.sort(([one], [other]) => compare(one, other));
     const found = keys[0]?.[1] ?? 0;
     if (found !== last.size) throw new LostStates(found, last.size);
@@ -139,7 +139,7 @@ export class LevelSearch {
   private add({ name, size }: StoredLevel, transitions: number): void {
     const { search, entries, levels } = this;
     const { replayLog } = search.tabulation;
-    // Findings take their depth from there.
+    // `search.depth`, which findings record, is derived from this list.
     if (levels.length > 0) search.levels.push(this.size + size);
     this.masks = entries.masks();
     replayLog?.record(this.masks);

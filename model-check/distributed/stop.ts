@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.ts';
 /** Its message is the reason. */
 export class Stop extends Error {}
 
-/** Milliseconds between two looks at the limits. */
+/** Milliseconds between two checks of the limits. */
 const INTERVAL = 100;
 
 /** A cluster whose queries fail with `Stop` as soon as there is a reason. */

@@ -11,7 +11,7 @@ import type { Mask } from './cluster.ts';
 export type Search = BreadthFirstSearch<unknown, Envelope, unknown>;
 
 export interface Table {
-  /** Fields, each with the numbers of a view by value, or else read in full. A step reads in full what it changes. */
+  /** The fields read, each through a view (a number for each value) or in full. A step reads every field that it changes in full. */
   readonly reads: readonly (readonly [field: number, view?: IntArray | undefined])[];
   /** Whether it can have no steps and no new findings in the present level. */
   isIdle?(): boolean;

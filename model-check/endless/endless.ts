@@ -18,11 +18,11 @@ export interface EndlessRun<S, M, E> {
 export type Raise = <T>(value: T, by: number) => T;
 
 /**
- * Finds a run that never reaches a state of a kind, though every message arrives. Its cycle leads to a state that is
- * the first one raised. It can be repeated, raised, because it sends everything that it receives: of a message from
- * before the cycle, the raised image.
+ * Finds a livelock: a run that never reaches the goal `kind`, although every message arrives. Its cycle ends in its first
+ * state with raised numbers. It can be repeated with raised numbers because it sends every message that it receives (for a
+ * message from before the cycle, the raised version).
  *
- * This is sound for transition functions that only compare such numbers and count on from them.
+ * This is sound if the transition functions only compare and increment these numbers.
  *
  * @param most the number of states to explore
  * @throws SystemError as `check`, or if only some runs are explored
@@ -87,7 +87,7 @@ function search<S, M extends Envelope, E>(
   return undefined;
 }
 
-/** Whether two repetitions reach such a state after all: messages of the first still count in the second. */
+/** Whether two repetitions reach the goal after all: messages of the first still count in the second. */
 function reachesGoal<S, M extends Envelope, E>(
   graph: Graph<S, M, E>,
   isGoal: (state: GlobalState) => boolean,

@@ -5,35 +5,35 @@ import type { Envelope, LocalStep, Predicate, Property, System } from '../system
 import { fairComponents, fairCycle } from './fair.ts';
 import { type Enabled, isCrash, stepKey, type Undone, undoneIn } from './undone.ts';
 
-/** Whether every fair run reaches some state of a kind. */
+/** The result of a liveness check: whether every fair run reaches a goal state. */
 export interface Eventuality<S, M, E> {
   readonly verdict: 'holds' | 'violated' | 'incomplete';
-  /** Those before it, and the first of the kind. */
+  /** The states before the goal, and the first goal states. */
   readonly distinctStates: number;
   readonly counterexample?: FairRun<S, M, E>;
 }
 
 /** A counterexample (a lasso): a shortest path, and a fair cycle, empty if the run just ends. */
 export interface FairRun<S, M, E> extends Undone<S, M, E> {
-  /** By actor: the state that it begins in. */
+  /** The initial state of each actor. */
   readonly initial: Readonly<Record<string, S>>;
   readonly steps: readonly LocalStep<S, M, E>[];
   readonly cycle: readonly LocalStep<S, M, E>[];
 }
 
-/** The same run, with the steps that several actors take together still together. */
+/** A `FairRun` in which the local steps of a joint step are still grouped. */
 export interface Lasso<S, M, E> extends Undone<S, M, E> {
   readonly initial: Readonly<Record<string, S>>;
   readonly steps: readonly (readonly LocalStep<S, M, E>[])[];
   readonly cycle: readonly (readonly LocalStep<S, M, E>[])[];
 }
 
-/** What a search finds. */
+/** The result of a search. */
 export interface Decision<S, M, E> extends Omit<Eventuality<S, M, E>, 'counterexample'> {
   readonly lasso?: Lasso<S, M, E>;
 }
 
-/** The default bound of explored states: each takes some 1.5 kB. */
+/** The default limit of explored states: each takes about 1.5 kB. */
 export const MOST = 1_000_000;
 
 type IsDue<S, M, E> = (step: LocalStep<S, M, E>) => boolean;
@@ -43,10 +43,10 @@ const deliveries = ({ event }: LocalStep<unknown, unknown, unknown>) =>
   (event as { type?: unknown }).type === 'receive';
 
 /**
- * Decides whether every fair run reaches a state of a kind. Fairness is strong: a due step that is enabled infinitely
- * often is taken infinitely often.
+ * Decides whether every fair run reaches a state that satisfies `kind`. Fairness is strong: a due step that is enabled
+ * infinitely often is taken infinitely often.
  *
- * @param isDue by default, every delivery of a message
+ * @param isDue the steps that fairness applies to; by default, every delivery of a message
  * @param most the number of states to explore
  * @throws SystemError as `check`
  */
@@ -94,7 +94,7 @@ export function* searchEventually<S, M extends Envelope, E>(
   const before = [...exploration.states.keys()].filter(
     (at) => !isGoal(exploration.states[at] as GlobalState),
   );
-  // Of the runs that are left out, or not explored yet, nothing is known.
+  // Nothing is known about excluded or unexplored runs.
   if (exploration.isCut || system.restricted !== undefined) return { verdict: 'incomplete', distinctStates };
   const fair = fairComponents(new Set(before), labelled).map((component) => component.sort((a, b) => a - b));
   const nearest = fair.sort(([a = 0], [b = 0]) => a - b)[0];
@@ -113,7 +113,7 @@ export function* searchEventually<S, M extends Envelope, E>(
   return { verdict: 'violated', distinctStates, lasso: { initial, steps, cycle, ...undone } };
 }
 
-/** The steps enabled in some states, also those that change nothing, which the graph leaves out. */
+/** The steps enabled in some states, including stuttering steps, which the graph leaves out. */
 function enabledIn<S, M extends Envelope, E>(
   graph: Graph<S, M, E>,
   states: readonly GlobalState[],
@@ -129,7 +129,7 @@ function enabledIn<S, M extends Envelope, E>(
   });
 }
 
-/** Labels each edge with its due step. Crashes never are. */
+/** Labels each edge with its due step. A crash is never due. */
 function withDue<S, M extends Envelope, E>(isDue: IsDue<S, M, E>) {
   const known = new Map<LocalStep<S, M, E>, string | undefined>();
   const dueBy = (step: LocalStep<S, M, E>) => {

@@ -63,7 +63,7 @@ async function decided<S, M extends Envelope, E>(
     const { done, value } = search.next();
     if (done) {
       const reason = () => limit(value.distinctStates);
-      // A violation rests on all answers, not only on those in its run.
+      // A violation depends on all calls, not only on those in its run.
       const isRepeated = await repeatCalls(gateway, pause, () => reason() !== null, false);
       if (!isRepeated && value.verdict === 'holds') return reason() ?? value;
       return value.verdict === 'incomplete'

@@ -1,4 +1,4 @@
-/** Why a run need not come to its goal: the steps that it leaves undone. */
+/** Explains a liveness violation by the enabled steps that its run never takes. */
 import { canonical } from '../system/canonical.ts';
 import { actionOf, plainly } from '../system/describe-step.ts';
 import type { LocalStep } from '../system/system.ts';
@@ -16,7 +16,7 @@ export interface Enabled<S, M, E> {
   readonly changes: boolean;
 }
 
-/** Steps named of each kind, at most. */
+/** The maximum number of steps listed of each kind. */
 const MOST = 4;
 
 /**
@@ -42,7 +42,7 @@ export function undoneIn<S, M, E>(
   return { postponed, idle: fresh(false) };
 }
 
-/** One text for steps that fairness takes for the same: the same event of an actor, or an action, in whatever way. */
+/** The identity of a step for fairness: the actor and the event, or the action, whatever its outcome. */
 export function stepKey(step: LocalStep<unknown, unknown, unknown>): string {
   const action = actionOf(step);
   return canonical(action ? [action.name, action.actors] : [step.actor, step.event]);

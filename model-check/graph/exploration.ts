@@ -61,7 +61,7 @@ export class Exploration<S, M extends Envelope, E> {
     return states;
   }
 
-  /** A shortest run whose last step is such. */
+  /** A shortest run whose last step satisfies a predicate. */
   runTo(isSuch: (from: GlobalState, to: GlobalState) => boolean): Edge<S, M, E>[] | undefined {
     let from = 0;
     for (const edges of this) {

@@ -28,12 +28,12 @@ export class Graph<S, M extends Envelope, E> {
   readonly system: System<S, M, E>;
   /** In the order of their declaration; two may be equal. */
   readonly initials: readonly GlobalState[];
-  /** The names of the actors and ordered links, in the order of their places. */
+  /** The names of the actors and ordered links, in their order in a global state. */
   readonly names: readonly string[];
   private readonly links: readonly OrderedLink<S, M, E>[];
   private readonly tabulation: Tabulation<S, M, E>;
   private readonly enabled: Steps<S, M, E>;
-  /** By transition: the step, alone. */
+  /** For each transition, a list of just its step. */
   private readonly alone: (readonly LocalStep<S, M, E>[])[] = [];
 
   /**
@@ -130,7 +130,7 @@ export class Graph<S, M extends Envelope, E> {
     return link ? link.localOf(link.records.values[id]) : { state: id as S, sent: [] };
   }
 
-  /** Those of the actors, then of the ordered links. */
+  /** The local states of the actors, then of the ordered links. */
   localsOf(state: GlobalState): Local<S, M>[] {
     return state.slice(0, -1).map((id, at) => this.local(at, id));
   }

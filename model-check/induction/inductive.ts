@@ -17,7 +17,7 @@ export interface Induction<S, M, E> {
   readonly verdict: 'holds' | 'violated';
   /** States that satisfy the invariant, reachable or not. */
   readonly distinctStates: number;
-  /** The one with the fewest messages. */
+  /** The counterexample with the fewest messages. */
   readonly counterexample?: CounterexampleToInduction<S, M, E>;
 }
 
@@ -26,7 +26,7 @@ export interface CounterexampleToInduction<S, M, E> {
   readonly state: Readonly<Record<string, Local<S, M>>>;
   /** The step that breaks a conjunct; none if the state itself breaks one, or a property of the system. */
   readonly steps: readonly LocalStep<S, M, E>[];
-  /** The conjunct or property, and what is wrong. */
+  /** The violated conjunct or property, and a description of the violation. */
   readonly broken: string;
   readonly message: string;
 }
@@ -87,7 +87,7 @@ class InductionSearch<S, M extends Envelope, E> {
     const readsCrashes = [...this.conjuncts, ...this.claims].some(({ places }) =>
       places.includes(names.length),
     );
-    // Where nothing reads the number of crashes, states with a lower one have the same steps, or more.
+    // Unless a predicate reads the number of crashes, 0 is enough: a lower number enables the same steps, or more.
     const crashes = Array.from({ length: readsCrashes ? budget + 1 : 1 }, (_, used) => used);
     this.ids = [
       ...names.map((name, at) => this.numbersOf(at, name, own(locals, name) ?? [])),
@@ -129,7 +129,10 @@ class InductionSearch<S, M extends Envelope, E> {
     }
   }
 
-  /** A crash may undo the last write, which is no part of the local states given: those with one are added as they are found. */
+  /**
+   * A crash may undo the last write, which the given local states do not record. Their variants with a last write are
+   * added as they are found.
+   */
   private arrive(state: GlobalState, steps: readonly LocalStep<S, M, E>[], at: number, id: number): void {
     const { graph } = this;
     const ids = this.ids[at] as Set<number>;
@@ -179,9 +182,7 @@ class InductionSearch<S, M extends Envelope, E> {
   }
 }
 
-/**
- * All states that satisfy the conjuncts. Each conjunct is evaluated as soon as all that it reads is known.
- */
+/** All states that satisfy the conjuncts. Each conjunct is evaluated as soon as its inputs are fixed. */
 function satisfying(
   ids: readonly (readonly number[])[],
   conjuncts: readonly Conjunct[],
@@ -209,7 +210,7 @@ interface Broken {
   readonly message: string;
 }
 
-/** The first conjunct that is not true in a state. Of those that were true before, only what reads a change is evaluated. */
+/** The first conjunct that is false in a state. With `before`, where all hold, only those whose inputs have changed are evaluated. */
 function firstBroken(
   conjuncts: readonly Conjunct[],
   state: GlobalState,

@@ -23,7 +23,7 @@ export function refuseAsync(result: unknown): void {
     throw new TypeError('it returns a promise: expected a function without async');
 }
 
-/** @param unknown the fields that are left after the expected ones */
+/** @param unknown the fields other than the expected ones */
 export function refuseUnknown(name: string, unknown: object, expected: string): void {
   const [field] = Object.keys(unknown);
   if (field !== undefined) throw new SystemError(`${name}: it has a field "${field}": expected ${expected}`);

@@ -80,8 +80,9 @@ export function checkedSymmetry<S, M extends Envelope, E>(
 }
 
 /**
- * The images of an action must lead to the images of its next states, by steps of which step predicates say the same. Actions of one
- * name on the same actors are taken together: which is the image of which depends on the order of their actors.
+ * Checks that actions are symmetric: the images of an action must lead to the images of its next states, with the same
+ * values of step predicates. Actions with the same name and actors are compared as a group, since the order of their
+ * actors decides which is the image of which.
  */
 function compareActions<S, M extends Envelope, E>(
   { steps, tabulation }: Parts<S, M, E>,

@@ -1,7 +1,7 @@
 import type { Permutation } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 
-/** The largest group: each symmetry has tables of its own. */
+/** The maximum order of the group: each symmetry has its own tables. */
 export const MOST_SYMMETRIES = 50_000;
 
 /**
@@ -13,7 +13,7 @@ export const MOST_SYMMETRIES = 50_000;
 export function closure(permutations: readonly Permutation[]) {
   const names = [...new Set(permutations.flatMap((each) => Object.keys(each)))].sort();
   const places = new Map(names.map((name, at) => [name, at]));
-  /** By name: the place of its image. */
+  /** For each name, the index of its image. */
   const imagesUnder = (each: Permutation) => names.map((name) => places.get(each[name] ?? name) as number);
   const group: { images: number[]; first: number; next: number }[] = [];
   const known = new Set<string>();
@@ -31,7 +31,7 @@ export function closure(permutations: readonly Permutation[]) {
   for (const images of permutations.map(imagesUnder)) {
     if (known.has(String(images))) continue;
     generators.push(images);
-    // The group so far is a subgroup, which adds whole cosets: one member tells whether a coset is new.
+    // The group so far is a subgroup, so whole cosets are added: one member shows whether a coset is new.
     const size = group.length;
     for (let coset = 0; coset < group.length; coset += size)
       for (const next of generators.keys()) {

@@ -110,7 +110,7 @@ export class Symmetry<S, M extends Envelope, E> {
   /** Called for each new image under a generator: there is one for every reachable local state. */
   onRenamed: ((renaming: Renaming) => void) | null = null;
 
-  /** The identity included. */
+  /** The number of symmetries, including the identity. */
   get order(): number {
     return this.elements.length;
   }
@@ -187,7 +187,7 @@ export class Symmetry<S, M extends Envelope, E> {
     return this.valuesOf(tabulation.stepOf(actor, from, to, event, rule, queued));
   }
 
-  /** What the step predicates say of a step. */
+  /** The values of the step predicates on a step. */
   valuesOf(step: LocalStep<S, M, E>): readonly boolean[] {
     return this.stepPredicates.map(({ holds }) => holds(step));
   }

@@ -1,4 +1,4 @@
-/** Finds what grows without end in the states of a system, which is why its exploration does not end. */
+/** Finds unbounded fields in the states of a system, to explain why its exploration does not terminate. */
 import { BreadthFirstSearch } from '../search/breadth-first-search.ts';
 import type { Report } from '../system/report.ts';
 import type { Envelope, Local, System } from '../system/system.ts';
@@ -8,17 +8,17 @@ import { Walker } from './walk.ts';
 
 type Growth = NonNullable<Report['growing']>[number];
 
-/** Steps of a walk, at most and at least; what grows has a greater size in each of its parts. */
+/** The maximum and minimum length of a walk. A field counts as growing if it gets larger in each of the parts. */
 const MOST = 1024;
 const LEAST = 64;
 const PARTS = 4;
-/** Walks, at most. */
+/** The maximum number of walks. */
 const WALKS = 4;
-/** Fields named, at most. */
+/** The maximum number of fields reported. */
 const MOST_NAMED = 3;
 
 /**
- * The fields that grow most on a random walk: this is evidence, and no proof.
+ * The fields that grow most on a random walk: evidence, not proof.
  *
  * @param timeout milliseconds for all walks
  */
@@ -65,7 +65,7 @@ function sizesOn<S, M extends Envelope, E>(
       }
     }
   } catch (error) {
-    // The walk has come to where the search has not.
+    // The walk may hit an error in a state that the search has not reached.
     if (!(error instanceof SystemError)) throw error;
   }
   return sizes;
@@ -82,7 +82,7 @@ function finalSize(sizes: readonly number[]): number | undefined {
   return isGrowing ? greatest[PARTS - 1] : undefined;
 }
 
-/** Elements of a list, members of an object, characters of a text, the amount of a number. */
+/** The size of each field: the length of a list or string, the number of keys of an object, the absolute value of a number. */
 function measure(value: unknown, field: string, found: (field: string, size: number) => void): void {
   if (typeof value === 'number') found(field, Math.abs(value));
   else if (typeof value === 'string') found(field, value.length);

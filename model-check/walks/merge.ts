@@ -109,7 +109,7 @@ function bothProperties(one: Property, other: Property): Property {
   return withoutExcuse({ ...one, verdict, walks, ...(first ? { first } : {}) });
 }
 
-/** A finding needs no excuse. */
+/** Drops `notApplicable` if some walk had a finding after all. */
 function withoutExcuse<T extends { walks: number; notApplicable?: string | undefined }>(found: T): T {
   if (found.walks === 0) return found;
   const { notApplicable: _, ...rest } = found;

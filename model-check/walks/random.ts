@@ -1,12 +1,12 @@
 /**
- * Chance, the same each time: Philox4x32-10, a counter-based generator. Its output is a keyed mixing of a counter, so that
- * the numbers of stream `s` are those of the counters that contain `s`: streams need no states derived from one another, and
- * cannot overlap. (Salmon, Moraes, Dror, Shaw: Parallel random numbers: as easy as 1, 2, 3. SC 2011.)
+ * A seeded random number generator: Philox4x32-10, which is counter-based. Its output is a keyed hash of a counter that
+ * includes the stream number, so streams are independent and cannot overlap. (Salmon, Moraes, Dror, Shaw: Parallel random
+ * numbers: as easy as 1, 2, 3. SC 2011.)
  */
 
 const ROUNDS = 10;
 const MULTIPLIERS = [0xd2511f53, 0xcd9e8d57] as const;
-/** What the key grows by from round to round. */
+/** The increment of the key in each round. */
 const WEYL = [0x9e3779b9, 0xbb67ae85] as const;
 
 /** The upper 32 bits of the product of two unsigned integers of 32 bits. */
@@ -39,12 +39,12 @@ export function philox(block: Uint32Array, key: readonly [number, number]): void
   block[3] = c3;
 }
 
-/** The lower and the upper 32 bits of a whole number. */
+/** The lower and the upper 32 bits of an integer. */
 function words(whole: number): readonly [number, number] {
   return [whole >>> 0, Math.floor(whole / 2 ** 32) >>> 0];
 }
 
-/** One stream of chance: stream `stream` of a seed. */
+/** The random numbers of one stream of a seed. */
 export class RandomStream {
   private readonly key: readonly [number, number];
   private readonly stream: readonly [number, number];
@@ -52,15 +52,15 @@ export class RandomStream {
   private blocks = 0;
   private used = 4;
 
-  /** Both are whole numbers from 0 to 2^53 - 1. */
+  /** Both are integers from 0 to 2^53 - 1. */
   constructor(seed: number, stream: number) {
     this.key = words(seed);
     this.stream = words(stream);
   }
 
-  /** A whole number from 0 to `count` - 1, each as likely as the others; `count` is 1 to 2^32. */
+  /** A uniformly distributed integer from 0 to `count` - 1; `count` is 1 to 2^32. */
   below(count: number): number {
-    // What is left over above the greatest multiple of `count` would favour the small ones.
+    // Rejection sampling: words above the greatest multiple of `count` would bias the result towards small numbers.
     const end = 2 ** 32 - (2 ** 32 % count);
     for (;;) {
       const word = this.next();
@@ -68,7 +68,7 @@ export class RandomStream {
     }
   }
 
-  /** A whole number from 0 to 2^32 - 1. */
+  /** An integer from 0 to 2^32 - 1. */
   private next(): number {
     if (this.used === 4) {
       this.block.set([...words(this.blocks), ...this.stream]);

@@ -41,13 +41,13 @@ export interface SimulationOptions {
   readonly steps?: number;
   /** End after this many seconds. */
   readonly timeLimit?: number;
-  /** When the time began to count, by `performance.now()`: by default, now. */
+  /** The start of the time limit, by `performance.now()`; now by default. */
   readonly since?: number;
   /** Ends the run. */
   readonly signal?: AbortSignal;
   /** Called about once a second. */
   readonly onProgress?: (progress: SimulationProgress) => void;
-  /** The peak memory of the process, where the platform can tell; else the bytes of the tables. */
+  /** Returns the peak memory of the process; by default, the size of the tables is reported. */
   readonly peakMemory?: () => number;
   /** Passed on to the report. */
   readonly configuration?: SimulationReport['configuration'];
@@ -145,7 +145,7 @@ export async function simulate<S, M extends Envelope, E>(
   return report(search, walker, tally, { ...options, seed, shard, walks, steps }, stopped, started);
 }
 
-/** What a property is about, if random walks do not decide it. */
+/** The subject of a property that random walks cannot decide; undefined for other properties. */
 function beyondWalks<S, M extends Envelope, E>({ alwaysReachable, eventually }: Property<S, M, E>) {
   return alwaysReachable ? 'what remains reachable' : eventually && 'what happens eventually';
 }

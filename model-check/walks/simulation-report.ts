@@ -5,7 +5,7 @@ import { Counterexample } from '../system/report.ts';
 const count = z.int().min(0);
 const positive = z.int().min(1);
 
-/** As many as an Indexed Job of Kubernetes may have. */
+/** The limit of an Indexed Job in Kubernetes. */
 export const MOST_SHARDS = 100_000;
 
 /** Random walks never show that something holds. */
@@ -15,12 +15,12 @@ export const SimulationReport = z.strictObject({
   format: z.literal('synod-simulation/1'),
   system: z.string(),
   configuration: z.record(z.string(), z.json()),
-  /** The broken rule that was walked in place of the right one, if any. */
+  /** The mutant, if any. */
   mutant: z.string().nullable(),
   verdict: Verdict,
   /** The bounds, in words. */
   covers: z.array(z.string()),
-  /** If only some of the runs within the bounds are walked: which. */
+  /** The restriction, if only some of the runs within the bounds are sampled. */
   restricted: z.string().optional(),
   seed: count,
   /** Walks asked for, of all shards together. They are numbered from 0; walk w is in shard w mod `shards.of`. */
@@ -30,12 +30,12 @@ export const SimulationReport = z.strictObject({
   shards: z.strictObject({
     of: positive.max(MOST_SHARDS),
     done: z.array(count),
-    /** Of merged reports: the shards that none has. */
+    /** In a merged report, the shards that no input covers. */
     missing: z.array(count).optional(),
   }),
   /** The shards that did not walk all of their walks, and why. */
   stopped: z.array(z.strictObject({ shard: count, by: z.string() })),
-  /** Walks walked; if a shard was stopped, its last one may have been cut short. */
+  /** The number of walks taken. The last walk of a stopped shard may be incomplete. */
   walked: count,
   /** Steps taken, in all walks. */
   stepsTaken: count,
@@ -43,7 +43,7 @@ export const SimulationReport = z.strictObject({
   longest: count,
   /** Walks that ended because no step was left that changes the state. */
   deadEnds: count,
-  /** Of all shards, one after the other. */
+  /** The sum over all shards. */
   seconds: z.number().min(0),
   stepsPerSecond: z.number().min(0),
   peakMemoryBytes: count,
@@ -53,7 +53,7 @@ export const SimulationReport = z.strictObject({
       kind: z.enum(['requirement', 'lemma']),
       statement: z.string(),
       verdict: Verdict,
-      /** Why this configuration is too small for it to say anything, if so. */
+      /** Why the property is vacuous in this configuration, if it is. */
       notApplicable: z.string().optional(),
       /** Walks that violate it. */
       walks: count,

@@ -1,6 +1,6 @@
 /**
- * Proofs that must fail. A solver that always said "proved" would be of no use; and where a proof fails is why its rule or
- * conjunct is there.
+ * Negative controls: variants of a proof that must fail. They would expose a solver that always said "proved", and the
+ * query that fails shows why a rule or a conjunct is needed.
  */
 import type { Action, Formula, Theory } from './theory.ts';
 
@@ -12,7 +12,7 @@ export interface Control {
   readonly claim: string;
 }
 
-/** Why a conjunct is there: without it this step no longer leads to that claim. */
+/** Why a conjunct is needed: without it, the claim no longer follows from this step. */
 export type Need = readonly [conjunct: string, from: string, claim: string];
 
 export const without = (formulas: Theory['invariant'], name: string) =>
@@ -26,7 +26,7 @@ export function changed(theory: Theory, name: string, change: (action: Action) =
   return { ...theory, actions };
 }
 
-/** A theory without a guard of an action, or with another in its place. */
+/** A theory with one guard of an action removed or replaced. */
 export function unguarded(theory: Theory, name: string, at: number, instead: Formula = 'true'): Theory {
   return changed(theory, name, ({ guard }) => ({ guard: guard.with(at, instead) }));
 }

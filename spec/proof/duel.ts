@@ -1,7 +1,7 @@
-/** The duel: two proposers that keep overtaking one another forever. */
+/** Duelling proposers: the livelock in which two proposers preempt each other forever. */
 import type { Raise } from '../../model-check/index.ts';
 
-/** A state, an event or a message of Paxos with all of its rounds raised; round 0 is none. */
+/** Adds to every round in a state, an event or a message of Paxos. Round 0 means "none", and stays. */
 export const raiseRounds: Raise = (value, by) => raised(value, by) as typeof value;
 
 function raised(value: unknown, by: number): unknown {

@@ -1,7 +1,7 @@
 /**
- * An invariant of Paxos that is inductive: a state that satisfies it, reachable or not, leads only to states that satisfy it.
- * The acceptors are the shipped ones. In the place of a proposer stands a leader without memory: it hands the promises of a
- * quorum to the shipped proposer all at once, and sends what that answers.
+ * An inductive invariant of Paxos: every step from a state that satisfies it, reachable or not, preserves it. The
+ * acceptors are the real ones. Each proposer is replaced by a stateless leader, which passes the promises of a quorum to
+ * the real proposer in one step and sends its output.
  */
 
 import type { Actor, JointStep, Local, Property, System } from '../../model-check/index.ts';
@@ -19,7 +19,7 @@ import { actorOf, step } from '../role.ts';
 import { showProposal } from '../show.ts';
 import { paxosRoles, type Roles } from '../single-decree.ts';
 
-/** A leader proposes on the promises of a quorum. */
+/** A leader proposes, given the promises of a quorum. */
 interface Propose {
   readonly type: 'propose';
   readonly value: string;
@@ -70,7 +70,7 @@ function leader(
   };
 }
 
-/** It proposes once in its ballot, any of the values if it may. */
+/** A leader proposes once in its ballot: any value, if the promises leave it free. */
 function proposing(topology: Topology, actor: ActorId): JointStep<RoleState, Message, Event> {
   const ballot = { round: 1, proposer: actor };
   return {
@@ -90,7 +90,7 @@ function proposing(topology: Topology, actor: ActorId): JointStep<RoleState, Mes
   };
 }
 
-/** The invariant, in the paper's words where it has them. */
+/** The invariant, in the paper's words where possible. */
 export function invariantOf(topology: Topology): Conjunct[] {
   const facts = factsOf(topology);
   const oneValue = propertiesOf(topology, facts).filter(({ name }) => name === 'one-value-per-ballot');
@@ -178,7 +178,7 @@ function ofEachAcceptor(
 
 const proposal = ({ ballot, value }: Proposal): Proposal => ({ ballot, value });
 
-/** Every local state that a leader or an acceptor might be in, most of which it never is. */
+/** All type-correct local states of the leaders and acceptors. Most are unreachable. */
 export function conceivable(topology: Topology): Record<ActorId, Local<RoleState, Message>[]> {
   const values = [...new Set(Object.values(topology.values))];
   const proposals = topology.ballots.flatMap((ballot) => values.map((value) => ({ ballot, value })));

@@ -1,6 +1,6 @@
 /**
- * What each level of Paxos is in the eyes of the next: the roles are Lamport's Paxos, that is voting, and voting is consensus.
- * Each mapping gives, for every actor of the higher level, its local state there.
+ * Refinement mappings: the roles refine Lamport's Paxos, which refines voting, which refines consensus. Each mapping
+ * defines the local state of every actor of the more abstract level.
  */
 import type { Fact, System } from '../../model-check/index.ts';
 import type { AbstractConfiguration, Vote } from '../abstract/bounds.ts';

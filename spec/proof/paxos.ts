@@ -1,13 +1,13 @@
 /**
- * Paxos as a proof reads it: any number of acceptors, ballots and values, and formulas in the place of functions. They are
- * written in SMT-LIB, the language of SMT solvers; `npm run prove` has one decide them.
+ * Paxos in first-order logic, for any number of acceptors, ballots and values. The formulas are in SMT-LIB, the language
+ * of SMT solvers; `npm run prove` passes them to Z3.
  *
- * The quantifiers are such that a solver always comes to an end: quorums, ballots and values lead to an acceptor, and an
- * acceptor leads to nothing (see "Paxos Made EPR", Padon, Losa, Sagiv and Shoham, 2017).
+ * They are in a decidable fragment, so the solver always terminates: the quantifier alternations are acyclic, from
+ * quorums, ballots and values to acceptors only (see "Paxos Made EPR", Padon, Losa, Sagiv and Shoham, 2017).
  */
 import type { Action, Formula, Theory } from './theory.ts';
 
-/** What no step changes: the order of ballots, who is in which quorum, and the values that clients have proposed. */
+/** The immutable relations: the order of ballots, quorum membership, and the values that clients have proposed. */
 const fixed = {
   below: '(m Ballot) (n Ballot)',
   in1: '(a Acceptor) (s Phase1Quorum)',
@@ -15,7 +15,7 @@ const fixed = {
   input: '(v Value)',
 };
 
-/** The state: what each acceptor holds (`AcceptorState`), and the messages ever sent that matter for safety. */
+/** The state: that of each acceptor (`AcceptorState`), and the history of the messages that matter for safety. */
 const state = {
   /** a has promised a ballot greater than n. */
   refuses: '(a Acceptor) (n Ballot)',
@@ -47,7 +47,7 @@ const initially: Formula = `(and
   (forall ((n Ballot) (v Value)) (not (accept n v)))
   (forall ((a Acceptor) (n Ballot) (v Value)) (not (accepted a n v))))`;
 
-/** Phase 1b: `acceptor.ts`. That the request was sent is not asked for: more runs are safe than there are. */
+/** Phase 1b: `acceptor.ts`. It does not require that the request was sent, so the proof covers more runs than can occur. */
 const phase1b: Action = {
   name: 'Phase 1b',
   of: '(A Acceptor) (N Ballot) (M Ballot) (V Value)',
@@ -121,7 +121,7 @@ const invariant: Readonly<Record<string, Formula>> = {
         (exists ((a Acceptor)) (and (in2 a t) (refuses a m) (not (accepted a m w))))))`,
 };
 
-/** What follows from the invariant: the paper's requirements (section 2.1). */
+/** The consequences of the invariant: the paper's requirements (section 2.1). */
 const requirements: Readonly<Record<string, Formula>> = {
   'only a value that has been proposed is chosen': `
     (forall ((n Ballot) (v Value) (s Phase2Quorum))

@@ -1,11 +1,11 @@
-/** The questions that make a proof by induction. To each, "unsat" says that there is no counterexample. */
+/** The SMT queries (verification conditions) of a proof by induction. "unsat" means that there is no counterexample. */
 import type { Action, Formula, Theory } from './theory.ts';
 
 export interface Query {
-  /** What the claim is to follow from: the beginning, a step, or the invariant alone. */
+  /** The premise of the claim: the initial state, an action, or the invariant alone. */
   readonly from: string;
   readonly claim: string;
-  /** `sat` where the hypotheses must not contradict one another, since anything would follow from them. */
+  /** `sat` checks that the hypotheses are consistent, since otherwise anything would follow from them. */
   readonly expected: 'unsat' | 'sat';
   readonly text: string;
 }
@@ -19,7 +19,7 @@ export function queriesOf(theory: Theory): Query[] {
     expected,
     text: [...context, ...lines].join('\n'),
   });
-  /** From these hypotheses follows each of the claims, and not everything. */
+  /** The hypotheses are consistent, and imply each claim. */
   const proof = (from: string, hypotheses: readonly string[], claims: Theory['invariant']) => [
     query(from, 'possible', 'sat', hypotheses),
     ...Object.entries(claims).map(([claim, formula]) =>
@@ -62,12 +62,12 @@ function declarations({ constants: named, fixed, state }: Theory): string[] {
   ];
 }
 
-/** A formula about the state after a step. */
+/** Primes a formula: it then refers to the state after a step. */
 function afterwards({ state }: Theory, formula: Formula): Formula {
   return formula.replace(new RegExp(`\\((${Object.keys(state).join('|')}) `, 'g'), '($1+ ');
 }
 
-/** The action is taken; of its quorum only what the lemma has shown is used. */
+/** The transition relation of an action. For its quorum, only the conclusion of the lemma is assumed. */
 function step({ state }: Theory, { of, guard, quorum, next }: Action): string[] {
   const members = quorum ? [`(forall ((a Acceptor)) (=> (in1 a S) ${quorum.therefore}))`] : [];
   const same = (name: string, of: string) =>
@@ -81,7 +81,7 @@ function step({ state }: Theory, { of, guard, quorum, next }: Action): string[] 
   ];
 }
 
-/** One member of the quorum is enough for the lemma, and keeps it within what a solver can decide. */
+/** The lemma is about a single member of the quorum, which keeps it decidable. */
 function lemma({ of, quorum }: Action): string[][] {
   return quorum
     ? [[...constants(`${of} (a Acceptor)`), ...asserted([quorum.reports]), refuted(quorum.therefore)]]

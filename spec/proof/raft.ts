@@ -1,21 +1,21 @@
 /**
- * Raft with fixed members as a proof reads it: any number of servers and terms, and logs of any length. A log is one value, and logs
- * form a tree under `prefix`, so that no arithmetic is needed. As in paxos.ts the solver always terminates: terms and logs lead to a
- * quorum, all three to a server, and a server to nothing.
+ * Raft with fixed members in first-order logic, for any number of servers and terms, and logs of any length. A log is one
+ * value, and logs form a tree under `prefix`, so that no arithmetic is needed. As in paxos.ts the solver always
+ * terminates: quantifier alternations go only from terms and logs to quorums, and from all three to servers.
  */
 import type { Action, Formula, Theory } from './theory.ts';
 
 const fixed = {
   below: '(t Term) (u Term)',
   member: '(s Server) (q Quorum)',
-  /** l is m, or the beginning of m. */
+  /** l is a prefix of m, or equal to it. */
   prefix: '(l Log) (m Log)',
   shorter: '(l Log) (m Log)',
   /** The last entry of l is of term t. */
   ends: '(l Log) (t Term)',
 };
 
-/** First the state of each server, then history, which includes the messages ever sent. */
+/** The state of each server, then history variables, which include all messages sent. */
 const state = {
   /** The term of s is greater than t. */
   left: '(s Server) (t Term)',

@@ -8,17 +8,17 @@ export interface Action {
   /** Its parameters, in capitals. */
   readonly of: string;
   readonly guard: readonly Formula[];
-  /** Of each member `a` of the phase 1 quorum `S`: what it has reported, and what that shows of what it has done. */
+  /** For each member `a` of the phase 1 quorum `S`: its promise, and what that implies about its votes. */
   readonly quorum?: { readonly reports: Formula; readonly therefore: Formula };
-  /** What is true of a relation afterwards; the others stay as they are. */
+  /** The new definition of each relation that changes. */
   readonly next: Named<Formula>;
 }
 
-/** An algorithm, what is claimed of it, and the invariant that shows it. */
+/** An algorithm, its requirements, and the invariant that proves them. */
 export interface Theory {
   /** With their sorts, written like parameters. */
   readonly constants: string;
-  /** Relations by name, with their parameters: those that no step changes, and the state. */
+  /** The immutable relations and the state relations, by name, with their parameters. */
   readonly fixed: Named<string>;
   readonly state: Named<string>;
   readonly axioms: Named<Formula>;

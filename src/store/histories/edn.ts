@@ -2,7 +2,7 @@
 import { InputError } from '../../input-error.ts';
 import type { TextLine } from '../../read-input.ts';
 
-/** Data without types: a number, keyword, symbol or character is its text, without the colon of a keyword; nil is null; tags are left out. */
+/** Untyped data: a number, keyword, symbol or character is a string (a keyword without its colon); nil is null; tags are dropped. */
 export type Data = null | string | readonly Data[] | { readonly [name: string]: Data };
 
 /** A value, and the line in which it begins. */
@@ -11,12 +11,12 @@ export interface Form {
   readonly data: Data;
 }
 
-/** A collection that has begun; or the whole text, which has no brackets. */
+/** An unclosed collection, or the top level, which has no brackets. */
 interface Open {
   readonly line: number;
   readonly bracket: string;
   readonly elements: Data[];
-  /** Whether its elements are handed out one by one. */
+  /** Whether its elements are returned one by one. */
   readonly isOutermost: boolean;
   /** The number of following elements to discard. */
   discards: number;
@@ -26,23 +26,23 @@ const CLOSING: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}'
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', b: '\b', f: '\f' };
 const NAMED: Readonly<Record<string, string>> = { newline: '\n', return: '\r', space: ' ', tab: '\t' };
 
-/** Space or a comment; the beginning of a string; a bracket; a character; what discards the next element; a number, a name or a tag. */
+/** Whitespace or a comment; an opening quote; a bracket; a character; the discard mark `#_`; a number, a name or a tag. */
 const TOKEN = /[\s,]+|;.*|"|#?\{|[()[\]}]|\\(?:[a-z]\w*|.?)|#_|[^\s,;"()[\]{}]+/iy;
-/** A string to its end, or to that of the line. */
+/** The contents of a string, up to its closing quote or the end of the line. */
 const STRING = /([^"\\]*(?:\\.[^"\\]*)*)("?)/y;
 
 /**
- * Reads a text line by line. Values are handed out as they end, and if a list or a vector is around all of them, so are its elements: the
- * text may be larger than memory.
+ * A streaming reader, since the input may be larger than memory. It returns each value when it is complete; if one list or
+ * vector encloses the whole input, it returns the elements instead.
  */
 export class EdnReader {
   private readonly place: string;
   private readonly open: Open[] = [{ line: 1, bracket: '', elements: [], isOutermost: true, discards: 0 }];
-  /** What has been read of a string that has not ended. */
+  /** The parts of an unterminated string. */
   private string: string[] | null = null;
   private found: Form[] = [];
 
-  /** `place` is the name of the text in messages. */
+  /** `place` names the input in error messages. */
   constructor(place: string) {
     this.place = place;
   }
@@ -62,7 +62,7 @@ export class EdnReader {
     return this.found;
   }
 
-  /** @throws InputError if something has not ended */
+  /** @throws InputError if a string or a collection is unterminated */
   end(): void {
     const { line, bracket, discards } = this.open.at(-1)!;
     if (this.string) throw new InputError(`${this.place}: a string has no end: expected a quotation mark`);
@@ -130,7 +130,7 @@ export class EdnReader {
   }
 }
 
-/** A value as a text: distinct ones have distinct texts, but for those that are written alike. */
+/** A value as a string. Only values that are written alike get the same one. */
 export const textOf = (data: Data): string => (typeof data === 'string' ? data : JSON.stringify(data));
 
 function scalar(token: string): Data {

@@ -2,7 +2,7 @@ import type { Operation } from './format.ts';
 import { endpointsOf } from './operations.ts';
 
 export const NONE = -1;
-/** The event before all others. */
+/** The sentinel at the start of the list. */
 const HEAD = 0;
 
 const isAnswer = (event: number) => event % 2 === 1;
@@ -10,24 +10,24 @@ export const invocationOf = (operation: number) => 2 * operation + 2;
 export const answerOf = (operation: number) => 2 * operation + 3;
 const operationOf = (event: number) => (event >> 1) - 1;
 
-/** The operations invoked before the first answer that is still to be given: they may take effect next. */
+/** The operations invoked before the first remaining response: the candidates to be linearized next. */
 export interface Window {
   readonly pending: readonly number[];
-  /** The one that has this answer, and the place of the answer in the history; NONE if no answer is left. */
+  /** The operation of that response, and the position of the response in the history; NONE if no response remains. */
   readonly first: number;
   readonly place: number;
 }
 
-/** The events of the operations that have not taken effect, in the order of the history: a doubly linked list. */
+/** A doubly linked list of the invocations and responses of the operations that are not linearized yet, in history order. */
 export class EventList {
   private readonly next: Int32Array;
   private readonly previous: Int32Array;
   private readonly listed: Uint8Array;
-  /** All events in their order, and by event its place there. */
+  /** All events in history order, and the position of each. */
   private readonly events: readonly number[];
   private readonly places: Int32Array;
 
-  /** @param hidden operations whose invocations are not in the list at first */
+  /** @param hidden operations whose invocations are initially left out of the list */
   constructor(operations: readonly Operation[], hidden: ReadonlySet<number>) {
     const count = 2 * operations.length + 2;
     this.next = new Int32Array(count).fill(NONE);
@@ -46,12 +46,12 @@ export class EventList {
     }
   }
 
-  /** The place of an event in the history. */
+  /** The position of an event in the history. */
   placeOf(event: number): number {
     return this.places[event]!;
   }
 
-  /** What may take effect next. */
+  /** The candidates to be linearized next. */
   window(): Window {
     const pending: number[] = [];
     let at = this.next[HEAD]!;
@@ -63,12 +63,12 @@ export class EventList {
     };
   }
 
-  /** Inserts an event at its place, which is after that of `removed`, just taken out. */
+  /** Inserts an event at its position, which is after that of `removed`, the event just unlinked. */
   insertAfter(event: number, removed: number): void {
     this.insert(event, this.eventBefore(event, removed));
   }
 
-  /** Takes an event out. */
+  /** Removes an event. */
   unlink(event: number): void {
     this.listed[event] = 0;
     const [before, after] = [this.previous[event]!, this.next[event]!];
@@ -76,7 +76,7 @@ export class EventList {
     if (after !== NONE) this.previous[after] = before;
   }
 
-  /** Puts the event that was taken out last back in. */
+  /** Undoes the last `unlink`. */
   link(event: number): void {
     this.listed[event] = 1;
     const [before, after] = [this.previous[event]!, this.next[event]!];
@@ -98,7 +98,7 @@ export class EventList {
       if (isAnswer(at)) break;
     }
     if (!isAnswer(before)) return before;
-    // After the first answer nearly every event is in the list: the nearest is found from behind.
+    // After the first response nearly every event is in the list, so scanning backwards finds the nearest quickly.
     let last = place - 1;
     while (this.listed[this.events[last]!] === 0) last -= 1;
     return this.events[last]!;

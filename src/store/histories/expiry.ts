@@ -1,6 +1,6 @@
 /**
- * Keys that expire. Whether and when a key has expired is no answer of any client, so it is an operation of its own, without an answer: it may
- * take effect at any time after the duration has passed, or never.
+ * Keys that expire. No client sees an expiry, so it is modelled as an operation without a response: it may take effect at
+ * any time after the duration has passed, or never.
  */
 
 import type { Operation } from './format.ts';
@@ -16,7 +16,7 @@ export function withExpiries(operations: readonly Operation[]): readonly Operati
     if (command.op !== 'set') return [];
     const { key, ttl = 0 } = command;
     const [begun] = times ?? [];
-    // Without times it may have expired at once.
+    // Without timestamps the key may expire at once.
     const line = typeof begun === 'number' ? firstLineAt(begun + ttl) : invoked + 1;
     if (line === undefined) return [];
     const expiry = { op: 'expire' as const, key, lease: invoked };
@@ -31,7 +31,7 @@ export function withExpiries(operations: readonly Operation[]): readonly Operati
   return [...named, ...expiries].sort((a, b) => a.invoked - b.invoked);
 }
 
-/** The first write of a key that expires without a time in milliseconds: that key may expire at once. */
+/** The first write with a `ttl` but no timestamp in milliseconds: its key may expire at once. */
 export function firstUntimed(operations: readonly Operation[]): Operation | undefined {
   return operations.find(
     ({ command, times }) =>

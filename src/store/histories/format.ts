@@ -4,7 +4,7 @@ import { z } from 'zod';
 /** The default number of configurations to explore: about a gigabyte of them. */
 export const BUDGET = 5_000_000;
 
-/** A key, a value or a name: a text, or what is written as one. */
+/** A key, a value or a name. Numbers and booleans are converted to strings. */
 const Text = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const key = { key: Text };
 
@@ -24,7 +24,7 @@ const Expiring = {
   lease: z.int().optional(),
 };
 
-/** The commands of the specification's key-value machine, and those of a text that grows and of a lock. */
+/** The commands of the specification's key-value machine, plus append, locks and expiry. */
 export const HistoryCommand = z.discriminatedUnion('op', [
   OneKey.options[0],
   OneKey.options[1].extend(Expiring),
@@ -52,13 +52,13 @@ export const HistoryReply = z.union([
 export type HistoryReply = z.infer<typeof HistoryReply>;
 
 const moment = {
-  /** Who asks: it waits for the end of one operation before it invokes the next. */
+  /** The client. It has at most one operation in progress. */
   client: Text.refine((name) => name !== '', { error: 'expected the name of a client' }),
-  /** When, for the picture: in milliseconds if it is a number. What came first is said by the order of the lines. */
+  /** A timestamp, in milliseconds if it is a number. Real-time order comes from the order of the lines, not from timestamps. */
   time: z.unknown().optional(),
 };
 
-/** A line of a history. Other names in it are ignored. */
+/** A line of a history. Unknown fields are ignored. */
 export const HistoryLine = z.discriminatedUnion('type', [
   z.object({ type: z.literal('invoke'), ...moment, command: HistoryCommand }),
   z.object({ type: z.literal('return'), ...moment, reply: HistoryReply.default({ done: true }) }),
@@ -73,47 +73,47 @@ export type HistoryLine = z.infer<typeof HistoryLine>;
 export interface Operation {
   readonly client: string;
   readonly command: HistoryCommand;
-  /** The lines, counted from 1, of its invocation and its answer; no line (null) where its outcome is unknown. */
+  /** The line numbers, from 1, of its invocation and its response; `returned` is null if the outcome is unknown. */
   readonly invoked: number;
   readonly returned: number | null;
-  /** The answer; null where the outcome is unknown. */
+  /** The response; null if the outcome is unknown. */
   readonly reply: HistoryReply | null;
-  /** When it was invoked and when it was answered, as the lines have it. */
+  /** The timestamps of its invocation and its response. */
   readonly times?: readonly [unknown, unknown];
 }
 
 /** The result of a check. */
 export const HistoryReport = z.strictObject({
   verdict: z.enum(['holds', 'violated', 'incomplete']),
-  /** Operations that are checked; `unknown` of them had no answer. Those that failed are not among them. */
+  /** The number of operations checked, without the failed ones. `unknown` of them have no response. */
   operations: z.int().min(0),
   unknown: z.int().min(0),
   failed: z.int().min(0),
   clients: z.int().min(0),
-  /** Parts of the history that have no key in common: each is explained by itself. */
+  /** The number of partitions with disjoint keys. Each is checked separately. */
   parts: z.int().min(0),
-  /** The number of configurations explored: (set of operations that have taken effect, state). */
+  /** The number of configurations explored. A configuration is a set of linearized operations and a state. */
   configurations: z.int().min(0),
-  /** What keys held from the beginning, if anything. */
+  /** The initial values of keys, if any. */
   initial: z.array(z.tuple([z.string(), z.string()])).optional(),
   violation: z
     .strictObject({
-      /** The line of the answer with which the part of the history ends that no order explains. */
+      /** The line of the response that ends the non-linearizable prefix. */
       line: z.int().min(1),
-      /** Whether no shorter part is without explanation; false where the search for a shorter one was cut short. */
+      /** Whether every shorter prefix is linearizable; false if the budget ran out before that was known. */
       shortest: z.boolean(),
       client: z.string(),
       command: HistoryCommand,
       reply: HistoryReply,
-      /** The answers that would have fitted there. */
+      /** Responses that would have been linearizable there. */
       fitting: z.array(HistoryReply).readonly(),
-      /** Whether these are all. */
+      /** Whether `fitting` is complete. */
       all: z.boolean(),
-      /** A write of what was read that was reported as failed: the lines of its invocation and of that report. */
+      /** A write that was reported as failed, but whose value was read: the lines of its invocation and its failure. */
       failedWrite: z.strictObject({ invoked: z.int().min(1), reported: z.int().min(1) }).optional(),
-      /** The keys of the part. */
+      /** The keys of the partition. */
       keys: z.array(z.string()).readonly(),
-      /** The longest partial linearization: of each operation the line of its invocation. */
+      /** The longest partial linearization, as the invocation lines of its operations. */
       order: z.array(z.int().min(1)).readonly(),
     })
     .nullable(),

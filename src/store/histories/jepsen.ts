@@ -1,4 +1,4 @@
-/** The operations of Jepsen (https://github.com/jepsen-io/jepsen), as its history.edn and its logs have them, converted to our format. */
+/** Converts operations of Jepsen (https://github.com/jepsen-io/jepsen), from a history.edn or a log, to our format. */
 import { InputError, preview } from '../../input-error.ts';
 import { type Data, textOf } from './edn.ts';
 import type { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
@@ -23,7 +23,7 @@ export const isMap = (data: Data | undefined): data is DataMap =>
   typeof data === 'object' && data !== null && !Array.isArray(data);
 
 /**
- * The line of a history that an operation of Jepsen stands for; null if it is not of a client but, say, of the nemesis.
+ * Converts an operation of Jepsen; null if it is not from a client but, for example, from the nemesis.
  *
  * @throws InputError if it is not supported
  */
@@ -82,7 +82,7 @@ function exchange(f: string, value: Data, named: Data | undefined, place: string
 const writing = (key: string, value: Data): HistoryCommand =>
   value === null ? { op: 'delete', key } : { op: 'set', key, value: textOf(value) };
 
-/** The key of an operation, and what is left of its value: jepsen.independent puts the key before it. */
+/** Splits a value into key and argument: jepsen.independent writes `[key argument]`. */
 function keyed(f: string, value: Data, key: Data | undefined): [key: string, value: Data] {
   if (key !== undefined) return [textOf(key), value];
   const [first, second] = Array.isArray(value) && value.length === 2 ? value : [];
@@ -91,7 +91,7 @@ function keyed(f: string, value: Data, key: Data | undefined): [key: string, val
   return [textOf(first), second];
 }
 
-/** Reads and writes of several registers at one moment: `[[:r x 1] [:w y 2]]`. */
+/** A transaction on several registers: `[[:r x 1] [:w y 2]]`. */
 function transaction(value: Data, place: string): Exchange {
   const expected = 'expected a list of reads [:r key value] and writes [:w key value]';
   const refuse = (what: Data) => new InputError(`${place}: value: ${preview(what)}: ${expected}`);
@@ -108,10 +108,10 @@ function transaction(value: Data, place: string): Exchange {
   return { command: { op: 'all', operations }, reply: { values } };
 }
 
-/** An operation as Jepsen's logs and its history.txt have it: process, type, function, value, and perhaps an error. */
+/** An operation in a log or a history.txt of Jepsen: process, type, function, value, and an optional error. */
 const LOGGED = /(?:^|\s)(\d+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+([^\t]*)/;
 
-/** A line of such a log in the notation of history.edn; null if it is about no operation. */
+/** Converts a log line to the notation of history.edn; null if it records no operation. */
 export function loggedIn(text: string): string | null {
   const [, process, type, f, value] = LOGGED.exec(text) ?? [];
   if (process === undefined) return null;

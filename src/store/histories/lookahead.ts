@@ -1,4 +1,4 @@
-/** Prunes states from which a later read cannot get its answer: the order of appends, say, is that of the text which is read. */
+/** Prunes states in which a later read cannot get its response. For example, the string that is read fixes the order of appends. */
 
 import { getOrAdd } from '../../collections.ts';
 import type { Window } from './event-list.ts';
@@ -7,16 +7,16 @@ import { isRefused, keysOf } from './operations.ts';
 import { type Interval, nextAfter, nextInvoked } from './places.ts';
 import { type KeyAndValue, readsOf } from './values.ts';
 
-/** A read that was answered. */
+/** A completed read. */
 interface Read extends Interval {
   readonly operation: number;
   readonly value: string | null;
 }
 
-/** What an operation may leave at a key: a value, more text after what is there, or anything. */
+/** The effect of a write on a key: a known value, an append, or an unknown value. */
 type Write = { readonly value: string | null } | 'more' | 'anything';
 
-/** What is known of a key. Places are those of invocations, in ascending order. */
+/** The uses of a key. The numbers are invocation positions, in ascending order. */
 interface Key {
   readonly reads: Read[];
   readonly appends: number[];
@@ -24,17 +24,17 @@ interface Key {
   /** By value. */
   readonly readsOf: Map<string | null, Read[]>;
   readonly writesOf: Map<string | null, number[]>;
-  /** Whether all that writes the key names the value. */
+  /** Whether every write to the key states its value. */
   isNamed: boolean;
 }
 
-/** What may take effect next at a key. What else is to come is later than `place`. */
+/** The pending operations on a key. All other remaining operations are invoked after `place`. */
 interface Pending {
   readonly known: Key;
-  /** The values that may be written, and whether more may be appended. */
+  /** The values that may be written, and whether there is an append. */
   readonly values: ReadonlySet<string | null>;
   readonly more: boolean;
-  /** The reads, and the next one after them. */
+  /** The pending reads, and the first read after them. */
   readonly reads: readonly Read[];
   readonly place: number;
 }
@@ -42,13 +42,13 @@ interface Pending {
 export class Lookahead {
   private readonly operations: readonly Operation[];
   private readonly keys = new Map<string, Key>();
-  /** By operation. */
+  /** The values that each operation has read. */
   private readonly found: readonly (readonly KeyAndValue[])[];
   private readonly places: readonly Interval[];
 
   /**
-   * @param free the operation whose answer is free, or -1
-   * @param places of the invocation and the answer of each operation in the history
+   * @param free the operation whose response is unconstrained, or -1
+   * @param places the positions of each operation's invocation and response
    */
   constructor(operations: readonly Operation[], free: number, places: readonly Interval[]) {
     this.operations = operations;
@@ -82,7 +82,7 @@ export class Lookahead {
     }));
   }
 
-  /** What is pending at a key; null if that excludes nothing. */
+  /** The pending operations on a key; null if they allow no pruning. */
   at(key: string, { pending, place }: Window): Pending | null {
     const known = this.keys.get(key);
     if (!known || known.reads.length === 0) return null;
@@ -102,7 +102,7 @@ export class Lookahead {
   }
 }
 
-/** Whether reads may still get their answers when an operation changes the value of their key. False is certain. */
+/** Whether the reads can still get their responses after an operation changes their key. It errs only towards true. */
 export function allows(
   { known, values, more, reads, place }: Pending,
   operation: number,
@@ -120,7 +120,7 @@ export function allows(
   });
 }
 
-/** What an operation has found at keys, given its answer. */
+/** The values that an operation has observed, according to its response. */
 function foundBy(operation: Operation): KeyAndValue[] {
   const { command, reply } = operation;
   if (command.op === 'compare-and-set' && reply !== null && !('refused' in reply))

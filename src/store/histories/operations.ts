@@ -6,20 +6,20 @@ import type { HistoryCommand, HistoryLine, HistoryReply, Operation } from './for
 /** The operations of a history, in the order of their invocations. */
 export interface Operations {
   readonly operations: readonly Operation[];
-  /** How many failed. */
+  /** The number of failed operations. */
   readonly failed: number;
-  /** Those, with the lines that say so. */
+  /** The failed operations; `returned` is the line of the failure. */
   readonly failures?: readonly Operation[];
-  /** What keys held before the first of them. */
+  /** The initial values of keys. */
   readonly initial?: KeyValues;
-  /** Names in commands that have no meaning here. */
+  /** Unknown fields in commands. */
   readonly ignored?: readonly string[];
 }
 
 /**
- * Puts invocations and answers together. What has no end yet has an unknown outcome.
+ * Pairs invocations with responses. An operation without a response has an unknown outcome.
  *
- * @throws InputError where a client does not ask and end by turns; `place` names a line, counted from 1
+ * @throws InputError if a client's invocations and responses do not alternate; `place` names a line, counted from 1
  */
 export function operationsOf(lines: readonly HistoryLine[], place?: (line: number) => string): Operations {
   const pairing = new Pairing(place);
@@ -27,7 +27,7 @@ export function operationsOf(lines: readonly HistoryLine[], place?: (line: numbe
   return pairing.end();
 }
 
-/** The same, where lines come one by one. */
+/** `operationsOf` for a stream of lines. */
 export class Pairing {
   private readonly place: (line: number) => string;
   private readonly operations: (Operation | null)[] = [];
@@ -39,7 +39,7 @@ export class Pairing {
     this.place = place;
   }
 
-  /** Adds what a line says, which comes after all others. @throws InputError */
+  /** Adds the next line. @throws InputError */
   add(line: HistoryLine, at: number): void {
     const { client, type, time } = line;
     const pending = this.open.get(client);
@@ -77,13 +77,13 @@ export class Pairing {
   }
 }
 
-/** Of some commands only the refusals say something of what is stored. */
+/** The reply to an append or a lock command reveals nothing about the state, unless it is a refusal. */
 function replyTo({ op }: HistoryCommand, reply: HistoryReply): HistoryReply {
   const isMute = op === 'append' || op === 'acquire' || op === 'release';
   return isMute && !('refused' in reply) ? { done: true } : reply;
 }
 
-/** The operations of the part of a history that ends with `line`: what is answered later has an unknown outcome there. */
+/** The prefix of a history that ends at `line`. Operations with a later response have an unknown outcome in it. */
 export function upTo(operations: readonly Operation[], line: number): Operation[] {
   return operations
     .filter(({ invoked }) => invoked <= line)
@@ -110,9 +110,9 @@ export function keysOf({ command }: Pick<Operation, 'command'>): string[] {
 }
 
 /**
- * Divides a history into parts that have no key in common, in the order of their first invocations. A history is
- * linearizable if and only if each of them is (Herlihy and Wing, 1990: linearizability is local), since the machine
- * is one machine for each key, and a command of several keys makes these one.
+ * Partitions a history by key, in the order of first invocations. A history is linearizable if and only if each partition
+ * is (Herlihy and Wing, 1990: linearizability is local), since each key is an independent object. A multi-key command puts
+ * its keys into one partition.
  */
 export function partsOf(operations: readonly Operation[]): Operation[][] {
   const over = new Map<string, string>();

@@ -1,4 +1,4 @@
-/** A picture of a non-linearizable history: one HTML file, which needs nothing else. */
+/** Draws a non-linearizable history as a self-contained HTML page. */
 
 import type { KeyValues } from '../../../spec/log/key-value.ts';
 import { cut } from '../../brief.ts';
@@ -38,7 +38,7 @@ function pictureOf(operations: readonly Operation[], { keys, line, order }: Viol
   return { drawn, clients, columns, left: all.length - shown.length };
 }
 
-/** Where on the axis each operation of the order takes effect, in columns: as early as can be, one after another. */
+/** The linearization point of each operation, in columns: as early as the order allows. */
 function moments(drawn: readonly Drawn[]): Map<Drawn, number> {
   const inOrder = drawn.filter(({ place }) => place !== undefined).sort((a, b) => a.place! - b.place!);
   const columns = new Map<number, Drawn[]>();
@@ -54,7 +54,7 @@ function moments(drawn: readonly Drawn[]): Map<Drawn, number> {
   );
 }
 
-/** Characters of a text that the page has. */
+/** The maximum length of a string on the page. */
 const LONGEST = 1000;
 const escaped = (text: string) => escapeXml(cut(text, LONGEST));
 
@@ -129,7 +129,7 @@ circle { fill: #256f25; } svg text.number { fill: #fff; font-size: 9px; text-anc
 table { border-collapse: collapse; } th, td { text-align: left; padding: .15rem .6rem; border-bottom: 1px solid #8884; }
 `;
 
-/** The page. */
+/** The HTML of the page. */
 export function historyPage(history: Operations, violation: Violation): string {
   const picture = pictureOf(history.operations, violation);
   const left = picture.left === 0 ? '' : ` The ${picture.left} operations before these are not drawn.`;

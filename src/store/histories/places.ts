@@ -1,12 +1,12 @@
-/** Places in the order of a history. */
+/** Positions in a history. */
 
-/** The places of the invocation and the answer of an operation. */
+/** The positions of an operation's invocation and response. */
 export interface Interval {
   readonly invoked: number;
   readonly returned: number;
 }
 
-/** Binary search: the index of the first item that passes a test, which all later ones pass, too. */
+/** Binary search: the index of the first item that passes a test. All later items must pass it too. */
 export function firstIndex<T>(items: readonly T[], passes: (item: T) => boolean): number {
   let [from, to] = [0, items.length];
   while (from < to) {
@@ -17,10 +17,10 @@ export function firstIndex<T>(items: readonly T[], passes: (item: T) => boolean)
   return from;
 }
 
-/** The first of some places, in ascending order, that is after another; Infinity if there is none. */
+/** The first position after `place` in a sorted list; Infinity if there is none. */
 export const nextAfter = (places: readonly number[], place: number) =>
   places[firstIndex(places, (each) => each > place)] ?? Infinity;
 
-/** The first of some intervals, in the order of their invocations, that is invoked after a place. */
+/** The first interval that is invoked after `place`, in a list sorted by invocation. */
 export const nextInvoked = <T extends Interval>(intervals: readonly T[], place: number): T | undefined =>
   intervals[firstIndex(intervals, ({ invoked }) => invoked > place)];

@@ -1,28 +1,38 @@
 /**
- * Whether some order explains a history: the search of Wing and Gong (Testing and verifying concurrent objects, 1993), which lets one
- * operation after another take effect, each before the first answer that is still to be given, and goes back where the answers do not
- * fit; with that of Lowe (Testing for linearizability, 2017): what has been found to lead nowhere, as a set of operations that have taken
- * effect and the state since, is not explored again. More things make it shorter, and change no verdict:
+ * The search for a linearization. Following Wing and Gong (Testing and verifying concurrent objects, 1993), it linearizes
+ * one operation at a time, each invoked before the first remaining response, and backtracks when a response does not
+ * match. Following Lowe (Testing for linearizability, 2017), it memoizes configurations: a set of linearized operations
+ * and the resulting state.
  *
- * - what changes nothing whatever the state, and fits, takes effect at once: any order in which it does later may have it now;
- * - of what has no answer, only what changes the state need take effect, and of equal commands the one that was invoked first;
- * - what has no answer takes effect as late as can be: not where it and what takes effect next might change places, nor where that hides it;
- * - of operations with the same command and answer, the one that is answered first takes effect first;
- * - of operations that do not matter to each other, only some are tried next (independence.ts);
- * - nothing takes effect that leaves a later read without its answer (lookahead.ts), and values that nobody reads are all the same (unread-values.ts).
+ * An operation is *complete* if it has a response, and *indeterminate* otherwise. These reductions change no verdict:
  *
- * Why no order is missed, though it depends on the last operation too what is tried next, and that is not remembered. Suppose that there is an order, and that the search ends
- * without one. Then there are *ways*: operations that lead from a configuration that was reached, to where no answer is left. Of these take the least: with the fewest operations, those
- * that have taken effect before included; then with the fewest without an answer before the last one, then the least sum of the places of these; then likewise before the
- * last but one, and so on to its first, X; if all is alike, the shorter. Let X be one of those that are tried next, and the first answered of its equals: else one that is may
- * come first in its place, and as that one has an answer, the way is no greater. When its configuration was reached first, X was tried, or it was not.
+ * - a read-only operation whose response matches is linearized at once: any linearization can move it there;
+ * - an indeterminate operation is linearized only if it changes the state, and equal ones in invocation order;
+ * - an indeterminate operation is linearized as late as possible: not if it commutes with the next operation, or that
+ *   hides its effect;
+ * - complete operations with the same command and response are linearized in response order;
+ * - among independent operations, only a stubborn set is tried (independence.ts);
+ * - an operation is not linearized if a later read would lose its response (lookahead.ts), and values that are never read
+ *   are merged (unread-values.ts).
  *
- * - It was: then the rest of the way, but for the reads in it that took effect at once, leads on from there. It is less.
- * - It was not, for it has no answer, and changes nothing or is to follow an equal one: then the way without it, or with that one in its place, is less.
- * - It was not, for the operation before it, which has no answer, might as well follow it or be left out: then the configuration before both was reached,
- *   and X, that operation or not, and the rest is a way from there. It is less.
+ * The candidates depend on the last operation, which is not part of the memoized configuration. Still no linearization is
+ * missed. Suppose that there is one, and that the search ends without it. Then there are *completions*: sequences of
+ * operations that lead from a visited configuration to one with no remaining response. Take the least in this order: the
+ * fewest operations, including those already linearized; then the fewest indeterminate operations before the last one,
+ * then the least sum of their positions; then likewise before the last but one, and so on down to its first operation, X;
+ * on a tie, the shorter completion. We may assume that X is a candidate, and has the earliest response among its equals:
+ * otherwise a candidate can go first instead, and since that one is complete, the completion is no greater. Consider the
+ * first visit to its configuration.
  *
- * So there is no least way, and there are none.
+ * - X was tried. Then the remainder of the completion, without the reads that were linearized at once, is a lesser
+ *   completion.
+ * - X was skipped because it is indeterminate, and changes nothing or must follow an equal operation. Then dropping X, or
+ *   replacing it by that operation, gives a lesser completion.
+ * - X was skipped because the indeterminate operation before it could follow it or be dropped. Then the configuration
+ *   before both was visited, and from there X, that operation (unless it is dropped) and the remainder form a lesser
+ *   completion.
+ *
+ * So there is no least completion, a contradiction.
  */
 import type { KeyValues } from '../../../spec/log/key-value.ts';
 import { getOrAdd } from '../../collections.ts';
@@ -34,39 +44,39 @@ import { isRefused, keysOf } from './operations.ts';
 import { Tabulated } from './tabulated.ts';
 import { type AnyOtherReply, withoutUnreadValues } from './unread-values.ts';
 
-/** How many more configurations may be explored. */
+/** The number of configurations that may still be explored. */
 export interface Budget {
   left: number;
-  /** How many were. */
+  /** The number explored so far. */
   used?: number;
 }
 
-/** An operation that has taken effect, those before it, and the state since. */
+/** A linearized operation, the steps before it, and the state after it. */
 interface Step {
   readonly before: Step | null;
   readonly operation: number;
   readonly state: number;
-  /** Whether there is nothing else to be tried in its place. */
+  /** Whether the step was forced, so that backtracking has no alternative to try. */
   readonly only: boolean;
   readonly length: number;
 }
 
-/** What a search has found. */
+/** The result of a search. */
 export interface Found {
   readonly linearizable: boolean;
-  /** Operations in the order in which they take effect; where no order explains all, the one that comes furthest. */
+  /** The linearization; if there is none, the longest partial one. */
   readonly order: readonly Operation[];
-  /** The line of the first answer that this order does not reach; null if there is none. */
+  /** The line of the first response that `order` does not cover; null if it covers all. */
   readonly reached: number | null;
 }
 
-/** Any answer but a refusal. */
+/** Matches any response except a refusal. */
 const DONE = -2;
-/** The number of configurations between two yields doubles, up to this. */
+/** The number of configurations between two yields doubles up to this limit. */
 const LONGEST_TURN = 2 ** 14;
 const FIRST_TURN = 2 ** 8;
 
-/** Looks for an order. Yields now and then; ends with null if the budget is used up before the answer is known. */
+/** Searches for a linearization. Yields periodically; returns null if the budget runs out. */
 export function* search(
   operations: readonly Operation[],
   budget: Budget,
@@ -76,21 +86,21 @@ export function* search(
   return yield* new Search(operations, initial, free).run(budget);
 }
 
-/** One search, with all that it has tried. */
+/** The state of one search. */
 export class Search {
   private readonly machine: Tabulated;
-  /** As they are given, and with fewer values. */
+  /** The operations as given, and with unread values merged. */
   private readonly given: readonly Operation[];
   private readonly operations: readonly Operation[];
-  /** By operation: its command; what its answer has to be, DONE or NONE if there is none; whether it has no effect, given that answer. */
+  /** For each operation: its command; its expected response, DONE, or NONE if it is indeterminate; and whether it is read-only. */
   private readonly commands: readonly number[];
   private readonly replies: readonly number[];
   private readonly reads: readonly boolean[];
-  /** By operation without an answer: the next one of the same command, which is an event of the list once this one has taken effect. */
+  /** For each indeterminate operation, the next one with the same command. That joins the event list when this one is linearized. */
   private readonly successor: readonly number[];
-  /** By operation with an answer: of those with the same command and answer, the one that is answered before it. */
+  /** For each complete operation, the previous one, in response order, with the same command and response. */
   private readonly predecessor: readonly number[];
-  /** The operation whose answer is free, and what it may not be. */
+  /** The operation whose response is unconstrained, and the responses that are excluded for it. */
   private readonly free: number;
   private readonly than: ReadonlySet<number>;
   private readonly events: EventList;
@@ -103,7 +113,7 @@ export class Search {
   constructor(given: readonly Operation[], initial?: KeyValues, free?: AnyOtherReply) {
     const machine = new Tabulated(initial);
     this.machine = machine;
-    // A read without an answer says nothing.
+    // An indeterminate read constrains nothing.
     this.given = given.filter((each) => each.returned !== null || !onlyReads(each));
     const operations = withoutUnreadValues(this.given, free);
     this.operations = operations;
@@ -155,22 +165,22 @@ export class Search {
     }
   }
 
-  /** Enters a configuration: whether no answer is left, and if one is, whether the search has been there before. */
+  /** Enters a configuration: `through` if no response remains, otherwise whether it has been visited. */
   private enter(): 'through' | 'known' | 'new' {
     for (let read = this.fittingRead(); read !== NONE; read = this.fittingRead()) this.take(read, true);
     const { pending, first } = this.events.window();
     if (first === NONE) return 'through';
     this.note(this.operations[first]!.returned!);
-    // What is pending says what has taken effect: nothing later has, and everything else before the first answer,
-    // but for later operations without an answer of the same command.
+    // The pending operations identify the linearized set: it contains nothing later, and everything else before the first
+    // response, except later indeterminate operations with the same command.
     const configuration = `${this.state} ${pending.join(' ')} < ${first}`;
     if (this.dead.has(configuration)) return 'known';
-    // If it does not lead to an order, it need not be visited again; and if it does, it will not be.
+    // Marking it now is safe: if it leads to a linearization, the search ends.
     this.dead.add(configuration);
     return 'new';
   }
 
-  /** The operation to be tried next, after another; NONE if there is none. Those with an answer come first, since they have to take effect. */
+  /** The next operation to try after `after`; NONE if there is none. Complete operations come first, since they must be linearized. */
   private candidate(after: number): number {
     const window = this.events.window();
     const among = this.among(window);
@@ -181,7 +191,7 @@ export class Search {
     return next === NONE && !isLate ? this.fitting(candidates, NONE, true, isPromising) : next;
   }
 
-  /** Says whether an operation that takes effect next leaves later reads their answers. */
+  /** Returns a test of whether later reads can still get their responses if an operation is linearized next. */
   private promising(window: Window): (operation: number) => boolean {
     const { machine, lookahead, state } = this;
     const known = new Map<string, ReturnType<Lookahead['at']>>();
@@ -196,15 +206,15 @@ export class Search {
     };
   }
 
-  /** The operations of which one is to be tried, if these are not all. */
+  /** The stubborn set; null if all pending operations must be tried. */
   private among(window: Window): ReadonlySet<number> | null {
     const among = this.independence.among(window, this.machine.stateOf(this.state));
-    // What has no answer is to take effect as late as can be.
+    // A stubborn set could linearize an indeterminate operation too early.
     const isLate = [...among].some((each) => this.replies[each] === NONE && this.isAnswered(each));
     return isLate ? null : among;
   }
 
-  /** The first of some operations, after another, that is to be tried next, with an answer or without one. */
+  /** The first candidate after `after` that can be linearized next, among the indeterminate ones if `isLate`, else the complete ones. */
   private fitting(
     candidates: readonly number[],
     after: number,
@@ -223,12 +233,12 @@ export class Search {
     return this.events.window().pending.find((each) => this.reads[each] && this.fits(each)) ?? NONE;
   }
 
-  /** Whether an operation may take effect next. */
+  /** Whether an operation may be linearized next. */
   private fits(operation: number): boolean {
     return this.isAnswered(operation) && !this.makesIdle(operation);
   }
 
-  /** Whether an operation would be answered as it was; without an answer, whether it would change anything. */
+  /** Whether an operation would get its recorded response; for an indeterminate one, whether it would change the state. */
   private isAnswered(operation: number): boolean {
     const { state, reply } = this.machine.apply(this.state, this.commands[operation]!);
     if (operation === this.free) return !this.than.has(reply);
@@ -237,7 +247,7 @@ export class Search {
     return expected === NONE ? state !== this.state : reply === expected;
   }
 
-  /** Whether one of these, which is equal and answered earlier, may take effect in place of this operation. */
+  /** Whether an equal operation with an earlier response is among the candidates. */
   private followsEqual(operation: number, candidates: readonly number[]): boolean {
     const { invoked } = this.operations[operation]!;
     let equal = this.predecessor[operation]!;
@@ -248,12 +258,12 @@ export class Search {
     return false;
   }
 
-  /** The last operation to take effect, if it is without an answer; else NONE. */
+  /** The last linearized operation if it is indeterminate, else NONE. */
   private get late(): number {
     return this.last && this.replies[this.last.operation] === NONE ? this.last.operation : NONE;
   }
 
-  /** Whether the last operation, which is without an answer, might as well take effect after this one, or not at all. */
+  /** Whether the last operation is indeterminate, and could be moved after this one or dropped. */
   private makesIdle(operation: number): boolean {
     const { late, machine } = this;
     if (late === NONE) return false;
@@ -270,7 +280,7 @@ export class Search {
     return this.last?.state ?? this.machine.initial;
   }
 
-  /** The state in which the last operation has taken effect. */
+  /** The state before the last operation. */
   private get stateBefore(): number {
     return this.last?.before?.state ?? this.machine.initial;
   }
@@ -286,7 +296,7 @@ export class Search {
     if (successor !== NONE) events.insertAfter(invocationOf(successor), invocation);
   }
 
-  /** Takes back the last operation in whose place another may be tried; NONE if there is none. */
+  /** Backtracks to the last step that was not forced, and returns its operation; NONE if there is none. */
   private back(): number {
     const { events } = this;
     for (let step = this.last; step !== null; step = step.before) {
@@ -301,7 +311,7 @@ export class Search {
     return NONE;
   }
 
-  /** Keeps the longest partial linearization: to the latest answer, and of these orders the longest. */
+  /** Keeps the best partial linearization: the one that covers the latest response, and among those the longest. */
   private note(reached: number): void {
     const { reached: most, step } = this.furthest;
     if (reached > most || (reached === most && (this.last?.length ?? 0) > (step?.length ?? 0)))
@@ -316,7 +326,7 @@ export class Search {
   }
 }
 
-/** Whether a command changes nothing, whatever the state. */
+/** Whether a command is read-only in every state. */
 function onlyReads({ command }: Operation): boolean {
   return command.op === 'get' || (command.op === 'all' && command.operations.every(({ op }) => op === 'get'));
 }

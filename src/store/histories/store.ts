@@ -5,10 +5,10 @@ import type { StoreReply } from '../../systems/store/reply.ts';
 import type { HistoryCommand } from './format.ts';
 
 /**
- * The command of the specification's machine that does the same.
+ * The equivalent command of the specification's machine.
  *
- * @param drift how much faster than the clock of the history a node's may be
- * @throws TypeError for `del`, `exists`, `size`, and others, whose answers are other than those of any such command
+ * @param drift the fraction by which a node's clock may run faster than the clock of the history
+ * @throws TypeError for commands without an equivalent, such as `del`, `exists` and `size`
  */
 export function asKeyValue(command: StoreCommand, drift = 0): HistoryCommand {
   switch (command.op) {
@@ -36,9 +36,9 @@ export function asKeyValue(command: StoreCommand, drift = 0): HistoryCommand {
 }
 
 /**
- * The answer to it that says the same as the store's.
+ * The equivalent reply of the specification's machine.
  *
- * @throws TypeError if it is none that the store gives to such a command
+ * @throws TypeError if the store never gives this reply to this command
  */
 export function asReply(command: StoreCommand, reply: StoreReply): KeyValueReply {
   const isValue = reply === null || typeof reply === 'string';

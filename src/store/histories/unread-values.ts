@@ -1,17 +1,17 @@
 import { getOrAdd } from '../../collections.ts';
 import type { HistoryReply, Operation } from './format.ts';
 
-/** That the answer of an operation may be any but some, in place of the one that it has. */
+/** Replaces the recorded response of an operation by a wildcard: any response except those in `than`. */
 export interface AnyOtherReply {
   readonly operation: Operation;
   readonly than: readonly HistoryReply[];
 }
 
 /**
- * A history in which writes to a key whose values nobody reads all write the same. Nobody can distinguish these
- * values, so that no verdict changes; and equal commands need fewer orders to be tried.
+ * Makes all writes of never-read values to a key write the same value. No operation can distinguish these values, so no
+ * verdict changes, and equal commands leave fewer orders to try.
  *
- * @param free an operation whose answer is free: it may read any value, and distinguishes those that it may not
+ * @param free an operation with a wildcard response: it may read any value, and distinguishes the excluded ones
  */
 export function withoutUnreadValues(operations: readonly Operation[], free?: AnyOtherReply): Operation[] {
   const mayBeRead = readersOf(operations);
@@ -23,7 +23,7 @@ export function withoutUnreadValues(operations: readonly Operation[], free?: Any
       return operation;
     const isValue = reply !== null && 'value' in reply;
     if (isValue && reply.value !== command.value) return operation;
-    // The right answer says no more than that the write was done.
+    // A correct response says only that the write succeeded.
     const same: Operation = isValue ? { ...operation, reply: { done: true } } : operation;
     if (kept.has(command.value) || mayBeRead(command.key, command.value, invoked)) return same;
     const value = getOrAdd(first, command.key, () => command.value);

@@ -1,17 +1,17 @@
-/** Where values that were read come from. */
+/** Traces the values that were read back to their writes. */
 import type { KeyValues } from '../../../spec/log/key-value.ts';
 import type { HistoryCommand, Operation, Violation } from './format.ts';
 import type { Operations } from './operations.ts';
 
 export type KeyAndValue = readonly [key: string, value: string | null];
 
-/** What a command stores if it takes effect, as far as that does not depend on what is there. */
+/** The values that a command writes if it takes effect, except those computed from the old value. */
 function writesOf(command: HistoryCommand): KeyAndValue[] {
   if (command.op === 'all') return command.operations.flatMap(writesOf);
   return command.op === 'set' || command.op === 'compare-and-set' ? [[command.key, command.value]] : [];
 }
 
-/** What an operation has found: not what it stored itself. */
+/** The values that an operation has read, except those that it wrote itself. */
 export function readsOf({ command, reply }: Pick<Operation, 'command' | 'reply'>): KeyAndValue[] {
   if (reply === null) return [];
   if (command.op === 'get' && 'value' in reply) return [[command.key, reply.value]];
@@ -25,10 +25,7 @@ export function readsOf({ command, reply }: Pick<Operation, 'command' | 'reply'>
 
 const textOf = ([key, value]: KeyAndValue) => JSON.stringify([key, value]);
 
-/**
- * What keys seem to have held from the beginning: what was read from them before anybody began to write it, unless they were found
- * absent as well.
- */
+/** Guesses initial values: those that were read before any write of them was invoked, unless the key was also read as absent. */
 export function initialValues({ operations, failures = [] }: Operations): KeyValues {
   const begun = new Map<string, number>();
   for (const { command, invoked } of [...operations, ...failures])
@@ -46,7 +43,7 @@ export function initialValues({ operations, failures = [] }: Operations): KeyVal
   return [...initial].flatMap(([key, value]) => (value === null ? [] : [[key, value]]));
 }
 
-/** The write that was reported as failed, where nothing else can have stored what was read. */
+/** The write that was reported as failed, if it is the only possible source of a value that was read. */
 export function failedWriteOf(
   { command, reply, line }: Violation,
   { operations, failures = [] }: Operations,

@@ -1,13 +1,13 @@
 import type { HistoryCommand, HistoryReply, Operation, Violation } from './format.ts';
 
-/** A key or a value: as it is if it is one plain word, else in quotation marks. */
+/** A key or a value, quoted unless it is one plain word. */
 function word(text: string): string {
   return /^[\w.:/+-]+$/.test(text) && text !== 'absent' ? text : JSON.stringify(text);
 }
 
 const valueOrAbsent = (value: string | null) => (value === null ? 'absent' : word(value));
 
-/** A command in words. */
+/** Formats a command. */
 export function showCommand(command: HistoryCommand): string {
   switch (command.op) {
     case 'all':
@@ -28,7 +28,7 @@ export function showCommand(command: HistoryCommand): string {
   }
 }
 
-/** An answer in words; null: there is none. */
+/** Formats a response; null means that there is none. */
 export function showReply(reply: HistoryReply | null): string {
   if (reply === null) return 'no answer';
   if ('done' in reply) return 'done';
@@ -37,29 +37,29 @@ export function showReply(reply: HistoryReply | null): string {
   return valueOrAbsent(reply.value);
 }
 
-/** An operation in words, and its answer if it has one before that line of the history. */
+/** Formats an operation, with its response if that comes before `line`. */
 export function showOperation({ command, returned, reply }: Operation, line: number): string {
   const isLater = returned !== null && returned >= line;
   return `${showCommand(command)} -> ${isLater ? 'not answered yet' : showReply(reply)}`;
 }
 
-/** What is stored, in words. */
+/** Formats the contents of the store. */
 export function showState(state: readonly (readonly [string, string])[]): string {
   return state.length === 0
     ? 'nothing'
     : state.map(([key, value]) => `${word(key)} = ${word(value)}`).join(', ');
 }
 
-/** A time as a history has it; nothing if it is none that can be shown briefly. */
+/** Formats a timestamp; empty unless it is a number or a string. */
 export function showTime(time: unknown): string {
   if (typeof time === 'number') return `${time} ms`;
   return typeof time === 'string' ? time : '';
 }
 
-/** A client in a sentence. */
+/** The name of a client in a sentence. */
 const who = (client: string) => (/^\d+$/.test(client) ? `client ${client}` : client);
 
-/** What is wrong with a history, in sentences. */
+/** Describes a violation, one sentence per element. */
 export function explain(violation: Violation): string[] {
   const { line, shortest, client, command, reply, fitting, all, failedWrite } = violation;
   const other = fitting.map(showReply).join(' or ');

@@ -1,7 +1,7 @@
 import { execute, type KeyValues } from '../../../../spec/log/key-value.ts';
 import type { HistoryCommand, HistoryReply } from '../format.ts';
 
-/** Adds to the end of what a key holds; an absent one holds nothing yet. */
+/** Appends to the value of a key. An absent key counts as the empty string. */
 export function append(
   state: KeyValues,
   { key, value }: Extract<HistoryCommand, { op: 'append' }>,
