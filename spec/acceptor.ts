@@ -16,7 +16,7 @@ export interface AcceptorContext {
   readonly id: ActorId;
   /** The recipients of each vote: all learners, or the distinguished ones. */
   readonly tells: readonly ActorId[];
-  /** Whether to answer what is refused. */
+  /** Whether refused requests get a nack. */
   readonly nacks: boolean;
 }
 

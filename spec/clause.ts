@@ -23,7 +23,7 @@ type FactsOf<S, M, Values extends readonly unknown[]> = {
   readonly [At in keyof Values]: Fact<S, M, Values[At]>;
 };
 
-/** A clause on the values of some facts, in their order: undefined where it holds, else a sentence. */
+/** A clause over the values of some facts: it returns undefined if it holds, else a description of the violation. */
 export function clause<S, M, Values extends readonly unknown[]>(
   facts: readonly [...FactsOf<S, M, Values>],
   check: (...values: Values) => string | undefined,
@@ -34,7 +34,7 @@ export function clause<S, M, Values extends readonly unknown[]>(
 /** Why a property or a coverage goal is not applicable, if the bounds are not enough. */
 export const needs = (enough: boolean, what: string) => (enough ? undefined : `needs ${what}`);
 
-/** The states in which something holds of the values of some facts. */
+/** A state predicate over the values of some facts. */
 export function predicate<S, M, Values extends readonly unknown[]>(
   facts: readonly [...FactsOf<S, M, Values>],
   holds: (...values: Values) => boolean,

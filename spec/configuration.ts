@@ -16,7 +16,7 @@ export const count = (what: string, least: number, most: number) =>
     .min(least, { error: `expected at least ${plural(least, what)}` })
     .max(most, { error: `expected at most ${plural(most, what)}` });
 
-/** A bounded configuration of single-decree Paxos: how many of each, and what may go wrong. */
+/** A bounded configuration of single-decree Paxos: the number of actors in each role, and the faults allowed. */
 export const PaxosConfiguration = z
   .strictObject({
     acceptors: count('acceptor', 1, 9).default(3).describe('number of acceptors'),
@@ -55,7 +55,7 @@ export const PaxosConfiguration = z
       ),
   })
   .check(({ value, issues }) => {
-    // Whether malformed quorums intersect is meaningless.
+    // Intersection cannot be checked on malformed quorums.
     if (issues.length > 0) return;
     const problem = (path: (string | number)[], input: unknown, message: string) =>
       issues.push({ code: 'custom', path, input, message });
@@ -83,7 +83,7 @@ export const PaxosConfiguration = z
   });
 export type PaxosConfiguration = z.infer<typeof PaxosConfiguration>;
 
-/** A configuration spelled out: the actors by name, and who proposes what. */
+/** A configuration in explicit form: the names of the actors, and the value of each proposer. */
 export interface Topology {
   readonly acceptors: readonly ActorId[];
   readonly proposers: readonly ActorId[];
@@ -123,7 +123,7 @@ export function topologyOf(written: z.input<typeof PaxosConfiguration>): Topolog
   };
 }
 
-/** The ballots that proposers may start, and how many each, of one number for all or of one for each. */
+/** The ballots that proposers may start, and the bound of each proposer, given one bound for all or one for each. */
 export function ballotsOf(
   proposers: readonly ActorId[],
   written: number | readonly number[],
@@ -138,7 +138,7 @@ export function ballotsOf(
   };
 }
 
-/** The recipients of what a learner has learned: where a distinguished one counts the votes, the others. */
+/** The recipients of a learner's announcement: the other learners if it is the distinguished one, else nobody. */
 export function announcesTo(
   { learners, voteRecipients }: Pick<Topology, 'learners' | 'voteRecipients'>,
   id: ActorId,

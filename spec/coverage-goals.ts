@@ -8,10 +8,7 @@ import type { PaxosEvent } from './properties.ts';
 
 export type PaxosCoverageGoal = CoverageGoal<RoleState, Message, PaxosEvent>;
 
-/**
- * What must be reachable, so that "holds" is not said of a system in which nothing happens. Each states the smallest
- * configuration in which it is possible.
- */
+/** The states that must be reachable, so that "holds" is not vacuous. Each goal states the smallest configuration that allows it. */
 export function coverageGoalsOf(topology: Topology, facts: PaxosFacts): PaxosCoverageGoal[] {
   const { proposers, learners, crashes } = topology;
   const values = new Set(Object.values(topology.values)).size;

@@ -6,7 +6,7 @@ export function isEachAlone(acceptors: readonly string[], family: readonly (read
   return acceptors.every((id) => family.some((quorum) => quorum.length === 1 && quorum[0] === id));
 }
 
-/** The reasons that there are. */
+/** Drops the entries without a reason. */
 export function reasons(idle: Readonly<Record<string, string | false>>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(idle).filter((entry): entry is [string, string] => Boolean(entry[1])),

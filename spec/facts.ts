@@ -13,7 +13,7 @@ export type RoleState = AcceptorState | ProposerState | LearnerState;
 export type RoleLocal = Local<RoleState, Message>;
 export type PaxosFact<Value = unknown> = Fact<RoleState, Message, Value>;
 
-/** A local state as far as it shows the messages that its actor has sent. */
+/** The part of a local state that records the messages sent. */
 interface Sender<M> {
   readonly sent: readonly M[];
 }
@@ -44,12 +44,12 @@ export function newlySent<M extends Typed, T extends M['type']>(
   return all.filter((message) => !had.has(JSON.stringify(message)));
 }
 
-/** An acceptor as one ballot sees it. */
+/** An acceptor's state with respect to one ballot. */
 export interface AcceptorAt {
   readonly acceptor: ActorId;
   /** Whether it has promised the ballot. */
   readonly promised: boolean;
-  /** The values for which it has voted in the ballot: one at most, if all is well. */
+  /** The values for which it has voted in the ballot: at most one in a correct run. */
   readonly votes: readonly string[];
   /** The highest-numbered proposal below the ballot that it has accepted. */
   readonly below: Proposal | null;
@@ -76,7 +76,7 @@ export function chosenIn(
   return votesOfQuorum(quorums.phase2, votes, key).sort(byBallot);
 }
 
-/** What an acceptor has promised and accepted, as a ballot sees it. */
+/** What an acceptor has promised and accepted, with respect to a ballot. */
 export function acceptorAt(
   acceptor: ActorId,
   ballot: Ballot,
@@ -91,7 +91,7 @@ export function acceptorAt(
   };
 }
 
-/** The same function, called once for each key: facts are compared by identity. */
+/** Memoizes a function by key, because facts are compared by identity. */
 export function once<K extends readonly unknown[], Made>(make: (...key: K) => Made): (...key: K) => Made {
   const made = new Map<string, Made>();
   return (...key) => {
@@ -108,8 +108,8 @@ const forEachBallot: <Value>(
 ) => (ballot: Ballot) => PaxosFact<Value> = once;
 
 /**
- * What properties speak of. All of it but what our learners have learned is read off the messages ever sent and not off
- * registers: a mutant (or somebody else's acceptor) may remember anything, but a vote once cast is a fact.
+ * The facts that properties read. Except for the values learned, they are derived from the messages sent, not from state:
+ * a mutant or an external acceptor may forget anything, but a vote once sent stays sent.
  */
 export function factsOf(topology: Topology) {
   const { acceptors, proposers, learners, quorums } = topology;
@@ -170,7 +170,7 @@ export function factsOf(topology: Topology) {
     combine: (views) => [...new Set((views as string[][]).flat())].sort(),
   };
 
-  /** The acceptors as a ballot sees them: see `AcceptorAt`. */
+  /** The state of all acceptors with respect to a ballot: see `AcceptorAt`. */
   const acceptorsAt = forEachBallot((ballot) => ({
     name: 'acceptors at a ballot',
     of: acceptors,

@@ -20,13 +20,13 @@ export type LearnerState = z.infer<typeof LearnerState>;
 export interface LearnerContext {
   readonly id: ActorId;
   readonly quorums: QuorumSystem;
-  /** The recipients of what this learner has learned: none, or, of a distinguished learner, all the others. */
+  /** The recipients of this learner's announcement: the other learners if it is the distinguished one, else nobody. */
   readonly announcesTo: readonly ActorId[];
 }
 
 export type LearnerRule = Rule<LearnerContext, LearnerState, Receive>;
 
-/** The votes received so far, with the present one; undefined if the event brings none or the value is known. */
+/** The votes received so far, including this one; undefined if the event is not a vote or the value is known. */
 export function votesWith(state: LearnerState, { message }: Receive): readonly Vote[] | undefined {
   if (message.type !== 'accepted' || state.learned !== null) return undefined;
   const vote: Vote = { acceptor: message.from, proposal: { ballot: message.ballot, value: message.value } };

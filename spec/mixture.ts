@@ -1,9 +1,6 @@
 import type { Envelope, System } from '../model-check/index.ts';
 
-/**
- * Several versions of a system in one cluster: some actors are those of another version, and stay so. All have the same actors
- * and the same properties.
- */
+/** A cluster of mixed versions: some actors permanently run another version. All versions have the same actors and properties. */
 export function mixture<S extends object, M extends Envelope, E>(
   plain: System<S, M, E>,
   versions: ReadonlyMap<string, System<S, M, E>>,

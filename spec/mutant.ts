@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { Envelope, System } from '../model-check/index.ts';
 import type { Rule } from './role.ts';
 
-/** A variant of a system with one mistake. `Bounds` is a configuration as it is written: what is left out has its default. */
+/** A variant of a system with one bug. `Bounds` is a configuration in which omitted fields have their defaults. */
 export interface MutantOf<Bounds> {
   /** In kebab-case. */
   readonly name: string;
@@ -10,24 +10,24 @@ export interface MutantOf<Bounds> {
   readonly breaks: string;
   /** One sentence: who makes this mistake, or where it is known from. */
   readonly who: string;
-  /** Where that can be read. */
+  /** A reference for that. */
   readonly source?: string;
-  /** If no requirement breaks within the bounds on which it is checked: why not, and what it costs. */
+  /** If it violates no requirement within the bounds checked: why not, and what the bug costs. */
   readonly harmless?: string;
-  /** A small configuration that shows it; of a harmless one, where it is checked. */
+  /** A small configuration that shows the bug; for a harmless mutant, the one in which it is checked. */
   readonly smallest: Bounds;
   /**
-   * Where that configuration has too many runs to explore them all: the requests that each acceptor or server receives, as
-   * `prepare 1.p1` or `request-vote 2`, in the runs explored. A message may always be lost, so that each of them is a run of the mutant.
+   * If that configuration is too large to explore: the only requests that each acceptor or server receives, such as
+   * `prepare 1.p1` or `request-vote 2`. Any message may be lost, so every restricted run is a run of the mutant.
    */
   readonly hears?: Readonly<Record<string, readonly string[]>>;
   /** Other configurations that are recorded in the gallery. */
   readonly also?: readonly Bounds[];
-  /** More of them, which take minutes and are run on demand only. */
+  /** Further configurations, which take minutes and are run on demand only. */
   readonly large?: readonly Bounds[];
 }
 
-/** The system of a mutant, which says in its reports what it is. */
+/** Marks a system as a mutant in its reports. */
 export function asMutant<S, M extends Envelope, E>(
   system: System<S, M, E>,
   { name, breaks }: Pick<MutantOf<unknown>, 'name' | 'breaks'>,
@@ -35,7 +35,10 @@ export function asMutant<S, M extends Envelope, E>(
   return { ...system, covers: [...system.covers, `mutant ${name}: ${breaks}`] };
 }
 
-/** A system restricted to the runs in which each actor receives certain requests, if these are given: each by its first words. */
+/**
+ * Restricts a system to the runs in which each actor receives only the listed requests, if any are given. A request is
+ * matched by its first words.
+ */
 export function restrictedTo<S, M extends Envelope, E>(
   system: System<S, M, E>,
   delivered: MutantOf<unknown>['hears'],
@@ -69,7 +72,7 @@ export const replacingRules =
     [name]: { ...roles[name], rules: { ...roles[name].rules, ...rules } },
   });
 
-/** All rules of a role, each changed. */
+/** Transforms every rule of a role. */
 export function mapRules<R>(rules: Readonly<Record<string, R>>, change: (rule: R, name: string) => R) {
   return Object.fromEntries(Object.entries(rules).map(([name, rule]) => [name, change(rule, name)]));
 }

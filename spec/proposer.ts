@@ -14,7 +14,7 @@ import type { Role, Rule } from './role.ts';
 export const ProposerState = z.strictObject({
   /** The highest ballot that it has started. */
   ballot: Ballot.nullable(),
-  /** Of that ballot: not in progress, collecting promises, or proposed. */
+  /** The phase of that ballot: not in progress, collecting promises, or proposed. */
   phase: z.enum(['idle', 'prepare', 'accept']),
   /** The value that it would like to have chosen; in the accept phase, the value that it proposed. Null when idle. */
   value: Value.nullable(),
@@ -58,7 +58,7 @@ const phase1a: ProposerRule = ({ id, acceptors }, state, event) => {
   };
 };
 
-/** The promises of the present ballot, with the one just received; undefined if the event brings none. */
+/** The promises of the current ballot, including this one; undefined if the event is not such a promise. */
 export function promisesWith(
   state: ProposerState,
   event: ProposerEvent,

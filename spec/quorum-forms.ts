@@ -68,7 +68,7 @@ function weightOf(weights: Readonly<Record<ActorId, number>>, members: readonly 
   return members.reduce((sum, member) => sum + (weights[member] ?? 0), 0);
 }
 
-/** The sets that weigh enough, and would not without any of their members. */
+/** The minimal sets that reach the weight. */
 function heavyEnough(weights: Weights['weights'], least: number): ActorId[][] {
   const members = Object.keys(weights);
   const all = members.flatMap((_, at) => subsets(members, at + 1));

@@ -34,7 +34,7 @@ const shown = z.union([
   z.string().transform(showValue),
 ]);
 
-/** Anything that a message or a state of Paxos holds, in few words. */
+/** Formats any value in a message or a state of Paxos. */
 export function show(value: unknown): string {
   const known = shown.safeParse(value);
   if (known.success) return known.data;

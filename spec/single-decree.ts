@@ -26,7 +26,7 @@ import { tell } from './tell.ts';
 export type PaxosSystem = System<RoleState, Message, PaxosEvent>;
 type PaxosActor = Actor<RoleState, Message, PaxosEvent>;
 
-/** The three roles; the gallery puts others in their place. */
+/** The three roles; mutants replace them. */
 export interface Roles {
   readonly acceptor: Role<AcceptorContext, AcceptorState, Receive>;
   readonly proposer: Role<ProposerContext, ProposerState, ProposerEvent>;
@@ -39,8 +39,8 @@ export interface Roles {
 export const paxosRoles: Roles = { acceptor, proposer, learner };
 
 /**
- * Single-decree Paxos (the paper's section 2) as a system to be checked: the actors of a configuration, what is claimed
- * of them, and what must be reachable.
+ * Single-decree Paxos (the paper's section 2) as a system to be checked: the actors of a configuration, their properties,
+ * and the coverage goals.
  *
  * @param named the same actors, values and ballots under other names
  * @throws ZodError if it is no such configuration
@@ -101,7 +101,7 @@ function interchangeable({ acceptors, quorums, learners, voteRecipients }: Topol
   ];
 }
 
-/** A learner keeps its votes in an order in which acceptors have a part. */
+/** Sorts a learner's votes again after renaming, since their order depends on the names of acceptors. */
 function votesInOrder(value: unknown): unknown {
   const learner = LearnerState.safeParse(value);
   return learner.success ? { ...learner.data, votes: [...learner.data.votes].sort(inOrder) } : value;

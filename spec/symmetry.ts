@@ -2,11 +2,11 @@ import type { Permutation, Symmetries } from '../model-check/index.ts';
 import { distinct, type QuorumSystem } from './quorum.ts';
 
 /**
- * Renamings that generate those which leave both families of quorums as they are, at most one for each pair of acceptors.
+ * Generators of the permutations that preserve both families of quorums, at most one for each pair of acceptors.
  * (Proposers are never interchangeable: their ballots are ordered.)
  *
- * From the last acceptor to the first, and for each acceptor after it: a renaming that turns it into that one and leaves those
- * before it. It is not needed where the ones found so far do so together.
+ * For each acceptor from the last to the first, and each acceptor after it, this looks for a permutation that maps the one
+ * to the other and fixes all earlier ones, unless the generators found so far already give one.
  */
 export function quorumSymmetries(acceptors: readonly string[], quorums: QuorumSystem): Permutation[] {
   const generators: Permutation[] = [];
@@ -21,10 +21,10 @@ export function quorumSymmetries(acceptors: readonly string[], quorums: QuorumSy
   return generators;
 }
 
-/** Completes the images of the first acceptors to those of all, in the first way that leaves the quorums as they are. */
+/** Extends the images of the first acceptors to the first permutation of all that preserves the quorums. */
 function extending(acceptors: readonly string[], { phase1, phase2 }: QuorumSystem) {
   const families = [phase1, phase2].map(distinct);
-  /** What the quorums have of some members, by the places of these. */
+  /** The quorums restricted to some members, which are identified by their indices. */
   const traces = (members: readonly string[]) =>
     families
       .map((family) =>
@@ -47,10 +47,10 @@ function extending(acceptors: readonly string[], { phase1, phase2 }: QuorumSyste
   return extended;
 }
 
-/** What some renamings turn a name into, one after the other. */
+/** The orbit of a name under some permutations. */
 function imagesOf(name: string, permutations: readonly Permutation[]): Set<string> {
   const images = new Set([name]);
-  // The set grows while it is gone through.
+  // The loop also visits the elements that it adds.
   for (const image of images) for (const permutation of permutations) images.add(permutation[image] ?? image);
   return images;
 }
@@ -63,7 +63,7 @@ export function neighbourSwaps(names: readonly string[]): Permutation[] {
     .reverse();
 }
 
-/** Symmetries that rename names wherever they occur, as a value or as a key; `inForm` puts what has an order back into it. */
+/** Symmetries that rename names wherever they occur, as values or keys; `inForm` restores the order of sorted lists. */
 export function symmetries(
   permutations: readonly Permutation[],
   inForm: (renamed: unknown) => unknown = (renamed) => renamed,
@@ -75,7 +75,7 @@ function renamed(value: unknown, permutation: Permutation): unknown {
   if (typeof value === 'string') return permutation[value] ?? value;
   if (Array.isArray(value)) {
     const items = value.map((item) => renamed(item, permutation));
-    // A list of names is a set: who a message is for.
+    // A list of names is a set of recipients, which is kept sorted.
     return items.every((item) => typeof item === 'string') ? items.sort() : items;
   }
   if (typeof value !== 'object' || value === null) return value;

@@ -1,6 +1,6 @@
 import type { Actor, Envelope, LocalStep, Symmetries, System } from '../model-check/index.ts';
 
-/** A state, marked if it is the newer version that runs. */
+/** A state, marked if the newer version runs. */
 type Versioned<S> = S & { readonly upgraded?: true };
 
 /** A process restarts as the other version. */
@@ -31,7 +31,7 @@ export function upgrading<S extends object, M extends Envelope, E extends { read
   };
 }
 
-/** Renames what a version makes, and leaves the mark alone. */
+/** Renames the states of a version, keeping the mark. */
 function renaming(rename: Symmetries['rename']): Symmetries['rename'] {
   return (value, permutation) => {
     if (typeof value !== 'object' || value === null || !('upgraded' in value))

@@ -27,7 +27,7 @@ export const AbstractConfiguration = z
   });
 export type AbstractConfiguration = z.infer<typeof AbstractConfiguration>;
 
-/** The configuration spelled out. */
+/** The actors, values and quorums of a configuration. */
 export function boundsOf({ acceptors, values, ballots, quorums }: AbstractConfiguration) {
   const members = names('a', acceptors);
   return {
@@ -61,7 +61,7 @@ export function chosenFact<S, M>(
   };
 }
 
-/** What is wrong, if more than one value is chosen. */
+/** Describes the violation if more than one value is chosen. */
 function disagreement(chosen: readonly Vote[]): string | undefined {
   const other = chosen.find(({ value }) => value !== chosen[0]?.value);
   const show = (vote: Vote | undefined) => `${vote?.value} in ballot ${vote?.ballot}`;

@@ -42,7 +42,7 @@ const nack: LogAcceptorRule = ({ id, nacks }, state, { message }) => {
   return { state, send: [{ ...refusal, promised: state.promised }] };
 };
 
-/** What an acceptor remembers to have accepted, after it has accepted one more proposal. */
+/** The accepted proposals of an acceptor, after it accepts one more. */
 export function acceptedWith(
   { accepted }: LogAcceptorState,
   proposal: SlotProposal,

@@ -1,21 +1,21 @@
 /**
- * Missing slots come from any other replica: votes may be lost, and a replica may have been away. What others know to
- * be chosen is chosen; they send it as usual, by decisions and snapshots.
+ * Catch-up: a replica fetches missing slots from any other, since votes may be lost and it may have been down. The others
+ * reply with ordinary decisions and snapshots.
  */
 import type { LogMessage } from './message.ts';
 import { snapshotOf } from './snapshots.ts';
 import type { ReplicaRule } from './states.ts';
 
-/** How many decisions there are in one answer: who lacks more asks again. */
+/** The maximum number of decisions in one reply. A replica that needs more asks again. */
 export const MOST = 64;
 
-/** It asks the others for what is chosen after what it has applied. */
+/** A replica asks the others for the decisions after its last applied slot. */
 export const ask: ReplicaRule = ({ id, peers }, state, event) =>
   event.type === 'catch-up'
     ? { state, send: [{ type: 'ask', from: id, to: peers, after: state.applied }] }
     : undefined;
 
-/** It sends another what it knows to be chosen after a slot; for forgotten slots, the resulting state. */
+/** A replica sends its decisions after a slot, or a snapshot if it has truncated them. */
 export const supply: ReplicaRule = ({ id }, state, event) => {
   if (event.type !== 'receive' || event.message.type !== 'ask') return undefined;
   const { from, after } = event.message;

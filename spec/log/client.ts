@@ -3,7 +3,7 @@ import { LogMessage } from './message.ts';
 import { encodeCommand } from './state-machine.ts';
 import { type ClientContext, ClientEvent, type ClientRule, ClientState } from './states.ts';
 
-/** It asks. (To ask again for a command is to send the same message again.) */
+/** A client sends a request. (A retry of a command is the same message again.) */
 const invoke: ClientRule = ({ id, leaders }, state, event) => {
   if (event.type !== 'invoke' || state.pending !== null) return undefined;
   const { kind, operation } = event;
@@ -15,14 +15,14 @@ const invoke: ClientRule = ({ id, leaders }, state, event) => {
   return { state: { number, pending: { kind, operation } }, send: [message] };
 };
 
-/** The first answer to what it waits for. Those that come later, from other replicas, are ignored. */
+/** The first reply to the pending request. Later ones, from other replicas, are ignored. */
 const returns: ClientRule = (_context, state, event) => {
   if (event.type !== 'receive' || event.message.type !== 'reply') return undefined;
   if (state.pending === null || event.message.number !== state.number) return undefined;
   return { state: { ...state, pending: null }, send: [] };
 };
 
-/** A client: it may believe whichever replica answers first. */
+/** The client: it may trust whichever replica replies first. */
 export const client: Role<ClientContext, ClientState, ClientEvent, LogMessage> = {
   name: 'client',
   state: ClientState,

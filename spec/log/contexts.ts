@@ -1,11 +1,11 @@
-/** What each actor of a configuration knows of itself and of the others: who sends what to whom. */
+/** The context of each actor of a configuration: its name, its peers, and the recipients of its messages. */
 import type { ActorId } from '../ballot.ts';
 import type { LogTopology } from './configuration.ts';
 import type { ClientContext, LeaderContext, LogAcceptorContext, ReplicaContext } from './states.ts';
 
 const others = (all: readonly ActorId[], id: ActorId) => all.filter((other) => other !== id);
 
-/** After how many slots a change of the acceptors is in force, if there is one. */
+/** The number of slots after which a reconfiguration takes effect, if there is one. */
 export function changesAfter({
   changed,
   window,
@@ -13,7 +13,7 @@ export function changesAfter({
   return changed && window;
 }
 
-/** Whom a replica informs of what it has learned. Of several that count votes, p1 is informed by r1, p2 by r2, and so on. */
+/** The recipients of a replica's decisions. If several replicas count votes, r1 informs p1, r2 informs p2, and so on. */
 export function announcesTo(
   { voteRecipients, decisionRecipients }: Pick<LogTopology, 'voteRecipients' | 'decisionRecipients'>,
   id: ActorId,

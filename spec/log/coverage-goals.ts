@@ -10,7 +10,7 @@ import { READ } from './journal.ts';
 import { reconfigurationGoals } from './reconfiguration-properties.ts';
 import { decodeCommand } from './state-machine.ts';
 
-/** What must be reachable, so that "holds" is not said of a log in which nothing happens. */
+/** The states that must be reachable, so that "holds" is not vacuous. */
 export function logCoverageGoalsOf(topology: LogTopology, facts: LogFacts): LogCoverageGoal[] {
   return [
     ...leaders(topology, facts),
@@ -23,7 +23,7 @@ export function logCoverageGoalsOf(topology: LogTopology, facts: LogFacts): LogC
   ];
 }
 
-/** Coverage goals of a change of leaders. Slots 1 and 2 stand for any two that follow one another. */
+/** Coverage goals of a leader change. Slots 1 and 2 stand for any two consecutive slots. */
 function leaders(topology: LogTopology, facts: LogFacts): LogCoverageGoal[] {
   const pipeline = topology.slots.length >= 2 && topology.window >= 2;
   const ballots = topology.ballots.length;

@@ -81,13 +81,13 @@ export function logCoverage(configuration: MultiPaxosConfiguration, topology: Lo
   ];
 }
 
-/** Who the acceptors are, in which slots. */
+/** Describes the acceptors of each range of slots. */
 function membersCovered({ first, changed, window }: LogTopology): string {
   if (!changed) return 'one set of acceptors';
   return `acceptors ${first.join(', ')}, and ${plural(window, 'slot')} after that is chosen ${changed.join(', ')}`;
 }
 
-/** Who asks leaders for what. */
+/** Describes the requests to leaders. */
 function requestsCovered({ requests }: MultiPaxosConfiguration, topology: LogTopology): string {
   const { clients, commands, leaders, slots } = topology;
   const turns = (id: string) => `${id} for ${slots.map((slot) => topology.asked(id, slot)[0]).join(', ')}`;

@@ -9,20 +9,20 @@ import { acceptRequests, prepareRequest } from './requests.ts';
 import type { LeaderContext, LeaderRule, LeaderState } from './states.ts';
 
 /**
- * For how long a server waits before it takes a time-out, in units of the shortest wait: for a heartbeat, or, if it tries to lead, for
- * promises. Each failed attempt doubles it. Whoever runs the server draws a time between this and twice this, so that
- * two do not try at the same time forever, and starts its timer again whenever one of the rules 1a, follow and 2a has been taken.
+ * The election time-out, in units of the shortest one: how long a server waits for a heartbeat or, as a candidate, for
+ * promises. Each failed attempt doubles it. The runtime draws a random time between this and twice this, so that two
+ * candidates do not collide forever, and restarts the timer whenever one of the rules 1a, follow and 2a fires.
  */
 export function patience({ attempts }: LeaderState): number {
   return 2 ** attempts;
 }
 
-/** The number of failed attempts, with one more. */
+/** The number of failed attempts after another one. */
 export function triedAgain({ election }: LeaderContext, { attempts }: LeaderState): number {
   return Math.min(attempts + 1, election?.backOff ?? 0);
 }
 
-/** What is left of a server that leads, or tries to, when it does so no more. */
+/** The state of a leader or candidate after it steps down. */
 export function stoodDown(state: LeaderState): LeaderState {
   return {
     ...state,
@@ -36,12 +36,12 @@ export function stoodDown(state: LeaderState): LeaderState {
   };
 }
 
-/** Whether it is led by the leader of a ballot: not if it has begun a higher one, or has had a heartbeat of one. */
+/** Whether it follows the leader of a ballot: not if it has begun a higher ballot, or has had a heartbeat from one. */
 export function isLedBy(state: LeaderState, ballot: Ballot): boolean {
   return compareBallots(ballot, state.ballot) > 0 && compareBallots(ballot, state.following) >= 0;
 }
 
-/** A leader says that it leads. */
+/** A leader sends a heartbeat. */
 export const heartbeat: LeaderRule = ({ id, election }, state, event) => {
   if (event.type !== 'beat' || !election || state.phase !== 'lead' || state.ballot === null) return undefined;
   return { state, send: [{ type: 'heartbeat', from: id, to: election.peers, ballot: state.ballot }] };

@@ -1,50 +1,50 @@
 /**
- * Linearizability (Herlihy and Wing, 1990), decided exactly while a history grows: every operation takes effect at one
- * moment between its invocation and its answer, and the answers are those of the machine, in the order of these moments.
+ * Linearizability (Herlihy and Wing, 1990), decided exactly and incrementally: every operation takes effect at one moment
+ * between its invocation and its response, and the responses are those of the machine, in the order of these moments.
  *
- * What is kept of a history is all that matters for its future: every way in which the operations invoked so far may have taken
- * effect that agrees with the answers given so far. An invocation adds ways, an answer leaves those that have foreseen it;
- * a history is linearizable if and only if some way is left.
+ * A history is summarized by its possible linearizations, here called ways: every way in which the operations invoked so
+ * far may have taken effect that agrees with the responses so far. An invocation adds ways, and a response keeps only
+ * those that predict it. A history is linearizable if and only if some way remains.
  */
 import type { ActorId } from '../ballot.ts';
 import type { StateMachine } from './state-machine.ts';
 import type { ClientState } from './states.ts';
 
-/** What a client asks for. */
+/** A client's request. */
 export type Asked = NonNullable<ClientState['pending']>;
 
-/** An operation that is invoked and not answered; `reply` is null where it has not taken effect, else the answer that it will get. */
+/** An operation without a response yet; `reply` is null until it takes effect, then the response that it will get. */
 interface Pending {
   readonly client: ActorId;
   readonly asked: Asked;
   readonly reply: string | null;
 }
 
-/** A way in which the operations may have taken effect: the machine's state since, and what is pending, by client. */
+/** A possible linearization: the resulting state of the machine, and the pending operation of each client. */
 interface Way {
   readonly machine: StateMachine['initial'];
   readonly pending: readonly Pending[];
 }
 
-/** What is kept of a history. Once `wrong` is set, it is not linearizable, whatever follows. */
+/** The summary of a history. Once `wrong` is set, no extension is linearizable. */
 export interface History {
   /** In a fixed order, each once. */
   readonly ways: readonly Way[];
   readonly wrong: string | null;
 }
 
-/** The history in which nothing has happened. */
+/** The empty history. */
 export function emptyHistory({ initial }: StateMachine): History {
   return { ways: [{ machine: initial, pending: [] }], wrong: null };
 }
 
-/** A client, which waits for nothing, asks. */
+/** Records an invocation by an idle client. */
 export function invoked(machine: StateMachine, history: History, client: ActorId, asked: Asked): History {
   const ways = history.ways.map((way) => withPending(way, { client, asked, reply: null }));
   return { ...history, ways: inOrder(ways.flatMap((way) => reachable(machine, way))) };
 }
 
-/** A client, which waits for it, is answered. */
+/** Records the response to a client's pending operation. */
 export function returned(history: History, client: ActorId, reply: string): History {
   const foreseen = history.ways.filter(({ pending }) =>
     pending.some((each) => each.client === client && each.reply === reply),
@@ -59,7 +59,7 @@ export function returned(history: History, client: ActorId, reply: string): Hist
   return { ways, wrong };
 }
 
-/** This way, and all to which it leads when some of what is pending takes effect, in some order. */
+/** This way, and all that result when some pending operations take effect, in any order. */
 function reachable(machine: StateMachine, way: Way): Way[] {
   const next = way.pending
     .filter(({ reply }) => reply === null)
@@ -84,7 +84,7 @@ function withPending(way: Way, one: Pending): Way {
   return { machine: way.machine, pending: pending.sort((a, b) => (a.client < b.client ? -1 : 1)) };
 }
 
-/** Equal ways have one text, whatever the order of their keys. */
+/** A canonical string: equal ways get the same one, whatever the order of their keys. */
 const textOf = (way: Way) =>
   JSON.stringify(way, (_key, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -57,7 +57,7 @@ export const LogDecision = z.strictObject({
   value: Value,
 });
 
-/** A replica answers a client: what its command, or its read, number `number` has led to. */
+/** A replica replies to a client: the result of its command or read with this number. */
 export const LogReply = z.strictObject({
   type: z.literal('reply'),
   ...envelope,
@@ -68,7 +68,7 @@ export const LogReply = z.strictObject({
 /** A client asks all leaders for a command, since it does not know who leads. If no answer comes it asks again, so a command may be chosen twice. */
 export const LogRequest = z.strictObject({ type: z.literal('request'), ...envelope, value: Value });
 
-/** A client asks for the answer to a query, which changes nothing. One who gets none asks again, under a new number. */
+/** A client sends a read-only query. If no reply comes, it retries with a new number. */
 export const LogRead = z.strictObject({
   type: z.literal('read'),
   ...envelope,
@@ -76,7 +76,7 @@ export const LogRead = z.strictObject({
   query: z.string(),
 });
 
-/** Which of the slots forgotten have changed the acceptors, and how; absent if none has. */
+/** The reconfigurations in the truncated slots; absent if there are none. */
 const changes = { changes: z.array(Change).readonly().optional() };
 
 /** A replica has forgotten the slots up to `last`, which it has applied: acceptors may forget them as well, and leaders need not propose there. */
@@ -87,7 +87,7 @@ export const LogTruncated = z.strictObject({
   ...changes,
 });
 
-/** What applying the slots up to `last` has led to, for a replica that has not applied as much. */
+/** The state after applying the slots up to `last`, for a replica that is behind. */
 export const LogSnapshot = z.strictObject({
   type: z.literal('snapshot'),
   ...envelope,
@@ -97,16 +97,16 @@ export const LogSnapshot = z.strictObject({
   ...changes,
 });
 
-/** A leader says that it leads, so that nobody else begins a ballot. */
+/** A leader's heartbeat, which keeps the others from beginning a ballot. */
 export const LogHeartbeat = z.strictObject({ type: z.literal('heartbeat'), ...envelope, ballot: Ballot });
 
 /** A replica asks others for what is chosen after slot `after`, up to which it has applied the log. */
 export const LogAsk = z.strictObject({ type: z.literal('ask'), ...envelope, after: z.int().min(0) });
 
-/** Of which read a message is: the nonce of the round in which a leader confirms that it still leads. */
+/** Identifies a read. It is the nonce of the round in which a leader confirms that it still leads. */
 const read = { client: ActorId, number: z.int().min(1) };
 
-/** A leader that was asked for a read asks whether it has been deposed. */
+/** A leader with a pending read asks the acceptors whether it has been deposed. */
 export const LogConfirm = z.strictObject({
   type: z.literal('confirm'),
   ...envelope,
@@ -114,7 +114,7 @@ export const LogConfirm = z.strictObject({
   ...read,
 });
 
-/** An acceptor has, when it is asked, promised no ballot higher than that leader's. */
+/** An acceptor confirms that it has promised no ballot higher than that leader's. */
 export const LogConfirmed = z.strictObject({
   type: z.literal('confirmed'),
   ...envelope,

@@ -50,7 +50,7 @@ import { tellLog } from './tell.ts';
 export type MultiPaxosSystem = System<LogRoleState, LogMessage, LogEvent>;
 type LogActor = Actor<LogRoleState, LogMessage, LogEvent>;
 
-/** The roles; mutants put others in their place. */
+/** The roles; mutants replace them. */
 export interface LogRoles {
   readonly acceptor: Role<LogAcceptorContext, LogAcceptorState, LogReceive, LogMessage>;
   readonly leader: Role<LeaderContext, LeaderState, LeaderEvent, LogMessage>;
@@ -145,15 +145,15 @@ function mayTryAgain({ bounds }: LogTopology, id: ActorId, state: LeaderState): 
   return nextLeaderRound(state) <= (bounds[id] as number);
 }
 
-/** What a leader does from time to time, when there are heartbeats. */
+/** The periodic events of a leader, if there are heartbeats. */
 function ticks({ phase }: LeaderState): LogEvent[] {
   const beat: LogEvent[] = phase === 'lead' ? [{ type: 'beat' }] : [];
   return phase === 'idle' ? [] : [...beat, { type: 'resend' }];
 }
 
 /**
- * The time-out of a server where messages arrive in time: none that leads and can propose takes it, nor any that would
- * obey one that leads. So, of an election that needs somebody to time out, this says whether somebody may.
+ * The time-out of a server under timely delivery: a leader that can propose does not time out, nor does a server that
+ * would follow a current leader. So it shows whether some server may time out whenever an election needs one to.
  */
 function timelyTimeOut(topology: LogTopology, id: ActorId): JointStep<LogRoleState, LogMessage, LogEvent> {
   return {
@@ -184,7 +184,7 @@ function replicaActor(roles: LogRoles, topology: LogTopology, id: ActorId): LogA
   };
 }
 
-/** A client asks for what its script says. It does not crash: one that has forgotten what it asked for is another client. */
+/** A client sends the requests of its script. It does not crash: a client that has forgotten its request counts as another client. */
 function clientActor(roles: LogRoles, topology: LogTopology, { id, asks }: ClientScript): LogActor {
   const { restart: _never, ...asking } = actorOf(roles.client, clientContext(topology, id));
   const next = ({ number, pending }: ClientState): LogEvent[] => {
@@ -194,7 +194,7 @@ function clientActor(roles: LogRoles, topology: LogTopology, { id, asks }: Clien
   return { ...asking, internal: (state) => next(state as ClientState) };
 }
 
-/** A replica keeps its votes in an order in which acceptors have a part. Most of what is renamed is no replica's state. */
+/** Sorts a replica's votes again after renaming, since their order depends on the names of acceptors. Other values are unchanged. */
 export function votesInOrder(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || !('votes' in value)) return value;
   const replica = ReplicaState.safeParse(value);

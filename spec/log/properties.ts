@@ -13,7 +13,7 @@ import { readProperties } from './read-properties.ts';
 import { reconfigurationProperties } from './reconfiguration-properties.ts';
 import { needsReplicas, replicaProperties } from './replica-properties.ts';
 
-/** What is claimed of Multi-Paxos: consensus in each slot, what replicas make of it, and the lemmas of section 2.2 in each slot. */
+/** The properties of Multi-Paxos: consensus in each slot, the properties of replicas, and the lemmas of section 2.2 in each slot. */
 export function logPropertiesOf(topology: LogTopology, facts: LogFacts): LogProperty[] {
   return [
     ...consensusInEachSlot(topology, facts),

@@ -13,9 +13,9 @@ import { type Decided, Slot, withEntry } from './entry.ts';
 export const Change = z.strictObject({
   slot: Slot,
   acceptors: z.array(ActorId).min(1).readonly(),
-  /** The slot of the change in whose place it comes; absent if that is none: in the place of the acceptors of the beginning. */
+  /** The slot of the change that this one follows; absent if it replaces the initial acceptors. */
   after: Slot.optional(),
-  /** For whoever runs the roles; the roles do not read it. */
+  /** Data for the runtime; the roles do not read it. */
   about: z.string().min(1).optional(),
 });
 export type Change = z.infer<typeof Change>;
@@ -29,7 +29,7 @@ export function encodeChange(
   return `acceptors=${list}${after ? ` after ${after}` : ''}${about ? `: ${about}` : ''}`;
 }
 
-/** The changes of acceptors among what is chosen, by slot. */
+/** The changes among some decided entries, by slot. */
 export function changesIn(entries: readonly Decided[]): Change[] {
   // There are many entries and few changes, and the prefix is tested far faster than the expression.
   const candidates = entries.filter(({ value }) => value.startsWith('acceptors='));
@@ -47,10 +47,7 @@ export function changesIn(entries: readonly Decided[]): Change[] {
   });
 }
 
-/**
- * The same of all that a replica knows to be decided. It is needed for each vote, and so cached by the list, which
- * never changes.
- */
+/** `changesIn` for all of a replica's decisions. It is needed for each vote, so it is cached by the list, which is immutable. */
 export function changesOf(decided: readonly Decided[]): readonly Change[] {
   const known = changesKnown.get(decided) ?? changesIn(decided);
   changesKnown.set(decided, known);
@@ -66,10 +63,7 @@ export function withDecided(decided: readonly Decided[], entry: Decided): readon
   return after;
 }
 
-/**
- * Of the changes that are chosen, those that count: each comes in the place of the one that has counted before it. One who asks for a change of what
- * was changed meanwhile, or asks twice, changes nothing.
- */
+/** The chosen changes that take effect: each must name the previous effective one. A stale or repeated request changes nothing. */
 export function succession(changes: readonly Change[]): Change[] {
   let last = 0;
   return changes.filter(({ slot, after = 0 }) => {
@@ -79,7 +73,7 @@ export function succession(changes: readonly Change[]): Change[] {
   });
 }
 
-/** What a role knows of the acceptors: those of the first slots, and after how many slots a change is in force. */
+/** The initial acceptors, and the number of slots after which a change takes effect. */
 export interface Membership {
   readonly acceptors: readonly ActorId[];
   readonly quorums: QuorumSystem;
@@ -87,12 +81,15 @@ export interface Membership {
   readonly changesAfter?: number | undefined;
 }
 
-/** The acceptors of some slots: those of the beginning, or (`since`) what a change chosen in that slot says. Of changed ones quorums are majorities. */
+/**
+ * The acceptors of a range of slots: the initial ones, or those of the change chosen in slot `since`. After a change,
+ * quorums are majorities.
+ */
 export interface Members extends Pick<Membership, 'acceptors' | 'quorums'> {
   readonly since: number;
 }
 
-/** By slot, the changes that are known, with more of them. */
+/** Merges changes into a list sorted by slot. */
 export function withChanges(known: readonly Change[], more: readonly Change[]): Change[] {
   const others = more.filter(({ slot }) => !known.some((each) => each.slot === slot));
   return [...known, ...others].sort((a, b) => a.slot - b.slot);
@@ -103,7 +100,7 @@ export function membersAt(context: Membership, changes: readonly Change[], slot:
   return membersFrom(context, changes, slot, slot)[0] as Members;
 }
 
-/** The different acceptors of the slots from the first to the last, in their order; as far as changes are known. */
+/** The successive sets of acceptors from the first slot to the last, according to the known changes. */
 export function membersFrom(
   { acceptors, quorums, changesAfter }: Membership,
   changes: readonly Change[],
@@ -124,12 +121,12 @@ export function membersFrom(
   return all.slice(before);
 }
 
-/** All of them, each once. */
+/** The union of these sets of acceptors. */
 export function acceptorsOf(members: readonly Members[]): ActorId[] {
   return [...new Set(members.flatMap(({ acceptors }) => acceptors))].sort();
 }
 
-/** The last slot of which a leader knows that its acceptors have been asked in its ballot: those of later ones are asked in another. */
+/** The last slot whose acceptors a leader is known to have asked in its ballot. Later slots need another ballot. */
 export function lastCovered(
   { changesAfter = 0 }: Pick<Membership, 'changesAfter'>,
   { changes, covered }: { readonly changes: readonly Change[]; readonly covered: number },

@@ -10,9 +10,7 @@ import { install, replies, truncate } from './snapshots.ts';
 import { decide, isDecided, type StateMachine } from './state-machine.ts';
 import { type ReplicaContext, ReplicaEvent, type ReplicaRule, ReplicaState, type Vote } from './states.ts';
 
-/**
- * The votes received so far, with the present one; undefined if the event brings none or the slot's value is known.
- */
+/** The votes received so far, including this one; undefined if the event is not a vote or the slot's value is known. */
 export function logVotesWith(state: ReplicaState, event: ReplicaEvent): readonly Vote[] | undefined {
   if (event.type !== 'receive' || event.message.type !== 'accepted') return undefined;
   const { from, slot, ballot, value } = event.message;
@@ -24,7 +22,7 @@ export function logVotesWith(state: ReplicaState, event: ReplicaEvent): readonly
   return [...others, vote].sort(logVotesInOrder);
 }
 
-/** The replica finds out what is chosen in a slot: it forgets the votes and applies what it can; answers are for clients. */
+/** The replica learns the value of a slot: it drops the votes, applies what it can, and replies to clients. */
 function finds(
   machine: StateMachine,
   context: ReplicaContext,
@@ -37,7 +35,7 @@ function finds(
   return { state: { votes: undecided, ...after }, send: replies(context, answers) };
 }
 
-/** The quorums that count in a slot; undefined as long as it is not known who its acceptors are. */
+/** The quorums of a slot; undefined while its acceptors are unknown. */
 export function quorumsAt(
   { quorums, changesAfter }: ReplicaContext,
   { applied, decided }: ReplicaState,
@@ -55,7 +53,7 @@ function isVotedFor(context: ReplicaContext, state: ReplicaState, proposal: Slot
   return quorums !== undefined && includesQuorum(quorums.phase2, voters);
 }
 
-/** What follows from what it has found out: of slots whose acceptors were not known before, the votes are counted now. */
+/** After a decision, counts the votes of the slots whose acceptors have just become known. */
 function settled(
   machine: StateMachine,
   context: ReplicaContext,
@@ -93,7 +91,7 @@ const count: ReplicaRule = (_context, state, event) => {
   return votes && { state: { ...state, votes }, send: [] };
 };
 
-/** Another replica has learned what is chosen in a slot, and says so. */
+/** Another replica announces the decision of a slot. */
 const learnFromDecision =
   (machine: StateMachine): ReplicaRule =>
   (context, state, event) => {

@@ -30,7 +30,7 @@ import { logPropertiesOf } from './properties.ts';
 import { showLog } from './show.ts';
 import { tellLog } from './tell.ts';
 
-/** A bounded log over something that decides: how many of each, and what may go wrong. */
+/** A bounded log over any decider: the number of actors in each role, and the faults allowed. */
 export const ReplicatedLogConfiguration = z.strictObject({
   decider: z
     .enum(['single-server', 'single-decree', 'multi-paxos'], {
@@ -62,7 +62,7 @@ export function asMultiPaxos(configuration: ReplicatedLogConfiguration): MultiPa
   return MultiPaxosConfiguration.parse({ acceptors, leaders, replicas, slots, commands, ballots, crashes });
 }
 
-/** What decides, as a configuration names it. */
+/** The decider that a configuration names. */
 export function deciderOf(configuration: ReplicatedLogConfiguration): Decider {
   const bounds = asMultiPaxos(configuration);
   const topology = logTopologyOf(bounds);
@@ -76,7 +76,7 @@ export function deciderOf(configuration: ReplicatedLogConfiguration): Decider {
   }
 }
 
-/** The rules of all that may decide, and of replicas. */
+/** The rules of all deciders, and of replicas. */
 const RULES: readonly string[] = [
   ...new Set([
     ...[server, ...Object.values(paxosRoles), ...Object.values(logRoles)].flatMap((role) =>
@@ -86,7 +86,7 @@ const RULES: readonly string[] = [
   ]),
 ];
 
-/** A log that is replicated over whatever decides what is in its slots, as a system to be checked. The claims are the same over all. */
+/** A replicated log over any decider, as a system to be checked. The properties are the same for all deciders. */
 export function replicatedLog(
   given: z.input<typeof ReplicatedLogConfiguration>,
   decider: Decider = deciderOf(ReplicatedLogConfiguration.parse(given)),
@@ -114,10 +114,10 @@ export function replicatedLog(
   };
 }
 
-/** The claims of Multi-Paxos that are about what replicas make of the log, and not about how it is decided. */
+/** The properties of Multi-Paxos that concern only replicas, not how slots are decided. */
 const OF_REPLICAS: readonly string[] = ['prefix', 'no-gap', 'in-order', 'at-most-once', 'same-replies'];
 
-/** Consensus in each slot, what replicas make of it, and that nothing that can happen puts an end to it. */
+/** Consensus in each slot, the properties of replicas, and that progress always remains possible. */
 function claims(topology: LogTopology, { decided, exhausted }: Decider): LogClaim[] {
   const { commands, slots, replicas } = topology;
   const facts = logFactsOf(topology);

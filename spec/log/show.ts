@@ -55,7 +55,7 @@ const shown = z.union([
   Reported.transform(showReport),
 ]);
 
-/** Anything that a message or a state of Multi-Paxos holds, in few words. */
+/** Formats any value in a message or a state of Multi-Paxos. */
 export function showLog(value: unknown): string {
   const known = shown.safeParse(value);
   if (known.success) return known.data;

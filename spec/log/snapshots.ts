@@ -1,8 +1,7 @@
 /**
- * The log is shortened from its beginning. A replica that has applied a slot may forget what was chosen there: the
- * user's state and the sessions have it all, and bring a replica that is behind up to date. Then acceptors may forget
- * what they accepted there, if they do not forget that they have: after the answer "nothing accepted" a new leader
- * would propose something else.
+ * Log compaction. A replica may truncate the slots that it has applied: the user's state and the sessions reflect them,
+ * and serve as a snapshot for a replica that is behind. Acceptors may then truncate these slots too, but must remember
+ * that they have: after the answer "nothing accepted" a new leader would propose something else.
  */
 import type { ActorId } from '../ballot.ts';
 import type { LogMessage } from './message.ts';
@@ -11,8 +10,9 @@ import { type Answer, applyReady, type StateMachine } from './state-machine.ts';
 import type { LogAcceptorRule, ReplicaContext, ReplicaRule, ReplicaState } from './states.ts';
 
 /**
- * A replica forgets the slots that it has applied, but for changes of the acceptors, and sends a snapshot. When is up to the server: to survive
- * the loss of replicas, it waits until enough of them have applied as much. (To send the snapshot again is to truncate again.)
+ * A replica truncates its applied slots, except changes of the acceptors, and sends a snapshot. The runtime decides when:
+ * to survive the loss of replicas, it waits until enough of them have applied as much. (Truncating again resends the
+ * snapshot.)
  */
 export const truncate: ReplicaRule = ({ id, peers, acceptors, announcesTo }, state, event) => {
   if (event.type !== 'truncate' || state.applied === 0) return undefined;
@@ -28,7 +28,7 @@ export const truncate: ReplicaRule = ({ id, peers, acceptors, announcesTo }, sta
   };
 };
 
-/** What the slots that a replica has applied have led to. */
+/** A snapshot of the slots that a replica has applied. */
 export function snapshotOf(id: ActorId, to: readonly ActorId[], state: ReplicaState): LogMessage {
   const { applied: last, machine, sessions } = state;
   return { type: 'snapshot', from: id, to, last, machine, sessions, ...changesUpTo(state) };
@@ -42,7 +42,7 @@ export function changesUpTo({ applied, decided }: Pick<ReplicaState, 'applied' |
   return changes.length === 0 ? {} : { changes };
 }
 
-/** A replica that has applied less takes over what the slots up to the snapshot's have led to, and continues from there. */
+/** A replica that is behind installs a snapshot, and continues from there. */
 export const install =
   (machine: StateMachine): ReplicaRule =>
   (context, state, event) => {

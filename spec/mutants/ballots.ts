@@ -28,7 +28,7 @@ function shared(roles: Roles, { ballots }: Topology): Roles {
   return withProposer(roles, { '1a': phase1a });
 }
 
-/** Phase 1b as it should be, with the promise sent to these. */
+/** The correct phase 1b, with other recipients for the promise. */
 function promising(roles: Roles, to: (from: string) => readonly string[]): Roles {
   const phase1b: AcceptorRule = (context, state, event) => {
     const readdressed = rewriting(roles.acceptor.rules['1b'], (promise) => ({
@@ -40,7 +40,7 @@ function promising(roles: Roles, to: (from: string) => readonly string[]): Roles
   return withAcceptor(roles, { '1b': phase1b });
 }
 
-/** Ballots are not what they should be, or not compared as they should be. */
+/** Bugs in choosing and comparing ballots. */
 export const ballots: readonly Mutant[] = [
   {
     name: 'shared-ballots',

@@ -11,7 +11,7 @@ const whicheverBallot: typeof promisesWith = (state, event) => {
   return { ...state.promises, [event.message.from]: event.message.accepted };
 };
 
-/** Each promise received counts as one more, whoever it is from. */
+/** Every promise received is counted, even from the same acceptor. */
 const eachMessage: typeof promisesWith = (state, event) => {
   if (!promisesWith(state, event) || event.type !== 'receive' || event.message.type !== 'promise')
     return undefined;
@@ -28,7 +28,7 @@ const split = (acceptors: readonly ActorId[]): QuorumSystem => {
   return { phase1: [acceptors.slice(0, middle)], phase2: [rest.length > 0 ? rest : acceptors.slice()] };
 };
 
-/** What is counted as a quorum is none. */
+/** Bugs in counting a quorum. */
 export const counting: readonly Mutant[] = [
   {
     name: 'old-promises-counted',

@@ -16,7 +16,7 @@ import { valueRule } from './value-rule.ts';
 export type { Bounds, Mutant } from './mutant.ts';
 export { compareSizes, lessOne, type Size, sizeOf, smallerThan, total } from './order.ts';
 
-/** The rooms of the gallery, by what is broken. */
+/** The sections of the gallery, by the kind of bug. */
 export const rooms: readonly { readonly title: string; readonly mutants: readonly Mutant[] }[] = [
   { title: 'Section 2.2 to the letter', mutants: section22 },
   { title: 'What must survive a restart', mutants: memory },
@@ -27,7 +27,7 @@ export const rooms: readonly { readonly title: string; readonly mutants: readonl
   { title: 'What takes longer than it need', mutants: progress },
 ];
 
-/** The gallery: Paxos with one rule broken, in as many ways as people break it. */
+/** The gallery: Paxos with one rule broken, for each known bug. */
 export const mutants: readonly Mutant[] = rooms.flatMap((room) => room.mutants);
 
 /** The mutant of that name. */
@@ -35,7 +35,7 @@ export function findMutant(name: string): Mutant | undefined {
   return mutants.find((mutant) => mutant.name === name);
 }
 
-/** A configuration with the mutant's quorums, if those are what is wrong with it. */
+/** A configuration with the mutant's quorums, if it has its own. */
 export function boundsOf(configuration: PaxosConfiguration, mutant: Mutant): PaxosConfiguration {
   const quorums = mutant.quorums?.(names('a', configuration.acceptors));
   return quorums ? { ...configuration, quorums, allowDisjointQuorums: true } : configuration;
@@ -53,9 +53,9 @@ export function mutated(configuration: Bounds, mutant: Mutant): PaxosSystem {
 }
 
 /**
- * The mutant in its smallest configuration, ready to be checked. If that has too many runs, only those in which each
- * request goes to certain acceptors: what breaks there breaks in the mutant, in a run of that length, though perhaps
- * not in the shortest.
+ * The mutant in its smallest configuration, ready to be checked. If that is too large, it is restricted to the runs in
+ * which each request goes to certain acceptors. A counterexample there is one of the mutant, though perhaps not a
+ * shortest.
  */
 export function demonstration(mutant: Mutant): PaxosSystem {
   return demonstrating(mutated(PaxosConfiguration.parse(mutant.smallest), mutant), mutant);

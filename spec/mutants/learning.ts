@@ -39,7 +39,7 @@ function learnersAgree(topology: Topology): PaxosProperty {
   };
 }
 
-/** A value is taken for chosen that is not. */
+/** Learners that learn a value that is not chosen. */
 export const learning: readonly Mutant[] = [
   {
     name: 'learner-counts-values',

@@ -10,7 +10,7 @@ const withOneCrash = {
   ],
 };
 
-/** What must survive a restart does not. */
+/** Bugs in durability: state that must survive a restart is lost. */
 export const memory: readonly Mutant[] = [
   {
     name: 'promise-not-durable',

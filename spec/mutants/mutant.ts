@@ -8,7 +8,7 @@ import { type ProposerRule, type ProposerState, promisesWith } from '../proposer
 import { includesQuorum, type QuorumSystem } from '../quorum.ts';
 import type { Roles } from '../single-decree.ts';
 
-/** A configuration as it is written: what is left out has its default. */
+/** A configuration in which omitted fields have their defaults. */
 export type Bounds = z.input<typeof PaxosConfiguration>;
 
 /** A mutant of single-decree Paxos: the same roles with one rule replaced, or a wrong quorum system. */
@@ -27,17 +27,17 @@ export const withLearner = replacingRules<Roles, 'learner'>('learner');
 
 /** What phase 2a does, in parts that a mutant may replace one at a time. */
 export interface Phase2a {
-  /** The promises with the one just received; undefined if the event brings none that counts. */
+  /** The promises including the one just received; undefined if the event adds none. */
   readonly collects: typeof promisesWith;
   /** Whether these are the promises of a phase 1 quorum. */
   readonly suffice: (promises: ProposerState['promises'], quorums: QuorumSystem) => boolean;
   /** The value to propose. */
   readonly value: (promises: ProposerState['promises'], own: Value) => Value;
-  /** Whom the accept request is sent to. */
+  /** The recipients of the accept request. */
   readonly to: (promises: ProposerState['promises'], acceptors: readonly ActorId[]) => readonly ActorId[];
 }
 
-/** Phase 2a as it should be (a test compares it with `spec/proposer.ts`). */
+/** The correct phase 2a (a test compares it with `spec/proposer.ts`). */
 const right: Phase2a = {
   collects: promisesWith,
   suffice: (promises, { phase1 }) => includesQuorum(phase1, Object.keys(promises)),

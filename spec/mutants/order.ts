@@ -52,7 +52,7 @@ export function compareSizes(a: Size, b: Size): number {
   return differences.find((difference) => difference !== 0) ?? 0;
 }
 
-/** What is left of a configuration when one thing is taken from it; of acceptors, any number of them. */
+/** The configurations with one bound reduced by 1, or with any smaller number of acceptors. */
 export function lessOne(bounds: Bounds): Size[] {
   const size = sizeOf(bounds);
   const { acceptors, proposers, learners, crashes, ballots } = size;

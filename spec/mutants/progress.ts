@@ -10,7 +10,7 @@ const forgetsRefusal = overwriting(paxosRoles.proposer.rules['preempted'], () =>
 const ignoresAnnouncement: LearnerRule = (_context, state, { message }) =>
   message.type === 'decision' ? { state, send: [] } : undefined;
 
-/** Nothing wrong is chosen or learned, and a process retries or waits needlessly. */
+/** Safe mutants in which a process retries or waits needlessly. */
 export const progress: readonly Mutant[] = [
   {
     name: 'refusal-forgotten',

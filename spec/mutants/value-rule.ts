@@ -19,7 +19,7 @@ function mostOften(proposals: readonly Proposal[]): string | undefined {
   return proposals.findLast(({ value }) => votes(value) === most)?.value;
 }
 
-/** The first report that is received counts; those received after it are taken for reports of nothing. */
+/** Only the first report counts; later ones are treated as empty. */
 const firstReportOnly: typeof promisesWith = (state, event) => {
   const promises = promisesWith(state, event);
   if (!promises || event.type !== 'receive') return undefined;
@@ -28,7 +28,7 @@ const firstReportOnly: typeof promisesWith = (state, event) => {
   return hasReport ? { ...promises, [from]: state.promises[from] ?? null } : promises;
 };
 
-/** Each promise of the ballot, be it one too many, makes a proposal of what was reported so far. */
+/** Every promise of the ballot, even after the quorum, triggers a proposal from the reports so far. */
 const phase2aAgain: ProposerRule = ({ id, acceptors, quorums }, state, event) => {
   const promises = promisesWith({ ...state, phase: 'prepare' }, event);
   if (!promises || !includesQuorum(quorums.phase1, Object.keys(promises))) return undefined;
@@ -41,7 +41,7 @@ const phase2aAgain: ProposerRule = ({ id, acceptors, quorums }, state, event) =>
 const threeBallots = { acceptors: 3, proposers: 2, ballots: [1, 2] };
 const threeProposers = { acceptors: 3, proposers: 3, ballots: 1 };
 
-/** The proposer proposes something else than the value of the highest-numbered proposal reported. */
+/** The proposer proposes something other than the value of the highest-numbered proposal reported. */
 export const valueRule: readonly Mutant[] = [
   {
     name: 'own-value',

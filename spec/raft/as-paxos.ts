@@ -29,7 +29,7 @@ export type Voting = (after: ServerState) => number | undefined;
 /** A server votes in ballot T when its log changes, and its last entry has the server's current term T. */
 export const inOwnTerm: Voting = ({ term, log }) => (lastOf(log).lastTerm === term ? term : undefined);
 
-/** The tempting reading: whoever holds an entry has voted for it, in the ballot of the last entry of its log. */
+/** The naive mapping: a server that holds an entry has voted for it, in the ballot of the last entry of its log. */
 export const byHolding: Voting = ({ log }) => lastOf(log).lastTerm;
 
 function votesIn({ actor, before, after }: RaftStep, voting: Voting): Vote[] {
@@ -42,7 +42,7 @@ function votesIn({ actor, before, after }: RaftStep, voting: Voting): Vote[] {
 
 const show = ({ index, ballot, value }: Vote) => `${value} at index ${index} in ballot ${ballot}`;
 
-/** Raft with the votes that its servers cast, and with what is claimed of these in place of its own properties. */
+/** Raft with an observer of these votes, and with the invariants of voting instead of its own properties. */
 export function raftAsPaxos(
   configuration: z.input<typeof RaftConfiguration>,
   system: RaftSystem = raft(configuration),

@@ -60,7 +60,7 @@ export const RaftConfiguration = z
   });
 export type RaftConfiguration = z.infer<typeof RaftConfiguration>;
 
-/** A configuration spelled out. */
+/** A configuration in explicit form. */
 export type RaftTopology = Readonly<ReturnType<typeof raftTopologyOf>>;
 
 /** The servers of a configuration: s1, s2, ..., whose clients ask for x, y, ... */

@@ -48,7 +48,7 @@ export function raftIdleRules(topology: RaftTopology): Record<string, string> {
   });
 }
 
-/** What must be reachable, so that "holds" is not said of a system in which nothing happens. */
+/** The states that must be reachable, so that "holds" is not vacuous. */
 export function raftCoverageGoals(
   topology: RaftTopology,
   facts: RaftFacts,

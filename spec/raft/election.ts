@@ -46,7 +46,7 @@ export const learnTerm: ServerRule = (_context, state, event) => {
   return event.message.term > state.term ? { state: inTerm(state, event.message.term), send: [] } : undefined;
 };
 
-/** The votes of a candidate with the one just received; undefined if the event brings none. */
+/** The votes of a candidate including this one; undefined if the event is not such a vote. */
 export const votesWith = (...[, state, event]: Parameters<ServerRule>) =>
   event.type === 'receive' &&
   event.message.type === 'vote' &&

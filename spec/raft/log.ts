@@ -22,7 +22,7 @@ export type Log = z.infer<typeof Log>;
 /** The term of the entry at an index; 0 if there is none. */
 export const termAt = (log: Log, index: number) => log[index - 1]?.term ?? 0;
 
-/** Where a log ends: what elections compare. */
+/** The index and term of the last entry, which elections compare. */
 export const lastOf = (log: Log) => ({ lastIndex: log.length, lastTerm: termAt(log, log.length) });
 
 export const isSameEntry = (a: Entry | undefined, b: Entry | undefined) =>

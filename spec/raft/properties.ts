@@ -1,4 +1,4 @@
-/** What is claimed of Raft: the five properties of Figure 3, and that nothing is applied twice, and no term forgotten. */
+/** The properties of Raft: the five of Figure 3, and that nothing is applied twice and no term is forgotten. */
 import type { Fact, Local, LocalStep, Property } from '../../model-check/index.ts';
 import type { ActorId } from '../ballot.ts';
 import { clause, needs, viewsOf } from '../clause.ts';
@@ -12,7 +12,7 @@ export type RaftFact<Value> = Fact<ServerState, RaftMessage, Value>;
 export type RaftStep = LocalStep<ServerState, RaftMessage, ServerEvent>;
 export type RaftProperty = Property<ServerState, RaftMessage, ServerEvent>;
 
-/** An entry with its place in the log. */
+/** An entry with its index. */
 export interface Placed {
   readonly index: number;
   readonly entry: Entry;
@@ -25,7 +25,7 @@ export const byServer = <View>(
   view: (local: Local<ServerState, RaftMessage>) => View,
 ) => viewsOf(name, servers, view);
 
-/** What properties speak of. Replies to clients outlast a crash of the leader that sent them. */
+/** The facts that properties read. Replies to clients outlast a crash of the leader that sent them. */
 export function raftFactsOf({ servers }: RaftTopology) {
   /** By server, the terms that it has led: it leads, or has sent entries or heartbeats. */
   const led = byServer('led', servers, (local) => {

@@ -12,7 +12,7 @@ import {
   type ServerState,
 } from './states.ts';
 
-/** AppendEntries: what follows an index, up to another. */
+/** AppendEntries with the entries between two indices. */
 function appendRequest(
   { id }: ServerContext,
   { term, log, commit }: ServerState,
@@ -71,7 +71,7 @@ export const append: ServerRule = ({ id }, state, event) => {
   return { state: { ...follower, log, commit }, send: [{ ...answer, success: true, index }] };
 };
 
-/** The answer to an append request of a leader's present term, if the event brings one. */
+/** The response to an append request of the leader's current term, if the event is one. */
 export function answerTo({ role, term }: ServerState, event: ServerEvent): Appended | undefined {
   if (event.type !== 'receive' || event.message.type !== 'appended') return undefined;
   return role === 'leader' && event.message.term === term ? event.message : undefined;

@@ -15,20 +15,20 @@ export const ServerState = z.strictObject({
   log: Log,
   /** The highest index known to be committed. Entries up to it are applied at once. */
   commit: Index,
-  /** Of a candidate: the others that have voted for it. Else empty. */
+  /** For a candidate, the other servers that have voted for it. Else empty. */
   votes: z.array(ActorId).readonly(),
-  /** Of a leader: by follower, the highest index known to be replicated on it, where that is not committed yet. Else empty. */
+  /** For a leader, matchIndex: by follower, the highest index known to be replicated on it, if that is not committed yet. Else empty. */
   match: z.record(ActorId, Index).readonly(),
   /** The last index that its snapshot includes. Up to there, `log` stands for the state of the state machine. */
   snapshot: Index.optional(),
   /** While it asks for pre-votes: the others that have granted one. */
   preVotes: z.array(ActorId).readonly().optional(),
-  /** Of a leader with a pending query: its read index, and the others that have confirmed its term since. */
+  /** For a leader with a pending query: its read index, and the other servers that have confirmed its term since. */
   read: z.strictObject({ query: QueryId, index: Index, confirmed: z.array(ActorId).readonly() }).optional(),
 });
 export type ServerState = z.infer<typeof ServerState>;
 
-/** No message of a leader for a while: stand for election. */
+/** The election time-out: no message from a leader for a while. */
 export const TimeOut = z.strictObject({ type: z.literal('time-out') });
 /** A client's request. */
 export const ClientCommand = z.strictObject({ type: z.literal('command'), command: Value });
@@ -68,7 +68,7 @@ export const isMajority = (context: ServerContext, { log }: ServerState, support
 /** A set of servers with one more. */
 export const including = (servers: readonly ActorId[], id: ActorId) => [...new Set([...servers, id])].sort();
 
-/** Without what it has collected in another role. */
+/** The state as a follower, without the fields of other roles. */
 export function asFollower({ preVotes: _, read: __, ...state }: ServerState): ServerState {
   return { ...state, role: 'follower', votes: [], match: {} };
 }

@@ -4,7 +4,7 @@ import { Log, showEntry, showLog } from './log.ts';
 import { RaftMessage } from './message.ts';
 import type { RaftStep } from './properties.ts';
 
-/** Anything that a message or a state of Raft holds, in few words. */
+/** Formats any value in a message or a state of Raft. */
 export function showRaft(value: unknown): string {
   const [message, log] = [RaftMessage.safeParse(value), Log.safeParse(value)];
   if (message.success) return showMessage(message.data);

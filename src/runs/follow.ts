@@ -40,7 +40,7 @@ export function* follow<S, M extends Envelope, E>(
   }
 }
 
-/** The initial state that a report names by its actors' states; undefined if the system has none such. */
+/** The initial state that a report names by its actors' states; undefined if the system has no such state. */
 export function recordedInitial<S, M extends Envelope, E>(
   system: System<S, M, E>,
   recorded: Readonly<Record<string, unknown>> | undefined,
@@ -51,10 +51,10 @@ export function recordedInitial<S, M extends Envelope, E>(
   return initialStates(system).find((state) => keyOf(statesOf(state)) === keyOf(recorded));
 }
 
-/** One text for equal values: a report has no half surrogate pairs. */
+/** A canonical string of a value, without lone surrogates, which a report cannot contain. */
 export const keyOf = (value: unknown) => withoutHalfPairs(canonical(value));
 
-/** What is wrong after a step (none: in the initial state), by a property of states or of steps; undefined if nothing is. */
+/** The violation of a state or step property after a step (in the initial state, if `last` is undefined); undefined if there is none. */
 export function wrongAfter<S, M extends Envelope, E>(
   property: Property<S, M, E>,
   state: ReferenceState<S, M>,

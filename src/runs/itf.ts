@@ -44,7 +44,7 @@ export function itfOf<S, M extends Envelope, E>(
     action: steps[at - 1]?.text ?? 'init',
     variables: variablesOf(system, state),
   }));
-  // What is absent anywhere in the run may be absent everywhere.
+  // A field that is null anywhere in the run is optional in all states.
   const optional = new Set(
     run.flatMap(({ variables }) => variables.flatMap(([, value, place]) => optionalPlaces(value, place))),
   );
@@ -72,7 +72,7 @@ const OWN: readonly string[] = ['action', 'messages', 'crashes'];
 /** The variable of an actor or an observer: its name, unless that is one of ours or of ITF's. */
 const variable = (name: string) => (OWN.includes(name) || name.startsWith('#') ? `_${name}` : name);
 
-/** The variables of a state but `action`, each with the place that it is in. */
+/** The variables of a state except `action`, each with its path. */
 function variablesOf<S, M extends Envelope, E>(
   { actors }: System<S, M, E>,
   state: ReferenceState<S, M>,
@@ -87,7 +87,7 @@ function variablesOf<S, M extends Envelope, E>(
   ];
 }
 
-/** What stands in a value, each with its place: the names of fields, where the items of a list share one, and so do actors. */
+/** The children of a value, each with its path of field names. The items of a list share one path, and so do actors. */
 function partsOf(value: object, place: string): (readonly [key: string, item: unknown, place: string])[] {
   if (Array.isArray(value)) return value.map((item, at) => [String(at), item, `${place}[]`]);
   const kind = 'type' in value ? `(${value.type})` : '';
@@ -95,7 +95,7 @@ function partsOf(value: object, place: string): (readonly [key: string, item: un
   return Object.entries(value).map(([key, item]) => [key, item, `${place}${kind}.${field(key)}`]);
 }
 
-/** The places at which something is absent (null). */
+/** The paths at which a value is null. */
 export function optionalPlaces(value: unknown, place: string): string[] {
   if (value === null) return [place];
   if (typeof value !== 'object') return [];
@@ -125,7 +125,7 @@ function presentValue(value: unknown, place: string, optional: Set<string>): Itf
     ([key, item, at]) => [key, itfValue(item, at, optional)] as const,
   );
   if (Array.isArray(value)) return entries.map(([, item]) => item);
-  // Names that begin so are ITF's own.
+  // Names that begin with # are reserved by ITF.
   if (entries.some(([key]) => key.startsWith('#'))) return { '#map': entries };
   return Object.fromEntries(entries);
 }

@@ -47,7 +47,7 @@ export function livenessViolation<S, M extends Envelope, E>(
   return neverHappens(repeated, undoneIn(run, repeated, each), system.tell);
 }
 
-/** Observers take no part. */
+/** Observers are ignored. */
 const textOf = <S, M>(state: ReferenceState<S, M> | undefined) =>
   canonical([state?.actors, state?.crashes, state?.links ?? {}]);
 

@@ -1,4 +1,4 @@
-/** A run that is made by hand, one step at a time, by the reference checker: in a page, or to give a run a link. */
+/** Interactive runs, taken one step at a time by the reference checker: for the explorer, and for links to it. */
 
 import {
   type CounterexampleStep,
@@ -29,13 +29,13 @@ export interface Choice {
   readonly taken: Step;
 }
 
-/** A moment of a run: the state after its last step, what can happen next, and what is the case. */
+/** A point of a run: the state after its last step, the enabled steps, and the findings there. */
 export interface Moment {
   readonly state: State;
-  /** The step that led here; none to the initial state. */
+  /** The step that led here; absent in the initial state. */
   readonly step?: CounterexampleStep;
   readonly choices: readonly Choice[];
-  /** By property that is violated here, or by the step that led here: what is wrong. */
+  /** The violations in this state or in the step that led here, by property. */
   readonly wrong: Readonly<Record<string, string>>;
   /** The coverage goals reached here, or in the step that led here. */
   readonly reached: readonly string[];
@@ -52,10 +52,10 @@ export function momentAfter(system: AnySystem, number: number, { taken }: Choice
 }
 
 /**
- * The moments of the run that takes these choices, by their indices among the enabled ones. It ends where there
- * is no such choice.
+ * The moments of the run that takes these choices, by their indices among the enabled ones. It ends at the first invalid
+ * index.
  *
- * @throws InputError if it is not made by then
+ * @throws InputError if it is not complete at the time `end`
  */
 export function runOf(system: AnySystem, places: readonly number[], end = Infinity): Moment[] {
   return runAlong(system, places, (place) => {
@@ -153,14 +153,14 @@ export function runText(run: readonly Moment[], places: readonly number[]): stri
   return places.length === 0 ? '' : `${places.join('.')}_${checksumOf(run)}`;
 }
 
-/** Milliseconds that a page may stand still for the run of a link. */
+/** Milliseconds for which replaying the run of a link may block the page. */
 const TIMEOUT = 2000;
 
 /**
- * The run that a link means.
+ * The run that a link encodes.
  *
- * @throws InputError if the text is not of a run of this system, as it is when the link is older than a change of the rules, or if
- * the run takes too long to make
+ * @throws InputError if the text is not a run of this system (the rules may have changed since the link was made), or if
+ *   replaying it takes too long
  */
 export function runFrom(
   system: AnySystem,

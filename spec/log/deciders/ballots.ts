@@ -7,7 +7,7 @@ import type { LeaderState } from '../states.ts';
 import type { DeciderFact } from './decider.ts';
 import { type DeciderMessage, isDown } from './decider.ts';
 
-/** What a proposer has done and can do in an instance of consensus, or in all of them. */
+/** The ballots of a proposer in one instance of consensus, or in all of them. */
 export interface Ballots {
   /** The highest ballot that it has started, and whether it still pursues it. */
   readonly last: Ballot | null;
@@ -16,12 +16,12 @@ export interface Ballots {
   readonly next: Ballot | null;
 }
 
-/** What is read of a proposer's state: its phase, and the round of its next ballot. */
+/** Reads a proposer's phase and the round of its next ballot from its state. */
 type Progress = (state: object) => { readonly phase: string; readonly round: number };
 
 /**
- * The ballots of each proposer, in one slot or in all. The started ones are read off the messages sent, and so are also known of a
- * proposer that has stopped permanently.
+ * The ballots of each proposer, in one slot or in all. Started ballots are derived from the messages sent, so they are
+ * known even for a proposer that has stopped permanently.
  */
 export function ballotsOf(
   name: string,
@@ -53,7 +53,7 @@ export const lastBallotLost: Predicate<never, never>['holds'] = (...instances) =
     return !all.some(({ next }) => compareBallots(next, highest.last) > 0);
   });
 
-/** Where it may be that no leader of Multi-Paxos gets anything chosen any more, because ballots are bounded. */
+/** The states in which the bound on ballots may keep every leader of Multi-Paxos from getting a value chosen. */
 export function ballotsUsedUp(
   topology: Pick<LogTopology, 'leaders' | 'bounds'>,
 ): Predicate<object, DeciderMessage> {

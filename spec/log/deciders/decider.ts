@@ -4,7 +4,7 @@ import type { Value } from '../../proposal.ts';
 import type { QuorumSystem } from '../../quorum.ts';
 import type { Slot } from '../entry.ts';
 
-/** The least that is known of every message here. */
+/** The fields common to the messages of all deciders. */
 export interface DeciderMessage {
   readonly type: string;
   readonly from: ActorId;
@@ -15,36 +15,34 @@ export type DeciderActor = Actor<object, DeciderMessage, DeciderEvent>;
 export type DeciderStep = LocalStep<object, DeciderMessage, DeciderEvent>;
 export type DeciderFact<T> = Fact<object, DeciderMessage, T>;
 
-/**
- * Something that decides what is in the slots of a log, within bounds, and informs replicas, by decisions or votes.
- */
+/** A bounded protocol that decides the slots of a log, and informs replicas by decisions or votes. */
 export interface Decider {
-  /** What it is, in words, for "holds". */
+  /** Its description, for the `covers` of a report. */
   readonly covers: readonly string[];
-  /** The processes of which it consists. */
+  /** Its processes. */
   readonly actors: readonly DeciderActor[];
-  /** Whose votes are a decision. */
+  /** The quorums whose votes are a decision. */
   readonly quorums: QuorumSystem;
-  /** What is decided in a slot, read off the messages ever sent: one value at most, if all is well. */
+  /** The values decided in a slot, derived from the messages sent: at most one in a correct run. */
   decided(slot: Slot): DeciderFact<readonly Value[]>;
-  /** Where its bounds are used up, so that it may be that nothing more is decided; nowhere, if absent. */
+  /** The states in which its bounds are exhausted, so that nothing more need be decided; none by default. */
   readonly exhausted?: Predicate<object, DeciderMessage>;
-  /** The renamings of its processes that leave it as it is. */
+  /** Its symmetries. */
   readonly interchangeable: readonly Permutation[];
-  /** The names of its rules, and of those that cannot fire why not. */
+  /** The names of its rules, and the reason for each that cannot fire. */
   readonly rules: readonly string[];
   readonly idleRules: Readonly<Record<string, string>>;
   /** Describes a step of one of its processes, if not a crash. */
   tell(step: DeciderStep): string | undefined;
 }
 
-/** What is left of a process that has stopped permanently; what it sent stays sent. */
+/** The state of a process that has stopped permanently. Its messages stay in the network. */
 const DOWN = { down: true };
 
 /** Whether a process has stopped permanently. */
 export const isDown = (state: object): boolean => 'down' in state;
 
-/** The same process, but a crash of it is never repaired. */
+/** The same process, but it never recovers from a crash. */
 export function mortal(actor: DeciderActor): DeciderActor {
   return {
     ...actor,

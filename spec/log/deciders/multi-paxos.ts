@@ -31,7 +31,7 @@ export function multiPaxosDecider(
   };
 }
 
-/** The ballots of each proposer, and what it is asked for. */
+/** Describes the ballots and requests of each proposer. */
 export function proposersCovered(topology: LogTopology): string {
   const each = (id: ActorId) =>
     `${id} at most ${plural(topology.bounds[id] as number, 'ballot')}, for ${topology.slots.map((slot) => topology.asked(id, slot)[0]).join(', ')}`;

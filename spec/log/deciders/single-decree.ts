@@ -16,18 +16,18 @@ import { ballotsOf, lastBallotLost } from './ballots.ts';
 import type { Decider, DeciderActor, DeciderEvent, DeciderMessage } from './decider.ts';
 import { proposersCovered, valuesChosen } from './multi-paxos.ts';
 
-/** What a process holds: by slot, from the first, the state of its role in that instance. */
+/** The state of a process: that of its role in each slot, from the first. */
 interface Instances<S> {
   readonly instances: readonly S[];
 }
-/** A message of one instance: the slot says which. */
+/** A message of one instance, tagged with its slot. */
 type InSlot = DeciderMessage & { readonly slot: Slot };
 type StartIn = { readonly type: 'start'; readonly slot: Slot; readonly value: string };
 
 const slotOf = (event: DeciderEvent): Slot =>
   'message' in event ? (event.message as InSlot).slot : (event as StartIn).slot;
 
-/** The event as the role of that instance knows it. */
+/** The event without its slot, for the role of that instance. */
 function withoutSlot(event: DeciderEvent): unknown {
   const { slot: _, ...inner } = ('message' in event ? event.message : event) as InSlot;
   return 'message' in event ? { type: 'receive', message: inner } : inner;

@@ -18,7 +18,7 @@ type Notice = z.infer<typeof LogDecision>;
 export const ServerState = z.strictObject({ log: z.array(Value).readonly() });
 export type ServerState = z.infer<typeof ServerState>;
 
-/** A client asks for a command; one who gets no answer asks again. */
+/** A client requests a command, and retries if it gets no reply. */
 const Request = z.strictObject({ type: z.literal('request'), value: Value });
 export const ServerEvent = z.discriminatedUnion('type', [Request, LogReceive]);
 export type ServerEvent = z.infer<typeof ServerEvent>;
@@ -29,7 +29,7 @@ export interface ServerContext {
   readonly tells: readonly ActorId[];
 }
 
-/** What comes first is first. */
+/** Commands get slots in their order of arrival. */
 const append: Rule<ServerContext, ServerState, ServerEvent, Notice> = ({ id, tells }, { log }, event) => {
   if (event.type !== 'request') return undefined;
   const { value } = event;

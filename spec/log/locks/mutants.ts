@@ -1,4 +1,4 @@
-/** Mistakes that people make with locks that expire. Each lets two clients hold the lock, or gives two leases one token. */
+/** Common bugs in locks that expire. Each lets two clients hold the lock, or gives two leases the same token. */
 import type { z } from 'zod';
 import type { MutantOf } from '../../mutant.ts';
 import { execute } from './machine.ts';

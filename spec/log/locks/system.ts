@@ -1,4 +1,4 @@
-/** A lock service over a log that decides, with clocks whose rates differ within a bound. That the log decides is checked elsewhere. */
+/** A lock service on top of an abstract log, with bounded clock drift. The log itself is checked elsewhere. */
 
 import { z } from 'zod';
 import type {
@@ -50,7 +50,7 @@ interface Reply extends Envelope {
   readonly token: number | null;
 }
 type Message = Request | Reply;
-/** The clocks, by who reads them. */
+/** The clock of each actor. */
 interface Time {
   readonly passed: number;
   readonly clocks: Readonly<Record<string, number>>;

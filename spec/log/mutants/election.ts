@@ -9,27 +9,27 @@ import { type LogMutant, withLeader, withReplica } from './mutant.ts';
 const leads: LeaderRule = (context, state, event) =>
   state.phase === 'lead' ? undefined : logRoles.leader.rules['preempted']?.(context, state, event);
 
-/** Obeys any leader, as long as it is not itself. */
+/** Follows any leader other than itself. */
 const obeysAnyone: LeaderRule = (context, state, event) =>
   logRoles.leader.rules['follow']?.(context, { ...state, ballot: null, following: null }, event) && {
     state: { ...state, phase: 'idle', next: 1, promises: {}, reported: [], proposed: [], reads: {} },
     send: [],
   };
 
-/** The rule, but what was proposed in the ballot before is kept. */
+/** The same rule, but it keeps the proposals of the previous ballot. */
 const keepingProposals = (name: string) =>
   overwriting(logRoles.leader.rules[name], (before, { proposed }) => {
     const kept = before.proposed.filter(({ slot }) => proposed.every((now) => now.slot !== slot));
     return { proposed: [...proposed, ...kept] };
   });
 
-/** Sends again whatever it has proposed and does not know to be chosen, in the ballot that it has now. */
+/** Resends all its undecided proposals in its current ballot. */
 const resendsAll: LeaderRule = (context, state, event) =>
   event.type === 'resend' && state.phase === 'lead' && state.ballot
     ? { state, send: acceptRequests(context, state, state.ballot, state.proposed) }
     : undefined;
 
-/** An answer to a replica that asks, made from what it asks about. */
+/** A reply to a catch-up request, computed from the requested slot. */
 const supplying =
   (
     answer: (id: string, to: readonly string[], after: number, state: ReplicaState) => LogMessage[],
@@ -56,14 +56,14 @@ const suppliesNewest = supplying((from, to, after, state) => {
   return last > after ? [snapshotOf(from, to, { ...state, applied: last })] : [];
 });
 
-/** Takes the last slot that it has truncated for one that it still has. */
+/** Treats its last truncated slot as one that it still has. */
 const suppliesAllButLast = assuming(logRoles.replica.rules['supply'], ({ truncated }) => ({
   truncated: Math.max(0, truncated - 1),
 }));
 
 const catchingUp = { leaders: 1, replicas: 2, catchUp: true };
 
-/** Mistakes with who leads, with what is sent again, and with what a replica gets from another. */
+/** Bugs in leader election, retransmission and catch-up. */
 export const election: readonly LogMutant[] = [
   {
     name: 'deposed-leader-stays',

@@ -8,7 +8,7 @@ import { snapshots } from './snapshots.ts';
 
 export { type LogMutant, logMutated } from './mutant.ts';
 
-/** Multi-Paxos with one rule broken, in ways in which people break it. */
+/** Multi-Paxos with one rule broken, each after a common bug. */
 export const logMutants: readonly LogMutant[] = [
   ...phases,
   ...reads,

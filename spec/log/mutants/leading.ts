@@ -25,19 +25,19 @@ const proposesBeyond: LeaderRule = (context: LeaderContext, state, event) =>
 /** Counts a failed attempt even where the longest wait is the shortest. */
 const countsOn = overwriting(rule('1a'), ({ attempts }) => ({ attempts: attempts + 1 }));
 
-/** Has a read wait for the first slot in which nothing is proposed. */
+/** Makes a read wait for the first slot without a proposal. */
 const waitsForNext = rewriting(rule('read-index'), (message) =>
   message.type === 'read-index' ? { ...message, index: message.index + 1 } : message,
 );
 
-/** Takes a read whatever it has proposed. */
+/** Accepts a read whatever it has proposed. */
 const readsAnyway = assuming(rule('read'), () => ({ proposed: [], reported: [] }));
 
 /** Proposes again what was reported in its first slot, and waits for that to be decided. */
 const oneReportAtATime: LeaderRule = (context, state, event) =>
   rule('2a')({ ...context, window: 1 }, state, event);
 
-/** Has room for one read. */
+/** Keeps only one pending read. */
 const forgetsOthers: LeaderRule = (context, state, event) =>
   rule('read')(context, { ...state, reads: {} }, event);
 
@@ -58,7 +58,7 @@ const overstates = rewriting(logRoles.replica.rules['truncate'], (message) =>
   message.type === 'truncated' ? { ...message, last: message.last + 1 } : message,
 );
 
-/** Leaders that do no harm, and make no progress. */
+/** Leaders that are safe, but make no progress. */
 export const leading: readonly LogMutant[] = [
   {
     name: 'waits-for-all',

@@ -46,7 +46,7 @@ export function handOver(
   };
 }
 
-/** The slot whose value a step of a replica has found out, if there is one. */
+/** The slot that a step of a replica has decided, if any. */
 export const newlyDecided = (before: ReplicaState, after: ReplicaState | undefined): Decided | undefined =>
   after?.decided.find(({ slot }) => !before.decided.some((known) => known.slot === slot));
 
@@ -56,7 +56,7 @@ export type Suffice = (promised: string[], context: LeaderContext, state: Leader
 /** What phase 2a does, in parts that a mutant may replace one at a time. */
 interface Phase2a {
   readonly suffice?: Suffice;
-  /** What is to be proposed again, from the first open slot on. */
+  /** The proposals to repeat, from the first open slot on. */
   readonly reported?: (promises: LeaderState['promises'], first: Slot) => SlotProposal[];
 }
 

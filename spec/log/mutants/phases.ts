@@ -19,7 +19,7 @@ import {
   withReplica,
 } from './mutant.ts';
 
-/** The roles with another way to make something of a decided command. */
+/** The roles with a different way to apply a decided command. */
 function withDecide(roles: LogRoles, make: (state: Replicated, entry: Decided) => Replicated): LogRoles {
   return withLearning(roles, (rule) => (context, state, event) => {
     const effect = rule(context, state, event);
@@ -30,7 +30,7 @@ function withDecide(roles: LogRoles, make: (state: Replicated, entry: Decided) =
   });
 }
 
-/** Applies what has just been decided at once, and not what comes before it. */
+/** Applies a decided command at once, skipping the slots before it. */
 function applyOverGaps(state: Replicated, { slot, value }: Decided): Replicated {
   const decided = [...state.decided, { slot, value }].sort((a, b) => a.slot - b.slot);
   const now = decide(journal, { ...state, decided: [], applied: slot - 1 }, { slot, value }).state;
@@ -100,7 +100,7 @@ function lowestReported(promises: LeaderState['promises'], first: Slot): SlotPro
 const oneOfEach = { acceptors: 1, leaders: 1, replicas: 1 };
 const twoLeaders = { acceptors: 1, leaders: 2 };
 
-/** Mistakes with phases 1 and 2, with what is durable, and with what is applied. */
+/** Bugs in phases 1 and 2, in durability, and in applying commands. */
 export const phases: readonly LogMutant[] = [
   {
     name: 'phase-1-skipped',

@@ -53,7 +53,7 @@ const byPhase1Quorum: Enough = (confirmed, all) =>
   all.every(({ phase1 }) => includesQuorum(phase1, confirmed));
 const byOneSet: Enough = (confirmed, all) => all.some(({ phase1 }) => meetsEvery(phase1, confirmed));
 
-/** Takes a confirmation of any read of that client in the present ballot for one of the read that waits. */
+/** Counts a confirmation of any of that client's reads in the current ballot for the pending read. */
 function anyRound(state: LeaderState, event: LeaderEvent): ReturnType<typeof confirmedRead> {
   if (event.type !== 'receive' || event.message.type !== 'confirmed') return undefined;
   const { ballot, client } = event.message;
@@ -62,7 +62,7 @@ function anyRound(state: LeaderState, event: LeaderEvent): ReturnType<typeof con
   return withConfirmation(known.waiting, { ...event.message, number: known.number });
 }
 
-/** The read with another slot up to which the log has to be applied. */
+/** The read with a different read index. */
 const readAt =
   (index: (state: LeaderState) => number): LeaderRule =>
   (context, state, event) => {
@@ -78,7 +78,7 @@ const readAt =
     };
   };
 
-/** A leader that remembers up to which slot it has proposed again what was reported to it. */
+/** A leader that remembers the last slot of the reported proposals that it has repeated. */
 const RememberingLeader = LeaderState.extend({ adopted: z.int().min(0) });
 const adoptedBy = (state: LeaderState) => RememberingLeader.parse(state).adopted;
 
@@ -86,7 +86,7 @@ const confirmsAlways = assuming(confirm, () => ({ promised: null }));
 
 const answersAtOnce = misreading(answer(journal), 'read-index', () => ({ index: 0 }));
 
-/** Replies to a command with what the state is now, whether it took effect now or before. */
+/** Replies to a command with the current state, whether it took effect now or earlier. */
 const repliesWithCurrentState = (rule: ReplicaRule) =>
   rewriting(rule, (message, { machine }) =>
     message.type === 'reply' ? { ...message, reply: String(machine) } : message,
@@ -125,7 +125,7 @@ const repliesToOvertaken =
 
 const small = { acceptors: 1, replicas: 2, slots: 1, commands: 1, clients: 'w,r' };
 
-/** Mistakes with answers to clients, and with reads that are not put into the log. */
+/** Bugs in replies to clients, and in reads that bypass the log. */
 export const reads: readonly LogMutant[] = [
   {
     name: 'read-not-confirmed',

@@ -22,19 +22,19 @@ function atOnce(roles: LogRoles): LogRoles {
 const ofNewest: Suffice = (promised, context, state) =>
   includesQuorum(askedFrom(context, state, state.next).at(-1)?.quorums.phase1 ?? [], promised);
 
-/** Leads in whatever slots come, by the promises that it has. */
+/** Continues to lead in all later slots with its old promises. */
 const leadsOn: LeaderRule = (context, state, event) => {
   const covered = state.changes.at(-1)?.slot ?? 0;
   return logRoles.leader.rules['propose']?.(context, { ...state, covered }, event);
 };
 
-/** Leads when the number of promises is a majority of each set, whoever they are from. */
+/** Leads when the number of promises is a majority of each set, regardless of their senders. */
 const byNumber: Suffice = (promised, context, state) =>
   askedFrom(context, state, state.next).every(({ quorums }) =>
     quorums.phase1.some(({ length }) => length <= promised.length),
   );
 
-/** Counts votes in a slot whose acceptors it does not know yet as if they were those of the beginning. */
+/** Counts votes in a slot whose acceptors it does not know yet against the initial acceptors. */
 const countsTooEarly: ReplicaRule = (context, state, event) => {
   if (event.type !== 'receive' || event.message.type !== 'accepted') return undefined;
   const isKnown = event.message.slot <= state.applied + (context.changesAfter ?? 0);
@@ -44,7 +44,7 @@ const countsTooEarly: ReplicaRule = (context, state, event) => {
 
 const withoutChanges = LeaderState.pick({ ballot: true, chosenUpTo: true });
 
-/** As nodes are connected: every replica is informed of votes. */
+/** The topology of real nodes: every replica receives the votes. */
 const asNodes = {
   acceptors: 1,
   leaders: 1,
@@ -65,7 +65,7 @@ const one = {
   learning: 'distinguished',
 } as const;
 
-/** Mistakes with acceptors that change. */
+/** Bugs in reconfiguration. */
 export const reconfiguration: readonly LogMutant[] = [
   {
     name: 'change-at-once',

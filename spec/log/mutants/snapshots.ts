@@ -5,14 +5,14 @@ import { type LogMutant, withAcceptor, withLeader, withReplica } from './mutant.
 
 const { acceptor, leader, replica } = logRoles;
 
-/** "Nothing accepted" in slots of which it has forgotten what was. */
+/** Reports "nothing accepted" for truncated slots. */
 const silent1b = assuming(acceptor.rules['1b'], () => ({ truncated: 0 }));
 
 const acceptsAnywhere = assuming(acceptor.rules['2b'], () => ({ truncated: 0 }));
 
 const forgetsEverything = overwriting(acceptor.rules['forget'], () => ({ promised: null }));
 
-/** Takes the reports as they would be if nothing were truncated. */
+/** Handles the reports as if nothing were truncated. */
 const fillsTruncated: LeaderRule = (context, state, event) => {
   const promises = Object.fromEntries(
     Object.entries(state.promises).map(([id, report]) => [id, { ...report, truncated: 0 }]),
@@ -21,7 +21,7 @@ const fillsTruncated: LeaderRule = (context, state, event) => {
   return phase2a(context, { ...state, promises }, event);
 };
 
-/** Truncates at the last slot that it knows of, whatever is missing before it. */
+/** Truncates at its last decided slot, ignoring gaps before it. */
 const truncatesWhatItKnows: ReplicaRule = (context, state, event) => {
   const last = Math.max(state.applied, ...state.decided.map(({ slot }) => slot));
   return replica.rules['truncate']?.(context, last === 0 ? state : { ...state, applied: last }, event);
@@ -33,7 +33,7 @@ const truncatesOneMore = overwriting(replica.rules['truncate'], (_, { truncated 
 
 const installsWithoutSessions = misreading(replica.rules['install'], 'snapshot', () => ({ sessions: {} }));
 
-/** Goes back to an older snapshot. What it has forgotten meanwhile it does not get back. */
+/** Installs an older snapshot, and cannot get back the slots that it has truncated since. */
 const installsOlder: ReplicaRule = (context, state, event) =>
   replica.rules['install']?.(context, { ...state, applied: 0 }, event);
 
@@ -49,7 +49,7 @@ const oneDecides = {
 
 const oneAcceptor = { ...oneDecides, acceptors: 1, quorums: { phase1: [['a1']], phase2: [['a1']] } };
 
-/** Mistakes with what is forgotten, and with what is kept of it. */
+/** Bugs in truncation and snapshots. */
 export const snapshots: readonly LogMutant[] = [
   {
     name: 'truncation-not-reported',

@@ -16,14 +16,14 @@ const comparesLengths = misreading(vote, 'request-vote', (_, { log }) => ({
   lastTerm: log.at(-1)?.term ?? 0,
 }));
 
-/** Takes any vote for one of its present term. */
+/** Counts a vote of any term for its current term. */
 const countsOldVotes = misreading(lead, 'vote', (_, { term }) => ({ term }));
 
-/** Begins to lead with what it knows to be committed. */
+/** On election, truncates its log to the committed entries. */
 const rollsBack: ServerRule = (context, state, event) =>
   lead(context, { ...state, log: state.log.slice(0, state.commit) }, event);
 
-/** Mistakes with votes, and with what a server has to remember. */
+/** Bugs in voting and in persistent state. */
 export const elections: readonly RaftMutant[] = [
   {
     name: 'votes-twice',

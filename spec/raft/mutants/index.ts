@@ -8,7 +8,7 @@ import { snapshots } from './snapshots.ts';
 
 export { type RaftMutant, raftDemonstration, raftMutated } from './mutant.ts';
 
-/** Raft with one rule broken, in ways in which people have broken it. */
+/** Raft with one rule broken, each after a known bug. */
 export const raftMutants: readonly RaftMutant[] = [
   ...elections,
   ...replication,

@@ -11,7 +11,7 @@ export interface RaftMutant extends MutantOf<z.input<typeof RaftConfiguration>> 
   readonly server: ServerRole;
 }
 
-/** Raft in a configuration, with the mutant in the place of each server. */
+/** Raft in a configuration, with the mutant as every server. */
 export function raftMutated(given: z.input<typeof RaftConfiguration>, mutant: RaftMutant): RaftSystem {
   return asMutant(raft(given, mutant.server), mutant);
 }
@@ -35,7 +35,7 @@ export const raftRestrictedTo = (system: RaftSystem, delivered: MutantOf<unknown
 export const raftDemonstration = (mutant: RaftMutant): RaftSystem =>
   raftRestrictedTo(raftMutated(mutant.smallest, mutant), mutant.hears);
 
-/** The server with other rules in the place of those of these names. */
+/** The server with some rules replaced, by name. */
 export function withRules(rules: Readonly<Record<string, ServerRule>>): ServerRole {
   return { ...server, rules: { ...server.rules, ...rules } };
 }

@@ -42,7 +42,7 @@ const confirmsLength = rewriting(append, (message, { log }) =>
   message.type === 'appended' && message.success ? { ...message, index: log.length } : message,
 );
 
-/** Takes the entry before those of a request for a match, in some requests. */
+/** Skips the consistency check of the preceding entry, in some requests. */
 const notComparing = (isSkipped: (request: Append) => boolean) =>
   misreading(append, 'append', (request, { log }) =>
     isSkipped(request) ? { prevTerm: termAt(log, request.prevIndex) } : {},
@@ -54,10 +54,10 @@ const countsAnyTerm: ServerRule = (context, state, event) => {
   return answer?.success ? replicated(context, state, answer) : undefined;
 };
 
-/** Takes any confirmation for one of its current term. */
+/** Counts an acknowledgement of any term for its current term. */
 const countsOldAnswers = misreading(onSuccess(commit), 'appended', (_, { term }) => ({ term }));
 
-/** Mistakes with entries: what a follower accepts, what it answers, and what is committed. */
+/** Bugs in replication: what a follower accepts, what it acknowledges, and what is committed. */
 export const replication: readonly RaftMutant[] = [
   {
     name: 'old-append-accepted',

@@ -7,7 +7,7 @@ import { shellQuote } from '../../shell-quote.ts';
 import { refuseUnwritable, writeWhole } from '../files.ts';
 import { print } from '../report/terminal.ts';
 
-/** What makes the example JavaScript: its types are few. */
+/** The few type annotations of the example, which are removed for JavaScript. */
 const TYPES = [/^type .*\n/gm, /<Message>/g, /: string(?=\))/g, / as '[^,\n]*'(?= \})/g];
 
 /** `synod new`: writes a small system, which runs and fails. Returns the exit status. */

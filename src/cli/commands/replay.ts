@@ -47,7 +47,7 @@ export async function runReplay(file: string, { json = false }: { json?: boolean
   const content = readJson(file);
   const place = placeIn(nameOf(file));
   parseInput(Replayable, content, place);
-  // As it stands: Zod leaves out what is named `__proto__`.
+  // The original is used because Zod drops keys named `__proto__`.
   const report = content as Replayable;
   const { module } = report.configuration;
   const system = await systemOf(report, place);
@@ -61,7 +61,7 @@ export async function runReplay(file: string, { json = false }: { json?: boolean
   });
 }
 
-/** The system that a report is of, built again. */
+/** Rebuilds the system of a report. */
 export async function systemOf(
   report: Omit<Replayable, 'format' | 'counterexample'>,
   place: Place,
@@ -84,7 +84,7 @@ export async function systemOf(
 /**
  * Replays a counterexample.
  *
- * @returns the counterexample as the functions have it: with descriptions of its own
+ * @returns the counterexample with fresh descriptions from the current system
  * @throws InputError naming the first step that the system does not take as recorded
  */
 export function replay<S, M extends Envelope, E>(
@@ -136,7 +136,7 @@ export function replay<S, M extends Envelope, E>(
   };
 }
 
-/** Compares a recorded step with what the functions did, but for its description. */
+/** Compares a recorded step with the replayed one, except for its description. */
 function compare(
   recorded: CounterexampleStep,
   real: CounterexampleStep,

@@ -125,7 +125,7 @@ async function checkLines<L extends { readonly number: number }>(
       if (checker.isEmpty)
         throw new InputError(`${files.join(', ')}: no lines after the header: expected some`);
     } catch (error) {
-      // What is wrong with a later line changes nothing about what was found before it.
+      // A malformed later line does not invalidate an earlier finding.
       if (error instanceof InputError && checker.foundWrong) return checker.finish(error.message);
       throw error;
     }

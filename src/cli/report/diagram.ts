@@ -32,14 +32,17 @@ export function mermaid({ property, steps, facts }: Counterexample, system: AnyS
 const LONGEST = 500;
 const escaped = (text: string) => escapeMermaid(cut(text, LONGEST));
 
-/** Characters of all steps. GitHub draws diagrams of 50,000, Mermaid's limit; names and the last note take the rest. */
+/**
+ * The character limit for all steps. GitHub draws diagrams of up to 50,000, Mermaid's limit; the names and the last note
+ * need the difference.
+ */
 const ROOM = 45_000;
 
 /** The last steps, as many as a diagram has room for. */
 function lastThatFit(parts: readonly (readonly string[])[]): readonly (readonly string[])[] {
   let length = 0;
   const lastOmitted = parts.findLastIndex((lines) => {
-    // A line is indented, and ends.
+    // 3 for the indentation and the line break.
     for (const line of lines) length += line.length + 3;
     return length > ROOM;
   });

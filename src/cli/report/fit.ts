@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 const lengthOf = (text: string) => stripVTControlCharacters(text).length;
 
-/** Columns for what is printed: those of the terminal, if it is one that says so. */
+/** The width of the terminal, or `otherwise` if there is none or it reports none. */
 export function columns(otherwise: number): number {
   return (process.stdout.isTTY && process.stdout.columns) || otherwise;
 }
@@ -30,7 +30,7 @@ export function fitted(line: string, width = columns(Number.POSITIVE_INFINITY)):
   );
 }
 
-/** The text of a help, of which the examples stay whole, to be copied. */
+/** Wraps a help text, except its examples, which must stay whole to be copied. */
 export function fittedHelp(text: string): string {
   return text
     .split('\n')

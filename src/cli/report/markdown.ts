@@ -79,7 +79,7 @@ function firstLines(text: string, room: number): string {
   return [...lines.slice(0, end), note(lines.length - end)].join('\n');
 }
 
-/** A block of text in which no line ends it: its fence is longer than what stands in it. */
+/** A fenced code block whose fence is longer than any run of backticks in it. */
 function fenced(language: string, text: string): string[] {
   let fence = '```';
   while (text.includes(fence)) fence += '`';

@@ -1,4 +1,4 @@
-/** All that is printed goes through here. What is not our own escape code is text, and is shown as such. */
+/** All output goes through here. Everything except our own escape codes is escaped. */
 import { cut } from '../../brief.ts';
 import { escapeSign, jsonText, visible } from '../../escape.ts';
 import { oneLine } from '../../input-error.ts';
@@ -8,7 +8,7 @@ import { fitted } from './fit.ts';
 /** Characters that are printed of a text. */
 const LONGEST = 10_000;
 
-/** What GitHub takes for a command at the start of a line: `::error::`. */
+/** A workflow command of GitHub Actions at the start of a line, such as `::error::`. */
 const COMMAND = /^\s*:(?=:)/;
 
 const text = (part: string) =>

@@ -186,7 +186,7 @@ async function repeat(
   return done;
 }
 
-/** Every transition after each other path to its local state that is a first path and one step more. */
+/** Every transition again after each alternative path to its local state: a first path plus one step. */
 function otherPaths(answered: readonly PathTransition[]): PathTransition[] {
   return answered.flatMap(({ localState, transition: { input, result }, path }) => {
     if (result.kind !== 'answer') return [];

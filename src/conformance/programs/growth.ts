@@ -1,7 +1,7 @@
 /** Whether the state of an actor grows without bound, so that its program cannot be explored. */
 import { type Input, inputKey, type LocalState, type TransitionResult } from './local-state.ts';
 
-/** Distinct local states of one actor at most: a role of Paxos has hundreds or thousands in what can be explored. */
+/** The maximum number of local states of one actor. A role of Paxos has hundreds or thousands within explorable bounds. */
 const MOST_STATES = 20_000;
 /** Repetitions of a path at most. */
 const MOST_PASSES = 100;

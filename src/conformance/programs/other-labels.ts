@@ -1,4 +1,4 @@
-/** Whether a program whose answers depend on labels does harm: a run decides, under labels in which it does. */
+/** Decides whether a program whose answers depend on labels is unsafe, by a check under the labels where they differ. */
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import { checkLabels, countRounds } from './label-check.ts';
 import { PROGRESS } from './progress.ts';
@@ -8,7 +8,7 @@ import { logSetup, paxosSetup, type Setup } from './setup.ts';
 
 type Explore = (scenario: Scenario, programs: Programs) => Promise<Checked>;
 
-/** Three ballots of as many proposers: the least in which an order that only some actors share does harm. */
+/** Three proposers with a ballot each: the smallest case in which it matters that actors disagree on the order of ballots. */
 const THREE = { acceptors: 3, ballots: 1 };
 
 /**

@@ -44,7 +44,7 @@ export async function checkWithRoles(
   const run = async (explore: Explore) => {
     const known = countFailures(roles);
     const report = await explore(withPrograms(host, roles));
-    // Again without properties of what follows a state: a program may have failed on the way there.
+    // A program may have failed during the search. Then explore again, without the properties about later states.
     return countFailures(roles) > known ? await explore(withPrograms(host, roles)) : report;
   };
   return await checkPrograms(roles, run, { ...options, properties });

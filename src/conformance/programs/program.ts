@@ -43,7 +43,7 @@ export function program<S, M extends Envelope, E extends object>(given: Program<
   return { ...given, initial: UNKNOWN as S, transition };
 }
 
-/** Those of some actors that are programs. */
+/** The actors that are programs. */
 export function programsAmong(actors: readonly Pick<Actor<unknown, Envelope, unknown>, 'initial'>[]) {
   return actors.filter(({ initial }) => initial === UNKNOWN) as unknown as Program[];
 }

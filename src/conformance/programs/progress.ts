@@ -28,9 +28,9 @@ export const PROGRESS = 'makes-progress';
 const STATEMENT =
   'Where proposers run their ballots one after the other and no message is lost, a value is chosen, and every learner learns it.';
 
-/** Ballots that a proposer may need: others may have run higher ones. */
+/** The number of ballots that a proposer may need, since others may have run higher ones. */
 const MOST_BALLOTS = 3;
-/** Messages delivered in one run at most: programs may answer one another forever. */
+/** The maximum number of deliveries in one run: programs may answer one another forever. */
 const MOST_DELIVERIES = 1000;
 
 /** A report with the result of this check: a run in which the programs make no progress or fail to answer, if there is one. */
@@ -57,7 +57,7 @@ function isUnsafe({ counterexample, properties }: Report): boolean {
 }
 
 function failureIn(setup: Setup, roles: readonly ExternalRole[]): Counterexample | undefined {
-  // There is no bound to the ballots here.
+  // Ballots are unbounded here.
   const system = withPrograms({ ...setup, isWithin: () => true }, roles);
   for (const plan of setup.goal.plans) {
     const run = new Run(system, roles);
@@ -114,7 +114,7 @@ class Run {
     this.world = initialState(system);
   }
 
-  /** Gives an actor some events; after each, all messages are delivered in order, but for those that are lost. */
+  /** Gives an actor some events; after each, all messages except the lost ones are delivered in order. */
   ballot(proposer: string, events: readonly AnyEvent[], isLost: IsLost): void {
     for (const event of events) this.deliver([...this.take(proposer, event)], isLost);
   }

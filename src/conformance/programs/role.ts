@@ -41,9 +41,9 @@ export interface ProgramOptions extends CallOptions {
 export const rolesByActor = (roles: readonly ExternalRole[]): ReadonlyMap<string, ExternalRole> =>
   new Map(roles.flatMap((role) => role.actors.map((id) => [id, role] as const)));
 
-/** New processes at most after the first has ended. */
+/** The maximum number of restarts after the first process has died. */
 const MOST_DEATHS = 3;
-/** Lines sent at once where the next ones do not depend on the answers. */
+/** The number of lines sent in one batch, if later ones do not depend on the answers. */
 const AT_ONCE = 400;
 
 /**
@@ -297,7 +297,7 @@ export class ExternalRole {
     });
   }
 
-  /** Ends the program if there are ever new states after this one. */
+  /** Ends the program if its state grows without bound from this one. */
   private checkGrowth(localState: LocalState, from: NonNullable<LocalState['from']>): void {
     if (this.byHistory || this.ignoresGrowth || this.isOver) return;
     // A user's own system may have a violation on the way, which is to be found first.

@@ -148,7 +148,10 @@ export function selvesOf(topology: Topology): Self[] {
   ];
 }
 
-/** One actor for all that differ only in their names, as acceptors do. Proposers and leaders differ: their ballots have an order. */
+/**
+ * One representative of the actors that differ only in their names, as acceptors do. Proposers and leaders are all kept,
+ * since their ballots are ordered.
+ */
 export const representatives = (selves: readonly Self[]): Self[] =>
   uniqueBy(selves, (self) =>
     canonical(self.role === 'proposer' || self.role === 'leader' ? self : { ...self, id: '' }),
@@ -166,7 +169,7 @@ function logSelvesOf(topology: LogTopology): Self[] {
   ];
 }
 
-/** A leader may begin a ballot and receive a request at any time: whether it is the right time, its answer shows. */
+/** A leader may begin a ballot or receive a request at any time. Its answer shows whether the event was enabled. */
 function leaderEventsOf({ election, clients, commands, changed }: LogTopology): AnyEvent[] {
   const requested = clients.length === 0 ? commands : changed ? [encodeChange(changed)] : [];
   return [

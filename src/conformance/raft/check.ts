@@ -12,7 +12,7 @@ import type { Checked, Programs } from '../programs/scenario.ts';
 import { raftServers } from './system.ts';
 import { withWrongAnswers } from './wrong-answers.ts';
 
-/** Where the common mistakes show, the quickest first. */
+/** The configurations that expose the common bugs, the quickest first. */
 export const USUAL_BOUNDS = [
   { campaigns: [1, 1, 0], entries: 0, crashes: 1 },
   { campaigns: [2, 0, 1], entries: 0 },

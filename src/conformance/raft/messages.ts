@@ -26,7 +26,10 @@ export type StandardMessage = z.infer<typeof StandardMessage>;
 export const standard = (messages: readonly unknown[]): StandardMessage[] =>
   messages.flatMap((message) => StandardMessage.safeParse(message).data ?? []);
 
-/** Whether Figure 2 determines the message. What a leader sends when, and whether a server refuses or is silent, is up to each. */
+/**
+ * Whether Figure 2 determines the message. Implementations may differ in when a leader sends what, and in whether a server
+ * refuses or stays silent.
+ */
 export const isBinding = (message: StandardMessage) =>
   message.type === 'request-vote' ||
   (message.type === 'vote' && message.granted) ||

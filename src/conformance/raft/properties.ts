@@ -1,4 +1,4 @@
-/** What is claimed of external Raft servers. The lemmas break some steps before the requirement, and name the mistake. */
+/** The properties of external Raft servers. The lemmas fail some steps before the requirement, and identify the bug. */
 import type { Local, LocalStep, Observer, Property } from '../../../model-check/index.ts';
 import { clause, predicate, viewOf, viewsOf } from '../../../spec/clause.ts';
 import type { RaftTopology } from '../../../spec/raft/configuration.ts';
@@ -9,7 +9,7 @@ import { logOf, standard } from './messages.ts';
 
 export type Entry = RaftServerState['log'][number];
 
-/** A message of a server: its own, but for the fields that properties read where they exist. */
+/** A message of a server. Its format is free, except for the optional fields that properties read. */
 export interface ServerMessage {
   readonly from: string;
   readonly to: readonly string[];

@@ -297,12 +297,12 @@ function knownValue(state: State, slot: number | undefined): unknown {
   return slot <= truncated ? FORGOTTEN : decided.find((each) => each.slot === slot)?.value;
 }
 
-/** Whether a recorded message has only such recipients as it may have been sent to. */
+/** Whether the recipients of a recorded message are among the allowed ones. */
 function fits(reported: TraceMessage, to: readonly ActorId[] | undefined): boolean {
   return to !== undefined && (reported.to?.every((actor) => to.includes(actor)) ?? true);
 }
 
-/** A message with its optional field. */
+/** A message with its optional `to` filled in. */
 export function complete(message: TraceMessage): AnyMessage {
   return { ...message, to: message.to ?? [] } as AnyMessage;
 }

@@ -95,8 +95,8 @@ async function* valuesOf(path: string, mapping: TraceMapping | undefined) {
 }
 
 /**
- * Opens a trace: one file, or one for each process. Several files are merged by the times of their lines, where all have one, and else
- * in turns.
+ * Opens a trace: one file, or one for each process. Several files are merged by timestamp if all lines have one, and
+ * otherwise round-robin.
  *
  * @throws InputError naming the line, its value and the expected one; so does reading the lines
  */
@@ -119,7 +119,7 @@ export function commonHeader<H>(sources: readonly Source[], schema: z.ZodType<H>
   return header as H;
 }
 
-/** The lines after the first ones, of which the next one has that number. */
+/** Merges the remaining lines of the files, numbering them from `next`. */
 export async function* merged<E extends { readonly actor: ActorId; readonly time?: number | undefined }>(
   sources: readonly Pick<Source, 'rest'>[],
   read: (value: Value) => E,

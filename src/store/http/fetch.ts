@@ -11,7 +11,10 @@ interface Request {
 /** Milliseconds without data after which a request fails. */
 const SILENCE = 300_000;
 
-/** Requests something of a node, as the global `fetch` does, which refuses some ports, such as 6000 (https://fetch.spec.whatwg.org/#port-blocking). */
+/**
+ * An HTTP request to a node, like the global `fetch`. That cannot be used because it refuses some ports, such as 6000
+ * (https://fetch.spec.whatwg.org/#port-blocking).
+ */
 export function fetchFromNode(url: string, { body, ...options }: Request = {}): Promise<Response> {
   return new Promise((resolve, reject) => {
     const asked = request(url, { ...options, agent: false, timeout: SILENCE }, (answer) => {
@@ -21,7 +24,7 @@ export function fetchFromNode(url: string, { body, ...options }: Request = {}): 
     });
     asked
       .on('timeout', () => asked.destroy(new Error('no answer')))
-      // Several failed addresses of one name are an error without a message.
+      // If several addresses of a name fail, the error has no message.
       .on('error', (error: NodeJS.ErrnoException) =>
         reject(error.message === '' ? new Error(error.code) : error),
       )

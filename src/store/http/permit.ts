@@ -1,6 +1,6 @@
 /**
- * Permits for HTTP requests, which take the key of the cluster. A permit answers a challenge of the node, for one body, and is valid once, so
- * that nobody can repeat or change a request that they have seen.
+ * Challenge-response authentication of HTTP requests with the cluster key. A permit answers one challenge of the node,
+ * covers one body, and is valid once, so that an observed request cannot be replayed or modified.
  */
 import { createHash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';

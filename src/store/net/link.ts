@@ -109,7 +109,7 @@ export class Link {
       const { open } = this;
       this.open = false;
       this.seal = null;
-      // The next call is to another version perhaps, unless this one was refused for its protocol.
+      // The peer may be upgraded before the next call, so the latest protocol is tried again, unless it has just been refused.
       this.protocol = accepted ?? PROTOCOL;
       if (open) {
         warn?.('the connection to a peer has ended', { peer: this.peer });

@@ -40,7 +40,7 @@ import { decodeMessages } from './messages.ts';
 
 export type { Address, Tls, TransportOptions } from './connection.ts';
 
-/** Callers in a handshake at most. */
+/** The maximum number of concurrent handshakes. */
 const MOST_UNAUTHENTICATED = 64;
 const EMPTY = frameOf(Buffer.alloc(0));
 /** Bytes of a snapshot in one message: the work of a few milliseconds. */

@@ -109,8 +109,8 @@ export class Gateway {
   }
 
   /**
-   * Gives waiting requests to idle clients. A few wait while more of them are in progress: with the answers to these come new requests,
-   * and large batches cost the nodes less.
+   * Gives queued requests to idle clients. A short queue waits while a larger batch is in progress: its answers will bring
+   * new requests, and large batches cost the nodes less.
    */
   pump(): void {
     for (const session of this.sessions) {
@@ -128,7 +128,7 @@ export class Gateway {
     );
   }
 
-  /** Takes a reply to a client of this node, unless that does not wait for it. */
+  /** Handles a reply to a client of this node, unless the client no longer waits for it. */
   receive(message: LogMessage): void {
     if (message.type !== 'reply') return;
     const session = this.sessions.find(({ context }) => message.to.includes(context.id));

@@ -97,7 +97,7 @@ export interface Clock {
   after(milliseconds: number, call: () => void): () => void;
 }
 
-/** A number from 0 up to, but not, 1. */
+/** A random number in [0, 1). */
 export type Random = () => number;
 
 /** The outside world of one node. */

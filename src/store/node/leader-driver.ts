@@ -46,7 +46,7 @@ export class LeaderDriver {
     this.parts = parts;
   }
 
-  /** Takes an event, by which it may become the leader, follow another, or have room for waiting requests. */
+  /** Handles an event, which may make it the leader or a follower, or make room for waiting requests. */
   take(event: LeaderEvent): void {
     const { leader, router, timers, clock } = this.parts;
     const before = leader.state;
@@ -64,14 +64,14 @@ export class LeaderDriver {
     this.proceed();
   }
 
-  /** Takes a timer event. A node that does not vote begins no ballot, and sends heartbeats only as long as it leads the current acceptors. */
+  /** Handles a timer event. A non-voter begins no ballot, and sends heartbeats only as long as it leads the current acceptors. */
   due(type: 'beat' | 'time-out' | 'resend'): void {
     const { leader, membership } = this.parts;
     const leads = leader.state.phase === 'lead' && !isOutgrown(leader.context, leader.state);
     if (type === 'resend' || membership.part === 'votes' || leads) this.take({ type });
   }
 
-  /** Takes the request for a command. */
+  /** Handles the request for a command. */
   request(event: LogReceive): void {
     const { leader, router } = this.parts;
     const { message } = event;
@@ -88,7 +88,7 @@ export class LeaderDriver {
     return inFlight < IN_FLIGHT && mayPropose(state, context);
   }
 
-  /** Takes the request for a read. */
+  /** Handles the request for a read. */
   read(event: LogReceive): void {
     const { leader, router } = this.parts;
     if (mayRead(leader.context, leader.state)) router.put(leader.take(event));

@@ -58,8 +58,8 @@ export class Recorder {
   }
 
   /**
-   * Records a write. An acceptor has all its fields, which identify the step. A replica has only its last applied slot, from which the rest
-   * follows. Every write is recorded, since a snapshot may have waited for it.
+   * Records a write. For an acceptor it records all fields, which identify the step; for a replica only the last applied
+   * and truncated slots, which determine the others. Every write is recorded, since a snapshot may have waited for it.
    */
   wrote(durable: Durable): void {
     const { acceptor, leader, replica } = durable;

@@ -26,7 +26,7 @@ export class ReplicaDriver {
     this.router.put(this.replica.take({ type: 'catch-up' }));
   }
 
-  /** Truncates the log. The snapshot is not sent at once, since most others lack nothing of it. */
+  /** Truncates the log. The snapshot is not sent at once, since most peers are not behind. */
   truncate(): void {
     this.router.put(this.replica.take({ type: 'truncate' }, ({ type }) => type !== 'snapshot'));
   }

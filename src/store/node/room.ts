@@ -2,7 +2,10 @@
 import { getHeapStatistics } from 'node:v8';
 import type { StoreReply } from '../../systems/store/reply.ts';
 
-/** The rest is for the log, for checksums of rows on disk, and for a received snapshot; with short values these take more than the store. */
+/**
+ * The store's share of the heap. The log, the checksums of rows on disk and a received snapshot need the remainder; with
+ * short values they take more than the store.
+ */
 const SHARE = 0.25;
 
 /** The limit of the store in bytes, by the memory limit of this process. */

@@ -7,10 +7,10 @@ const bytes = z
   .min(1)
   .max(1 << 30);
 
-/** Failed attempts to lead, after each of which a node waits longer, at most. */
+/** The maximum number of failed elections that each lengthen the time-out. */
 export const BACK_OFF = 4;
 
-/** Messages of a kind that may wait for their role, at most. */
+/** The maximum number of messages of one kind that wait for their role. */
 export const PARKED = 1024;
 
 /** The number of slots until a change of the members is in force, by default. */
@@ -37,7 +37,7 @@ export const Settings = z.strictObject({
   window: count.default(64),
   /** The number of slots until a change of the members is in force: at least the window, the same on all nodes, and permanent. */
   changesAfter: count.default(CHANGES_AFTER),
-  /** Batches of commands of a node's clients in progress at most, and as many of reads. */
+  /** The maximum number of command batches that a node has in progress, and likewise of read batches. */
   sessions: z.int().min(1).max(64).default(4),
   /** Commands of clients in one slot, or in one confirmed read. */
   batchCommands: count.default(512),

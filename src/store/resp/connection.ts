@@ -208,7 +208,7 @@ export class Connection implements Holder {
     }
   }
 
-  /** Replies to the first request. */
+  /** Writes the replies to the first pending requests. */
   private write(replies: readonly string[]): void {
     this.pending = this.pending.slice(replies.length);
     if (this.pending.length === 0) this.bytes = 0;

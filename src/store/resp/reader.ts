@@ -74,7 +74,7 @@ export class RequestReader {
       const words = this.next();
       if (words !== undefined) return words;
     }
-    // The parsed bytes are released while the rest is on its way.
+    // Release the parsed bytes while waiting for more.
     if (this.at > 0) this.bytes = Buffer.from(this.bytes.subarray(this.at));
     this.at = 0;
     return undefined;

@@ -70,7 +70,7 @@ const scripts: Readonly<Record<string, Script>> = {
   e91f2355856c64a79d2951dec1827cbe8a5ebba7: acquire,
   '9fecd690e195a22f3ca18b74786be8e88d041269': extend(1),
   '0547584f06b6b14aaa171b91c97d656a9f227c84': release,
-  // redsync for Go: release, which tells an absent key from another value. (Its extend is above.)
+  // redsync for Go: release, which distinguishes an absent key from another value. (Its extend is above.)
   '1a65d4bdf6625125dd08de6637e0ef18127aef31': (call) => ({
     ...release(call),
     encode: (reply) => integer(reply === null ? -1 : Number(reply)),
@@ -93,7 +93,7 @@ function normalized(text: string): string {
 const UNKNOWN =
   "ERR this script is not supported: the store runs no Lua, and knows only scripts of common lock libraries; 'DELEX key IFEQ value' releases a lock";
 
-/** Loaded scripts at most: the same script may come in any number of layouts. */
+/** The maximum number of loaded scripts: the same script may come in any number of layouts. */
 const MOST = 1000;
 
 /** Scripts that clients of this node have loaded, by the SHA-1 of their text. */

@@ -28,7 +28,7 @@ export interface Server {
   readonly version: string;
   /** The lines of INFO. */
   readonly info: () => string;
-  /** The version of the protocol between nodes that all of them are known to have: it tells which commands they execute. */
+  /** The peer protocol version that all nodes are known to have, which determines the commands that they can execute. */
   readonly level: () => number;
   readonly left: ReplyContext['left'];
 }

@@ -2,12 +2,12 @@ import { RandomStream } from '../../../model-check/internal.ts';
 
 /** Random choices from one seed, with a stream for each purpose, so that the draws of one do not influence the others. */
 export class Chance extends RandomStream {
-  /** From 0 up to, but not, 1. */
+  /** A number in [0, 1). */
   unit(): number {
     return this.below(2 ** 32) / 2 ** 32;
   }
 
-  /** From `least` up to `most`, to a thousandth: milliseconds. */
+  /** A number from `least` to `most`, with three decimals, for milliseconds. */
   between(least: number, most: number): number {
     return least + this.below(Math.round((most - least) * 1000) + 1) / 1000;
   }

@@ -1,6 +1,6 @@
 /**
- * The effects of faults, counted where one meets a node or a message: a fault that meets nothing tests nothing. Each
- * with its description.
+ * The effects of faults, with their descriptions. They are counted when a fault hits a node or a message: a fault that
+ * hits nothing tests nothing.
  */
 export const EFFECTS = {
   lost: 'messages lost',

@@ -8,7 +8,7 @@ import type { Count } from './effects.ts';
 /** The time at which a storage confirms a write: when it is on disk; before that; or although it never will be. */
 export type Syncing = 'right' | 'late' | 'never';
 
-/** The rest of a simulation, for its hosts. */
+/** The services of a simulation for its hosts. */
 export interface Environment {
   readonly scheduler: Scheduler;
   readonly seed: number;
@@ -202,7 +202,7 @@ export class Host {
           this.lost = lost;
         },
         know: () => {},
-        // A few rows.
+        // Small pieces of a few rows each.
         pieceSize: () => 300,
         send: (to, messages) => {
           if (this.survives(life)) this.environment.send(this.id, to, messages);

@@ -70,16 +70,16 @@ export interface Plan {
   readonly faults: readonly Fault[];
 }
 
-/** The times of faults lie in this many milliseconds. */
+/** Faults begin within this many milliseconds. */
 const BUSY = 2000;
 const CLIENTS = 6;
 const KEYS = ['x', 'y'] as const;
 const COUNTER = 'n';
-/** The number of other nodes where the voting nodes change, and of these changes at most. */
+/** The number of spare nodes in a plan with membership changes, and the maximum number of changes. */
 const SPARE = 2;
 const MOVES = 5;
 
-/** The plan of a seed. In every other one the voting nodes change. */
+/** The plan of a seed. Odd seeds have membership changes. */
 export function planOf(
   seed: number,
   { nodes: size = seed % 4 === 0 ? 5 : 3, operations }: { nodes?: number | undefined; operations: number },

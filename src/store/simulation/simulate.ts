@@ -42,7 +42,7 @@ const MOST_QUIET = 30_000;
 /** Milliseconds for which a change of the voting nodes is requested. */
 const MOST_RECONFIGURING = 1500;
 
-/** The history has too many unknown outcomes, so that the search for an order that explains it was given up. */
+/** The linearizability search gave up, because the history has too many unknown outcomes. */
 export const UNDECIDED = 'undecided linearizability';
 
 export type Wrong =

@@ -22,7 +22,7 @@ import { type Change, StorageError } from '../node/interfaces.ts';
 /** In bytes. */
 const BLOCK = 4096;
 const FILES = ['journal-0', 'journal-1'] as const;
-/** A record: a checksum of the rest of the header, one of the body, the number, the length of the body, and the body. */
+/** A record: a checksum of the remaining header, one of the body, the number, the length of the body, and the body. */
 const SUM = 16;
 const AT = { head: 0, body: SUM, number: 2 * SUM, length: 2 * SUM + 6 } as const;
 const HEADER = AT.length + 4;

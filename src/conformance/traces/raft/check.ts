@@ -12,7 +12,7 @@ import { keep } from './restart.ts';
 import { receive, take } from './rules.ts';
 import { type Cluster, durableOf, newServer, type Sent, type Server } from './server.ts';
 
-/** The lines of a server from the first one on that receives a message before a line says that it was sent. */
+/** The queued lines of a server, starting with one that receives a message whose sending is not recorded yet. */
 interface Waiting {
   readonly lines: Line<Entry>[];
   readonly message: Message;
@@ -151,7 +151,7 @@ export class RaftTraceChecker {
     };
   }
 
-  /** Of the lines that wait for a message, the first one in the trace. */
+  /** The earliest line that waits for a message. */
   private firstWaiting(): Line<Entry> | undefined {
     if (this.refusal) return undefined;
     let first: Line<Entry> | undefined;
@@ -160,7 +160,7 @@ export class RaftTraceChecker {
     return first;
   }
 
-  /** Refuses a line that waits for a message, or the one for which its sender waits itself. */
+  /** Refuses a line that waits for a message, or the line that blocks the sender of that message. */
   private refuseWaiting(first: Line<Entry>): void {
     const waiting = this.waiting.get(first.entry.actor) as Waiting;
     const { lines, message, text } = rootCause(waiting, (each) => this.waiting.get(each.message.from));

@@ -1,7 +1,7 @@
 /** The servers whose votes count. In a joint configuration there are two sets, and each needs its own majority. */
 export type Configuration = readonly (readonly string[])[];
 
-/** A server that a change adds, or takes from those whose votes count. */
+/** A server that a change adds to the voters, or removes from them. */
 export interface Change {
   readonly server: string;
   readonly votes: boolean;

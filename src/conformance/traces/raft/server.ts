@@ -16,11 +16,11 @@ export interface Sent extends Durable {
   readonly message: Message;
 }
 
-/** What servers have in common. */
+/** The state shared by all servers. */
 export interface Cluster {
-  /** The last term that any of them has entered. */
+  /** The highest term of any server. */
   term: number;
-  /** By server: those with which it has founded a cluster. */
+  /** By server, the members with which it has bootstrapped a cluster. */
   readonly founders: Map<string, readonly string[]>;
 }
 
@@ -45,16 +45,16 @@ export interface Server {
   /** The last message received. */
   received: Sent | undefined;
 
-  /** Of a candidate: the servers that have voted for it. */
+  /** For a candidate, the servers that have voted for it. */
   votes: Set<string>;
-  /** Of a leader: up to which index each server has its log. */
+  /** For a leader, the matchIndex of each server. */
   match: Map<string, number>;
-  /** Of a leader: the last entry that may change the configuration. */
+  /** For a leader, the last entry that may change the configuration. */
   lastChange: number;
 
-  /** Of a follower: up to which index its log is that of the leader of its term. */
+  /** For a follower, the last index at which its log matches that of the leader of its term. */
   matched: number;
-  /** Up to which index it knows from a leader that its log is committed. */
+  /** The highest commit index that it has learned from a leader. */
   mayCommit: number;
 
   configuration: Configuration;

@@ -1,6 +1,6 @@
 /**
- * The messages of the transfer of a snapshot, which may be far too long for one message. The sender offers it; the receiver fetches it piece by
- * piece, each when it has processed the one before. So it is never faster than the receiver, and blocks neither node for long.
+ * The messages that transfer a snapshot, which may be far too large for one message. The sender offers it; the receiver
+ * fetches one piece after processing the previous one. This provides flow control, and blocks neither node for long.
  */
 import { z } from 'zod';
 import { LogSnapshot } from '../../../../spec/log/message.ts';
