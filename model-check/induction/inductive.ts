@@ -142,7 +142,7 @@ class InductionSearch<S, M extends Envelope, E> {
     if (!ids.has(known))
       this.note('leaving', state, steps, {
         name: 'local states',
-        message: `${name} comes to a local state that is not among those given`,
+        message: `${name} reaches a local state that is not among those given`,
       });
     else if (graph.system.actors[at]?.restart && graph.system.crashes?.budget) ids.add(id);
   }

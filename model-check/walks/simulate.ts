@@ -85,7 +85,7 @@ export async function simulate<S, M extends Envelope, E>(
     const what = options.properties?.includes(property.name) && beyondWalks(property);
     if (what)
       throw new SystemError(
-        `${property.name} is about ${what}, which random walks do not tell: expected no simulation of it`,
+        `${property.name} is about ${what}, which random walks cannot decide: expected no simulation of it`,
       );
   }
   const search = new BreadthFirstSearch(selectProperties(system, options.properties), false, false);
@@ -179,7 +179,7 @@ function report<S, M extends Envelope, E>(
     const definition = checker.definition(property);
     const { name, kind, statement } = definition;
     const what = beyondWalks(definition);
-    const notApplicable = what === undefined ? definition.notApplicable : `a walk does not tell ${what}`;
+    const notApplicable = what === undefined ? definition.notApplicable : `a walk cannot decide ${what}`;
     const { walks: violating, first } = resultOf(at);
     return {
       name,

@@ -152,13 +152,13 @@ export const leading: readonly LogMutant[] = [
   {
     name: 'learned-in-silence',
     breaks: 'A distinguished replica does not announce what it has learned.',
-    who: 'Replicas that apply a command, and crash or forget before they tell the others.',
+    who: 'Replicas that apply a command, and crash or forget before they inform the others.',
     roles: (roles) => withReplica(roles, { learn: silently }),
     smallest: { acceptors: 1, leaders: 1, replicas: 1, slots: 1, learning: 'distinguished' },
   },
   {
     name: 'truncation-overstated',
-    breaks: 'A replica tells leaders that one slot more is truncated than it has applied.',
+    breaks: 'A replica reports one more truncated slot to leaders than it has applied.',
     who: 'Off by one between the last slot that is gone and the first that is left.',
     roles: (roles) => withReplica(roles, { truncate: overstates }),
     smallest: { acceptors: 1, leaders: 1, replicas: 1, slots: 2, snapshots: true, learning: 'distinguished' },

@@ -129,7 +129,7 @@ export const reconfiguration: readonly LogMutant[] = [
   {
     name: 'votes-left-uncounted',
     breaks:
-      'A replica that comes to know the acceptors of a slot by a snapshot does not count the votes that have waited for that.',
+      'A replica that learns the acceptors of a slot from a snapshot does not count the votes that have waited for that.',
     who: 'Implementations that count votes when a vote comes, and at no other time.',
     roles: (roles) => withReplica(roles, { install: install(journal) }),
     smallest: { ...asNodes, reconfigure: 'a1,a2', snapshots: true },

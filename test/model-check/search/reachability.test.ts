@@ -244,10 +244,10 @@ describe('what is not said', () => {
     const report = await simulate(system, { walks: 5 });
     expect(report.verdict).toBe('incomplete');
     expect(report.properties).toMatchObject([
-      { verdict: 'incomplete', notApplicable: 'a walk does not tell what remains reachable' },
+      { verdict: 'incomplete', notApplicable: 'a walk cannot decide what remains reachable' },
     ]);
     await expect(simulate(system, { walks: 5, properties: ['in-reach'] })).rejects.toThrow(
-      'in-reach is about what remains reachable, which random walks do not tell: expected no simulation of it',
+      'in-reach is about what remains reachable, which random walks cannot decide: expected no simulation of it',
     );
   });
 
