@@ -18,6 +18,7 @@ export function printReport(report: AnyReport, system: Pick<AnySystem, 'show'>):
   const { counterexample } = report;
   return [
     heading(report),
+    ...mutantQuorums(report),
     ...('walked' in report ? walkFigures(report) : figures(report)),
     '',
     ...table('properties', propertyRows(report)),
@@ -38,14 +39,20 @@ function minimality(report: AnyReport): string {
   return report.restricted ? ' (the shortest of the runs explored)' : ' (the shortest run)';
 }
 
-/** The system and its configuration. */
+/** The system and its configuration, without options that are off and the default way to learn. */
 export function heading({ system, mutant, configuration }: AnyReport): string {
   const options = Object.entries(configuration)
-    .filter(([, value]) => value !== false)
+    .filter(([name, value]) => value !== false && !(name === 'learning' && value === 'all'))
     .map(([name, value]) => `${name} ${typeof value === 'object' ? JSON.stringify(value) : value}`);
   return (
     pc.bold(`${system}${mutant ? ` with the mutant ${mutant}` : ''}`) + pc.dim(`  ${options.join(', ')}`)
   );
+}
+
+/** The quorums of a mutant that has its own: they are its bug, and are not in the configuration. */
+function mutantQuorums({ mutant, configuration, covers }: AnyReport): string[] {
+  if (!mutant || 'quorums' in configuration) return [];
+  return covers.filter((line) => line.startsWith('phase 1 quorums'));
 }
 
 function figures(report: Report): string[] {
