@@ -37,7 +37,7 @@ describe('the duel', () => {
   const found = (raise) => endless(system, decided(topologyOf(configuration)), raise, 3000);
   const duel = found(raiseRounds);
 
-  test('goes on for ever, though each proposer waits until it is refused, and every message arrives', () => {
+  test('continues forever, though each proposer waits until it is refused, and every message arrives', () => {
     expect([duel.steps.length, duel.cycle.length, duel.by]).toEqual([6, 10, 2]);
     expect(new Set(duel.cycle.map(({ actor }) => actor))).toEqual(new Set(['a1', 'p1', 'p2']));
   });

@@ -377,7 +377,7 @@ describe('options', () => {
     );
   });
 
-  test('--learning distinguished: acceptors tell the distinguished learner only, which tells the rest', async () => {
+  test('--learning distinguished: acceptors notify only the distinguished learner, which notifies the other learners', async () => {
     const bounds = ['--acceptors', '1', '--proposers', '1', '--learners', '2'];
     const all = await report(...bounds);
     const one = await report(...bounds, '--learning', 'distinguished');

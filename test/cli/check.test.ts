@@ -45,7 +45,7 @@ describe('exit status and verdict', () => {
   });
 
   test.skipIf(!existsSync('/dev/full'))(
-    '2: the verdict has no place to go, and is not told as another',
+    '2: the verdict cannot be written, and the status is not that of a verdict',
     async () => {
       const line = [...command, 'check', ...small].map((word) => `'${word}'`).join(' ');
       for (const [redirection, status, stderr] of [
@@ -122,7 +122,7 @@ describe('the report', () => {
     });
   });
 
-  test('has the counts and lengths of the naive explorer', async () => {
+  test('has the counts and lengths of the reference checker', async () => {
     const configuration = { acceptors: 1, proposers: 2, ballots: 1, crashes: 1 };
     const { system } = buildSystem({ system: 'paxos', configuration, mutant: null }, String);
     const { found, distinctStates, transitions, diameter } = exploreNaively(system);

@@ -20,7 +20,7 @@ describe.each([
   ['random systems', small],
   ['random systems by symmetry', smallSymmetric],
 ] as const)('%s', (_name, systems) => {
-  test('end the same, after whichever slice they are saved and gone on with', () => {
+  test('end the same, after whichever slice they are saved and resumed', () => {
     fc.assert(
       fc.property(systems, (system) => {
         for (let slice = 1; slice <= 30; slice++) {

@@ -36,7 +36,7 @@ describe('a run that a limit ends', () => {
       40,
     ]),
     ['a configuration from a file', '--config bounds.json', 1000],
-  ])('and that is gone on with, ends as one that is not: %s', async (_name, asked, maxStates) => {
+  ])('and resumed ends like an uninterrupted one: %s', async (_name, asked, maxStates) => {
     const folder = temporaryFolder();
     const bounds = temporaryFile('bounds.json', { system: 'paxos', learners: 1, maxStates: 100_000 });
     const args = asked.split(' ').map((arg) => (arg === 'bounds.json' ? bounds : arg));
@@ -50,7 +50,7 @@ describe('a run that a limit ends', () => {
     expect(reportIn(rest).seconds).toBeGreaterThan(openCheckpoint(last(folder)).run.position.seconds);
   });
 
-  test('saves to the file that it was resumed from, or to another if it is told so', async () => {
+  test('saves to the file that it was resumed from, or to another if one is given', async () => {
     const folder = temporaryFolder();
     const [one, two] = [join(folder, 'one'), join(folder, 'two')];
     const expanded = (path: string) => openCheckpoint(path).run.position.cursor;
@@ -226,7 +226,7 @@ describe('what is asked wrongly is refused', () => {
   });
 });
 
-test('what cannot be written leaves the file as it was, and nothing beside it', () => {
+test('a failed write leaves the file as it was, and no temporary file', () => {
   const file = damaged(whole);
   const { recipe, run } = openCheckpoint(file);
   const full = (): Checkpoint => ({

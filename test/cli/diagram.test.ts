@@ -49,7 +49,7 @@ function expectToTell(diagram: Diagram, { steps, property, facts }: Counterexamp
 const quick = mutants.filter(({ harmless, smallest }) => !harmless && (smallest.acceptors ?? 3) <= 2);
 
 describe('the diagram', () => {
-  test.each(quick)('of $name tells its counterexample', async ({ name: mutant, smallest }) => {
+  test.each(quick)('of $name shows its counterexample', async ({ name: mutant, smallest }) => {
     const path = join(temporaryFolder(), 'story.mmd');
     const { counterexample } = reportIn(
       await synod('check', '--mutant', mutant, '--diagram', path, '--json'),

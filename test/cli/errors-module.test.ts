@@ -173,7 +173,7 @@ describe("in a module of a user's own", () => {
     await refused(['check', file], [`${file}: `, ...words]);
   });
 
-  test('the line of the module is named, where no rule tells the place', async () => {
+  test('the line of the module is named, where no rule gives the location', async () => {
     const content = module({ system: "\n\n  tell: () => { throw new Error('boom'); }" });
     const line = content.split('\n').findIndex((each) => each.includes('boom')) + 1;
     const ended = await spawnSynod(['check', temporaryFile('own.mjs', content)]);

@@ -23,7 +23,7 @@ describe('a replay', () => {
       ...story,
       steps: story.steps.map((step, index) => (index === at ? { ...step, ...change } : step)),
     });
-  /** The steps after a change, counted anew, so that nothing is wrong but the steps. */
+  /** The steps after a change, renumbered, so that nothing is wrong but the steps. */
   const counted = (story: Counterexample, steps: Counterexample['steps']): Counterexample => ({
     ...story,
     length: steps.length,
@@ -187,7 +187,7 @@ describe('a replay', () => {
     await refused(['replay', file], [`${file}: counterexample`, ...words]);
   });
 
-  test('words of the file are not repeated: they are told anew', async () => {
+  test('descriptions are regenerated, not copied from the file', async () => {
     const told = stepChanged(0, { text: 'p1 sings' })({
       ...good.counterexample,
       facts: 'all is well',

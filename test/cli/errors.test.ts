@@ -246,7 +246,7 @@ describe('in a quorum file', () => {
   });
 
   test.each(['half-is-a-quorum', 'quorums-apart', 'one-is-asked'])(
-    'good ones, beside the mutant %s, which has its own',
+    'good ones, together with the mutant %s, which has its own',
     async (mutant) => {
       const quorums = { phase1: [['a1', 'a2']], phase2: [['a1', 'a2']] };
       const expected = [`the mutant ${mutant} has quorums of its own`, 'expected none'];
@@ -372,7 +372,7 @@ describe('a diagram that cannot be written', () => {
 
   test('what fails after the run leaves no partial file, and the report is printed', async () => {
     const folder = temporaryFolder();
-    // The name fits into the folder, and that of the partial file beside it does not.
+    // The name fits into the folder, and that of the partial file next to it does not.
     const path = join(folder, 'n'.repeat(253));
     const ended = await synod('check', '--mutant', 'default-value', '--diagram', path, '--json');
     expect(ended.status).toBe(2);

@@ -39,7 +39,7 @@ async function serving(args: readonly string[], look: () => Promise<unknown>): P
   return await ended;
 }
 
-/** The address that the browser is told to show. */
+/** The address that the browser is asked to open. */
 async function opened(): Promise<string> {
   await vi.waitUntil(() => existsSync(noted), { timeout: 20_000 });
   return readFileSync(noted, 'utf8');

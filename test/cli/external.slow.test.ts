@@ -45,7 +45,7 @@ test('one that hides its state is incomplete, and the status is 3', async () => 
   expect(foreign).toMatchObject([{ role: 'acceptor', kind: 'history', findings: [] }]);
 });
 
-test('one that is unsafe: the run is told in its own words, and drawn', async () => {
+test('one that is unsafe: the run is described in its own terms, and drawn', async () => {
   const how = 'stale prepare lowers the promise';
   const diagram = temporaryFile('story.mmd', '');
   const { status, stdout } = await synod(

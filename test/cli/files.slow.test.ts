@@ -109,7 +109,7 @@ describe('--checkpoint', () => {
     expect((await run('100')).stderr).toMatch(/is now run\.2\n$/);
     expect(states('run.1')).toBe(first);
     expect(readdirSync(folder).sort()).toEqual(['run', 'run.1', 'run.2']);
-    // One that goes on is the same run.
+    // A resumed run is the same run.
     await synod('check', '--resume', at('run'), '--checkpoint', at('run'), '--max-states', '400');
     expect(readdirSync(folder)).toHaveLength(3);
   });

@@ -1,4 +1,4 @@
-/** Ctrl-C: what was covered is told, in time. The signal goes to Node itself. */
+/** Ctrl-C: what was covered is reported, in time. The signal goes to Node itself. */
 import { describe, expect, test } from 'vitest';
 import { command, type Ended, reportIn, start, startBusy } from './run.ts';
 
@@ -6,7 +6,7 @@ import { command, type Ended, reportIn, start, startBusy } from './run.ts';
 const endless = ['check', '--acceptors', '5', '--proposers', '3', '--ballots', '2', '--crashes', '2'];
 
 /**
- * Starts a run, interrupts it when it has begun, or when it has printed that much, and tells how it ended and how long after
+ * Starts a run, interrupts it when it has begun, or when it has printed that much, and returns how it ended and how long after
  * the signal.
  */
 async function interrupted(

@@ -13,7 +13,7 @@ function written(file: string): number {
 
 /**
  * Checks a system in a process that writes checkpoints all the time, kills it at moments of chance so that nothing can be put
- * in order, goes on with what is left each time, and compares the last report with that of a run that nobody killed.
+ * in order, resumes from what is left each time, and compares the last report with that of a run that nobody killed.
  */
 export async function killedAndResumed(asked: string, { seed, kills }: { seed: number; kills: number }) {
   const args = asked.split(' ');
@@ -35,7 +35,7 @@ export async function killedAndResumed(asked: string, { seed, kills }: { seed: n
       expect({ seed, ...timeless(reportIn(run)) }).toEqual({ seed, ...timeless(reportIn(straight)) });
       return;
     }
-    // A run that came to its end at once, or that refused what it found, would have told its status.
+    // A run that came to its end at once, or that refused what it found, would have returned its status.
     expect({ seed, kill, status: run.status, stderr: run.stderr }).toEqual({
       seed,
       kill,

@@ -61,7 +61,7 @@ test('synod node does not start without data, unless it is the first start', asy
   expect(status).toBe(2);
 });
 
-test('synod status tells of nodes that do not answer', async () => {
+test('synod status reports nodes that do not answer', async () => {
   const where = await place(2);
   const { status, stdout } = await synod('status', '--config', where.files[0] as string);
   where.remove();

@@ -51,7 +51,7 @@ describe('a cluster of three that runs', () => {
     expect(refusal(await synod('reconfigure', 'remove', 'n3', ...timeout))).toContain('--timeout: "0"');
   });
 
-  test('is told of changes only by who knows its key, and of none that is no step from here', async () => {
+  test('accepts changes only from callers with its key, and only single steps from the current members', async () => {
     const { nodes: addresses } = readConfig(file(0));
     const body = JSON.stringify({ voters: ['n1'], nodes: addresses, after: 0 });
     expect((await post(body, 'Synod 00')).status).toBe(401);
@@ -84,7 +84,7 @@ describe('a cluster of three that runs', () => {
     const leader = runtime('n4').status().leader as string;
     const gone = leader === 'n4' ? 'n1' : leader;
     const stays = ['n1', 'n2', 'n3', 'n4'].filter((id) => id !== gone);
-    // Any configuration will do: the nodes tell of the others.
+    // Any configuration will do: the nodes report the other members.
     const asked = ['--config', file(stays[0] === 'n1' ? 1 : 0), '--json'];
     const removed = await synod('reconfigure', 'remove', gone, ...asked);
     expect(JSON.parse(removed.stdout)).toEqual({

@@ -167,7 +167,7 @@ describe('check --random-walks', () => {
     expect(refusal(await synod('check', ...line.split(' ')))).toBe(sentence);
   });
 
-  test('symmetry off makes sense; an option in a file is told by its place', async () => {
+  test('symmetry off makes sense; an option in a file is named by its location', async () => {
     expect((await synod(...sound, '--symmetry', 'off')).status).toBe(3);
     const file = temporaryFile('walks.json', { simulate: true, memory: '4GiB' });
     expect(refusal(await synod('check', '--config', file))).toBe(

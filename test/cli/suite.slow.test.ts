@@ -1,4 +1,4 @@
-/** The default suite: its entries, and what it complains of. The suite itself is run by `npm run check`. */
+/** The default suite: its entries, and the failures it reports. The suite itself is run by `npm run check`. */
 import { describe, expect, test } from 'vitest';
 import { check, type Report, type System } from '../../model-check/index.ts';
 import { lockMutants } from '../../spec/log/locks/mutants.ts';
@@ -238,7 +238,7 @@ describe('the pool of worker threads', () => {
     }
   });
 
-  test('passes on what goes wrong in an entry, and goes on with the next', async () => {
+  test('reports an error in an entry, and continues with the next', async () => {
     const bad: SuiteEntry = { ...sound, configuration: { acceptors: 0 } };
     const answers: string[] = [];
     await runEntries([bad, sound], new AbortController().signal, (_, answer) => {
@@ -248,7 +248,7 @@ describe('the pool of worker threads', () => {
     expect(answers.sort()).toEqual(['report', 'suite: acceptors: 0: expected at least 1 acceptor']);
   });
 
-  test('stops at once when it is told to', async () => {
+  test('stops at once when it is aborted', async () => {
     const endless: SuiteEntry = {
       ...sound,
       configuration: { acceptors: 5, proposers: 3, ballots: 2, crashes: 2 },

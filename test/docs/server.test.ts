@@ -9,7 +9,7 @@ import { root } from '../cli/run.ts';
 const path = join(root, 'docs/examples/server.ts');
 const program = readFileSync(path, 'utf8');
 
-/** What a changed program prints; it ends after so many steps at the latest. */
+/** What a changed program prints; it ends after a bounded number of steps. */
 function run(text: string, steps: number): string {
   const file = join(root, `docs/examples/server-${process.pid}.ts`);
   onTestFinished(() => rmSync(file, { force: true }));

@@ -120,7 +120,7 @@ inChromium(`in Chromium${executable === undefined ? ', SKIPPED: there is none on
     await context.close();
   });
 
-  test('a page that is open goes on working without a network', async () => {
+  test('a page that is open keeps working without a network', async () => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/reading/index.html`, { waitUntil: 'networkidle' });
     const box = page.locator('[data-experiment="paxos"]');

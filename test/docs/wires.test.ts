@@ -14,7 +14,7 @@ const { broken: run } = await answer(question);
 if (!run) throw new Error('nothing is broken');
 
 describe('a message', () => {
-  test('leaves along the row of its sender, and waits beside the line of its receiver', () => {
+  test('leaves along the row of its sender, and waits next to the line of its receiver', () => {
     const wires = wiresOf(run);
     const received = run.steps.filter((step) => step.received);
     expect([...wires.keys()]).toEqual(received.map(({ number }) => number));
@@ -29,7 +29,7 @@ describe('a message', () => {
     }
   });
 
-  test('that waits beside another has a track of its own', () => {
+  test('that waits next to another has a track of its own', () => {
     const gutters = [...wiresOf(run)].map(([number, { path }]) => ({
       from: run.steps[number - 1]?.received?.sentAt ?? 0,
       to: number,

@@ -91,7 +91,7 @@ test('runs that are saved and resumed end as they do without', () => {
 });
 
 if (nightly)
-  test('receive-only actors are derived beside them, or explored', async () => {
+  test('receive-only actors are derived alongside them, or explored', async () => {
     let derived = 0;
     const sampled = fc.sample(fc.tuple(QuietSpec, Additions), {
       seed: 13,

@@ -1,4 +1,4 @@
-/** The harness of the differential test: a system explored by the engine and by the oracle, and what they differ in. */
+/** The harness of the differential test: a system explored by the engine and by the reference checker, and what they differ in. */
 
 import { check } from '../../model-check/check.ts';
 import { BreadthFirstSearch } from '../../model-check/search/breadth-first-search.ts';
@@ -29,7 +29,7 @@ export async function byEngine<S, M extends Envelope, E>(system: System<S, M, E>
   return countsIn(report);
 }
 
-/** What a run with symmetry tells, in the oracle's words. */
+/** What a run with symmetry reports, in the format of the reference checker. */
 export async function withSymmetry<S, M extends Envelope, E>(system: System<S, M, E>) {
   const report = await check(system, { symmetry: true, enough: () => false, timeLimit: 30 });
   const found = [...report.properties, ...report.reached].flatMap(({ name, length }) =>
@@ -62,10 +62,10 @@ export function countsIn(report: Report): Counts {
   };
 }
 
-/** Thrown where a system has too many states for the oracle. */
+/** Thrown where a system has too many states for the reference checker. */
 export class TooLarge extends Error {}
 
-/** The oracle's counts. */
+/** The reference checker's counts. */
 export function byOracle<S, M extends Envelope, E>(system: System<S, M, E>, most = Infinity): Counts {
   const questions = new Set<string>();
   const fired = new Map<string, Set<string>>();
@@ -123,7 +123,7 @@ function sorted(entries: readonly (readonly [string, number] | (string | number)
   return Object.fromEntries(pairs.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The oracle's counts, or undefined if there are more than `most` states. */
+/** The reference checker's counts, or undefined if there are more than `most` states. */
 export function byOracleWithin<S, M extends Envelope, E>(
   system: System<S, M, E>,
   most: number,

@@ -13,7 +13,7 @@ const counter = (name: string, limit: number): Actor<number, never, Tick> => ({
   transition: (count) => ({ rule: 'tick', state: count + 1, send: [] }),
 });
 
-/** How far each of so many counters has counted. */
+/** How far each of the counters has counted. */
 export const countsOf = (counters: number): Fact<number, never> => ({
   name: 'all',
   of: Array.from({ length: counters }, (_, at) => `c${at}`),
@@ -36,7 +36,7 @@ export const neverReached = (
 /** The same system with its actors in reverse order: the steps of the inert ones are looked up first. */
 export const reversed = (system: Counters): Counters => ({ ...system, actors: system.actors.toReversed() });
 
-/** Counters that count independently of one another, and so many inert actors that few bits are left to each. */
+/** Counters that count independently of one another, and enough inert actors that few bits are left to each. */
 export function counters(limits: readonly number[], inert: number): Counters {
   return {
     name: 'counters',
@@ -53,7 +53,7 @@ export function counters(limits: readonly number[], inert: number): Counters {
   };
 }
 
-/** So many counters that are alike, but for their names, up to how far each has counted. */
+/** Counters that differ only in their names, up to how far each has counted. */
 export function alike(count: number, limit: number, inert: number): Counters {
   const names = Array.from({ length: count }, (_, at) => `c${at}`);
   const next = Object.fromEntries(names.map((name, at) => [name, names[(at + 1) % count] as string]));

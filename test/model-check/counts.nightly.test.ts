@@ -19,7 +19,7 @@ describe('counts that were published or found independently', () => {
   });
 });
 
-describe('against the oracle, with more of everything', () => {
+describe('against the reference checker, with more of everything', () => {
   test.each([
     { acceptors: 2, proposers: 2, ballots: [2, 1] },
     { acceptors: 2, proposers: 2, nacks: true },

@@ -38,7 +38,7 @@ describe('counts that were published or found independently', () => {
   });
 });
 
-describe('the abstract levels against the oracle', () => {
+describe('the abstract levels against the reference checker', () => {
   test.each([1, 2, 5])('consensus, %i values', async (values) => {
     const system = consensus(ConsensusConfiguration.parse({ values }));
     const counts = await byEngine(system);
@@ -73,7 +73,7 @@ describe('the abstract levels against the oracle', () => {
   });
 });
 
-/** Small enough for the oracle; between them they have every role, every kind of message and every fault. */
+/** Small enough for the reference checker; between them they have every role, every kind of message and every fault. */
 const small = [
   { acceptors: 1, proposers: 1 },
   { acceptors: 1, proposers: 1, ballots: budget({ ci: 2, night: 3 }), nacks: true },
@@ -96,7 +96,7 @@ const small = [
   ),
 ];
 
-describe('raft against the oracle', () => {
+describe('raft against the reference checker', () => {
   test.each([
     { servers: 2, crashes: 1 },
     ...atNight({ servers: 2, campaigns: [2, 1] }, { campaigns: [1, 1, 0] }),
@@ -106,7 +106,7 @@ describe('raft against the oracle', () => {
   });
 });
 
-describe('paxos against the oracle', () => {
+describe('paxos against the reference checker', () => {
   test.each(small)('%o', async (bounds) => {
     const system = paxos(PaxosConfiguration.parse(bounds));
     const counts = await byEngine(system);

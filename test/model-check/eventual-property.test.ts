@@ -9,7 +9,7 @@ const place = (path) => path.join('.');
 const bounds = { acceptors: 1, learners: 1, ballots: [2, 1], nacks: true, distinguishedProposer: true };
 const rowOf = ({ properties }, name = 'eventually-chosen') => properties.find((row) => row.name === name);
 
-/** Two lamps, of which the first can be switched on and off; they go on together when the first tells the second. */
+/** Two lamps, of which the first can be switched on and off; both are switched on when the first notifies the second. */
 const lamps = (isDue, tells = true) => ({
   name: 'lamps',
   covers: ['two lamps'],

@@ -26,7 +26,7 @@ function watched(count: number, limit: number): Counters {
   };
 }
 
-/** The same with transitions that take so many milliseconds. */
+/** The same with transitions that take the given number of milliseconds. */
 function delayed(system: Counters, milliseconds: () => number): Counters {
   const actors = system.actors.map((actor) => ({
     ...actor,
@@ -231,7 +231,7 @@ describe('properties by name', () => {
   });
 });
 
-test('progress is told while a long run goes on, and only grows', async () => {
+test('progress is reported during a long run, and only grows', async () => {
   const told: { states: number; transitions: number; depth: number; seconds: number; frontier: number }[] =
     [];
   const larger = watched(4, 45);

@@ -57,7 +57,7 @@ const cases = {
     if (!byOracleWithin(plain, 12)) return [];
     const system = asClasses(plain);
     const { found } = exploreByReference(system);
-    // So many walks through so few states find all that is to be found.
+    // With so few states, these walks find everything.
     const run = async () => {
       const report = await simulate(system, { walks: 150, steps: 30 });
       return [...report.properties, ...report.reached]

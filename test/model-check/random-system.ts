@@ -1,4 +1,4 @@
-/** Random small actor systems, as tables: what the differential test gives to the engine and to the oracle. */
+/** Random small actor systems, as tables: what the differential test gives to the engine and to the reference checker. */
 import fc from 'fast-check';
 import { canonical } from '../../model-check/system/canonical.ts';
 import type {
@@ -170,7 +170,7 @@ export const Additions = fc.record({
 });
 export type Additions = Of<typeof Additions>;
 
-/** How many states of such a system the oracle is given time for: it writes them all out, the inert parts as well. */
+/** How many states of such a system the reference checker is given time for: it writes them all out, the inert parts as well. */
 export function most({ ballast }: Spec, states: number): number {
   return ballast.actors + ballast.observers > 0 ? states / 4 : states;
 }

@@ -4,7 +4,7 @@ import { canonical } from '../../model-check/system/canonical.ts';
 import { byOracleWithin } from './compare.ts';
 import { Additions, build, extended, most, type RandomSystem, Spec } from './random-system.ts';
 
-/** Each with what the oracle finds of it. */
+/** Each with what the reference checker finds of it. */
 export const systems = fc.sample(Spec, { seed: 7, numRuns: 180 }).flatMap((spec) => {
   const system = build(spec);
   const expected = byOracleWithin(system, most(spec, 120));
@@ -20,7 +20,7 @@ export const extendedSystems = fc
     return expected ? [{ system, expected }] : [];
   });
 
-/** The first of the systems on which a run differs from what the oracle found, or undefined. */
+/** The first of the systems on which a run differs from what the reference checker found, or undefined. */
 export async function firstSeen(
   run: (system: RandomSystem) => Promise<unknown>,
   among = systems,

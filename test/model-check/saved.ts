@@ -13,7 +13,7 @@ import { explored as exploredWithin, transitionsOf } from './compare.ts';
 import { Additions, build, extended, Spec } from './random-system.ts';
 import { buildSymmetric, SymmetricSpec } from './symmetry/symmetric-system.ts';
 
-/** Random systems that are explored in a moment, each built anew as often as it is asked for. */
+/** Random systems that are explored in a moment, each built again on each call. */
 export const small = Spec.filter((spec) => exploredWithin(build(spec), 400).done).map((spec) => ({
   build: () => build(spec),
   symmetric: false,
@@ -73,7 +73,7 @@ export function whole<S, M extends Envelope, E>(search: BreadthFirstSearch<S, M,
   };
 }
 
-/** Explores a system, by slices of so many states; after each, `between` may put another search in place of the one. */
+/** Explores a system, in slices of a given size; after each, `between` may put another search in place of the one. */
 export function explored<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   slice: number,
@@ -88,7 +88,7 @@ export function explored<S, M extends Envelope, E>(
   return at;
 }
 
-/** A run that is saved and gone on with after the slices that `stops` says. */
+/** A run that is saved and resumed after the slices that `stops` says. */
 export function interrupted<S, M extends Envelope, E>(
   system: () => System<S, M, E>,
   symmetric: boolean,
@@ -103,7 +103,7 @@ export function interrupted<S, M extends Envelope, E>(
   );
 }
 
-/** What a run that is saved and gone on with at some slices, and one that is not, know at their ends. */
+/** What a run that is saved and resumed at some slices, and one that is not, know at their ends. */
 export function bothWays<S, M extends Envelope, E>(
   { build: built, symmetric }: { build: () => System<S, M, E>; symmetric: boolean },
   slices: number,

@@ -106,8 +106,8 @@ export function pathOf<S, M extends Envelope, E>(system: System<S, M, E>, { step
 }
 
 /**
- * Replays a counterexample through the transition functions, by the oracle. Returns what is wrong with it: a step that is
- * not enabled, that sends or changes something else than is told, or an end at which the property is not violated.
+ * Replays a counterexample through the transition functions, by the reference checker. Returns what is wrong with it: a step that is
+ * not enabled, that sends or changes something other than reported, or an end at which the property is not violated.
  */
 export function flaw<S, M extends Envelope, E>(
   system: System<S, M, E>,

@@ -36,7 +36,7 @@ export async function readyPool(
   return { ...pool, post: (worker, message) => pool.post(worker, change(message)) };
 }
 
-/** The counts of a complete run with a worker pool, which has so many seconds. */
+/** The counts of a complete run with a worker pool, within a time limit. */
 export async function byPool<S, M extends Envelope, E>(
   system: System<S, M, E>,
   pool: WorkerThreads,
@@ -54,20 +54,20 @@ export async function timeless<S, M extends Envelope, E>(
   return { ...report, seconds: 0, statesPerSecond: 0, peakMemoryBytes: 0 };
 }
 
-/** A random system, with what the oracle counts in it. */
+/** A random system, with what the reference checker counts in it. */
 interface Counted {
   readonly system: RandomSystem;
   readonly counted: Counts;
 }
 
-/** If it has so many states at most. */
+/** Undefined if it has too many states. */
 function countedWithin(spec: Spec, states: number): Counted | undefined {
   const system = build(spec);
   const counted = byOracleWithin(system, most(spec, states));
   return counted && { system, counted };
 }
 
-/** Compares something with what the oracle counts in random systems of so many states at most. Returns of how many systems and states. */
+/** Compares something with what the reference checker counts in random systems up to a number of states. Returns how many systems and states were compared. */
 export async function compareRandom(
   { runs, states }: { readonly runs: number; readonly states: number },
   compare: (of: Counted) => Promise<void>,
@@ -94,7 +94,7 @@ export function smallRandom(): readonly Counted[] {
     .filter(({ counted }) => counted.distinctStates > 8);
 }
 
-/** Whether some system is counted otherwise than the oracle counts it. With a fault a run may go on forever; without, it takes a fiftieth of a second. */
+/** Whether some system is counted otherwise than the reference checker counts it. With a fault a run may never end; without, it takes a fiftieth of a second. */
 export async function isMiscounted(systems: readonly Counted[], pool: WorkerThreads): Promise<boolean> {
   for (const { system, counted } of systems) {
     const counts = await byPool(system, pool, 3).catch(() => undefined);
@@ -103,7 +103,7 @@ export async function isMiscounted(systems: readonly Counted[], pool: WorkerThre
   return false;
 }
 
-/** Expects the report of one thread, so many times, with one worker pool after the other. `begin` is called before the first of them. */
+/** Expects the report of one thread, `times` times, with one worker pool after the other. `begin` is called before the first of them. */
 export async function expectReport<S, M extends Envelope, E>(
   system: System<S, M, E>,
   pools: readonly WorkerThreads[],

@@ -202,7 +202,7 @@ function inFile(file: string, source: ts.SourceFile, checker: ts.TypeChecker): E
   return numbered([...edits.values()]);
 }
 
-/** Where the same change can be made in several places of a function, they are told apart by their number. */
+/** Where the same change can be made in several places of a function, they are distinguished by their number. */
 function numbered(edits: readonly Edit[]): Edit[] {
   const seen = new Map<string, number>();
   return edits.map((edit) => {

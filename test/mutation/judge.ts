@@ -37,7 +37,7 @@ export async function record(entry: SuiteEntry): Promise<Sound> {
   return { entry, states, behaviour };
 }
 
-/** An edit that gives a system so many times the states, and some more, is tried in the other configurations first. */
+/** An edit that multiplies the states of a system by more than this, plus a margin, is tried in the other configurations first. */
 const GROWN = { times: 4, more: 1000 };
 
 /** What the suite says of a system that was edited; null if it has more than `maxStates` states, and nothing is wrong with those. */

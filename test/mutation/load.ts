@@ -31,7 +31,7 @@ function code(file: string, edit: Edit | undefined): string {
   return known;
 }
 
-/** So many turns of loops nobody needs: an edited loop that does not end is ended. */
+/** More iterations than any rule needs: this stops an edited loop that never ends. */
 const MOST_TURNS = 1e8;
 
 /** The systems that the command line knows, of the edited sources. */

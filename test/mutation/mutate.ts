@@ -4,7 +4,7 @@
  * either. Any other has escaped, and the status is 1.
  *
  *   FILE...       only the edits of these files, such as spec/acceptor.ts
- *   --sample N    only so many edits, drawn by --seed TEXT
+ *   --sample N    only N edits, drawn by --seed TEXT
  *   --json FILE   write what became of each edit, as soon as it is known
  */
 import { createHash } from 'node:crypto';

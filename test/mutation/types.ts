@@ -7,7 +7,7 @@ import { compilerOptions } from './program.ts';
 /** Who edits a rule and leaves a name unused, or code unreached, deletes that, too. */
 const TIDY = { noUnusedLocals: false, noUnusedParameters: false, allowUnreachableCode: true };
 
-/** Those of some edits that compile. Each edited file stands as one more file beside the original, so that all are checked at once. */
+/** Those of some edits that compile. Each edited file stands as one more file next to the original, so that all are checked at once. */
 export function compiling(edits: readonly Edit[]): Edit[] {
   const copies = new Map(edits.map((edit, at) => [edit.file.replace(/\.ts$/, `.edit-${at}.ts`), edit]));
   const options = { ...compilerOptions(), ...TIDY };

@@ -33,7 +33,7 @@ const broken: Question[] = [
 ];
 
 describe('a run that is made by hand', () => {
-  test.each(sampled(broken, 2))('is told as a report tells it: %j', async (question) => {
+  test.each(sampled(broken, 2))('is described as in a report: %j', async (question) => {
     const { system } = systemOf(question);
     const { counterexample } = await check(system);
     const steps = counterexample?.steps ?? [];

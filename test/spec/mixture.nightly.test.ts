@@ -1,4 +1,4 @@
-/** The table of docs/mixed-versions.md: each mixture breaks in so many steps. */
+/** The table of docs/mixed-versions.md: each mixture breaks in the listed number of steps. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { report } from '../cli/run.ts';

@@ -1,4 +1,4 @@
-/** Runs that the paper tells of, played by the roles with every message handed over by hand. */
+/** Runs that the paper describes, played by the roles with every message handed over by hand. */
 import { describe, expect, test } from 'vitest';
 import { acceptor } from '../../spec/acceptor.ts';
 import { learner } from '../../spec/learner.ts';

@@ -101,7 +101,7 @@ describe('phase 2b', () => {
     expect(acceptor.state.accepted).toEqual(proposal('1.p1', 'v2'));
   });
 
-  test('its vote goes to the learners it tells, if any', () => {
+  test('its vote goes to its learners, if any', () => {
     const alone = actor(acceptor, { ...a1, tells: [] });
     expect(alone.takes(receive(accept('1.p1', 'v1'))).send).toEqual([accepted('a1', '1.p1', 'v1', [])]);
   });
@@ -110,7 +110,7 @@ describe('phase 2b', () => {
 describe('a refusal', () => {
   const refusing = () => actor(acceptor, { ...a1, nacks: true });
 
-  test('is told to the sender, with the promise that stands in the way, where nacks are on', () => {
+  test('is reported to the sender, with the promise that stands in the way, where nacks are on', () => {
     const acceptor = refusing();
     acceptor.takes(receive(prepare('2.p2')));
     for (const request of [prepare('1.p1'), accept('1.p1', 'v1')]) {

@@ -27,7 +27,7 @@ describe('learning from votes', () => {
     expect(each.state).toEqual({ learned: 'v1', votes: [] });
   });
 
-  test('one acceptor told of twice is no majority', () => {
+  test('the same vote received twice is no majority', () => {
     const each = fresh();
     each.takes(receive(accepted('a1', '1.p1', 'v1')));
     const { state } = each;
@@ -53,7 +53,7 @@ describe('learning from votes', () => {
     expect(each.state.learned).toBe('v2');
   });
 
-  test('what it holds does not depend on the order in which it was told', () => {
+  test('what it holds does not depend on the order of the votes', () => {
     const votes = [
       accepted('a1', '1.p1', 'v1'),
       accepted('a2', '2.p1', 'v1'),
@@ -100,7 +100,7 @@ describe('a distinguished learner', () => {
     });
   });
 
-  test('is believed by the others, who tell nobody', () => {
+  test('is believed by the others, who notify nobody', () => {
     const each = actor(learner, { ...l1, id: 'l2' });
     each.takes(receive(accepted('a1', '1.p1', 'v1')));
     expect(each.takes(receive(decision('l1', ['l2'], 'v9')))).toEqual({ rule: 'learn-decision', send: [] });

@@ -37,7 +37,7 @@ test('a mutant is noticed if it answers anything differently, and only then', as
   const role = functionAs('acceptor', setup, ours);
   expect((await checkExternal(setup, [role])).verdict).toBe('holds');
   const tables = tablesOf(role);
-  // Brute force: the mutant's answers to all questions of our acceptor.
+  // Brute force: the mutant's answers to all calls of our acceptor.
   const machine = (await machinesOf(configuration)).find(({ self }) => self.role === 'acceptor');
   const questions = (machine?.reached ?? []).map(({ state, input }) => {
     const self = machine?.self as Self;

@@ -15,7 +15,7 @@ const brokenIn = (requirements: readonly { name: string; length?: number | undef
     length === undefined || length > most ? [] : [{ name, length }],
   );
 
-/** So many of the kinds for each mutant: in CI they take turns. */
+/** How many of the kinds each mutant runs as: in CI they take turns. */
 const KINDS = budget({ ci: 1, night: 2 });
 
 /** The mutants, as programs of one kind. The kinds are in files of their own, so that they run side by side. */

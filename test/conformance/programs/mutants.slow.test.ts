@@ -30,7 +30,7 @@ test.each(few)('%s, as a %s program, is what it is in process', async (name, kin
   expect(report.foreign?.flatMap(({ findings }) => findings)).toEqual([]);
 });
 
-test('a mutant that does not tell its state is caught, by the same shortest run', async () => {
+test('a mutant that does not report its state is caught, by the same shortest run', async () => {
   const mutant = findMutant('accepts-lower') as Mutant;
   const length = ({ properties }: Report) => properties.find(({ name }) => name === 'agreement')?.length;
   const report = await externalMutant(mutant, 'history');

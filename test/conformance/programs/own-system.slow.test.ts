@@ -171,7 +171,7 @@ test('messages may look like those of Paxos, and mean something else', async () 
   expect(report.distinctStates).toBe((await check(withFunction(false))).distinctStates);
 });
 
-test('a program that does not report its state is asked so much and no more', async () => {
+test('a program that does not report its state gets a bounded number of calls', async () => {
   const keeping = (isCareless: boolean): Program => {
     let order = 1;
     return (call) => {

@@ -43,7 +43,7 @@ describe('traces of random walks', () => {
   });
 });
 
-/** What the lines of traces that are explained tell of: messages received, and what is no receipt. */
+/** What the lines of traces that are explained cover: messages received, and what is no receipt. */
 const TOLD = {
   paxos: 'prepare promise accept accepted nack decision | timed-out restarted crashed sent learned',
   'multi-paxos':

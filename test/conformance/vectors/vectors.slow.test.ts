@@ -50,7 +50,7 @@ describe('the vectors of each actor', () => {
     expect(machines.map(({ self }) => self.id)).toEqual(['p1', 'p2', 'a1', 'l1']);
   });
 
-  test('have every question that is reached, with its answer, by a way that is reached, and no more', () => {
+  test('have every reachable call with its result, via a reachable path, and no others', () => {
     machines.forEach(({ initial, take, reached }, index) => {
       const questions = new Set(reached.map(({ state, input }) => canonical([state, input])));
       const tested = new Set<string>();
@@ -65,7 +65,7 @@ describe('the vectors of each actor', () => {
           state = answer.state;
         });
       }
-      // A vector that is the beginning of another is left out: its question is then on the way of that one.
+      // A vector that is the beginning of another is left out: the longer one includes its call.
       const missing = [...questions].filter((question) => !tested.has(question));
       const onTheWay = new Set(
         (suites[index] as Suite).vectors.flatMap(({ steps }) => {

@@ -38,7 +38,7 @@ export function testChecks(open: OpenSite): void {
     await context.close();
   });
 
-  test('any configuration can be asked about, is told of as it goes, and can be stopped', async () => {
+  test('any configuration can be checked, shows its progress, and can be stopped', async () => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/check.html`);
     const box = page.locator('.panel');

@@ -1,4 +1,4 @@
-/** Every page: its boxes show what the command line says, it can be read by everybody, and it complains of nothing. */
+/** Every page: its boxes show what the command line says, it can be read by everybody, and it logs no errors. */
 import { createRequire } from 'node:module';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -77,7 +77,7 @@ export function testPages(open: OpenSite): void {
       expect(needed).toBeLessThanOrEqual(width);
     });
 
-    test('it complains of nothing, and asks nobody else', () => {
+    test('it logs no errors, and requests nothing from other servers', () => {
       expect(watched.complaints).toEqual([]);
     });
   });

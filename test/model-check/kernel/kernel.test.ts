@@ -29,7 +29,7 @@ import {
   withStripes,
 } from './kernels.ts';
 
-/** A system explored to the end, with or without the kernel, in slices of so many states. */
+/** A system explored to the end, with or without the kernel, in slices of `slice` states. */
 function explored<S, M extends Envelope, E>(
   system: System<S, M, E>,
   least: number,
@@ -88,7 +88,7 @@ describe('the kernel', () => {
     expect(work.states).toBeGreaterThan(0.7 * compared);
   });
 
-  test('counts what passive actors stand for as the reference checker does', async () => {
+  test('counts what receive-only actors stand for as the reference checker does', async () => {
     withKernel(little);
     const work = kernelWork();
     const { explored } = await compareApart(budget({ ci: 14, night: 100 }), 150);

@@ -35,7 +35,7 @@ export const familiar: [name: string, symmetric: boolean, system: AnySystem][] =
   ],
 ];
 
-/** Until the end of the test, the kernel is had from so many states on, and in so much memory; and keeps so much of what was looked at. */
+/** Until the end of the test, sets the number of states at which the kernel starts, its memory, and the size of its cache of checks. */
 export function withKernel(
   change: Partial<Pick<typeof Kernel, keyof typeof little | 'code'>>,
   cached = 4,
@@ -50,7 +50,7 @@ export function withKernel(
   });
 }
 
-/** Until the end of the test, rounds are of blocks of so many states at most, with so much room. */
+/** Until the end of the test, sets the size of the blocks of a round, and their room for successors. */
 export function withRounds(change: Partial<Pick<typeof Rounds, 'least' | 'size' | 'room'>>): void {
   const { least, size, room } = Rounds;
   Object.assign(Rounds, { least: 1, ...change });
@@ -149,7 +149,7 @@ export function everything<S, M extends Envelope, E>(search: BreadthFirstSearch<
 
 /**
  * Explores a system twice, or as far as `most` states: the second time, all that is to be looked up is known, so that the
- * kernel, if it is had from `least` states on, expands every state.
+ * kernel, if it starts at `least` states, expands every state.
  */
 export function again<S, M extends Envelope, E>(
   system: System<S, M, E>,

@@ -17,7 +17,7 @@ import {
   unclaimed,
 } from './receive-only-system.ts';
 
-/** What must be told alike of a system, with receive-only actors derived or explored. */
+/** What must be equal in the reports of a system, with receive-only actors derived or explored. */
 async function bothWays<S, M extends Envelope, E>(system: System<S, M, E>, symmetry = false) {
   const [whole, apart] = [
     await check(system, { symmetry, enough: () => false }),
@@ -37,7 +37,7 @@ async function bothWays<S, M extends Envelope, E>(system: System<S, M, E>, symme
 }
 
 describe('random systems with actors that send nothing', () => {
-  test('states, diameter, questions, rules and every shortest length are those of the oracle', async () => {
+  test('states, diameter, calls, rules and every shortest length are those of the reference checker', async () => {
     await compareApart(100, 200);
   }, 90_000);
 
@@ -61,7 +61,7 @@ describe('random systems with actors that send nothing', () => {
           await check(system, { properties: [name], passive: true }),
         ];
         expect(apart.verdict).toBe(whole.verdict);
-        // From how many states something is out of reach is told of the others only.
+        // From how many states something is out of reach is reported for the explored actors only.
         const told = ({ properties: [row] }: typeof whole) => ({ ...row, outOfReach: undefined });
         expect(told(apart)).toEqual(told(whole));
         expect(apart.counterexample).toEqual(whole.counterexample);
@@ -136,8 +136,8 @@ const small: [actors: string[], bounds: Bounds][] = [
   [[], { acceptors: 2, proposers: 1 }],
 ];
 
-describe('paxos is told the same with passive actors apart', () => {
-  test.each(small)('%o looked at apart: %o', async (actors, bounds) => {
+describe('paxos has the same report with receive-only actors derived', () => {
+  test.each(small)('%o derived: %o', async (actors, bounds) => {
     const system = paxos(PaxosConfiguration.parse(bounds));
     const { apart, whole } = await bothWays(system);
     expect(apart.passive?.actors).toEqual(actors);
@@ -189,7 +189,7 @@ describe('with symmetry', () => {
     properties: [],
   };
 
-  test('a passive actor that tells apart what is interchangeable is refused', async () => {
+  test('a receive-only actor that distinguishes what is interchangeable is refused', async () => {
     expect(await check(partial)).toMatchObject({ distinctStates: 6 });
     expect((await check(partial, { passive: true })).passive).toMatchObject({
       actors: ['c'],
@@ -209,7 +209,7 @@ describe('with symmetry', () => {
 describe('bounds', () => {
   const system = paxos(PaxosConfiguration.parse({ acceptors: 2, proposers: 2, learners: 1 }));
 
-  test('what is told of a run that is cut short is true of the whole system', async () => {
+  test('the report of a run that is cut short is true of the whole system', async () => {
     const whole = await check(system);
     const lengths = new Map(whole.reached.map(({ name, length }) => [name, length]));
     const told: string[] = [];

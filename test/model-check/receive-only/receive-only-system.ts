@@ -1,4 +1,4 @@
-/** Random systems some of whose actors send nothing, for the tests of what is looked at apart (docs/decisions/0006). */
+/** Random systems some of whose actors send nothing, for the tests of receive-only actors (docs/decisions/0006). */
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { check } from '../../../model-check/check.ts';
@@ -64,7 +64,7 @@ export function unclaimed(system: RandomSystem): RandomSystem {
   return { ...system, properties: [] };
 }
 
-/** What a run that looks at passive actors apart says of the whole system. */
+/** What a run that derives receive-only actors says of the whole system. */
 export async function countsApart<S, M extends Envelope, E>(system: System<S, M, E>) {
   const report = await check(system, { passive: true, enough: () => false, timeLimit: 10 });
   const { transitions: _, ...counts } = countsIn(report);
@@ -72,7 +72,7 @@ export async function countsApart<S, M extends Envelope, E>(system: System<S, M,
   return { actors, report, counts: { ...counts, distinctStates: represented } };
 }
 
-/** Compares random systems of so many states at most with the oracle; returns how many, and how many states were explored of them. */
+/** Compares random systems up to a number of states with the reference checker; returns how many, and how many states were explored of them. */
 export async function compareApart(
   runs: number,
   states: number,

@@ -1,4 +1,4 @@
-/** A checkpoint of one specification is not gone on with by another. */
+/** A checkpoint of one specification cannot be resumed with another. */
 import { describe, expect, test } from 'vitest';
 import {
   ChangedSystem,

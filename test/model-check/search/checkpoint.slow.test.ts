@@ -1,4 +1,4 @@
-/** Runs that are saved and gone on with end as they do without; changed checkpoints are noticed. */
+/** Runs that are saved and resumed end as they do without; changed checkpoints are noticed. */
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
@@ -26,7 +26,7 @@ import {
 describe.each([
   ['random systems', small, budget({ ci: 10, night: 30 })],
   ['random systems by symmetry', smallSymmetric, budget({ ci: 5, night: 15 })],
-] as const)('%s, saved and gone on with', (_name, systems, numRuns) => {
+] as const)('%s, saved and resumed', (_name, systems, numRuns) => {
   test('at any moment, end as they do without', () => {
     fc.assert(
       fc.property(systems, fc.integer({ min: 1, max: 30 }), (system, stop) => {
@@ -51,7 +51,7 @@ describe.each([
 type Change = (copy: Copy, search: BreadthFirstSearch<unknown, Envelope, unknown>) => Copy;
 const unchanged: Change = (copy) => copy;
 
-/** Whether a run that is gone on with from a changed copy is refused, or ends otherwise than without. */
+/** Whether a run that is resumed from a changed copy is refused, or ends otherwise than without. */
 function differs(system: (typeof fixed)[number], change: Change): boolean {
   const search = halfWay(system);
   if (!search) return false;
@@ -219,7 +219,7 @@ describe('check', () => {
     expect(found).toBeGreaterThan(0);
   });
 
-  test('saves as often as it is told to, and not at the end', async () => {
+  test('saves at the given interval, and not at the end', async () => {
     const saved: number[] = [];
     const save = ({ position }: Checkpoint) => saved.push(position.cursor);
     const report = await check(four(9, 10), { checkpoints: { every: 0, save } });

@@ -20,12 +20,12 @@ test('counterexamples of a hundred random systems are the least of the shortest'
   expect(violated).toBeGreaterThan(10);
 });
 
-describe('counterexamples of the gallery, as far as the oracle can follow', () => {
+describe('counterexamples of the gallery, as far as the reference checker can follow', () => {
   test.for(mutants.map((mutant) => [mutant.name, mutant] as const))('%s', async ([, mutant], { skip }) => {
     const system = mutated(PaxosConfiguration.parse(mutant.smallest), mutant);
     const { stopped, properties } = await check(system, { maxStates: 2_500 });
     const broken = properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
-    // Of the others the oracle would take hours, or nothing is violated.
+    // Of the others the reference checker would take hours, or nothing is violated.
     if (stopped !== 'a violation was found') skip();
     const shown = { ...system, properties: system.properties.filter(({ name }) => broken.includes(name)) };
     expect(await compareCounterexamples(shown)).toBeGreaterThan(3);

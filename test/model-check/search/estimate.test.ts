@@ -11,7 +11,7 @@ const curves: Record<'calibrated' | 'heldOut', Record<string, number[]>> = JSON.
 
 const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
 
-/** What is told while each of the levels is expanded: the share of the run that has been expanded, and the bounds. */
+/** The estimate while each of the levels is expanded: the share of the run that has been expanded, and the bounds. */
 function course(sizes: readonly number[]) {
   const total = sum(sizes);
   return sizes.map((size, at) => ({
@@ -58,14 +58,14 @@ describe('how many states there will be', () => {
     expect(readFileSync(join(root, 'docs/long-runs.md'), 'utf8')).toContain(`| ${cells.join(' | ')} |`);
   });
 
-  test('is not told before there are levels enough, nor while they grow as ever, nor when anything is possible', () => {
+  test('is withheld while there are too few levels, while they grow steadily, and when the range is too wide', () => {
     expect(expectedStates([1, 3, 9, 20, 9, 3, 1])).toBeUndefined();
     expect(expectedStates(Array.from({ length: 30 }, (_, at) => 3 ** at))).toBeUndefined();
     expect(expectedStates(Array.from({ length: 30 }, () => 100))).toBeUndefined();
     expect(expectedStates(Array.from({ length: 12 }, (_, at) => 2 ** (at - (at * at) / 60)))).toBeUndefined();
   });
 
-  test('of a bell is told within its bounds, and more closely towards the end', () => {
+  test('of a bell curve is within its bounds, which narrow towards the end', () => {
     const bell = Array.from({ length: 41 }, (_, at) => Math.round(1e6 * Math.exp(-(((at - 20) / 6) ** 2))));
     const widths = [24, 28, 34].map((levels) => {
       const { least, most } = expectedStates(bell.slice(0, levels)) ?? { least: 0, most: 0 };

@@ -1,4 +1,4 @@
-/** What is always reachable, and what is not: decided exactly, told with a shortest story, and never said of what was not looked at. */
+/** What is always reachable, and what is not: decided exactly, reported with a shortest counterexample, and never claimed of unexplored states. */
 import { describe, expect, test } from 'vitest';
 import twoPhaseCommit from '../../../docs/examples/two-phase-commit.ts';
 import unrepaired from '../../../docs/examples/two-phase-commit-unrepaired.ts';
@@ -126,7 +126,7 @@ describe('a choice in single-decree Paxos', () => {
     { acceptors: 1, proposers: 2, crashes: 1 },
     ...atNight({ acceptors: 1, proposers: 2, crashes: 1, nacks: true }),
     { acceptors: 1, proposers: 1, ballots: 2, crashes: 2 },
-  ])('as the oracle has it: %o', async (small) => {
+  ])('as the reference checker has it: %o', async (small) => {
     const system = choosing(small, false);
     const counts = await byEngine(system);
     expect(counts).toEqual(byOracle(system));
@@ -134,7 +134,7 @@ describe('a choice in single-decree Paxos', () => {
     expect(await compareCounterexamples(system)).toBeGreaterThan(1);
   });
 
-  test('learners stay passive, and what is read of acceptors is said to keep them from it', async () => {
+  test('learners are still derived, and the report says why acceptors are not', async () => {
     const system = choosing({ ...bounds, learners: 1 }, true);
     const report = await check(system, { passive: true });
     expect(report.passive?.actors).toEqual(['l1']);
@@ -284,7 +284,7 @@ test('two-phase commit blocks, in two steps, if its coordinator does not come ba
   expect(await row({ ...twoPhaseCommit, properties })).toMatchObject({ verdict: 'holds' });
 });
 
-test('a limit in the middle of the search leaves it undecided, and a checkpoint goes on with it', async () => {
+test('a limit in the middle of the search leaves it undecided, and it can be resumed from a checkpoint', async () => {
   const system = choosing({ acceptors: 3, proposers: 2, crashes: 1 }, false);
   const whole = await check(system);
   const search = new AbortController();

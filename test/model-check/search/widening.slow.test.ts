@@ -26,7 +26,7 @@ describe('widening in mid-run', () => {
       { limits: [2000], inert: 62, least: 5 },
       { limits: [100, 130], inert: 61, least: 5 },
     ),
-  ])('$limits counters beside $inert inert actors', async ({ limits, inert, least }) => {
+  ])('$limits counters next to $inert inert actors', async ({ limits, inert, least }) => {
     const system = counters(limits, inert);
     const { search, words } = wordsInTurn(system);
     const { states, transitions, depth } = search;

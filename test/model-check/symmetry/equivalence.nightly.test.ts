@@ -73,7 +73,7 @@ const configurations: [order: number, bounds: Parameters<typeof PaxosConfigurati
   [24, { acceptors: 4, proposers: 1 }],
 ];
 
-describe('paxos is told the same with symmetry', () => {
+describe('paxos has the same report with symmetry', () => {
   test.each(configurations)('%i symmetries: %o', async (order, bounds) => {
     const { without, reduced } = await bothWays(paxos(PaxosConfiguration.parse(bounds)));
     expect(reduced.symmetry?.order).toBe(order);

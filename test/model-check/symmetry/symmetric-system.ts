@@ -84,7 +84,7 @@ export const SymmetricSpec = fc.record({
   twins: fc.constantFrom(2, 2, 3, 3, 3, 4),
   twin: Table,
   singles: fc.array(Table, { maxLength: 1 }),
-  /** Where the first single stands among the twins. */
+  /** The position of the first unique actor among the interchangeable ones. */
   place: fc.nat({ max: 3 }),
   crashes: fc.constantFrom(0, 0, 1, 2),
   groups: fc.constantFrom('each', 'each', 'all', 'pairs'),

@@ -32,7 +32,7 @@ const at = (of: readonly string[]): Fact<State, Msg> => ({
   combine: (views) => views,
 });
 
-/** Three actors that count to three, and tell the others at two, who take note. */
+/** Three actors that count to three, and notify the others at two, who record it. */
 function counting(change: (actor: Twin, name: string) => Partial<Twin> = () => ({})): Twins {
   const actor = (name: string): Twin => ({
     name,
@@ -119,7 +119,7 @@ describe('what actors do', () => {
     await refused(system, /not symmetric/);
   });
 
-  /** Who goes first alone goes on, and is told at once: the others' rows are met when all stand alike only. */
+  /** Only the first to move continues, and the others learn of it at once: the others' rows are met when all stand alike only. */
   test.each(names)('a transition of %s that few canonical states enable leads elsewhere', async (odd) => {
     const system = counting((actor, name) => ({
       transition: (state, event) =>
@@ -235,7 +235,7 @@ describe('what actors do', () => {
   });
 });
 
-/** Only one actor ever goes on from 1: the others stay behind it. */
+/** Only one actor ever advances from 1: the others stay behind it. */
 function leading(): Twins {
   const system = counting(() => ({ internal: () => [] }));
   const readings = names.map(

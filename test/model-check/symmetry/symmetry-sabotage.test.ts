@@ -57,7 +57,7 @@ test('orbits one too large', async () => {
 type Walk = { readonly type: string };
 const names = ['a', 'b', 'c'];
 
-/** Three that may go on by what each sees of all: `next` tells how from where it is, and where the others are. */
+/** Three that advance by what each sees of all: `next` gives the step from its own position and those of the others. */
 function walkers<S>(
   {
     name,

@@ -1,4 +1,4 @@
-/** What the functions of a system must not answer or do: it is told in one sentence, with the actor. */
+/** What the functions of a system must not answer or do: it is reported in one sentence, with the actor. */
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { type AnySystem, claiming, expectRefused, message, quiet, systemOf } from './pair.ts';

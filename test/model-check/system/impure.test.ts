@@ -25,7 +25,7 @@ interface Count {
 }
 type Small = System<Count, Envelope, { readonly type: string }>;
 
-/** Counts to 3, tells, crashes; every function that a system may have is called. */
+/** Counts to 3, sends, crashes; every function that a system may have is called. */
 function small(change: (name: string, real: Any) => Any = (_, real) => real): Small {
   const is = <F extends Any>(name: string, real: F) => change(name, real) as F;
   const fact = {

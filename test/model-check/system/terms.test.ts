@@ -36,7 +36,7 @@ describe('a system that keeps to the terms', () => {
     expect(report.properties).toMatchObject([{ verdict: 'holds', notApplicable: 'needs three' }]);
   });
 
-  test('is asked each question once, and all of them again at the end', async () => {
+  test('gets each call once, and all of them again at the end', async () => {
     const asked: string[] = [];
     const system = systemOf({
       internal: (state) => ((state as { n: number }).n < 3 ? [{ type: 'go' }, { type: 'back' }] : []),

@@ -119,7 +119,7 @@ describe('some of the shards', () => {
     }
   });
 
-  test('one that was stopped is told', async () => {
+  test('one that was stopped is reported', async () => {
     const interrupted = new AbortController();
     interrupted.abort();
     const options = { walks: 4_000, signal: interrupted.signal };

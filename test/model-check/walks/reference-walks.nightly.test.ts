@@ -31,7 +31,7 @@ const asked = fc.record({
 /** Without the inert parts, which the reference walk writes out at every step. */
 const light = Spec.map((spec) => ({ ...spec, ballast: { actors: 0, observers: 0 } }));
 
-/** The number of distinct states that some walks pass: a state is told by the numbers of its parts. */
+/** The number of distinct states that some walks pass: a state is identified by the numbers of its parts. */
 function statesPassed<S, M extends Envelope, E>(
   system: System<S, M, E>,
   { seed, walks, steps }: { seed: number; walks: number; steps: number },
@@ -63,7 +63,7 @@ describe('walks on random systems', () => {
     );
   }, 60_000);
 
-  test('end in a counterexample that the functions replay, of the length that was told', async () => {
+  test('end in a counterexample that the functions replay, of the reported length', async () => {
     let shown = 0;
     await fc.assert(
       fc.asyncProperty(light, asked, async (spec, options) => {

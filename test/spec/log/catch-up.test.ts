@@ -18,7 +18,7 @@ const named = (id: string, announcesTo: string[] = []) =>
     peers: ['r1', 'r2'].filter((other) => other !== id),
     acceptors: ACCEPTORS,
   });
-/** r1, having been told of commands with these letters in these slots. */
+/** r1, after it has learned commands with these letters in these slots. */
 const having = (...entries: [number, string][]) => {
   const r1 = named('r1', ['p1', 'r2']);
   for (const [slot, letter] of entries)
@@ -35,7 +35,7 @@ describe('a replica', () => {
     expect(r2.takes(catchUp).send).toEqual([ask('r2', 1)]);
   });
 
-  test('tells another what it knows after that, with the slots, and nothing that is not chosen', () => {
+  test('sends another what it knows after that, with the slots, and nothing that is not chosen', () => {
     const r1 = having([1, 'x'], [2, 'y'], [4, 'z']);
     r1.takes(receive(accepted('a1', '1.p1 3 c3:1:w')));
     expect(r1.takes(receive(ask('r2', 1)))).toEqual({
@@ -45,7 +45,7 @@ describe('a replica', () => {
     r1.ignores(receive(ask('r2', 4)));
   });
 
-  test('tells of a long log a part at a time', () => {
+  test('sends a long log a part at a time', () => {
     const r1 = having(...Array.from({ length: 100 }, (_, at): [number, string] => [at + 1, 'x']));
     const { send } = r1.takes(receive(ask('r2', 0)));
     expect(send).toHaveLength(64);
@@ -67,18 +67,18 @@ describe('a replica', () => {
     ]);
     const r2 = named('r2', ['p2']);
     const installed = r2.takes(receive(send[0] as LogMessage));
-    // Whoever is told of what it learns is told that so much of the log is decided.
+    // The recipients of its decisions learn how much of the log is decided.
     expect(installed).toEqual({
       rule: 'install',
       send: [{ type: 'truncated', from: 'r2', to: ['p2'], last: 4 }],
     });
     r2.takes(receive(send[1] as LogMessage));
     expect(r2.state).toMatchObject({ applied: 4, machine: 'xywz', decided: [{ slot: 6 }] });
-    // What it has not forgotten it tells by decisions.
+    // What it has not forgotten it sends as decisions.
     expect(r1.takes(receive(ask('r2', 4))).send).toEqual([decision('r1', ['r2'], 6, 'c6:1:v')]);
   });
 
-  test('that is told of decisions tells those who are told by it what it truncates', () => {
+  test('that receives decisions notifies its own recipients of what it truncates', () => {
     expect(having([1, 'x']).takes(truncate).send[0]).toEqual({
       type: 'truncated',
       from: 'r1',

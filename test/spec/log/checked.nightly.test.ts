@@ -12,7 +12,7 @@ const MORE = [
   [{ acceptors: 1, leaders: 2, replicas: 1, slots: 3 }, 985],
 ] as const;
 
-describe('Multi-Paxos against the oracle, with more of everything', () => {
+describe('Multi-Paxos against the reference checker, with more of everything', () => {
   test.each(MORE.slice(0, budget({ ci: 1, night: MORE.length })))('%o', async (bounds, states) => {
     const system = multiPaxos(MultiPaxosConfiguration.parse(bounds));
     const counts = await byEngine(system);

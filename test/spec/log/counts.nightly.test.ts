@@ -1,4 +1,4 @@
-/** Multi-Paxos under the checker: counts against the oracle, the price of a command, clients. */
+/** Multi-Paxos under the checker: counts against the reference checker, the price of a command, clients. */
 import { describe, expect, test } from 'vitest';
 import { check, type Property } from '../../../model-check/index.ts';
 import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../../../spec/log/configuration.ts';
@@ -10,7 +10,7 @@ import { byEngine, byOracle } from '../../model-check/compare.ts';
 type Bounds = Parameters<typeof MultiPaxosConfiguration.parse>[0];
 const systemOf = (bounds: Bounds) => multiPaxos(MultiPaxosConfiguration.parse(bounds));
 
-describe('against the oracle', () => {
+describe('against the reference checker', () => {
   test.each([
     [{ acceptors: 1, leaders: 2, replicas: 1, crashes: 1 }, 690],
     [{ acceptors: 2, leaders: 1, replicas: 1, requests: 'any', window: 1 }, 28],
@@ -27,7 +27,7 @@ describe('against the oracle', () => {
   test.each([
     { acceptors: 2, leaders: 2, replicas: 1 },
     { acceptors: 1, leaders: 2, replicas: 2, slots: 2, crashes: 1 },
-  ])('symmetry and passive actors leave the number of states as it is: %o', async (bounds) => {
+  ])('symmetry and deriving receive-only actors leave the number of states as it is: %o', async (bounds) => {
     const plain = await check(systemOf(bounds));
     const reduced = await check(systemOf(bounds), { symmetry: true, passive: true });
     expect(reduced.passive?.represented).toBe(plain.distinctStates);
@@ -54,7 +54,7 @@ function neverAllChosen(topology: LogTopology): Property<LogRoleState, LogMessag
   };
 }
 
-/** By type, the messages received in the shortest run in which so many commands are chosen. */
+/** By type, the messages received in the shortest run in which the given number of commands are chosen. */
 async function messagesFor(slots: number, acceptors: number) {
   const configuration = MultiPaxosConfiguration.parse({ acceptors, leaders: 1, slots });
   const system = multiPaxos(configuration);

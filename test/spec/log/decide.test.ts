@@ -29,7 +29,7 @@ const logs = fc
   });
 
 describe('decide', () => {
-  test('comes to the same state and the same answers in whatever order it is told', () => {
+  test('comes to the same state and the same answers in whatever order decisions arrive', () => {
     fc.assert(
       fc.property(logs, ([inOrder, shuffled, again]) => {
         const known = again.filter(({ slot }) => slot !== 99);

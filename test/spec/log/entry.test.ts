@@ -20,7 +20,7 @@ test('a list with one more entry is what sorting makes of it, and the first is a
   );
 });
 
-test('what comes after a slot, and whether there is an entry of a slot, is what a look at all entries tells', () => {
+test('what comes after a slot, and whether there is an entry of a slot, is what a scan of all entries finds', () => {
   fc.assert(
     fc.property(log, fc.integer({ min: 0, max: 13 }), (list: readonly Decided[], slot) => {
       expect(entriesAfter(list, slot)).toEqual(list.filter((each) => each.slot > slot));

@@ -14,7 +14,7 @@ import { decision, receive } from './log.ts';
 
 type OneKey = Exclude<KeyValueCommand, { op: 'all' }>;
 
-/** The naive way: a store that can be written to. Where a command is refused, the caller brings the old one back. */
+/** The reference: a store that can be written to. Where a command is refused, the caller brings the old one back. */
 function naive(store: Map<string, string>, command: OneKey): string | null | { refused: string } {
   const { key } = command;
   const had = store.get(key) ?? null;

@@ -1,4 +1,4 @@
-/** The test for linearizability against the naive one, which tries every order; on histories with right and with wrong answers. */
+/** The test for linearizability against brute force, which tries every order; on histories with right and with wrong answers. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { journal } from '../../../spec/log/journal.ts';
@@ -34,7 +34,7 @@ function operationsOf(history: readonly Moment[]): Operation[] {
   });
 }
 
-/** The naive way: puts one operation first that no other has to precede, and tries to put the rest behind it. */
+/** Brute force: puts one operation first that no other has to precede, and tries to put the rest behind it. */
 function inSomeOrder(
   machine: StateMachine,
   state: StateMachine['initial'],

@@ -236,7 +236,7 @@ describe('a replica', () => {
     expect(votes(r1, '1.p1 4 c4:1:w', 'a3', 'a4', 'a5')).toEqual(['count', 'count', 'learn']);
   });
 
-  test('tells what follows from what it learns', () => {
+  test('announces what follows from what it learns', () => {
     const r1 = replica();
     for (const from of ['a4', 'a5']) r1.takes(receive(accepted(from, '1.p1 3 c3:1:z')));
     r1.takes(receive(accepted('a1', `1.p1 1 ${moved}`)));
@@ -273,7 +273,7 @@ describe('under the checker', () => {
   const atOnce = logMutants.find(({ name }) => name === 'change-at-once');
 
   if (nightly)
-    test('against the oracle', async () => {
+    test('against the reference checker', async () => {
       const system = multiPaxos(parsed({ acceptors: 1, slots: 2, window: 1, reconfigure: 'a2' }));
       const counts = await byEngine(system);
       expect(counts).toEqual(byOracle(system));

@@ -20,7 +20,7 @@ type Bounds = z.input<typeof ReplicatedLogConfiguration>;
 const of = (bounds: Bounds) => ReplicatedLogConfiguration.parse(bounds);
 const deciders = ['single-server', 'single-decree', 'multi-paxos'] as const;
 
-describe('against the oracle', () => {
+describe('against the reference checker', () => {
   test.each([
     { decider: 'single-server', replicas: 2, crashes: 1 },
     { decider: 'single-server', replicas: 1, crashes: 1, unrepaired: true },

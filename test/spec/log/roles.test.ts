@@ -130,7 +130,7 @@ describe('a leader', () => {
     p2.ignores(receive(promise('a2', '1.p2', 1, '1.p1 1 x')));
   });
 
-  test('that is told of a higher promise steps down, and overtakes in its next ballot', () => {
+  test('that learns of a higher promise steps down, and overtakes in its next ballot', () => {
     const { p2 } = leading();
     p2.ignores(receive(nack('a1', '2.p2', '7.p1')));
     expect(p2.takes(receive(nack('a1', '1.p2', '7.p1'))).rule).toBe('preempted');

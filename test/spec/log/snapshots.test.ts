@@ -66,7 +66,7 @@ describe('a replica', () => {
     actor(replica, context('r1')).ignores(truncate);
   });
 
-  test('that is behind goes on from the snapshot: what waited behind it is applied and answered, retries are known', () => {
+  test('that is behind continues from the snapshot: what waited behind it is applied and answered, retries are known', () => {
     const [, snapshot] = having('c1:1:x', 'c2:1:y').takes(truncate).send;
     const r2 = actor(replica, context('r2'));
     r2.takes(receive(accepted('a1', '1.p1 2 c2:1:y')));
@@ -137,7 +137,7 @@ describe('under the checker', () => {
   test.each([
     ...atNight([{ leaders: 1, slots: 2 }, 227] as const),
     [{ slots: 1, crashes: 1, replicas: 1 }, 235],
-  ] as const)('against the oracle: %o', async (bounds, states) => {
+  ] as const)('against the reference checker: %o', async (bounds, states) => {
     const system = systemOf(bounds);
     const counts = await byEngine(system);
     expect(counts).toEqual(byOracle(system));

@@ -1,4 +1,4 @@
-/** The checker of histories against the naive way, and against the observer with which the model checker decides the same. */
+/** The checker of histories against brute force, and against the observer with which the model checker decides the same. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeKeyValue, type KeyValueCommand, keyValue } from '../../../spec/log/key-value.ts';
@@ -34,7 +34,7 @@ function observed(lines: readonly HistoryLine[]): boolean {
 }
 
 describe('random histories', () => {
-  test('hold if and only if some order explains them; and where none does, the explanation is the naive one', () => {
+  test('hold if and only if some order explains them; and where none does, the explanation is that of brute force', () => {
     const seen = { holds: 0, violated: 0, unknown: 0, several: 0 };
     fc.assert(
       fc.property(histories(6), (lines) => {

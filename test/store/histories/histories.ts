@@ -1,4 +1,4 @@
-/** Random histories, and the naive way to explain one: all orders, one after another. */
+/** Random histories, and brute force to explain one: all orders, one after another. */
 import fc from 'fast-check';
 import { encodeKeyValue, type KeyValues, keyValue } from '../../../spec/log/key-value.ts';
 import type {
@@ -49,13 +49,13 @@ export function explains(order: readonly Operation[], operations: readonly Opera
   });
 }
 
-/** The naive way. */
+/** Brute force. */
 export function isLinearizable(operations: readonly Operation[]): boolean {
   for (const order of orders(operations)) if (explains(order, operations)) return true;
   return false;
 }
 
-/** The first answer up to which the naive way finds no order, and the answers that it would have found one for; null if there is none. */
+/** The first answer up to which brute force finds no order, and the answers that it would have found one for; null if there is none. */
 export function explanation(operations: readonly Operation[]) {
   const lines = operations.flatMap(({ returned }) => returned ?? []).sort((a, b) => a - b);
   const line = lines.find((each) => !isLinearizable(upTo(operations, each)));
@@ -123,7 +123,7 @@ interface Move {
 const lie = fc.option(someReply, { freq: 8 });
 const client = fc.constantFrom('c1', 'c2', 'c3');
 
-/** Clients go on by chance. */
+/** Clients take their next steps at random. */
 const byChance = (
   command: fc.Arbitrary<HistoryCommand>,
   lie: fc.Arbitrary<HistoryReply | null>,

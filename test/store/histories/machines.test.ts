@@ -72,7 +72,7 @@ function takeFor(table: Table): void {
   vi.spyOn(Tabulated.prototype, 'apply').mockImplementation((state, command) => table[state]![command]!);
 }
 
-/** The naive way: whatever may come next is tried, and nothing is remembered. */
+/** Brute force: whatever may come next is tried, and nothing is remembered. */
 function hasOrder(table: Table, left: readonly Operation[], state = 0): boolean {
   const first = Math.min(...left.map(({ returned }) => returned ?? Infinity));
   if (first === Infinity) return true;
@@ -85,7 +85,7 @@ function hasOrder(table: Table, left: readonly Operation[], state = 0): boolean 
 
 afterEach(() => vi.restoreAllMocks());
 
-test('of random machines, histories with few answers have an order if and only if the naive way finds one', () => {
+test('of random machines, histories with few answers have an order if and only if brute force finds one', () => {
   const seen = { true: 0, false: 0 };
   const numRuns = budget({ ci: 50, night: 400 });
   fc.assert(

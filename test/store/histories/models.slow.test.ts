@@ -1,4 +1,4 @@
-/** Each data type against the naive way, on random histories; and with a fault in its model, which is noticed. */
+/** Each data type against brute force, on random histories; and with a fault in its model, which is noticed. */
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import * as keyValue from '../../../spec/log/key-value.ts';

@@ -1,4 +1,4 @@
-/** Histories that others have published, with their known verdicts. They lie beside the project, or are not there. */
+/** Histories that others have published, with their known verdicts. They lie next to the project, or are not there. */
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';

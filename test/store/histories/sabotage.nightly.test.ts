@@ -1,4 +1,4 @@
-/** The comparison with the naive way can fail: each fault, put into the checker, must be seen on some of a fixed list of histories. */
+/** The comparison with brute force can fail: each fault, put into the checker, must be seen on some of a fixed list of histories. */
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';

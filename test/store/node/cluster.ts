@@ -79,7 +79,7 @@ export class Cluster {
     expect({ refusal, verdict }).toEqual({ verdict: 'holds' });
   }
 
-  /** Starts a node on its disk, where a write takes so many milliseconds. */
+  /** Starts a node on its disk, where a write takes the given number of milliseconds. */
   async start(id: NodeId, latency = SYNC): Promise<void> {
     const host = this.host(id);
     host.heal();
@@ -132,7 +132,7 @@ export class Cluster {
     return this.hosts.find(({ runtime }) => runtime?.status().leads)?.runtime ?? undefined;
   }
 
-  /** Lets time go on until something holds; at most `limit` milliseconds. */
+  /** Advances time until something holds; at most `limit` milliseconds. */
   until(holds: () => boolean, limit = 10_000): void {
     const end = this.scheduler.now + limit;
     while (!holds()) {
@@ -141,7 +141,7 @@ export class Cluster {
     }
   }
 
-  /** Lets so many milliseconds pass. */
+  /** Advances time by the given milliseconds. */
   advance(milliseconds: number): void {
     this.scheduler.runTo(this.scheduler.now + milliseconds);
   }

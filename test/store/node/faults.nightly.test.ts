@@ -71,7 +71,7 @@ test.each(WORLDS)(
 const mounts = process.getuid?.() === 0 && spawnSync('mount', ['--version']).status === 0;
 if (!mounts) console.warn('SKIPPED: a disk that is full: only root can mount a small one');
 test.skipIf(!mounts || budget({ ci: 1, night: 0 }) === 1)(
-  'a node whose disk is full stops, and goes on from there when there is room',
+  'a node whose disk is full stops, and continues from there when there is room',
   async () => {
     const full = 1;
     world = await World.begin(3, 1, {
@@ -109,7 +109,7 @@ test.skipIf(!mounts || budget({ ci: 1, night: 0 }) === 1)(
   },
 );
 
-test('a node whose disk is damaged does not start, and says where; the others go on', async () => {
+test('a node whose disk is damaged does not start, and says where; the others continue', async () => {
   world = await World.begin(3, 2);
   const { processes, where } = world;
   const at = await world.someone();

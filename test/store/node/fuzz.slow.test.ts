@@ -23,7 +23,7 @@ import { type Place, place } from './machine.ts';
 import { Line } from './processes.ts';
 
 const TIMES = budget({ ci: 160, night: 100_000 });
-/** So many at once. */
+/** Concurrent connections. */
 const AT_ONCE = 16;
 /** Milliseconds after which a connection hangs. */
 const PATIENCE = 60_000;

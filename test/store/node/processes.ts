@@ -79,7 +79,7 @@ export class Processes {
     return child.exitCode ?? (child.signalCode as NodeJS.Signals);
   }
 
-  /** Sends a signal to a node that goes on, or is waited for. */
+  /** Sends a signal to a node that keeps running, or is waited for. */
   signal(at: number, signal: NodeJS.Signals): void {
     this.running.get(at)?.kill(signal);
   }
@@ -212,7 +212,7 @@ export class Line {
   }
 }
 
-/** Writes one key after the other, to whichever node answers, until it is told to stop. */
+/** Writes one key after the other, to whichever node answers, until it is stopped. */
 export class Writer {
   /** The keys whose write was acknowledged, and when, in milliseconds. */
   readonly acknowledged: { readonly key: string; readonly at: number }[] = [];

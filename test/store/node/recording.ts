@@ -6,9 +6,9 @@ import { Chance } from '../../../src/store/simulation/chance.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { Line, saidBy } from './processes.ts';
 
-/** After so many milliseconds a client waits no longer. */
+/** A client's timeout, in milliseconds. */
 const PATIENCE = 1000;
-/** After so many milliseconds other keys are used, so that each key has a short history; not sooner, so that there are few of them. */
+/** Milliseconds after which other keys are used, so that each key has a short history; not sooner, so that there are few of them. */
 const EPOCH = 1000;
 
 export class Recording {

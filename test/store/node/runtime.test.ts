@@ -280,7 +280,7 @@ describe('three nodes in memory', () => {
     expect(cluster.ask('n2', big('d'))).toEqual([{ ok: true }]);
   });
 
-  test('messages lost for good hold up nothing for ever', async () => {
+  test('messages that are lost for good block nothing forever', async () => {
     const cluster = new Cluster(3, { resend: 100 });
     await cluster.startAll();
     cluster.until(() => cluster.leader() !== undefined);

@@ -1,4 +1,4 @@
-/** Certificates, between nodes and towards clients; and a node that is told to stop. */
+/** Certificates, between nodes and towards clients; and a node that is asked to stop. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -91,7 +91,7 @@ describe('a client that sends nothing more', () => {
     expect(replies).toBe(`+OK\r\n$1\r\n1\r\n$${MIB}\r\n${big}\r\n`);
   });
 
-  test('or too much, receives the reason, although it goes on sending', async () => {
+  test('or too much, receives the reason, although it keeps sending', async () => {
     const { port } = await serve();
     const replies = await answerTo(port, request('SET', 'a', 'x'.repeat(4 * MIB)));
     expect(replies).toBe('-ERR Protocol error: invalid bulk length: 4194304, at most 1048576\r\n');

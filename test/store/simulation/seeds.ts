@@ -24,7 +24,7 @@ const LIKELY: Readonly<Record<string, number>> = {
   'end-any-lease': 36,
 };
 
-/** So many seeds, from 1 on. */
+/** The seeds from 1 to `count`. */
 export const firstSeeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 
 /** The failures in some seeds, and the effects of their faults. */

@@ -138,7 +138,7 @@ describe('rows on disk', () => {
     expect(new Map([...(await opened(folder))].sort())).toEqual(new Map([...expected].sort()));
   });
 
-  test('of which the last write was cut short between two parts are as before it, and go on from there', async () => {
+  test('of which the last write was cut short between two parts are as before it, and continue from there', async () => {
     const folder = fresh();
     const expected = await filled(folder, 5);
     const before = fresh();
@@ -216,7 +216,7 @@ describe('rows on disk', () => {
     cpSync(folder, before, { recursive: true });
     const expected = Array.from({ length: 5 }, (_, at) => [`k${at}`, '']);
     for (let at = 0; at < writes; at++) {
-      // Opened again it has everything in the database, and the journal begins anew: a turn, however slow the disk.
+      // Opened again it has everything in the database, and the journal starts again: a turn, however slow the disk.
       if (at % 50 === 49) {
         await storage.close();
         storage = await openStorage({ ...place(folder), firstStart: false });

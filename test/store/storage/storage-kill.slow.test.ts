@@ -15,7 +15,7 @@ const ROUNDS = budget({ ci: 3, night: 12 });
 const CAPACITY = 32 * 4096;
 const SEED = 3;
 
-/** Has a process write until it has done so many writes, kills it a little later, and returns the last that it said was on disk. */
+/** Has a process write until it has done a number of writes, kills it a little later, and returns the last that it said was on disk. */
 function killed(writes: number, later: number): Promise<number> {
   const root = fileURLToPath(new URL('../../../', import.meta.url));
   const args = [
@@ -51,7 +51,7 @@ test(`${ROUNDS} times kill -9 in the midst of writes leaves all that was on disk
     const rows = await storage.load();
     await storage.close();
     const last = Number(rows.get('last'));
-    // The last write may be there although it has not been told.
+    // The last write may be there although it was not acknowledged.
     expect(last, `round ${round}, seed ${SEED}`).toBeGreaterThanOrEqual(told);
     expect(last).toBeLessThanOrEqual(told + 1);
     expect(told).toBeGreaterThanOrEqual(before);

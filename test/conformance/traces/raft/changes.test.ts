@@ -64,7 +64,7 @@ function isHarmless(
     // What others know to be committed, it may know early or late.
     case 'commit':
       return lines.slice(0, at + 1).some((line) => line.state.commit >= state.commit);
-    // It may step down, if it does not go on.
+    // It may step down, if it does not continue.
     case 'role':
       return (
         state.role === 'follower' && (next?.state.role !== before.state.role || next.state.term > state.term)

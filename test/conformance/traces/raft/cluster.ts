@@ -1,4 +1,4 @@
-/** A small Raft, written for these tests, that records traces. It can be told to make a well-known mistake. */
+/** A small Raft, written for these tests, that records traces. It can be configured to make a well-known mistake. */
 
 import type { Message } from '../../../../src/conformance/traces/raft/facts.ts';
 import type { RaftTraceLine } from '../../../../src/conformance/traces/raft/plain.ts';

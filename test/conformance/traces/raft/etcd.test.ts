@@ -178,7 +178,7 @@ function join(trace: EtcdTrace, nid: string) {
 }
 
 describe('a server that restarts', () => {
-  /** Server 2 restarts; its first lines do not tell of its term and vote yet. */
+  /** Server 2 restarts; its first lines do not mention its term and vote yet. */
   function restarted(state: { term?: number; vote?: string; log?: number; commit?: number }) {
     const trace = led();
     trace.event('2', 'InitState', { term: 0, vote: '0', conf: [[], []] });

@@ -1,5 +1,5 @@
 /**
- * The public trace of etcd's Raft library (etcd-io/raft, tla/example.ndjson): 4,888 events, with servers added and removed. It lies beside
+ * The public trace of etcd's Raft library (etcd-io/raft, tla/example.ndjson): 4,888 events, with servers added and removed. It lies next to
  * the project, or is not there.
  */
 import { existsSync } from 'node:fs';
