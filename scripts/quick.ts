@@ -53,11 +53,14 @@ function run(name: string, [program, ...args]: readonly [string, ...string[]]): 
 }
 
 const types = ['--noEmit', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
-const lint = ['check', '--error-on-warnings', '--no-errors-on-unmatched', '--files-ignore-unknown=true'];
+const biome = '@biomejs/biome/bin/biome';
+const linted = ['--error-on-warnings', '--no-errors-on-unmatched', '--files-ignore-unknown=true', ...changed];
 const layers = ['--config', '.dependency-cruiser.cjs', '--'];
 const results = await Promise.all([
   run('types', ['typescript-native/bin/tsc', ...types]),
-  changed.size === 0 || run('lint', ['@biomejs/biome/bin/biome', ...lint, ...changed]),
+  // The rules of the project domain, on imports, would scan the whole checkout: npm run lint has them.
+  changed.size === 0 || run('lint', [biome, 'lint', '--skip=project', ...linted]),
+  changed.size === 0 || run('format', [biome, 'check', '--linter-enabled=false', ...linted]),
   modules.length === 0 ||
     run('layers', ['dependency-cruiser/bin/dependency-cruise.mjs', ...layers, ...modules]),
   tests.length === 0 || run(`${tests.length} files of tests`, ['vitest/vitest.mjs', 'run', ...tests]),
