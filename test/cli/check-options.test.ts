@@ -18,34 +18,11 @@ describe('options', () => {
   /** By flag, and the same by file. `{quorums}` stands for the path of a file of those quorums. */
   const requests: readonly { readonly flags: readonly string[]; readonly file: Record<string, unknown> }[] = [
     {
-      flags: [
-        'paxos',
-        '--acceptors',
-        '1',
-        '--proposers',
-        '2',
-        '--learners',
-        '1',
-        '--ballots',
-        '2,1',
-        '--values',
-        '1',
-      ],
+      flags: 'paxos --acceptors 1 --proposers 2 --learners 1 --ballots 2,1 --values 1'.split(' '),
       file: { system: 'paxos', acceptors: 1, proposers: 2, learners: 1, ballots: [2, 1], values: 1 },
     },
     {
-      flags: [
-        '--acceptors',
-        '1',
-        '--crashes',
-        '1',
-        '--nacks',
-        '--property',
-        'agreement',
-        '--property',
-        'P2c',
-        '--quiet',
-      ],
+      flags: '--acceptors 1 --crashes 1 --nacks --property agreement --property P2c --quiet'.split(' '),
       file: { acceptors: 1, crashes: 1, nacks: true, property: ['agreement', 'P2c'], quiet: true },
     },
     {
@@ -53,18 +30,10 @@ describe('options', () => {
       file: { acceptors: 1, learners: 1, nacks: true, distinguishedProposer: true },
     },
     {
-      flags: [
-        '--acceptors',
-        '2',
-        '--quorums',
-        '{quorums}',
-        '--learners',
-        '2',
-        '--learning',
-        'distinguished',
-        '--distinguished',
-        '1',
-      ],
+      flags:
+        '--acceptors 2 --quorums {quorums} --learners 2 --learning distinguished --distinguished 1'.split(
+          ' ',
+        ),
       file: { acceptors: 2, quorums, learners: 2, learning: 'distinguished', distinguished: 1 },
     },
     {

@@ -20,3 +20,9 @@ export function expectWords(line: string, words: Words): void {
 export async function refused(args: readonly string[], words: Words): Promise<void> {
   expectWords(refusal(await synod(...args)), words);
 }
+
+/** Words of the error about an unknown system. */
+export const modules = [
+  'module',
+  'paxos, multi-paxos, replicated-log, locks, raft, lamport-paxos, voting, consensus',
+];
