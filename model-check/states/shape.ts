@@ -7,6 +7,8 @@ export const HASH_BITS = 26;
 const OVERHANG = 64;
 /** From this exponent on, memory counts for more than time: segments grow by about a sixth, instead of doubling. */
 const LARGE = 14;
+/** Up to this number of bytes they quadruple: all of them then take less than Node itself. */
+const SMALL = 1 << 20;
 const GREATEST_EXPONENT = 23;
 
 export class Shape {
@@ -47,6 +49,8 @@ export class Shape {
 
   larger(): Shape {
     const { bits, scale, exponent } = this;
+    const quadrupled = exponent < LARGE && new Shape(bits, 8, exponent + 2);
+    if (quadrupled && quadrupled.bytes <= SMALL) return quadrupled;
     return exponent < LARGE || scale === 14
       ? new Shape(bits, 8, exponent + 1)
       : new Shape(bits, scale + 2, exponent);
