@@ -15,6 +15,11 @@ export class IntArray {
     this.length += values.length;
   }
 
+  /** An element; 0 beyond the end. */
+  get(index: number): number {
+    return index < this.length ? (this.data[index] as number) : 0;
+  }
+
   /** Sets an element, which may lie beyond the end. */
   put(index: number, value: number): void {
     if (index >= this.data.length) this.grow(index + 1);
@@ -24,7 +29,7 @@ export class IntArray {
 
   /** A number at an index, computed when it is asked for first. It is kept plus 1: 0 says that it is not known. */
   once(index: number, compute: () => number): number {
-    if ((this.data[index] ?? 0) === 0) this.put(index, 1 + compute());
+    if (this.get(index) === 0) this.put(index, 1 + compute());
     return (this.data[index] as number) - 1;
   }
 

@@ -4,7 +4,7 @@ import { combined, type Finding, type Group, project } from '../properties/facts
 import type { BreadthFirstSearch } from '../search/breadth-first-search.ts';
 import type { Taken } from '../search/counterexample.ts';
 import type { Envelope } from '../system/system.ts';
-import type { Channel } from '../tables/local-states.ts';
+import type { Channel } from '../tables/channel.ts';
 import type { Mask } from './cluster.ts';
 
 /** Only its tables are used: the states are on the cluster. */
@@ -74,13 +74,18 @@ function ownSteps(search: Search, actor: number): Table {
 
 function deliveries(search: Search, actor: number, sender: number): Table {
   const { tabulation } = search;
-  const channel = tabulation.actors[sender]?.outboxes[actor] as Channel;
+  const channel = tabulation.actors[sender]?.channels[actor] as Channel;
   return {
-    reads: [[actor], [sender, channel.outboxes]],
-    isIdle: () => channel.interner.values.length === 1,
+    get reads(): Table['reads'] {
+      return [[actor], ...channel.parts.map(({ outboxes }) => [sender, outboxes] as const)];
+    },
+    isIdle: () => channel.opened === 0,
     steps: (locals) => {
-      const outbox = channel.outboxes.data[locals[sender] as number] as number;
-      return stepsIn(search, [tabulation.deliveryList(actor, locals[actor] as number, channel, outbox)]);
+      const [local, sent] = [locals[actor] as number, locals[sender] as number];
+      return stepsIn(
+        search,
+        channel.parts.map((part) => tabulation.deliveryList(actor, local, part, part.outboxes.get(sent))),
+      );
     },
   };
 }

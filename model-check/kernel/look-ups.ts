@@ -1,8 +1,8 @@
 /** All kinds of steps in one form, so that the kernel needs only one way to find them. */
-import { upTo } from '../containers/int-array.ts';
+import { type IntArray, upTo } from '../containers/int-array.ts';
 import type { JointStepTable } from '../steps/finder.ts';
 import type { SleepElement } from '../steps/sleep-sets.ts';
-import type { StepSource } from '../steps/step-sources.ts';
+import { pendingIn, type StepSource } from '../steps/step-sources.ts';
 import type { SearchTables } from './search.ts';
 
 /** A field, and the number of what matters in each of its values. */
@@ -23,27 +23,25 @@ export interface LookUp {
   /** Whether these are events of the actor's own, of which several sources may offer the same. */
   readonly isOwn?: boolean;
   readonly isCrash?: boolean;
-  /** A number that states share only if they have the same steps. */
-  listIn?(locals: Int32Array): number;
+  /** By local state of the actor: bits of the guard's view that do not matter. Only without further keys. */
+  readonly ignored?: IntArray | undefined;
   /** The transitions of each step, in a state that has been expanded. */
   steps(locals: Int32Array): readonly (readonly number[])[];
 }
 
 const whole = (field: number): Key => ({ field, view: (value) => value });
 
-/** Internal steps, or the deliveries of one sender. */
+/** Internal steps, or deliveries. */
 export function ofSource(search: SearchTables, source: StepSource): LookUp {
-  const { actor, sender, outboxes, lists, element, internal } = source;
-  const view = (value: number) => outboxes.data[value] as number;
-  const listIn = (locals: Int32Array) => lists.get(locals[actor] as number, view(locals[sender] as number));
+  const { actor, sender, outboxes, ignored, lists, element, internal } = source;
   return {
-    guard: { field: sender, view },
+    guard: { field: sender, view: (value) => outboxes.data[value] as number },
     actor,
     others: [],
     element,
     isOwn: internal,
-    listIn,
-    steps: (locals) => listed(search, listIn(locals)),
+    ignored,
+    steps: (locals) => listed(search, lists.get(locals[actor] as number, pendingIn(source, locals))),
   };
 }
 

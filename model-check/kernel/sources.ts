@@ -1,3 +1,4 @@
+import type { IntArray } from '../containers/int-array.ts';
 import type { StepSource } from '../steps/step-sources.ts';
 import type { Exports } from './instance.ts';
 import { type Key, type LookUp, ofActions, ofCrashes, ofJointStep, ofSource } from './look-ups.ts';
@@ -17,6 +18,8 @@ interface Chain {
   readonly lookUp: LookUp;
   /** The first is that of guard and actor. */
   readonly stages: readonly Stage[];
+  /** A copy of the look-up's, as far as expanded states have needed it. */
+  readonly ignored: GrowingArray | null;
   /** The numbers of earlier chains that may offer the same steps. */
   rivals: readonly number[];
 }
@@ -48,9 +51,11 @@ export class Sources {
     const { finder, localsOf } = this.search;
     finder.stepSources.sync();
     if (this.sources !== finder.stepSources.sources) this.layOut();
-    for (const { stages } of this.chains)
+    for (const { lookUp, stages, ignored } of this.chains) {
+      ignored?.at(localsOf(lookUp.actor) - 1);
       for (const { field, view, views } of stages)
         while (views.length < localsOf(field)) views.push(view(views.length));
+    }
     this.stepLists.update();
   }
 
@@ -59,11 +64,17 @@ export class Sources {
     for (const chain of this.chains) this.learnChain(chain, locals);
   }
 
-  private learnChain({ lookUp, stages, rivals }: Chain, locals: Int32Array): void {
+  private learnChain({ lookUp, stages, ignored, rivals }: Chain, locals: Int32Array): void {
+    const local = locals[lookUp.actor] as number;
     let row = this.viewIn(stages[0] as Stage, locals);
+    if (ignored && row !== 0) {
+      const bits = (lookUp.ignored as IntArray).get(local);
+      this.space.words[ignored.at(local)] = bits;
+      row &= ~bits;
+    }
     for (let at = 0; at < stages.length && row !== 0; at++) {
       const stage = stages[at] as Stage;
-      const column = at === 0 ? (locals[lookUp.actor] as number) : this.viewIn(stage, locals);
+      const column = at === 0 ? local : this.viewIn(stage, locals);
       let next = stage.table.get(row, column);
       if (next === UNKNOWN) {
         next =
@@ -88,7 +99,7 @@ export class Sources {
       views: new GrowingArray(space, 1),
       table: new Pairs(space),
     }));
-    return { lookUp, stages, rivals: [] };
+    return { lookUp, stages, ignored: lookUp.ignored ? new GrowingArray(space, 1) : null, rivals: [] };
   }
 
   private layOut(): void {
@@ -111,7 +122,7 @@ export class Sources {
     exports.batchCells.value = space.scratch(exports.BATCH.value * columns);
   }
 
-  private described({ lookUp: { element, actor }, stages, rivals }: Chain): number[] {
+  private described({ lookUp: { element, actor }, stages, ignored, rivals }: Chain): number[] {
     const { space } = this;
     const { bit = 0, before = 0, independent = 0 } = element ?? {};
     const guard = stages[0] as Stage;
@@ -121,6 +132,7 @@ export class Sources {
       table.address,
     ]);
     const others = rivals.length === 0 ? 0 : space.put([...rivals, -1]);
-    return [bit, before, independent, others, guard.field, guard.views.handle, ...space.putRange(laid)];
+    const rows = [guard.field, guard.views.handle, ignored?.handle ?? 0];
+    return [bit, before, independent, others, ...rows, ...space.putRange(laid)];
   }
 }

@@ -10,8 +10,6 @@ export class StepLists {
   /** By observer, label and record: the next record. */
   private readonly observed: readonly Pairs[];
   private readonly flips: Int32Array;
-  /** By list of the search: most messages change nothing, so that many outboxes have the same steps. */
-  private readonly addresses = new Map<number, number>();
 
   constructor(space: Space, search: SearchTables) {
     this.space = space;
@@ -31,14 +29,6 @@ export class StepLists {
 
   /** The address of the steps of a look-up in a state; 0 if none can change it. */
   add(lookUp: LookUp, locals: Int32Array, hasRivals: boolean): number {
-    const list = lookUp.listIn?.(locals);
-    if (list === undefined) return this.put(lookUp, locals, hasRivals);
-    const address = this.addresses.get(list) ?? this.put(lookUp, locals, hasRivals);
-    this.addresses.set(list, address);
-    return address;
-  }
-
-  private put(lookUp: LookUp, locals: Int32Array, hasRivals: boolean): number {
     const { space, flips } = this;
     const { reenabled, checksAfter, mergeChecks } = this.search;
     const list: [count: number, isIntricate: number, ...steps: number[]] = [0, Number(hasRivals)];

@@ -1,22 +1,30 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
-import type { Sent } from '../tables/local-states.ts';
+import type { Sent } from '../tables/channel.ts';
 import type { SleepElement, SleepSets } from './sleep-sets.ts';
 
-/** A source of steps for one actor: its internal steps, or the messages of one sender. */
+/** A source of steps for one actor: its internal steps, or messages of one sender. */
 export interface StepSource extends Sent {
   readonly element: SleepElement;
   readonly actor: number;
   /** Internal steps count as sent by the actor itself, in outbox 1. */
   readonly internal: boolean;
+  /** Computes the list of the steps for an outbox in a state. */
+  readonly listOf: (outbox: number, locals: Int32Array) => number;
+}
+
+/** The outbox of a source in a state, without the messages that the actor is known to ignore. */
+export function pendingIn({ actor, sender, outboxes, ignored }: StepSource, locals: Int32Array): number {
+  const outbox = outboxes.data[locals[sender] as number] as number;
+  return ignored ? outbox & ~ignored.get(locals[actor] as number) : outbox;
 }
 
 export interface StepSourceTables {
   /** The number of local states, of all actors and of one. */
   readonly localStates: number;
   localsOf(actor: number): number;
-  /** Computes the list of a source's steps. */
-  listOf(source: StepSource, local: number, outbox: number, locals: Int32Array): number;
+  /** Computes the list of an actor's internal steps in a state. */
+  internalList(actor: number, locals: Int32Array): number;
 }
 
 /**
@@ -43,31 +51,36 @@ export class StepSources {
     this.sleepSets = sleepSets;
     hasInternal.forEach((own, actor) => {
       if (!own) return;
-      const [outboxes, lists] = [new IntArray(), new PairTable()];
-      this.add(actor, 0, { sender: actor, outboxes, lists }, true);
+      const sent = { sender: actor, outboxes: new IntArray(), lists: new PairTable() };
+      this.add(actor, sleepSets.add(actor, 0), sent, (_, locals) => tables.internalList(actor, locals));
       this.internals += 1;
     });
   }
 
   /** Adds a sender's messages to an actor as a source, when there is a first one. */
-  open(actor: number, sent: Sent): void {
+  open(actor: number, sent: Sent, listOf: StepSource['listOf']): void {
     // Deliveries to actors with internal steps come first: it makes for larger sleep sets.
     const hasInternal = this.sleepSets.some((element) => element.actor === actor && element.rank === 0);
     const rank = 1 + ((hasInternal ? 0 : this.actors) + actor) * this.actors + sent.sender;
-    this.add(actor, rank, sent, false);
+    // The parts of a channel sleep together.
+    const sibling = this.all.find(
+      (each) => each.ignored && each.actor === actor && each.sender === sent.sender,
+    );
+    this.add(actor, sibling?.element ?? this.sleepSets.add(actor, rank), sent, listOf);
   }
 
   find(locals: Int32Array): void {
     this.sync();
     for (let at = 0; at < this.found.length; at++) {
       const source = this.sources[at] as StepSource;
-      const { actor, sender, outboxes, lists } = source;
-      const local = locals[actor] as number;
-      const outbox = outboxes.data[locals[sender] as number] as number;
-      let list = outbox === 0 ? 0 : lists.get(local, outbox);
+      const local = locals[source.actor] as number;
+      const outbox = pendingIn(source, locals);
+      let list = outbox === 0 ? 0 : source.lists.get(local, outbox);
       if (list === -1) {
-        list = this.tables.listOf(source, local, outbox, locals);
-        lists.set(local, outbox, list);
+        list = source.listOf(outbox, locals);
+        // More messages may be ignored now.
+        const pending = pendingIn(source, locals);
+        if (pending !== 0) source.lists.set(local, pending, list);
       }
       this.found[at] = list;
     }
@@ -98,11 +111,13 @@ export class StepSources {
       if (!internal && sender === actor && outboxes.data[from] !== outboxes.data[to]) visit(element);
   }
 
-  private add(actor: number, rank: number, sent: Sent, internal: boolean): void {
-    const { sender, outboxes, lists } = sent;
-    const element = this.sleepSets.add(actor, rank);
-    const source = { element, actor, sender, internal, outboxes, lists };
-    this.all = [...this.all, source].sort((a, b) => a.element.rank - b.element.rank);
+  private add(actor: number, element: SleepElement, sent: Sent, listOf: StepSource['listOf']): void {
+    const { sender, outboxes, ignored, lists } = sent;
+    const source = { element, actor, sender, internal: element.rank === 0, outboxes, ignored, lists, listOf };
+    const sibling = this.all.findLastIndex((each) => each.element === element);
+    this.all = this.all
+      .toSpliced(sibling === -1 ? this.all.length : sibling + 1, 0, source)
+      .sort((a, b) => a.element.rank - b.element.rank);
     this.known = -1;
   }
 }

@@ -5,15 +5,14 @@ import { EntryKind } from '../system/replay-log.ts';
 import type { Actor, Crash, Envelope, JointStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { Bijection, type Renaming } from '../tables/bijection.ts';
+import type { Sent } from '../tables/channel.ts';
 import { TupleInterner } from '../tables/interner.ts';
-import type { Channel } from '../tables/local-states.ts';
 import type { OrderedLink } from '../tables/ordered-link.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
 import type { View } from '../tables/view.ts';
 import { Actions } from './actions.ts';
 import { Finder, type FinderTables, type JointStepShape, type JointVisitor } from './finder.ts';
 import type { SleepElement } from './sleep-sets.ts';
-import type { StepSource } from './step-sources.ts';
 
 /** Actors with `writeBehind` in one group, at most: each doubles the ways in which it may crash. */
 const MOST_BEHIND = 8;
@@ -51,8 +50,6 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   private readonly tabulation: Tabulation<S, M, E>;
   readonly readings: readonly OwnJointStep<S, M, E>[];
   private readonly groups: readonly Group[];
-  /** The steps of ordered links, by their tables. */
-  private readonly linkLists = new Map<PairTable, (local: number, outbox: number) => number>();
   private readonly links: readonly OrderedLink<S, M, E>[];
   /** Called for each new local state of a receiver and first message of a link, which is this field. */
   onNewDelivery: ((field: number, locals: Int32Array) => void) | null = null;
@@ -78,7 +75,8 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       budget: system.crashes?.budget ?? 0,
     };
     this.finder = new Finder(shape, this);
-    tabulation.onOpen = (actor, channel) => this.finder.stepSources.open(actor, channel);
+    tabulation.onOpen = (actor, part) =>
+      this.open(actor, part, (local, outbox) => tabulation.deliveryList(actor, local, part, outbox));
     this.readings = (system.readings ?? []).map((reading) => this.addJointStep(reading));
     this.actions = new Actions(system, tabulation);
     this.links = links;
@@ -102,23 +100,9 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     return this.tabulation.localsOf(actor);
   }
 
-  listOf(source: StepSource, local: number, outbox: number, locals: Int32Array): number {
-    const { tabulation } = this;
-    const { actor, sender, internal, lists } = source;
-    tabulation.replayLog?.note(EntryKind.find, locals);
-    const ofLink = this.linkLists.get(lists);
-    if (ofLink) {
-      if (this.links[sender - tabulation.actors.length]?.link.to === tabulation.nameOf(actor))
-        this.onNewDelivery?.(sender, locals);
-      return ofLink(local, outbox);
-    }
-    if (internal) return tabulation.internalList(actor, local);
-    return tabulation.deliveryList(
-      actor,
-      local,
-      tabulation.actors[sender]?.outboxes[actor] as Channel,
-      outbox,
-    );
+  internalList(actor: number, locals: Int32Array): number {
+    this.tabulation.replayLog?.note(EntryKind.find, locals);
+    return this.tabulation.internalList(actor, locals[actor] as number);
   }
 
   readingList(number: number, locals: Int32Array): number {
@@ -164,7 +148,11 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
 
   /** Must be called for each transition, in order. Observers see the order of the steps that they notice: these wake all sources. */
   record({ actor, from, to }: { actor: number; from: number; to: number }, isNoticed: boolean): void {
-    let reenabled = isNoticed ? -1 : 0;
+    if (isNoticed || from === to) {
+      this.reenabled.push(isNoticed ? -1 : 0);
+      return;
+    }
+    let reenabled = 0;
     this.finder.stepSources.forEachReenabled(actor, from, to, ({ bit }) => {
       reenabled |= bit;
     });
@@ -225,20 +213,32 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     return undefined;
   }
 
+  /** Adds a source of an actor's steps. */
+  private open(
+    actor: number,
+    sent: Sent,
+    listOf: (local: number, outbox: number, locals: Int32Array) => number,
+  ): void {
+    this.finder.stepSources.open(actor, sent, (outbox, locals) => {
+      this.tabulation.replayLog?.note(EntryKind.find, locals);
+      return listOf(locals[actor] as number, outbox, locals);
+    });
+  }
+
   /** The link's two sources of steps: the receiver takes the first message, or the link breaks. */
   private addLink(table: OrderedLink<S, M, E>, field: number): void {
-    const { tabulation, finder } = this;
+    const { tabulation } = this;
     const { from, to } = table.link;
     const add = (
       name: string,
-      seen: View<S, M>,
+      { ids, interner }: View<S, M>,
       listOf: (actor: number, local: number, seen: unknown) => number,
     ) => {
       const actor = tabulation.actorNumber(name, `the link from ${from} to ${to}`);
-      const { ids, interner } = seen;
-      const lists = new PairTable();
-      this.linkLists.set(lists, (local, outbox) => listOf(actor, local, interner.values[outbox]));
-      finder.stepSources.open(actor, { sender: field, outboxes: ids, lists });
+      this.open(actor, { sender: field, outboxes: ids, lists: new PairTable() }, (local, outbox, locals) => {
+        if (name === to) this.onNewDelivery?.(field, locals);
+        return listOf(actor, local, interner.values[outbox]);
+      });
     };
     // An empty link is the first to be seen: its view has the number 0, that of no steps.
     add(

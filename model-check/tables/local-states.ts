@@ -1,10 +1,10 @@
 import { IntArray } from '../containers/int-array.ts';
 import { NumberSets } from '../containers/number-sets.ts';
-import { PairTable } from '../containers/pair-table.ts';
 import { canonical } from '../system/canonical.ts';
 import { linksOf } from '../system/links.ts';
 import type { Actor, Crash, Envelope, Local, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
+import { Channel, type ChannelPart } from './channel.ts';
 import { Interner, TupleInterner } from './interner.ts';
 import { View } from './view.ts';
 
@@ -28,21 +28,7 @@ interface ActorTable<S, M extends Envelope, E> {
   readonly localIds: TupleInterner;
   readonly views: View<S, M>[];
   /** By recipient. */
-  readonly outboxes: Channel[];
-}
-
-/** The messages of one sender to one recipient. */
-export interface Sent {
-  readonly sender: number;
-  /** By local state of the sender: the number of the set of these messages; 0 is empty. */
-  readonly outboxes: IntArray;
-  /** By local state of the recipient and outbox: the list of steps. */
-  readonly lists: PairTable;
-}
-
-/** The same with the sets of messages, by number. */
-export interface Channel extends Sent {
-  readonly interner: Interner<readonly number[]>;
+  readonly channels: readonly Channel[];
 }
 
 /** A renaming, and the numbers of its images: of messages, and by actor of states. */
@@ -57,9 +43,8 @@ export class LocalStates<S, M extends Envelope, E> {
   readonly actors: ActorTable<S, M, E>[];
   /** The number of local states, of all actors. */
   localStates = 0;
-  /** Called when there is a first message from a sender to a recipient. */
-  onOpen: ((recipient: number, channel: Channel) => void) | null = null;
-  private readonly open = new Set<Channel>();
+  /** Called for each part of a channel, once the channel has a message. */
+  onOpen: ((recipient: number, part: ChannelPart) => void) | null = null;
   protected readonly messages = new Interner<M>();
   protected readonly events = new Interner<E | Receive<M> | Crash>();
   /** By message: the event of its receipt. */
@@ -80,11 +65,7 @@ export class LocalStates<S, M extends Envelope, E> {
       firstWith: new Map(),
       localIds: new TupleInterner(3),
       views: [],
-      outboxes: system.actors.map(() => {
-        const interner = new Interner<readonly number[]>();
-        interner.id([]);
-        return { sender, outboxes: new IntArray(), interner, lists: new PairTable() };
-      }),
+      channels: system.actors.map(() => new Channel(sender)),
     }));
   }
 
@@ -184,7 +165,12 @@ export class LocalStates<S, M extends Envelope, E> {
     checkEnvelope(sender, message);
     const id = this.messages.id(message);
     if (id < this.receipts.length) return id;
-    for (const name of message.to) this.actorNumber(name, `a message of ${sender}`);
+    const place = `a message of ${sender}`;
+    const { channels, locals } = this.tableOf(this.actorNumber(sender, place));
+    for (const name of message.to) {
+      const channel = channels[this.actorNumber(name, place)] as Channel;
+      if (!this.isLinked(sender, name)) channel.add(id, locals.length);
+    }
     this.receipts.push(this.events.id({ type: 'receive', message: this.messages.values[id] as M }));
     return id;
   }
@@ -202,7 +188,8 @@ export class LocalStates<S, M extends Envelope, E> {
   private addLocal(table: ActorTable<S, M, E>, state: number, sent: number, unsynced: number): void {
     const first = table.firstWith.get(sent);
     if (first !== undefined)
-      for (const { outboxes } of table.outboxes) outboxes.push(outboxes.data[first] as number);
+      for (const { parts } of table.channels)
+        for (const { outboxes } of parts) outboxes.push(outboxes.data[first] as number);
     // Its parts are frozen already.
     const local = Object.freeze({
       state: table.states.values[state] as S,
@@ -221,15 +208,12 @@ export class LocalStates<S, M extends Envelope, E> {
     const { values } = this.messages;
     const messages = table.sets.members[sent] as readonly number[];
     table.firstWith.set(sent, table.locals.length);
-    table.outboxes.forEach((channel, recipient) => {
-      const name = this.tableOf(recipient).actor.name;
-      const isQueued = this.isLinked(table.actor.name, name);
-      const received = isQueued ? [] : messages.filter((message) => values[message]?.to.includes(name));
-      const box = channel.interner.id(received);
-      channel.outboxes.push(box);
-      if (box === 0 || this.open.has(channel)) return;
-      this.open.add(channel);
-      this.onOpen?.(recipient, channel);
+    table.channels.forEach((channel, recipient) => {
+      const { parts } = channel;
+      for (const part of parts) part.outboxes.push(part.outboxOf(messages));
+      if (channel.opened === 0 && parts.every(({ outboxes }) => outboxes.get(table.locals.length) === 0))
+        return;
+      while (channel.opened < parts.length) this.onOpen?.(recipient, parts[channel.opened++] as ChannelPart);
     });
     const byText = [...messages].sort((a, b) => (this.messages.textOf(a) < this.messages.textOf(b) ? -1 : 1));
     return Object.freeze(byText.map((message) => values[message] as M));

@@ -1,11 +1,11 @@
 import { IntArray } from '../containers/int-array.ts';
-import { NumberLists } from '../containers/number-lists.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import type { ReplayLog } from '../system/replay-log.ts';
 import type { Crash, Envelope, LocalStep, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
+import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
-import { type Channel, LocalStates } from './local-states.ts';
+import { LocalStates } from './local-states.ts';
 
 /** A local transition, tabulated after one call of the transition function. */
 export interface Transition<S, M, E> {
@@ -36,8 +36,9 @@ interface Answer<M> extends Effect<M> {
 }
 
 const NONE = [] as const;
-const BREAK = { rule: 'break', messages: NONE, queued: NONE, crash: false, action: false };
-const CRASH = { ...BREAK, rule: 'crash', crash: true };
+const SILENT = { messages: NONE, queued: NONE, crash: false, action: false };
+const BREAK = { ...SILENT, rule: 'break' };
+const CRASH = { ...SILENT, rule: 'crash', crash: true };
 
 /** The memoized transitions of one actor. */
 interface Memo<M> {
@@ -65,8 +66,8 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   private readonly from = new IntArray();
   private readonly on = new IntArray();
   private readonly effects: Effect<M>[] = [];
-  /** Of transitions. */
-  readonly lists = new NumberLists();
+  /** Lists of transitions. At a list's offset are its length and its members. Offset 0 is the empty list. */
+  readonly lists = new IntArray();
   /** By rule: the number of (local state, event) for which it fired, without the crashes of stubs. */
   readonly fired = new Map<string, number>();
   readonly replayLog: ReplayLog | null;
@@ -78,6 +79,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   constructor(system: System<S, M, E>, listen: Listener<S, M, E>, replayLog: ReplayLog | null) {
     super(system);
     this.listen = listen;
+    this.lists.push(0);
     this.replayLog = replayLog;
     this.memos = system.actors.map(() => ({
       answerIds: new PairTable(),
@@ -121,12 +123,14 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   }
 
   /** The steps by which `actor` receives a message of an outbox. */
-  deliveryList(actor: number, local: number, channel: Channel, outbox: number): number {
-    if (this.actors[actor]?.actor.stub) return 0;
-    const messages = channel.interner.values[outbox] as readonly number[];
+  deliveryList(actor: number, local: number, part: ChannelPart, outbox: number): number {
+    const { stub } = this.tableOf(actor).actor;
     const transitions: number[] = [];
-    for (let at = 0; at < messages.length; at++)
-      transitions.push(this.transitionOn(actor, local, this.receipts.data[messages[at] as number] as number));
+    for (const message of part.messagesIn(outbox)) {
+      const id = stub ? -1 : this.transitionOn(actor, local, this.receipts.data[message] as number);
+      if (!stub && this.isListed(id)) transitions.push(id);
+      else part.ignore?.(local, message);
+    }
     return this.list(transitions);
   }
 
@@ -154,7 +158,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   /** An actor's part in an action: the new state is not its own answer to the event. */
   write(actor: number, local: number, state: number, event: number, rule: string): number {
     const { writes, writeSteps } = this.memoOf(actor);
-    const answer = { ...BREAK, rule, action: true, state };
+    const answer = { ...SILENT, rule, action: true, state };
     const to = this.after(actor, local, answer);
     const id = writes.id(Int32Array.of(local, event, to));
     if (id === writeSteps.length) writeSteps.push(this.record(actor, local, to, event, answer));
@@ -277,6 +281,9 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   /** @param transitions without duplicates */
   private list(transitions: readonly number[]): number {
     const kept = transitions.filter((id) => this.isListed(id));
-    return this.lists.offsetOf(kept);
+    if (kept.length === 0) return 0;
+    const offset = this.lists.push(kept.length);
+    for (const id of kept) this.lists.push(id);
+    return offset;
   }
 }

@@ -3,7 +3,9 @@
  * 32-bit numbers, each after its length: the bits of each field, the pool, three arrays for each source of steps, an empty one.
  */
 import { BreadthFirstSearch } from '../../model-check/search/breadth-first-search.ts';
+import type { StepSource } from '../../model-check/steps/step-sources.ts';
 import type { Envelope } from '../../model-check/system/system.ts';
+import { Interner } from '../../model-check/tables/interner.ts';
 import type { AnySystem } from '../../src/systems/registry.ts';
 import type { Size } from './spaces.ts';
 
@@ -54,12 +56,30 @@ function sourcesOf({ steps: { finder, lists: all }, fields }: Search): Source[] 
   const listAt = (at: number) =>
     at > 0 ? [...all.data.subarray(at + 1, at + 1 + (all.data[at] as number))] : NONE;
   finder.stepSources.sync();
-  const deliveries = finder.stepSources.sources.map<Source>(({ actor, sender, outboxes, lists }) => ({
-    actor,
-    sender,
-    outbox: (value) => outboxes.data[value] as number,
-    transitions: (local, outbox) => listAt(lists.get(local, outbox)),
-  }));
+  const { sources } = finder.stepSources;
+  // The references get whole channels: their parts would cost them look-ups, and save them none.
+  const deliveries = [...new Set(sources.map(({ element }) => element))].map<Source>((element) => {
+    const parts = sources.filter((each) => each.element === element);
+    const { actor, sender } = parts[0] as StepSource;
+    const keys = new Interner<number[]>();
+    keys.id(parts.map(() => 0));
+    return {
+      actor,
+      sender,
+      outbox: (value) => keys.id(parts.map(({ outboxes }) => outboxes.get(value))),
+      transitions: (local, outbox) => {
+        const found: number[] = [];
+        for (let at = 0; at < parts.length; at++) {
+          const { lists, ignored } = parts[at] as StepSource;
+          const pending = (keys.values[outbox]?.[at] as number) & ~(ignored?.get(local) ?? 0);
+          const list = pending === 0 ? 0 : lists.get(local, pending);
+          if (list === -1) return NONE;
+          if (list > 0) found.push(...listAt(list));
+        }
+        return found;
+      },
+    };
+  });
   const readings = finder.readings.map<Source>(({ actor, of, views, joint, lists }) => ({
     actor,
     sender: of[0] as number,

@@ -25,22 +25,22 @@ export let entriesRead: u32 = 0;
 
 /**
  * Of the successors whose addresses are at `waiting`, writes those with a new view to `into`: each as its state and its
- * set of checks. Returns their number. All entries are read before the first comparison, so that no mispredicted branch
- * delays a read.
+ * set of checks. Returns their number. The entries are first read in a loop of their own, so that the cache misses
+ * overlap.
  */
 export function newChecks(waiting: usize, count: u32, into: usize): u32 {
   const size = stateSize + WORD;
   const checked = order == 0 ? 0 : size + WORD;
   const locals = own(checkScratch);
   const cache = own(checkCache);
-  let all: u32 = 0;
   for (let k: u32 = 0, view = into; k < count; k++, view += size) {
     const successor: usize = word(waiting, k);
     unpack(successor + checked, locals);
     const entry = cache + size * (project(load<u32>(successor + size), locals, view) & checkCacheMask);
     store<u32>(view + stateSize, <u32>entry);
-    all ^= load<u32>(entry);
   }
+  let all: u32 = 0;
+  for (let k: u32 = 0, at = into + stateSize; k < count; k++, at += size) all ^= load<u32>(load<u32>(at));
   entriesRead = all;
   let put = into;
   for (let k: u32 = 0, view = into; k < count; k++, view += size) {

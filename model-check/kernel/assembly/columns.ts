@@ -43,6 +43,18 @@ export function transpose(locals: usize, columns: usize, size: usize): void {
   return any != 0;
 }
 
+/** Clears the bits of a column that another has; returns a bit for each state that has any left. */
+// @ts-ignore: decorator
+@inline export function subtract(column: usize, other: usize, size: usize): u64 {
+  let left: u64 = 0;
+  for (let at: usize = 0; at < size; at += 16) {
+    const rest = v128.andnot(v128.load(column + at), v128.load(other + at));
+    v128.store(column + at, rest);
+    left |= <u64>(15 ^ i32x4.bitmask(i32x4.eq(rest, i32x4.splat(0)))) << (at / WORD);
+  }
+  return left;
+}
+
 /** Sets a bit in `masks` for each state whose word in a column is not 0. */
 // @ts-ignore: decorator
 @inline export function mark(column: usize, masks: usize, bit: u32, size: usize): void {

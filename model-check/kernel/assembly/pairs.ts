@@ -26,7 +26,8 @@ export const UNKNOWN: u32 = <u32>-1;
   return (load<u32>(second, 8) & -i32(load<u64>(second) == pair)) - u32(row != 0);
 }
 
-export function lookUp(table: Pairs, row: u32, column: u32): u32 {
+// @ts-ignore: decorator
+@inline export function lookUp(table: Pairs, row: u32, column: u32): u32 {
   if (table.seed != 0) return inHashTable(table.cells, table.shift, table.seed, row, column);
   return word(table.cells, (min(row, table.lastRow) << table.shift) + min(column, table.lastColumn));
 }

@@ -118,7 +118,7 @@ function readHomes(hashes: usize, numbers: usize, count: u32): void {
   const homes = own(batchLocals);
   for (let k: u32 = 0; k < count; k++) store<u32>(homes + WORD * k, <u32>homeOf(word(hashes, word(numbers, k))));
   let all: u32 = 0;
-  for (let k: u32 = 0; k < count; k++) all ^= load<u8>(word(homes, k)) ^ load<u8>(word(homes, k), 56);
+  for (let k: u32 = 0; k < count; k++) all ^= load<u8>(word(homes, k)) ^ load<u8>(word(homes, k), 24);
   touched = all;
 }
 

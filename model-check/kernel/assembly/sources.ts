@@ -2,9 +2,9 @@
  * AssemblyScript. Finds the enabled steps of a batch of states, source by source: the inner loops have their table in
  * registers, and their cache misses overlap. `../sources.ts` lays out the tables.
  */
-import { COLUMN, clear, gather, mark } from './columns';
-import { lookUpAll, Pairs } from './pairs';
-import { arrayOf } from './state';
+import { COLUMN, clear, gather, mark, subtract } from './columns';
+import { lookUp, lookUpAll, Pairs } from './pairs';
+import { arrayOf, WORD, word } from './state';
 
 export let sources: usize = 0;
 export let sourceCount: u32 = 0;
@@ -19,6 +19,8 @@ export let sourceCount: u32 = 0;
   /** The field that gives the first row, and a handle of the rows by its value. */
   field: u32;
   rows: usize;
+  /** If rows are bit sets: a handle of the bits that do not matter, by the value of the only stage's field. Else 0. */
+  ignored: usize;
   stages: usize;
   stagesEnd: usize;
 }
@@ -48,12 +50,25 @@ export function findSteps(fields: usize, spare: usize, cells: usize, size: usize
     const source = sourceAt(number);
     const found = cells + COLUMN * number;
     if (!gather(arrayOf(source.rows), fields + COLUMN * source.field, found, size)) continue;
-    for (let at = source.stages; at < source.stagesEnd; at += offsetof<Stage>()) {
-      const stage = changetype<Stage>(at);
-      const values = fields + COLUMN * stage.field;
-      if (at != source.stages) gather(arrayOf(stage.views), values, spare, size);
-      lookUpAll(stage.table, found, at == source.stages ? values : spare, size);
-    }
+    if (source.ignored != 0) lookUpPending(source, fields, spare, found, size);
+    else
+      for (let at = source.stages; at < source.stagesEnd; at += offsetof<Stage>()) {
+        const stage = changetype<Stage>(at);
+        const values = fields + COLUMN * stage.field;
+        if (at != source.stages) gather(arrayOf(stage.views), values, spare, size);
+        lookUpAll(stage.table, found, at == source.stages ? values : spare, size);
+      }
     mark(found, masksOf(cells, number), 1 << (number & 31), size);
+  }
+}
+
+/** Most outboxes have nothing but ignored messages: only the others are looked up. */
+function lookUpPending(source: Source, fields: usize, spare: usize, rows: usize, size: usize): void {
+  const stage = changetype<Stage>(source.stages);
+  const values = fields + COLUMN * stage.field;
+  gather(arrayOf(source.ignored), values, spare, size);
+  for (let left = subtract(rows, spare, size); left != 0; left &= left - 1) {
+    const k = <u32>ctz(left);
+    store<u32>(rows + WORD * k, lookUp(stage.table, word(rows, k), word(values, k)));
   }
 }

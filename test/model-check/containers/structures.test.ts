@@ -2,7 +2,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { copyWords, IntArray } from '../../../model-check/containers/int-array.ts';
-import { NumberLists } from '../../../model-check/containers/number-lists.ts';
 import { PairTable } from '../../../model-check/containers/pair-table.ts';
 import { FindingsCache } from '../../../model-check/properties/findings-cache.ts';
 import { Layout } from '../../../model-check/states/layout.ts';
@@ -92,31 +91,6 @@ test('copyWords copies from and to shared memory, at any alignment', () => {
     }),
     { numRuns: 40 },
   );
-});
-
-describe('NumberLists', () => {
-  const lists = fc.array(fc.array(fc.nat(3), { maxLength: 3 }), { size: 'medium' });
-  const membersAt = ({ data }: NumberLists, at: number) => [...data.subarray(at + 1, at + 1 + data[at]!)];
-
-  test('stores equal lists once', () => {
-    fc.assert(
-      fc.property(lists, (all) => {
-        const stored = new NumberLists();
-        const offsets = all.map((list) => stored.offsetOf(list));
-        expect(offsets.map((at) => membersAt(stored, at))).toEqual(all);
-        expect(new Set(offsets).size).toBe(new Set(all.map(String)).size);
-      }),
-    );
-  });
-
-  test('distinguishes lists with the same hash', () => {
-    const stored = new NumberLists();
-    const all = Array.from({ length: 40_000 }, (_, at) => [1, at % 200, Math.floor(at / 200) * 7919]);
-    const offsets = all.map((list) => stored.offsetOf(list));
-    expect(new Set(offsets).size).toBe(all.length);
-    // A list is stored again only after a collision.
-    expect(all.some((list, at) => stored.offsetOf(list) !== offsets[at])).toBe(true);
-  });
 });
 
 describe('TupleInterner', () => {

@@ -30,6 +30,10 @@ const faults: Record<string, Fault> = {
     'i32x4.shuffle(a, b, 4, 0, 1, 5)',
   ],
   'a source is skipped though the second state has steps': ['a | b | c | d', 'a | c | d'],
+  'messages that the sender ignores are masked out': [
+    'gather(arrayOf(source.ignored), values,',
+    'gather(arrayOf(source.ignored), fields + COLUMN * source.field,',
+  ],
   'a step has no property checks': ['step.due, WORD', '0, WORD'],
   'all views are taken for one': ['isSame(entry, view) && ', ''],
   'checks overwrite each other': ['put += size;', 'put = into + size;'],

@@ -1,0 +1,74 @@
+/** Outboxes as bit sets: with parts so small that the random systems fill all kinds of them. */
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
+import { Channel } from '../../../model-check/tables/channel.ts';
+import { raft } from '../../../spec/index.ts';
+import { isMiscounted } from './brute-force.ts';
+import { everything, little, withKernel, withRounds } from './kernels.ts';
+
+const { bits, bitSets } = Channel;
+
+beforeEach(() => {
+  Object.assign(Channel, { bits: 1, bitSets: 1 });
+});
+
+afterEach(() => {
+  Object.assign(Channel, { bits, bitSets });
+  vi.restoreAllMocks();
+});
+
+test.each([
+  ['TypeScript', Infinity],
+  ['the kernel', 1],
+])('%s agrees with the reference checker', (_path, least) => {
+  withKernel({ ...little, least });
+  withRounds({ size: 2 });
+  let parts = 0;
+  const isWrong = isMiscounted(({ tabulation }) => {
+    for (const { channels } of tabulation.actors)
+      parts = Math.max(parts, ...channels.map(({ opened }) => opened));
+  });
+  expect(isWrong).toBe(false);
+  expect(parts).toBe(Channel.bitSets + 1);
+});
+
+test('the size of the parts changes neither the order of states nor the calls of Raft', () => {
+  withKernel(little);
+  const explored = (sizes: { bits: number; bitSets: number }) => {
+    Object.assign(Channel, sizes);
+    const search = new BreadthFirstSearch(raft({ campaigns: [2, 1, 0] }));
+    while (!search.done) search.run(1000);
+    return everything(search);
+  };
+  const withoutBitSets = explored({ bits, bitSets: 0 });
+  expect(withoutBitSets.size).toBeGreaterThan(1000);
+  expect(explored({ bits: 2, bitSets: 3 })).toEqual(withoutBitSets);
+  expect(explored({ bits, bitSets })).toEqual(withoutBitSets);
+});
+
+/** Changes each part of a channel, when it is made. */
+function plant(change: (part: Channel['parts'][number], at: number) => void) {
+  const { add } = Channel.prototype;
+  vi.spyOn(Channel.prototype, 'add').mockImplementation(function (this: Channel, message, locals) {
+    const { length } = this.parts;
+    add.call(this, message, locals);
+    if (this.parts.length > length) change(this.parts[length]!, length);
+  });
+}
+
+test.each<[string, Parameters<typeof plant>[0]]>([
+  [
+    'a message that one local state ignores is ignored by the next',
+    (part) => {
+      const ignore = part.ignore?.bind(part);
+      part.ignore = (local, message) => ignore?.(local + 1, message);
+    },
+  ],
+  [
+    'messages beyond the bit sets are lost',
+    (part, at) => at === Channel.bitSets && Object.assign(part, { messagesIn: () => [] }),
+  ],
+])('a planted fault is noticed: %s', (_fault, change) => {
+  plant(change);
+  expect(isMiscounted()).toBe(true);
+});
