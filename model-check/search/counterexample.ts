@@ -1,10 +1,11 @@
-import { IntArray } from '../containers/int-array.ts';
+import { IntArray, upTo } from '../containers/int-array.ts';
 import type { TrackedProperty } from '../properties/property-checker.ts';
 import { StateSet } from '../states/state-set.ts';
 import { describeStep, OUT_OF_REACH, withQueued } from '../system/describe-step.ts';
 import type { Counterexample, CounterexampleStep } from '../system/report.ts';
 import type { Envelope } from '../system/system.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
+import { Neighborhood } from './neighborhood.ts';
 
 /** The transition of a step; where several actors take it together, one for each. */
 export type Taken = readonly number[];
@@ -18,17 +19,39 @@ export function counterexample<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   property: TrackedProperty,
 ): Counterexample {
-  const { checker, tabulation } = search;
-  const known = new IntArray();
-  const violates = (id: number) =>
-    known.once(id, () => Number(checker.violatedBy(property, tabulation.transitionOf(id)))) === 1;
+  const { checker } = search;
   const path = shortestPath(search, {
     depth: property.depth,
     forEachState: (depth, visit) => search.forEachState(depth, depth < property.depth, visit),
     ends: (locals) => checker.violatedIn(property, locals),
-    endsBy: (taken) => taken.some(violates),
+    ...(checker.definition(property).step && { lastStep: violatingSteps(search, property) }),
   });
   return describePath(search, property, path);
+}
+
+function violatingSteps<S, M extends Envelope, E>(
+  { checker, tabulation }: BreadthFirstSearch<S, M, E>,
+  property: TrackedProperty,
+): LastStep {
+  const known = new IntArray();
+  const violates = (id: number) =>
+    known.once(id, () => Number(checker.violatedBy(property, tabulation.transitionOf(id)))) === 1;
+  const starts = tabulation.actors.map(() => new Set<number>());
+  for (const { actor, from } of upTo(tabulation.by.length)
+    .filter(violates)
+    .map((id) => tabulation.transitionOf(id)))
+    starts[actor]?.add(from);
+  return {
+    is: (taken) => taken.some(violates),
+    mayStartIn: (locals) => starts.some((of, actor) => of.has(locals[actor] as number)),
+  };
+}
+
+/** The steps with which a path may end, wherever they lead. */
+interface LastStep {
+  is(taken: Taken): boolean;
+  /** False if an expanded state has no such step. */
+  mayStartIn(locals: Int32Array): boolean;
 }
 
 /** The end of a path, and the states it may pass. */
@@ -39,8 +62,7 @@ export interface Target {
   forEachState(depth: number, visit: (locals: Int32Array) => void): void;
   /** Whether a state of the last level is an end. */
   ends(locals: Int32Array): boolean;
-  /** Whether the path may end with this step, wherever it leads. */
-  endsBy?(taken: Taken): boolean;
+  readonly lastStep?: LastStep;
 }
 
 /** A path from an initial state. */
@@ -111,50 +133,25 @@ function markBackwards<S, M extends Envelope, E>(
   const marked: StateSet[] = [];
   const { words } = search.layout;
   const packed = new Int32Array(words);
-  let near: (locals: Int32Array) => boolean = () => true;
+  let next = new Neighborhood(search);
   for (let depth = target.depth; depth >= 0; depth--) {
     const here = new StateSet(search.layout);
-    const neighbors = neighborhood(search);
+    const neighbors = new Neighborhood(search);
+    const lastStep = depth + 1 === target.depth ? target.lastStep : undefined;
     target.forEachState(depth, (locals) => {
       const leads =
         depth === target.depth
           ? target.ends(locals)
-          : near(locals) && leading(search, target, depth, locals, marked[depth + 1]).length > 0;
+          : (next.mayHave(locals) || lastStep?.mayStartIn(locals)) &&
+            leading(search, target, depth, locals, marked[depth + 1]).length > 0;
       if (!leads) return;
       neighbors.add(locals);
       if (search.pack(locals, packed)) here.add(packed);
     });
     marked[depth] = here;
-    // The last step may end the path wherever it leads.
-    if (depth < target.depth || !target.endsBy) near = neighbors.near;
+    next = neighbors;
   }
   return marked;
-}
-
-/**
- * Rules out, without looking at its steps, nearly every state that does not lead to one of those added: a step changes the
- * local states of those who take it only. Not with symmetry, where a step leads to a renamed state.
- */
-function neighborhood<S, M extends Envelope, E>(search: BreadthFirstSearch<S, M, E>) {
-  const known = search.tabulation.actors.map(() => new Set<number>());
-  const { actions = [] } = search.system;
-  const groups = [
-    ...search.steps.finder.groups.map(({ members }) => members),
-    ...actions.map(({ of }) => of),
-  ];
-  const together = Math.max(1, ...groups.map((members) => members.length));
-  return {
-    add: (locals: Int32Array) => {
-      for (const [actor, of] of known.entries()) of.add(locals[actor] as number);
-    },
-    near: (locals: Int32Array) => {
-      if (search.symmetry) return true;
-      let others = 0;
-      for (let actor = 0; actor < known.length && others <= together; actor++)
-        if (!known[actor]?.has(locals[actor] as number)) others += 1;
-      return others <= together;
-    },
-  };
 }
 
 /** The steps from a state to a marked one, or that are an end themselves. */
@@ -169,7 +166,7 @@ function leading<S, M extends Envelope, E>(
   const last = depth + 1 === target.depth;
   return search.stepsFrom(locals).filter((taken) => {
     const known = search.pack(search.successor(locals, taken), packed);
-    return (known && marked?.has(packed)) || (last && target.endsBy?.(taken));
+    return (known && marked?.has(packed)) || (last && target.lastStep?.is(taken));
   });
 }
 
