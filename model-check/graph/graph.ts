@@ -10,7 +10,7 @@ import {
   type System,
 } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
-import { Interner } from '../tables/interner.ts';
+import { Interner, TupleInterner } from '../tables/interner.ts';
 import { type OrderedLink, orderedLinks } from '../tables/ordered-link.ts';
 import { Tabulation } from '../tables/tabulation.ts';
 
@@ -136,12 +136,17 @@ export class Graph<S, M extends Envelope, E> {
   }
 }
 
-/** Memoizes a function of integers. */
+/** Memoizes a function of a fixed number of integers. */
 export function memoized<T>(compute: (...of: number[]) => T): (...of: readonly number[]) => T {
-  const known = new Map<string, T>();
+  const results = new Map<number, T>();
+  let key: Int32Array | undefined;
+  let keys: TupleInterner | undefined;
   return (...of) => {
-    const key = of.join();
-    if (!known.has(key)) known.set(key, compute(...of));
-    return known.get(key) as T;
+    key ??= new Int32Array(Math.max(1, of.length));
+    keys ??= new TupleInterner(key.length);
+    for (let at = 0; at < of.length; at++) key[at] = of[at] as number;
+    const id = keys.id(key);
+    if (!results.has(id)) results.set(id, compute(...of));
+    return results.get(id) as T;
   };
 }

@@ -1,4 +1,4 @@
-import { canonical, copyOf, partsOf } from './canonical.ts';
+import { canonical, copyOf, isOwn, partsOf } from './canonical.ts';
 import { SystemError } from './system-error.ts';
 
 /** A function of the system, wrapped. */
@@ -178,6 +178,7 @@ function isChanged(copies: Copies): boolean {
 
 type Same = (one: unknown, other: unknown) => boolean;
 
+/** Unlike `isSameJson`, also of maps, sets and dates. `each` compares the parts. */
 function isSame(one: unknown, other: unknown, each: Same = isSame): boolean {
   if (Object.is(one, other)) return true;
   if (!one || !other || typeof one !== 'object' || typeof other !== 'object') return false;
@@ -187,7 +188,12 @@ function isSame(one: unknown, other: unknown, each: Same = isSame): boolean {
   }
   const parts = partsOf(one);
   const others = partsOf(other);
-  const keys = Object.keys(parts);
-  for (const key of keys) if (!each(parts[key], others[key])) return false;
-  return keys.length === Object.keys(others).length;
+  let unmatched = 0;
+  for (const key in others) if (isOwn.call(others, key)) unmatched += 1;
+  for (const key in parts) {
+    if (!isOwn.call(parts, key)) continue;
+    if (!each(parts[key], others[key])) return false;
+    unmatched -= 1;
+  }
+  return unmatched === 0;
 }

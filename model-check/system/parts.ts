@@ -52,12 +52,16 @@ function recordedCall<Part, F extends Function>(contract: CallContract<Part, F>)
     return gateway.through({
       ...(isAlike && { isAlike }),
       place: (args) => place(part, ...(args as Parameters<F>)),
-      call: (args) =>
-        take(value.apply(part, copied?.(...(args as Parameters<F>)) ?? (args as Parameters<F>)), part),
+      call: (args) => take(invoke(value, part, copied?.(...(args as Parameters<F>)) ?? args), part),
       often,
       ofState,
     });
   };
+}
+
+/** Most functions have one argument, for which `apply` takes longer than they do. */
+function invoke(method: Function, self: unknown, args: readonly unknown[]): unknown {
+  return args.length === 1 ? method.call(self, args[0] as never) : method.apply(self, args as never[]);
 }
 
 const given = <Value>(_: Gateway, value: Value) => value;

@@ -58,6 +58,7 @@ class BitSetPart implements ChannelPart {
   readonly ignored = new IntArray();
   readonly lists = new PairTable();
   private readonly messages: number[] = [];
+  private readonly bits = new Map<number, number>();
 
   constructor(sender: number) {
     this.sender = sender;
@@ -65,13 +66,13 @@ class BitSetPart implements ChannelPart {
 
   add(message: number): boolean {
     if (this.messages.length === Channel.bits) return false;
-    this.messages.push(message);
+    this.bits.set(message, 1 << (this.messages.push(message) - 1));
     return true;
   }
 
   outboxOf(sent: readonly number[]): number {
     let outbox = 0;
-    for (const message of sent) outbox |= this.bitOf(message);
+    for (const message of sent) outbox |= this.bits.get(message) ?? 0;
     return outbox;
   }
 
@@ -83,12 +84,7 @@ class BitSetPart implements ChannelPart {
   }
 
   ignore(local: number, message: number): void {
-    this.ignored.put(local, this.ignored.get(local) | this.bitOf(message));
-  }
-
-  private bitOf(message: number): number {
-    const at = this.messages.indexOf(message);
-    return at === -1 ? 0 : 1 << at;
+    this.ignored.put(local, this.ignored.get(local) | (this.bits.get(message) ?? 0));
   }
 }
 
