@@ -24,6 +24,8 @@ export interface LeaderDomain {
   accepted(acceptor: ActorId, slot: Slot): readonly Proposal[];
 }
 
+const NOTHING: Reported = { accepted: [], truncated: 0 };
+
 export function openLeader(
   topology: LogTopology,
   domain: LeaderDomain,
@@ -33,7 +35,8 @@ export function openLeader(
   const role = roles.leader;
   const context = leaderContext(topology, id);
   const world = worldOf(topology, domain.log);
-  const others = [...decisions(topology, domain.log, id), ...readsOf(topology, id)];
+  const receive = (message: LogMessage) => ({ type: 'receive' as const, message });
+  const others = [...decisions(topology, domain.log, id), ...readsOf(topology, id)].map(receive);
   const commands = topology.commands.map((value) => ({ type: 'request' as const, value }));
   const reports = reportsOf(topology, domain, world);
   const isFull = ({ next }: LeaderState) => next > topology.slots.length;
@@ -46,10 +49,8 @@ export function openLeader(
       { type: 'resend' },
       ...(nextLeaderRound(state) <= (topology.bounds[id] ?? 0) ? [{ type: 'time-out' as const }] : []),
       ...(isFull(state) ? [] : commands),
-      ...[...others, ...answers(topology, history, id, reports)].map((message) => ({
-        type: 'receive' as const,
-        message,
-      })),
+      ...others,
+      ...answers(topology, history, id, reports).map(receive),
     ],
     transition: takingSteps(role, context),
     remember: remembering(world),
@@ -65,11 +66,11 @@ function digest(
   { phase }: LeaderState,
   history: LeaderHistory,
 ): unknown {
-  const { ballot, known, promises, ...rest } = history;
+  const { ballot, known, first, asked, proposed, reads } = history;
   if (phase === 'idle') return [ballot, known];
   return phase === 'prepare'
     ? history
-    : [ballot, known, rest, slots.map((slot) => world.allowed(history, slot))];
+    : [ballot, known, first, asked, proposed, reads, slots.map((slot) => world.allowed(history, slot))];
 }
 
 /** What replicas announce to a leader. */
@@ -112,7 +113,7 @@ function reportsOf({ slots, acceptors }: LogTopology, domain: LeaderDomain, { me
   const all = new Map(
     acceptors.map((id) => [id, Array.from({ length: last + 1 }, (_, at) => reports(id, at + 1))]),
   );
-  return (id: ActorId, first: Slot) => all.get(id)?.[first - 1] ?? [{ accepted: [], truncated: 0 }];
+  return (id: ActorId, first: Slot) => all.get(id)?.[first - 1] ?? [NOTHING];
 }
 
 /** What acceptors may answer a leader: to its present ballot and, late, to the one before. */
@@ -126,31 +127,32 @@ function answers(
   const to = [id];
   const before = ballots.findLast((each) => each.proposer === id && compareBallots(each, ballot) < 0);
   const higher = ballots.find((each) => each.proposer !== id && compareBallots(each, ballot) > 0);
+  const promise = (
+    from: ActorId,
+    ballot: Ballot,
+    first: Slot,
+    { accepted, truncated }: Reported,
+  ): LogMessage => ({ type: 'promise', from, to, ballot, first, accepted, truncated });
   const confirmed = (at: Ballot): LogMessage[] =>
     Object.entries(reads).flatMap(([key, read]) => {
       const [client = '', number] = key.split(' ');
       return read.asked.map((from) => ({
-        ...{ type: 'confirmed' as const, from, to, ballot: at },
-        ...{ client, number: Number(number) },
+        type: 'confirmed',
+        from,
+        to,
+        ballot: at,
+        client,
+        number: Number(number),
       }));
     });
   return [
     ...asked.flatMap((from): LogMessage[] => [
-      ...(promises[from] ? [promises[from]] : reports(from, first)).map((report) => ({
-        ...{ type: 'promise' as const, from, to },
-        ...{ ballot, first, ...report },
-      })),
+      ...(promises[from] ? [promises[from]] : reports(from, first)).map((report) =>
+        promise(from, ballot, first, report),
+      ),
       ...(higher ? [{ type: 'nack' as const, from, to, ballot, promised: higher }] : []),
     ]),
     ...confirmed(ballot),
-    ...(before
-      ? [
-          ...original.map((from) => ({
-            ...{ type: 'promise' as const, from, to, ballot: before },
-            ...{ first: 1, accepted: [], truncated: 0 },
-          })),
-          ...confirmed(before),
-        ]
-      : []),
+    ...(before ? [...original.map((from) => promise(from, before, 1, NOTHING)), ...confirmed(before)] : []),
   ];
 }

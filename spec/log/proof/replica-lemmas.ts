@@ -89,6 +89,10 @@ const sorted = (part: unknown) =>
     ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
     : part;
 
+/** Values with their keys in the same order need no sorting. */
+const isSame = (one: unknown, other: unknown) =>
+  JSON.stringify(one) === JSON.stringify(other) || text(one) === text(other);
+
 export function replicaLemmas(
   topology: LogTopology,
   log: readonly Decided[],
@@ -96,9 +100,12 @@ export function replicaLemmas(
 ): ReplicaLemma[] {
   const outcomes = [0, ...topology.slots].map((last) => outcomeOf(log, last));
   const outcomeAt = (last: number) => outcomes[last] ?? outcomeOf(log, last);
-  const changesUpTo = (last: number) => changesIn(log.filter(({ slot }) => slot <= last));
+  const changes = changesIn(log);
   const sameChanges = (message: { changes?: unknown; last: number }) =>
-    text(message.changes ?? []) === text(changesUpTo(message.last));
+    isSame(
+      message.changes ?? [],
+      changes.filter(({ slot }) => slot <= message.last),
+    );
   return [
     {
       name: 'learned-is-chosen',
@@ -122,7 +129,7 @@ export function replicaLemmas(
         const due = outcomeAt(applied);
         if (machine !== due.machine)
           return `${id} has applied slots 1 to ${applied}, and its state is ${text(machine)} instead of ${text(due.machine)}`;
-        return text(sessions) === text(due.sessions)
+        return isSame(sessions, due.sessions)
           ? undefined
           : `${id} has applied slots 1 to ${applied}, and its sessions are ${text(sessions)} instead of ${text(due.sessions)}`;
       },
@@ -164,7 +171,7 @@ export function replicaLemmas(
         const { last, machine, sessions } = snapshot;
         const due = outcomeAt(last);
         const lost = Object.keys(due.sessions).find(
-          (client) => text(sessions[client]) !== text(due.sessions[client]),
+          (client) => !isSame(sessions[client], due.sessions[client]),
         );
         if (lost)
           return `${id} sends a snapshot of the slots up to ${last} without the session of ${lost}: whoever installs it may apply a command of ${lost} again`;
