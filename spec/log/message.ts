@@ -4,7 +4,7 @@ import { envelope, Nack } from '../message.ts';
 import { Value } from '../proposal.ts';
 import { Slot, SlotProposal } from './entry.ts';
 import { Change } from './reconfiguration.ts';
-import { Sessions } from './state-machine.ts';
+import { MachineState, Sessions } from './state-machine.ts';
 
 /** Phase 1a for infinitely many instances at once: a leader asks for promises in `ballot` for slot `first` and all after it. */
 export const LogPrepare = z.strictObject({
@@ -92,7 +92,7 @@ export const LogSnapshot = z.strictObject({
   type: z.literal('snapshot'),
   ...envelope,
   last: Slot,
-  machine: z.json(),
+  machine: MachineState,
   sessions: Sessions,
   ...changes,
 });
