@@ -1,4 +1,4 @@
-/** That proposers heed refusals, and learners announcements: without that they might try, or wait, forever. */
+/** Proposers react to nacks, and learners to announcements: otherwise they might retry, or wait, forever. */
 import { compareBallots, showBallot } from './ballot.ts';
 import type { Topology } from './configuration.ts';
 import type { PaxosProperty, PaxosStep } from './properties.ts';

@@ -15,7 +15,7 @@ export type PaxosProperty = Property<RoleState, Message, PaxosEvent>;
 type PaxosClause = Clause<RoleState, Message>;
 
 /**
- * What is claimed of single-decree Paxos: the three safety requirements of section 2.1, and the statements that lead to them:
+ * The properties of single-decree Paxos: the three safety requirements of section 2.1, and the statements that lead to them:
  * those of the paper (section 2.2), and a reader's argument in three steps.
  */
 export function propertiesOf(topology: Topology, facts: PaxosFacts): PaxosProperty[] {
@@ -264,7 +264,7 @@ export const fallsOf = (actor: ActorId) => (what: string, from: Ballot | null, t
     ? `the ${what} of ${actor} falls from ${showBallot(from)} to ${showBallot(to)}`
     : undefined;
 
-/** A property of steps: what is promised is never taken back, through crashes as well, nor a vote forgotten before it has served. */
+/** A property of steps: no promise is revoked, even across crashes, and no vote is forgotten while it is needed. */
 const onlyGrow: PaxosProperty = {
   name: 'only-grow',
   kind: 'lemma',

@@ -14,7 +14,7 @@ import { journal, READ } from './journal.ts';
 import { type Asked, emptyHistory, type History, invoked, returned } from './linearizability.ts';
 import type { LogMessage } from './message.ts';
 
-/** What happens between a client and its user. */
+/** The invocations and responses of a client. */
 type Call = { readonly client: string } & ({ readonly asked: Asked } | { readonly reply: string });
 
 function callOf({ actor, rule, event, after }: LogStep): Call | undefined {
@@ -38,7 +38,7 @@ export const historyObserver: Observer<LogRoleState, LogMessage, LogEvent> = {
   },
 };
 
-/** What is claimed of the answers that clients get. */
+/** Properties of the responses to clients. */
 export function clientProperties({ clients }: LogTopology, { history, replies }: LogFacts): LogProperty[] {
   const notApplicable = clients.length === 0 ? 'needs clients that wait for answers' : undefined;
   const contradicted = (client: string, number: number) => (different: string[]) =>

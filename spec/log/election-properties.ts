@@ -7,7 +7,7 @@ import { patience } from './election.ts';
 import type { LogCoverageGoal, LogFacts, LogProperty, LogRoleState, LogStep } from './facts.ts';
 import type { LogMessage } from './message.ts';
 
-/** What is claimed of elections: that nobody returns to a deposed leader, and that a decision always remains possible. */
+/** Properties of elections: nobody returns to a deposed leader, and a decision always remains possible. */
 export function electionProperties(topology: LogTopology, { chosen }: LogFacts): LogProperty[] {
   const heartbeats = topology.election === undefined ? 'needs heartbeats' : undefined;
   const timely = topology.election === 'timely';
@@ -57,7 +57,7 @@ export function electionProperties(topology: LogTopology, { chosen }: LogFacts):
   ];
 }
 
-/** Whether it is a heartbeat that a step is about, and of which leader. */
+/** The heartbeat of a step, if it has one. */
 function heartbeatIn({ event }: LogStep) {
   return event.type === 'receive' && event.message.type === 'heartbeat' ? event.message : undefined;
 }

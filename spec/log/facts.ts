@@ -29,10 +29,10 @@ export type LogProperty = Property<LogRoleState, LogMessage, LogEvent>;
 export type LogCoverageGoal = CoverageGoal<LogRoleState, LogMessage, LogEvent>;
 export type LogStep = LocalStep<LogRoleState, LogMessage, LogEvent>;
 
-/** The observer that keeps the history of what clients asked and were answered. */
+/** The observer that records the clients' history of invocations and responses. */
 export const HISTORY = 'history';
 
-/** What properties ask of a replica. */
+/** The view of a replica for properties. */
 export interface ReplicaView {
   readonly replica: ActorId;
   readonly decided: Replicated['decided'];
@@ -49,17 +49,17 @@ const proposals = (messages: readonly SlotProposal[], slot: Slot): Proposal[] =>
     .sort(bySlot)
     .map(({ ballot, value }) => ({ ballot, value }));
 
-/** A proposal, and who was asked to accept it. */
+/** A proposal, and the recipients of its accept request. */
 export interface IssuedTo extends Proposal {
   readonly to: readonly ActorId[];
 }
 
-/** The quorums among those who are asked to accept a proposal: of those of the beginning, as the configuration says; of others, majorities. */
+/** The quorums of a set of acceptors: the configured ones for the initial set, majorities for any other. */
 export function quorumsOf({ first, quorums }: LogTopology, members: readonly ActorId[]): QuorumSystem {
   return members.join() === first.join() ? quorums : majorities(members);
 }
 
-/** The acceptors that the log names for a slot: those of the beginning, unless a change of them is decided a window before it, or earlier. */
+/** The acceptors that the log names for a slot: the initial ones, unless a reconfiguration is decided at least a window before it. */
 export function acceptorsNamed(
   { first, changed, window }: LogTopology,
   decided: readonly Decided[],
@@ -76,8 +76,8 @@ const each: <K extends readonly unknown[], Value>(
 ) => (...key: K) => LogFact<Value> = once;
 
 /**
- * What properties speak of, slot by slot: a fact about one slot has few values, one about the whole log nearly as many as there
- * are states. All but what replicas hold is read off the messages ever sent.
+ * The facts of the properties, slot by slot: a fact about one slot has few values, one about the whole log nearly as many as there
+ * are states. All but the replicas' states are derived from the messages sent.
  */
 export function logFactsOf(topology: LogTopology) {
   const { acceptors, leaders, replicas, quorums } = topology;
@@ -145,7 +145,7 @@ export function logFactsOf(topology: LogTopology) {
     combine: (views) => views as AcceptorAt[],
   }));
 
-  /** By replica, what it takes to be chosen in a slot, or null. */
+  /** By replica: its decision for a slot, or null. */
   const learned = each((slot: Slot) => ({
     name: `learned in slot ${slot}`,
     of: replicas,
@@ -154,7 +154,7 @@ export function logFactsOf(topology: LogTopology) {
     combine: (views) => replicas.map((replica, at) => ({ replica, value: views[at] as string | null })),
   }));
 
-  /** The leaders that take a slot for decided. */
+  /** The leaders that consider a slot decided. */
   const takenForDecided = each((slot: Slot) => ({
     name: `slot ${slot} taken for decided`,
     of: leaders,
@@ -162,7 +162,7 @@ export function logFactsOf(topology: LogTopology) {
     combine: (views) => leaders.filter((_, at) => views[at]),
   }));
 
-  /** The leaders that take a slot for decided, and know of no change of the acceptors there. */
+  /** The leaders that consider a slot decided, and know of no change of the acceptors there. */
   const knownUnchanged = each((slot: Slot) => ({
     name: `slot ${slot} taken for decided without a change`,
     of: leaders,
@@ -173,7 +173,7 @@ export function logFactsOf(topology: LogTopology) {
     combine: (views) => leaders.filter((_, at) => views[at]),
   }));
 
-  /** By replica, what it has applied. */
+  /** By replica: its applied commands. */
   const applied: LogFact<ReplicaView[]> = {
     name: 'applied',
     of: replicas,
@@ -185,7 +185,7 @@ export function logFactsOf(topology: LogTopology) {
     combine: (views) => views as ReplicaView[],
   };
 
-  /** The different answers that replicas have given to what a client asked as its number `number`. */
+  /** The different replies of replicas to a client's request of this number. */
   const replies = each((client: ActorId, number: number) => ({
     name: `replies to ${client}, number ${number}`,
     of: replicas,
@@ -196,7 +196,7 @@ export function logFactsOf(topology: LogTopology) {
     combine: (views) => [...new Set((views as string[][]).flat())].sort(),
   }));
 
-  /** What is wrong with the history of invocations and answers, or null. */
+  /** The violation of linearizability in the clients' history, or null. */
   const history: LogFact<string | null> = {
     name: 'history',
     of: topology.clients.length > 0 ? [HISTORY] : [],

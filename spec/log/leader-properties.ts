@@ -1,4 +1,4 @@
-/** What a leader has to know and to remember, so that it makes progress though messages are lost and others lead. */
+/** Properties of a leader's state that its progress depends on, despite message loss and other leaders. */
 
 import type { Clause } from '../../model-check/index.ts';
 import { compareBallots, showBallot } from '../ballot.ts';

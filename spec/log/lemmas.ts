@@ -6,7 +6,7 @@ import type { LogTopology } from './configuration.ts';
 import { type Slot, showSlotProposal } from './entry.ts';
 import { type IssuedTo, type LogClause, type LogFacts, type LogProperty, quorumsOf } from './facts.ts';
 
-/** P1a, P2c and what they rest on, in each slot. */
+/** P1a, P2c and their supporting lemmas, in each slot. */
 export function logLemmas(topology: LogTopology, facts: LogFacts): LogProperty[] {
   const everywhere = (clause: (slot: Slot, ballot: Ballot) => LogClause) =>
     topology.slots.flatMap((slot) => topology.ballots.map((ballot) => clause(slot, ballot)));
@@ -74,7 +74,7 @@ function oneValue({ issuedAt, acceptorsAt }: LogFacts, slot: Slot, ballot: Ballo
   return clause([issuedAt(slot, ballot), acceptorsAt(slot, ballot)], check);
 }
 
-/** What is promised, accepted, started or applied is never taken back, through crashes as well. */
+/** Promises, votes, ballots and the applied log only grow, even across crashes. */
 const onlyGrow: LogProperty = {
   name: 'only-grow',
   kind: 'lemma',

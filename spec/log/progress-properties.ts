@@ -1,4 +1,4 @@
-/** What keeps a replica from standing still forever, though messages are lost and logs truncated. */
+/** Progress of replicas, despite message loss and log truncation. */
 import { sent } from '../facts.ts';
 import { includesQuorum } from '../quorum.ts';
 import type { LogTopology } from './configuration.ts';
@@ -16,7 +16,7 @@ import type { ReplicaState } from './states.ts';
 
 const NEEDS_CATCH_UP = 'needs replicas that ask one another (catchUp)';
 
-/** That what is chosen gets to every replica. */
+/** Every decision reaches every replica. */
 export function progressProperties(topology: LogTopology, { applied, chosen }: LogFacts): LogProperty[] {
   return [
     {
@@ -88,7 +88,7 @@ function isDue(topology: LogTopology, state: ReplicaState, proposal: SlotProposa
   return [first, changed].every((members) => isVotedForBy(topology, state, proposal, members));
 }
 
-/** Whether a quorum of those has voted for it whom the log names. */
+/** Whether a quorum of the acceptors that the log names has voted for it. */
 function isNamed(topology: LogTopology, state: ReplicaState, proposal: SlotProposal): boolean {
   return isVotedForBy(topology, state, proposal, acceptorsNamed(topology, state.decided, proposal.slot));
 }

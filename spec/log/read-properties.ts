@@ -1,4 +1,4 @@
-/** That reads are answered, and as soon as they may be. */
+/** Reads are answered, as soon as that is safe. */
 
 import { compareBallots, showBallot } from '../ballot.ts';
 import { newlySent, sent } from '../facts.ts';

@@ -14,7 +14,7 @@ import { changesIn, encodeChange } from './reconfiguration.ts';
 
 const NEEDED = 'needs a change of the acceptors (reconfigure)';
 
-/** What is claimed of acceptors that change. */
+/** Properties of reconfiguration. */
 export function reconfigurationProperties(topology: LogTopology, facts: LogFacts): LogProperty[] {
   const { issuedTo, chosen } = facts;
   const notApplicable = topology.changed ? undefined : NEEDED;
@@ -106,7 +106,7 @@ function askedAsNamed(
   return clause([issuedTo(slot), ...before.map((each) => chosen(each))], check);
 }
 
-/** Whether a leader obeys the nack of one who was removed from all slots that are open. There is one change of the acceptors. */
+/** Whether a leader obeys the nack of an acceptor that was removed from all open slots. There is one change of the acceptors. */
 function disturbed({ window }: LogTopology, { actor, rule, event, before }: LogStep): string | undefined {
   if (rule !== 'preempted' || event.type !== 'receive' || !('chosenUpTo' in before.state)) return undefined;
   const { from } = event.message;
@@ -117,7 +117,7 @@ function disturbed({ window }: LogTopology, { actor, rule, event, before }: LogS
     : undefined;
 }
 
-/** Coverage goals of a change of the acceptors. */
+/** Coverage goals of reconfiguration. */
 export function reconfigurationGoals(
   { changed = [], slots, window, leaders, ballots, crashes }: LogTopology,
   { applied, chosen, issuedTo }: LogFacts,

@@ -26,7 +26,7 @@ function statesOf(actors) {
   const explorations = actors.map(explore);
   expect(explorations.flatMap(({ finding }) => finding?.wrong ?? [])).toEqual([]);
   return new Set(
-    explorations.flatMap(({ moments }) => [...moments.values()].map(({ state }) => canonical(state))),
+    explorations.flatMap(({ states }) => [...states.values()].map(({ state }) => canonical(state))),
   );
 }
 

@@ -19,7 +19,7 @@ const changed = (name) => {
 test.each(Object.keys(open))('the shipped %s keeps its lemmas', (role) => {
   const found = decide(open[role]());
   expect(found.broken).toBeUndefined();
-  expect(found.moments).toBeGreaterThan(500);
+  expect(found.states).toBeGreaterThan(500);
 });
 
 /** What each broken role of the gallery breaks first. */

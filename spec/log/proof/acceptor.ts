@@ -1,4 +1,4 @@
-/** The acceptor of the log in the most general environment: leaders that ask for anything, in any order, and replicas that truncate. */
+/** The acceptor of the log in the most general environment: any request of leaders, in any order, and truncation by replicas. */
 
 import type { Crash, Outcome } from '../../../model-check/index.ts';
 import { type ActorId, type Ballot, compareBallots, showBallot } from '../../ballot.ts';
@@ -12,15 +12,15 @@ import type { LogMessage, LogReceive } from '../message.ts';
 import { type LogRoles, logRoles } from '../multi-paxos.ts';
 import type { LogAcceptorState } from '../states.ts';
 import { type Instance, instanceOf } from './instance.ts';
-import { type Lemma, type Moment, type OpenActor, takingSteps } from './open-actor.ts';
+import { type Lemma, type OpenActor, type OpenState, takingSteps } from './open-actor.ts';
 
-/** What an acceptor is bound to, as its messages say; no crash changes it. */
+/** An acceptor's commitments, according to its messages; they survive crashes. */
 interface Bound {
-  /** The highest ballot that it has promised, or accepted in. */
+  /** The highest ballot of its promises and votes. */
   readonly promised: Ballot | null;
-  /** In each slot, what it has accepted last. */
+  /** By slot: its last accepted proposal. */
   readonly accepted: readonly SlotProposal[];
-  /** The slots up to this one may be forgotten: a replica has said so. */
+  /** The last slot that a replica has allowed it to truncate. */
   readonly chosenUpTo: number;
 }
 
@@ -45,12 +45,12 @@ export function openAcceptor(
     events: () => events,
     transition: takingSteps(role, context),
     remember,
-    key: (moment) => JSON.stringify(moment),
+    key: (current) => JSON.stringify(current),
     lemmas: lemmasOf(instanceOf(topology, topology.first)),
   };
 }
 
-/** Whatever leaders and replicas may ask an acceptor for. */
+/** All possible requests of leaders and replicas to an acceptor. */
 function requests({ ballots, slots, replicas, clients }: LogTopology, id: ActorId, proposed: Proposed) {
   const to = [id];
   const messages = ballots.flatMap((ballot): LogMessage[] => [
@@ -75,7 +75,7 @@ function requests({ ballots, slots, replicas, clients }: LogTopology, id: ActorI
 const higher = (a: Ballot | null, b: Ballot | null) => (compareBallots(a, b) > 0 ? a : b);
 
 function remember(
-  { history }: Moment<LogAcceptorState, Bound>,
+  { history }: OpenState<LogAcceptorState, Bound>,
   event: LogReceive | Crash,
   { send }: Outcome<LogAcceptorState, LogMessage>,
 ): Bound {
@@ -91,7 +91,7 @@ function remember(
   return { promised, accepted, chosenUpTo: Math.max(history.chosenUpTo, truncated) };
 }
 
-/** What it has promised, and accepted last, in one slot. */
+/** Its promise and its last accepted proposal in one slot. */
 function inSlot({ promised, accepted }: Bound, slot: Slot) {
   const last = accepted.find((each) => each.slot === slot);
   return { promised, accepted: last ? { ballot: last.ballot, value: last.value } : null };

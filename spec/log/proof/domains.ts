@@ -17,26 +17,26 @@ import { openReplica } from './replica.ts';
 type Configuration = z.input<typeof MultiPaxosConfiguration>;
 
 export interface Decision {
-  /** How many local states there were, each with what it has received and sent as far as the lemmas need that. */
-  readonly moments: number;
+  /** The number of local states, each with its history. */
+  readonly states: number;
   readonly transitions: number;
-  /** The first lemma that is found broken, and how. */
+  /** The first violation of a lemma. */
   readonly broken?: { readonly lemma: string; readonly wrong: string; readonly rules: readonly string[] };
 }
 
 /** Explores some actors, one after the other, until one breaks a lemma. */
 export function decide<S, H, E>(actors: readonly OpenActor<S, H, E>[]): Decision {
-  let [moments, transitions] = [0, 0];
+  let [states, transitions] = [0, 0];
   for (const actor of actors) {
     const found = explore(actor);
-    moments += found.moments.size;
+    states += found.states.size;
     transitions += found.transitions;
     if (!found.finding) continue;
     const { lemma, wrong, steps } = found.finding;
     const rules = steps.map(({ rule }) => rule ?? 'nothing');
-    return { moments, transitions, broken: { lemma: lemma.name, wrong, rules } };
+    return { states, transitions, broken: { lemma: lemma.name, wrong, rules } };
   }
-  return { moments, transitions };
+  return { states, transitions };
 }
 
 /** Three slots, and four ballots of two leaders; some propose the same value. */

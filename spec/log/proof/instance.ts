@@ -6,7 +6,7 @@ import type { LogTopology } from '../configuration.ts';
 import { NO_OP } from '../entry.ts';
 import { quorumsOf } from '../facts.ts';
 
-/** What an acceptor has promised, and accepted last, in one slot. */
+/** An acceptor's promise and its last accepted proposal in one slot. */
 export interface SlotState {
   readonly promised: Ballot | null;
   readonly accepted: Proposal | null;

@@ -1,4 +1,4 @@
-/** What a leader has received and sent, and what follows from that in each slot, whatever it keeps of it in its state. */
+/** A leader's history of messages and its consequences in each slot, independent of the leader's own state. */
 import type { Crash, Outcome } from '../../../model-check/index.ts';
 import { type ActorId, type Ballot, compareBallots } from '../../ballot.ts';
 import type { Proposal, Value } from '../../proposal.ts';
@@ -7,14 +7,14 @@ import type { Decided, Slot } from '../entry.ts';
 import type { LogMessage } from '../message.ts';
 import type { LeaderEvent, LeaderState, Reported } from '../states.ts';
 import { type Instance, instanceOf } from './instance.ts';
-import type { Moment, OpenStep } from './open-actor.ts';
+import type { OpenState, OpenStep } from './open-actor.ts';
 import { acceptorsOfSlot } from './outcome.ts';
 
-/** A read that a leader has asked acceptors about. */
+/** A read for which a leader has requested confirmations. */
 export interface ReadHistory {
   /** The slots in which nothing could be chosen yet when it asked. */
   readonly free: readonly Slot[];
-  /** Whom it has asked, and who has confirmed since then that it still leads. */
+  /** The acceptors asked, and those that have since confirmed its leadership. */
   readonly asked: readonly ActorId[];
   readonly confirmed: readonly ActorId[];
 }
@@ -22,10 +22,10 @@ export interface ReadHistory {
 export interface LeaderHistory {
   /** The highest ballot that it has ever begun. */
   readonly ballot: Ballot | null;
-  /** The slots of which it was ever informed that they are decided. */
+  /** The slots ever announced to it as decided. */
   readonly known: readonly Slot[];
   // All else is about that ballot, and forgotten in a crash.
-  /** The first slot for which it has asked promises, and whom. */
+  /** The first slot of its prepare request, and the recipients. */
   readonly first: Slot;
   readonly asked: readonly ActorId[];
   readonly promises: Readonly<Record<ActorId, Reported>>;
@@ -48,7 +48,7 @@ export type LeaderStep = OpenStep<LeaderState, LeaderHistory, LeaderEvent>;
 
 export const readKey = ({ client, number }: { client: ActorId; number: number }) => `${client} ${number}`;
 
-/** The final log, and what it means for a leader that has come so far. */
+/** The final log, and its consequences for a leader with a given history. */
 export interface World {
   readonly members: (slot: Slot) => readonly ActorId[];
   /** The values that Phase 2a of Lamport's Paxos allows in a slot; none without the promises of a quorum of its acceptors. */
@@ -88,7 +88,7 @@ export function worldOf(topology: LogTopology, log: readonly Decided[]): World {
   };
 }
 
-/** What acceptors have reported of a slot. One that has forgotten it has reported nothing of it, not even that it has accepted nothing. */
+/** The acceptors' reports for a slot. An acceptor that has truncated it has no report, not even an empty one. */
 function reportsIn(promises: LeaderHistory['promises'], slot: Slot): Map<ActorId, Proposal | null> {
   const reports = Object.entries(promises).filter(([, { truncated }]) => truncated < slot);
   return new Map(
@@ -104,7 +104,7 @@ export function isKnown({ known }: LeaderHistory, slot: Slot): boolean {
   return known.includes(slot);
 }
 
-/** The first slot of which it was not informed that it is decided. */
+/** The first slot not announced to it as decided. */
 export function firstUnknown(history: LeaderHistory): Slot {
   let slot = 1;
   while (isKnown(history, slot)) slot += 1;
@@ -115,7 +115,7 @@ export function firstUnknown(history: LeaderHistory): Slot {
 export const remembering =
   (world: World) =>
   (
-    { state: before, history }: Moment<LeaderState, LeaderHistory>,
+    { state: before, history }: OpenState<LeaderState, LeaderHistory>,
     event: LeaderEvent | Crash,
     { state, send }: Outcome<LeaderState, LogMessage>,
   ): LeaderHistory => {

@@ -16,11 +16,11 @@ import { type LeaderHistory, nothingYet, remembering, type World, worldOf } from
 import { leaderLemmas } from './leader-lemmas.ts';
 import { type OpenActor, takingSteps } from './open-actor.ts';
 
-/** What a leader may find out. */
+/** The possible inputs of a leader. */
 export interface LeaderDomain {
-  /** What is chosen in each slot, in the end. */
+  /** The final log. */
   readonly log: readonly Decided[];
-  /** What an acceptor may have accepted last in a slot, before this leader asks. */
+  /** An acceptor's possible last proposals in a slot, before this leader's phase 1. */
   accepted(acceptor: ActorId, slot: Slot): readonly Proposal[];
 }
 
@@ -59,7 +59,7 @@ export function openLeader(
   };
 }
 
-/** What a leader may do later depends on no more of its history than this: once phase 1 is over, on what the promises allow. */
+/** The part of a leader's history that its later steps depend on: after phase 1, only the values that the promises allow. */
 function digest(
   { slots }: LogTopology,
   world: World,
@@ -73,7 +73,7 @@ function digest(
     : [ballot, known, first, asked, proposed, reads, slots.map((slot) => world.allowed(history, slot))];
 }
 
-/** What replicas announce to a leader. */
+/** The replicas' announcements to a leader. */
 function decisions({ slots, replicas }: LogTopology, log: readonly Decided[], id: ActorId): LogMessage[] {
   const [from = 'r1'] = replicas;
   const to = [id];
@@ -95,7 +95,7 @@ function readsOf({ clients }: LogTopology, id: ActorId): LogMessage[] {
   );
 }
 
-/** By acceptor and first slot, all that a promise may report. Nobody accepts anything in a slot of others, since nobody asks for that. */
+/** By acceptor and first slot: the possible reports of a promise. An acceptor gets no accept request for the slots of others. */
 function reportsOf({ slots, acceptors }: LogTopology, domain: LeaderDomain, { members }: World) {
   const last = slots.length;
   const accepted = (id: ActorId, slot: Slot) => (members(slot).includes(id) ? domain.accepted(id, slot) : []);
@@ -116,7 +116,7 @@ function reportsOf({ slots, acceptors }: LogTopology, domain: LeaderDomain, { me
   return (id: ActorId, first: Slot) => all.get(id)?.[first - 1] ?? [NOTHING];
 }
 
-/** What acceptors may answer a leader: to its present ballot and, late, to the one before. */
+/** The acceptors' possible replies to a leader: to its present ballot and, late, to the one before. */
 function answers(
   { ballots, first: original }: LogTopology,
   { ballot, first, asked, promises, reads }: LeaderHistory,

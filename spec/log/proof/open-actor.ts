@@ -7,8 +7,8 @@ import type { Crash, Outcome } from '../../../model-check/index.ts';
 import { fire, type Identity, type Role, restart } from '../../role.ts';
 import type { LogMessage } from '../message.ts';
 
-/** An actor, and what the lemmas need of all that it has received and sent. */
-export interface Moment<S, H> {
+/** An actor's state, with a history variable: the part of its messages that the lemmas need. */
+export interface OpenState<S, H> {
   readonly state: S;
   readonly history: H;
 }
@@ -17,11 +17,11 @@ export interface OpenStep<S, H, E> {
   readonly event: E | Crash;
   readonly rule: string | null;
   readonly sent: readonly LogMessage[];
-  readonly before: Moment<S, H>;
-  readonly after: Moment<S, H>;
+  readonly before: OpenState<S, H>;
+  readonly after: OpenState<S, H>;
 }
 
-/** What each step of a role must keep; `wrong` says in a sentence how a step breaks it. */
+/** A property of a role's steps; `wrong` describes a violation in a sentence. */
 export interface Lemma<S, H, E> {
   readonly name: string;
   readonly statement: string;
@@ -31,14 +31,14 @@ export interface Lemma<S, H, E> {
 export interface OpenActor<S, H, E> {
   readonly name: string;
   readonly role: string;
-  readonly initial: Moment<S, H>;
-  /** All that can happen to it next. */
-  events(moment: Moment<S, H>): readonly (E | Crash)[];
+  readonly initial: OpenState<S, H>;
+  /** The enabled events. */
+  events(current: OpenState<S, H>): readonly (E | Crash)[];
   transition(state: S, event: E | Crash): Outcome<S, LogMessage>;
   /** The history after a step. */
-  remember(before: Moment<S, H>, event: E | Crash, outcome: Outcome<S, LogMessage>): H;
-  /** Moments with equal keys have the same future. */
-  key(moment: Moment<S, H>): string;
+  remember(before: OpenState<S, H>, event: E | Crash, outcome: Outcome<S, LogMessage>): H;
+  /** States with equal keys have the same behaviors. */
+  key(current: OpenState<S, H>): string;
   readonly lemmas: readonly Lemma<S, H, E>[];
 }
 
@@ -61,17 +61,17 @@ export interface Finding<S, H, E> {
 }
 
 export interface Exploration<S, H, E> {
-  readonly moments: ReadonlyMap<string, Moment<S, H>>;
+  readonly states: ReadonlyMap<string, OpenState<S, H>>;
   readonly transitions: number;
   readonly finding?: Finding<S, H, E>;
 }
 
-/** Takes every step from every moment that can be reached, until one breaks a lemma. */
+/** Breadth-first search of the reachable states, until a step violates a lemma. */
 export function explore<S, H, E>(actor: OpenActor<S, H, E>): Exploration<S, H, E> {
-  const moments = new Map([[actor.key(actor.initial), actor.initial]]);
-  const reachedBy = new Map<Moment<S, H>, OpenStep<S, H, E>>();
+  const states = new Map([[actor.key(actor.initial), actor.initial]]);
+  const reachedBy = new Map<OpenState<S, H>, OpenStep<S, H, E>>();
   let transitions = 0;
-  for (const before of moments.values())
+  for (const before of states.values())
     for (const event of actor.events(before)) {
       transitions += 1;
       const outcome = actor.transition(before.state, event);
@@ -80,18 +80,18 @@ export function explore<S, H, E>(actor: OpenActor<S, H, E>): Exploration<S, H, E
       const step = { event, rule, sent, before, after };
       for (const lemma of actor.lemmas) {
         const wrong = lemma.wrong(step);
-        if (wrong) return { moments, transitions, finding: { lemma, wrong, steps: runTo(step, reachedBy) } };
+        if (wrong) return { states, transitions, finding: { lemma, wrong, steps: runTo(step, reachedBy) } };
       }
       if (state === before.state && after.history === before.history) continue;
       const key = actor.key(after);
-      if (moments.has(key)) continue;
-      moments.set(key, after);
+      if (states.has(key)) continue;
+      states.set(key, after);
       reachedBy.set(after, step);
     }
-  return { moments, transitions };
+  return { states, transitions };
 }
 
-function runTo<S, H, E>(last: OpenStep<S, H, E>, reachedBy: Map<Moment<S, H>, OpenStep<S, H, E>>) {
+function runTo<S, H, E>(last: OpenStep<S, H, E>, reachedBy: Map<OpenState<S, H>, OpenStep<S, H, E>>) {
   const steps = [last];
   for (let step = reachedBy.get(last.before); step; step = reachedBy.get(step.before)) steps.unshift(step);
   return steps;

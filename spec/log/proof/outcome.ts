@@ -1,4 +1,4 @@
-/** What a log leads to, by its definition: the reference for leaders and replicas, which find out about it in any order. */
+/** The result of a log, by definition: the reference for leaders and replicas, which learn it in any order. */
 import type { ActorId } from '../../ballot.ts';
 import type { LogTopology } from '../configuration.ts';
 import { type Decided, NO_OP, type Slot } from '../entry.ts';

@@ -9,20 +9,20 @@ import type { LogMessage } from '../message.ts';
 import { changesIn } from '../reconfiguration.ts';
 import { isDecided } from '../state-machine.ts';
 import type { ReplicaContext, ReplicaEvent, ReplicaState } from '../states.ts';
-import type { Lemma, Moment } from './open-actor.ts';
+import type { Lemma, OpenState } from './open-actor.ts';
 import { acceptorsOfSlot, outcomeOf } from './outcome.ts';
 
-/** What a replica has found out about the log. */
+/** A replica's knowledge of the log. */
 export interface Learned {
-  /** The slots of which it knows what is chosen. */
+  /** The slots whose decision it knows. */
   readonly known: readonly Slot[];
-  /** In other slots, by slot and ballot, who has voted for what is chosen there; forgotten in a crash. */
+  /** For other slots, by slot and ballot: the voters for the chosen value; lost in a crash. */
   readonly votes: Readonly<Record<string, readonly ActorId[]>>;
 }
 
 type ReplicaLemma = Lemma<ReplicaState, Learned, ReplicaEvent>;
 
-/** How far a replica can apply what it knows. */
+/** The last slot before the first gap. */
 function prefixOf(known: readonly Slot[]): number {
   let last = 0;
   while (known.includes(last + 1)) last += 1;
@@ -53,7 +53,7 @@ export function learning(topology: LogTopology, log: readonly Decided[]) {
   }
 
   return (
-    { history }: Moment<ReplicaState, Learned>,
+    { history }: OpenState<ReplicaState, Learned>,
     event: ReplicaEvent | Crash,
     _outcome: StepOutcome<ReplicaState, LogMessage>,
   ): Learned => {

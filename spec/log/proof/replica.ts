@@ -34,8 +34,8 @@ export function openReplica(
         ...proposal,
       }),
     ),
-    ...news(topology, log, id),
-    ...questions(topology, id),
+    ...decisionsAndSnapshots(topology, log, id),
+    ...requests(topology, id),
   ];
   const events = [
     ...messages.map((message) => ({ type: 'receive' as const, message })),
@@ -50,7 +50,7 @@ export function openReplica(
     events: () => events,
     transition: takingSteps(role, context),
     remember: learning(topology, log),
-    key: (moment) => JSON.stringify(moment),
+    key: (current) => JSON.stringify(current),
     lemmas: replicaLemmas(topology, log, context),
   };
 }
@@ -71,8 +71,12 @@ function votesFor({ ballots, commands }: LogTopology, { slot, value }: Decided, 
   ]);
 }
 
-/** What other replicas send: decisions and snapshots. */
-function news({ replicas }: LogTopology, log: readonly Decided[], id: ActorId): LogMessage[] {
+/** The messages of other replicas: decisions and snapshots. */
+function decisionsAndSnapshots(
+  { replicas }: LogTopology,
+  log: readonly Decided[],
+  id: ActorId,
+): LogMessage[] {
   const from = replicas.find((other) => other !== id);
   if (!from) return [];
   const to = [id];
@@ -89,8 +93,8 @@ function news({ replicas }: LogTopology, log: readonly Decided[], id: ActorId): 
   });
 }
 
-/** Reads that a leader has confirmed, and other replicas that ask for what they lack. */
-function questions({ replicas, clients, leaders, slots }: LogTopology, id: ActorId): LogMessage[] {
+/** Confirmed reads, and the catch-up requests of other replicas. */
+function requests({ replicas, clients, leaders, slots }: LogTopology, id: ActorId): LogMessage[] {
   const to = [id];
   const [leader] = leaders as [ActorId];
   const peer = replicas.find((other) => other !== id);

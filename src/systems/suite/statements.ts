@@ -63,9 +63,9 @@ export const invariantHolds = (topology: Topology, roles = paxosRoles) =>
   inductive(leadersAndAcceptors(topology, roles), conceivable(topology), invariantOf(topology));
 
 /** Whether a role of the log keeps its lemmas in each local step: spec/log/proof/. */
-function locally({ moments, broken }: Decision): Decided {
-  if (!broken) return { verdict: 'holds', distinctStates: moments };
-  return { verdict: 'violated', distinctStates: moments, wrong: `${broken.lemma}: ${broken.wrong}` };
+function locally({ states, broken }: Decision): Decided {
+  if (!broken) return { verdict: 'holds', distinctStates: states };
+  return { verdict: 'violated', distinctStates: states, wrong: `${broken.lemma}: ${broken.wrong}` };
 }
 
 /** Whether servers of Raft, read as acceptors of one instance for each index of the log, vote as in Paxos. */
