@@ -71,10 +71,15 @@ export function sourcePages(): { params: { file: string }; content: string }[] {
   return [...pages, ...folders];
 }
 
+/**
+ * Colours make a page twice as large, so only the sources that documents are about have them. They also take a fifth of the build's
+ * time: with SYNOD_FEW_COLOURS, which CI sets, only one page has them.
+ */
+const COLOURED = process.env['SYNOD_FEW_COLOURS'] ? /^spec\/acceptor\.ts$/ : /^(spec|docs|examples)\//;
+
 function sourcePage(file: string): string {
   const text = readFileSync(`${root}${file}`, 'utf8');
   const ending = file.slice(file.lastIndexOf('.') + 1);
-  // Colours make a page twice as large: those have them that documents are about.
-  const language = /^(spec|docs|examples)\//.test(file) ? LANGUAGES[ending] : undefined;
+  const language = COLOURED.test(file) ? LANGUAGES[ending] : undefined;
   return `# ${file}\n\n\`\`\`\`\`${language ?? 'text'}\n${text}\n\`\`\`\`\`\n`;
 }
