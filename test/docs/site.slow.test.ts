@@ -108,7 +108,7 @@ inChromium(`in Chromium${executable === undefined ? ', SKIPPED: there is none on
         ['Byzantine', 'The problem'],
         ['membership', 'Change the membership'],
       ] as const,
-      4,
+      5,
     ),
   )('the search finds %s where it is the topic', async (word, title) => {
     const { page, context, complaints } = await open.page();

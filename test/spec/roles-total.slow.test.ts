@@ -304,7 +304,7 @@ describe('whatever the state, one step', () => {
           if (message.type === 'nack') expect(after).toEqual(before);
         }
       }),
-      { numRuns: budget({ ci: 300, night: 1000 }) },
+      { numRuns: budget({ ci: 100, night: 1000 }) },
     );
   });
 

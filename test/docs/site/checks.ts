@@ -6,7 +6,7 @@ import { experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import type { Entry } from '../../../scripts/gallery-entry.ts';
 import { logMutants } from '../../../spec/log/mutants/index.ts';
 import type { Question } from '../../../src/runs/question.ts';
-import { budget } from '../../budget.ts';
+import { budget, nightly } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { type OpenSite, visit } from '../site.ts';
 import { firstPageWith } from './reading.ts';
@@ -56,62 +56,70 @@ export function testChecks(open: OpenSite): void {
     await context.close();
   });
 
-  test('a broken rule is asked about in its smallest configuration, and nonsense gets one sentence', async () => {
-    const { page, context, complaints } = await open.page();
-    await visit(page, `${open.url}/check.html`);
-    const box = page.locator('.panel');
-    await box.getByRole('combobox', { name: 'Broken rule' }).selectOption('half-is-a-quorum');
-    expect(await box.getByRole('textbox', { name: 'acceptors', exact: true }).inputValue()).toBe('2');
-    await box.locator('button.primary').click();
-    await box.locator('.counterexample').waitFor();
-    const { counterexample } = await synodReport('synod check paxos --mutant half-is-a-quorum');
-    expect(await box.locator('.run-log li').count()).toBe(counterexample?.length);
-    await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('0');
-    await box.locator('button.primary').click();
-    expect(await box.getByRole('alert').innerText()).toMatch(/^acceptors: 0: expected /);
-    await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('three');
-    await box.locator('button.primary').click();
-    await box
-      .getByRole('alert')
-      .getByText(/^acceptors: .*expected/)
-      .waitFor();
-    expect(complaints).toEqual([]);
-    await context.close();
-  });
+  if (nightly)
+    test('a broken rule is asked about in its smallest configuration, and nonsense gets one sentence', async () => {
+      const { page, context, complaints } = await open.page();
+      await visit(page, `${open.url}/check.html`);
+      const box = page.locator('.panel');
+      await box.getByRole('combobox', { name: 'Broken rule' }).selectOption('half-is-a-quorum');
+      expect(await box.getByRole('textbox', { name: 'acceptors', exact: true }).inputValue()).toBe('2');
+      await box.locator('button.primary').click();
+      await box.locator('.counterexample').waitFor();
+      const { counterexample } = await synodReport('synod check paxos --mutant half-is-a-quorum');
+      expect(await box.locator('.run-log li').count()).toBe(counterexample?.length);
+      await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('0');
+      await box.locator('button.primary').click();
+      expect(await box.getByRole('alert').innerText()).toMatch(/^acceptors: 0: expected /);
+      await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('three');
+      await box.locator('button.primary').click();
+      await box
+        .getByRole('alert')
+        .getByText(/^acceptors: .*expected/)
+        .waitFor();
+      expect(complaints).toEqual([]);
+      await context.close();
+    });
 
-  test('of a log, too, every bound can be asked for, and what remains reachable is not said to hold of one state', async () => {
-    const { page, context, complaints } = await open.page();
-    await visit(page, `${open.url}/check.html`);
-    const box = page.locator('.panel');
-    const choose = (name: string, option: string) => box.getByRole('combobox', { name }).selectOption(option);
-    const fill = (name: string, text: string) => box.getByRole('textbox', { name, exact: true }).fill(text);
-    await choose('System', 'multi-paxos');
-    for (const [name, text] of Object.entries({ acceptors: '1', replicas: '2', slots: '1', clients: 'w,r' }))
-      await fill(name, text);
-    const reads = 'synod check multi-paxos --acceptors 1 --replicas 2 --slots 1 --clients w,r';
-    expect(await box.locator('.command').innerText()).toBe(reads);
-    await box.locator('button.primary').click();
-    await box.locator('[data-state="done"]').waitFor();
-    const { distinctStates } = await synodReport(reads);
-    expect(await box.locator('.counts .states').innerText()).toBe(distinctStates.toLocaleString('en-US'));
-    await choose('System', 'replicated-log');
-    await choose('decider', 'single-server');
-    await fill('crashes', '1');
-    await box.getByRole('checkbox', { name: 'unrepaired' }).check();
-    expect(await box.locator('.command').innerText()).toBe(
-      'synod check replicated-log --decider single-server --crashes 1 --unrepaired',
-    );
-    await box.locator('button.primary').click();
-    await box.getByText('Open this run in the explorer').click();
-    await page.locator('.past li', { hasText: 'crashes, and is never repaired' }).waitFor();
-    expect(await page.locator('.watched .silent').allInnerTexts()).toEqual([
-      expect.stringMatching(/^–\s*decision-in-reach is about all that can follow/),
-    ]);
-    await page.locator('.which summary').click();
-    expect(await page.getByRole('checkbox', { name: 'unrepaired' }).isChecked()).toBe(true);
-    expect(complaints).toEqual([]);
-    await context.close();
-  });
+  if (nightly)
+    test('of a log, too, every bound can be asked for, and what remains reachable is not said to hold of one state', async () => {
+      const { page, context, complaints } = await open.page();
+      await visit(page, `${open.url}/check.html`);
+      const box = page.locator('.panel');
+      const choose = (name: string, option: string) =>
+        box.getByRole('combobox', { name }).selectOption(option);
+      const fill = (name: string, text: string) => box.getByRole('textbox', { name, exact: true }).fill(text);
+      await choose('System', 'multi-paxos');
+      for (const [name, text] of Object.entries({
+        acceptors: '1',
+        replicas: '2',
+        slots: '1',
+        clients: 'w,r',
+      }))
+        await fill(name, text);
+      const reads = 'synod check multi-paxos --acceptors 1 --replicas 2 --slots 1 --clients w,r';
+      expect(await box.locator('.command').innerText()).toBe(reads);
+      await box.locator('button.primary').click();
+      await box.locator('[data-state="done"]').waitFor();
+      const { distinctStates } = await synodReport(reads);
+      expect(await box.locator('.counts .states').innerText()).toBe(distinctStates.toLocaleString('en-US'));
+      await choose('System', 'replicated-log');
+      await choose('decider', 'single-server');
+      await fill('crashes', '1');
+      await box.getByRole('checkbox', { name: 'unrepaired' }).check();
+      expect(await box.locator('.command').innerText()).toBe(
+        'synod check replicated-log --decider single-server --crashes 1 --unrepaired',
+      );
+      await box.locator('button.primary').click();
+      await box.getByText('Open this run in the explorer').click();
+      await page.locator('.past li', { hasText: 'crashes, and is never repaired' }).waitFor();
+      expect(await page.locator('.watched .silent').allInnerTexts()).toEqual([
+        expect.stringMatching(/^–\s*decision-in-reach is about all that can follow/),
+      ]);
+      await page.locator('.which summary').click();
+      expect(await page.getByRole('checkbox', { name: 'unrepaired' }).isChecked()).toBe(true);
+      expect(complaints).toEqual([]);
+      await context.close();
+    });
 
   // One in ten of them; that each breaks so is known of the checker itself.
   test('broken variants of the gallery can be tried, and break in as many steps as they say', async () => {

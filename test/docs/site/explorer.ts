@@ -4,6 +4,7 @@ import { experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import { systemOf } from '../../../docs/.vitepress/site/question.ts';
 import type { Question } from '../../../src/runs/question.ts';
 import { runOf } from '../../../src/runs/stepping.ts';
+import { nightly } from '../../budget.ts';
 import { type OpenSite, visit } from '../site.ts';
 import { firstPageWith } from './reading.ts';
 import { onTheCommandLine } from './reports.ts';
@@ -102,28 +103,29 @@ export function testExplorer(open: OpenSite): void {
     await context.close();
   });
 
-  test('a counterexample opens in the explorer, and a link of something else says so', async () => {
-    const { page, context, complaints } = await open.page();
-    await visit(page, `${open.url}${firstPageWith('own-value')}`);
-    const box = page.locator('[data-experiment="own-value"]').first();
-    await box.locator('.toggle button').last().click();
-    await box.locator('button.primary').click();
-    await box.getByText('Open this run in the explorer').click();
-    const { counterexample } = await onTheCommandLine(experiments['own-value'].broken as Question);
-    await page
-      .locator('.past li')
-      .nth((counterexample?.length ?? 0) - 1)
-      .waitFor();
-    expect(await page.locator('.past li').allInnerTexts()).toEqual(
-      counterexample?.steps.map(({ text }) => text),
-    );
-    await page
-      .locator('.watched .violated', { hasText: counterexample?.facts ?? '' })
-      .first()
-      .waitFor();
-    await visit(page, `${open.url}/explorer.html#system=paxos&run=0.1_nonsense`);
-    await page.getByRole('alert').getByText('this link is of another system').waitFor();
-    expect(complaints).toEqual([]);
-    await context.close();
-  });
+  if (nightly)
+    test('a counterexample opens in the explorer, and a link of something else says so', async () => {
+      const { page, context, complaints } = await open.page();
+      await visit(page, `${open.url}${firstPageWith('own-value')}`);
+      const box = page.locator('[data-experiment="own-value"]').first();
+      await box.locator('.toggle button').last().click();
+      await box.locator('button.primary').click();
+      await box.getByText('Open this run in the explorer').click();
+      const { counterexample } = await onTheCommandLine(experiments['own-value'].broken as Question);
+      await page
+        .locator('.past li')
+        .nth((counterexample?.length ?? 0) - 1)
+        .waitFor();
+      expect(await page.locator('.past li').allInnerTexts()).toEqual(
+        counterexample?.steps.map(({ text }) => text),
+      );
+      await page
+        .locator('.watched .violated', { hasText: counterexample?.facts ?? '' })
+        .first()
+        .waitFor();
+      await visit(page, `${open.url}/explorer.html#system=paxos&run=0.1_nonsense`);
+      await page.getByRole('alert').getByText('this link is of another system').waitFor();
+      expect(complaints).toEqual([]);
+      await context.close();
+    });
 }

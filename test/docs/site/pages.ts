@@ -26,7 +26,7 @@ const OTHERS = [
 export function testPages(open: OpenSite): void {
   const asked = new Set<string>();
 
-  // In CI every fourth page, and of their boxes every fourth.
+  // In CI every fourth page, and of their boxes every eighth.
   describe.each(sampled([...PAGES, ...OTHERS], 4))('%s', (path) => {
     let watched: Watched;
     beforeAll(async () => {
@@ -42,7 +42,7 @@ export function testPages(open: OpenSite): void {
         // Several boxes ask the same while every rule is in place: once is enough.
         if (!question || asked.has(commandFor(question))) continue;
         asked.add(commandFor(question));
-        if (asked.size % budget({ ci: 4, night: 1 }) !== 0) continue;
+        if (asked.size % budget({ ci: 8, night: 1 }) !== 0) continue;
         test(`${name}, ${way}: the box shows what the command line says`, async () => {
           const report = await onTheCommandLine(question);
           const box = watched.page.locator(`[data-experiment="${name}"]`).first();

@@ -15,7 +15,7 @@ import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import type { WorkerThreads } from '../../../src/workers/worker-pool.ts';
-import { atNight, budget, sampled } from '../../budget.ts';
+import { atNight, budget, nightly, sampled } from '../../budget.ts';
 import { alike, counters, expectedAlike } from '../counters.ts';
 import { exploreOrbits } from '../symmetry/orbits.ts';
 import { buildSymmetric, SymmetricSpec } from '../symmetry/symmetric-system.ts';
@@ -130,7 +130,7 @@ describe('several threads', () => {
       withKernel(shared);
       const alone = explored(system, null, symmetric);
       const work = roundWork();
-      for (const size of [7, 256]) {
+      for (const size of [7, ...atNight(256)]) {
         work.states = 0;
         withRounds({ size });
         for (const pool of started()) expect(explored(system, pool, symmetric)).toEqual(alone);
@@ -248,87 +248,88 @@ describe('what goes wrong', () => {
   });
 });
 
-describe('faults that the comparison notices', () => {
-  const systems = smallRandom();
+if (nightly)
+  describe('faults that the comparison notices', () => {
+    const systems = smallRandom();
 
-  async function isNoticed(): Promise<boolean> {
-    withKernel(shared);
-    withRounds({ size: 4 });
-    return await isMiscounted(systems, started()[0] as WorkerThreads);
-  }
+    async function isNoticed(): Promise<boolean> {
+      withKernel(shared);
+      withRounds({ size: 4 });
+      return await isMiscounted(systems, started()[0] as WorkerThreads);
+    }
 
-  test('none, where there is none', async () => {
-    expect(systems.length).toBeGreaterThan(15);
-    expect(await isNoticed()).toBe(false);
+    test('none, where there is none', async () => {
+      expect(systems.length).toBeGreaterThan(15);
+      expect(await isNoticed()).toBe(false);
+    });
+
+    test.each<[string, () => { mockRestore(): void }]>([
+      [
+        'no hole is filled',
+        () => vi.spyOn(Expansion.prototype, 'expand').mockImplementation(() => new Int32Array(0)),
+      ],
+      [
+        'a state with a hole is not known to have crashed',
+        () => vi.spyOn(Expansion.prototype, 'jointly').mockImplementation(() => {}),
+      ],
+      [
+        'the tables are not brought up to date before states are looked at',
+        () => vi.spyOn(Space.prototype, 'updateCopies').mockImplementation(() => {}),
+      ],
+      [
+        'records are said to lie ready before they do',
+        () => {
+          type Copying = {
+            helpers: Helpers;
+            copyIn(...of: [log: StateQueue, from: number, count: number]): void;
+          };
+          const inside = Rounds.prototype as unknown as Copying;
+          const { copyIn } = inside;
+          return vi.spyOn(inside, 'copyIn').mockImplementation(function (this: Copying, ...of) {
+            this.helpers.control.set('ready', of[2]);
+            const end = performance.now() + 2;
+            while (performance.now() < end);
+            copyIn.apply(this, of);
+          });
+        },
+      ],
+      [
+        'the main thread does not add the successors that it owns',
+        () =>
+          vi.spyOn(RoundWorker.prototype, 'add').mockImplementation(function (this: RoundWorker) {
+            const { blocks, control } = this as unknown as { blocks: Blocks; control: ControlBlock };
+            for (let block = 0; block < control.get('unfinished'); block++)
+              blocks.setFresh(block, this.number, 0);
+          }),
+      ],
+      [
+        'or does not put down the states that it should',
+        () =>
+          vi.spyOn(RoundWorker.prototype, 'append').mockImplementation(function (this: RoundWorker) {
+            (this as unknown as { control: ControlBlock }).control.claimBlock();
+          }),
+      ],
+      [
+        'or puts them down before the other has added what is its own',
+        () => vi.spyOn(Blocks.prototype, 'hasAdded').mockReturnValue(true),
+      ],
+      [
+        'the looks that are due are not taken',
+        () => vi.spyOn(Rounds.prototype, 'reportPending').mockImplementation(() => {}),
+      ],
+      [
+        'a block seems to have led to one new state more',
+        () => {
+          const { freshOf } = Blocks.prototype;
+          return vi.spyOn(Blocks.prototype, 'freshOf').mockImplementation(function (this: Blocks, block) {
+            return freshOf.call(this, block) + 1;
+          });
+        },
+      ],
+    ])('%s', async (_name, plant) => {
+      const fault = plant();
+      const noticed = await isNoticed();
+      fault.mockRestore();
+      expect(noticed).toBe(true);
+    });
   });
-
-  test.each<[string, () => { mockRestore(): void }]>([
-    [
-      'no hole is filled',
-      () => vi.spyOn(Expansion.prototype, 'expand').mockImplementation(() => new Int32Array(0)),
-    ],
-    [
-      'a state with a hole is not known to have crashed',
-      () => vi.spyOn(Expansion.prototype, 'jointly').mockImplementation(() => {}),
-    ],
-    [
-      'the tables are not brought up to date before states are looked at',
-      () => vi.spyOn(Space.prototype, 'updateCopies').mockImplementation(() => {}),
-    ],
-    [
-      'records are said to lie ready before they do',
-      () => {
-        type Copying = {
-          helpers: Helpers;
-          copyIn(...of: [log: StateQueue, from: number, count: number]): void;
-        };
-        const inside = Rounds.prototype as unknown as Copying;
-        const { copyIn } = inside;
-        return vi.spyOn(inside, 'copyIn').mockImplementation(function (this: Copying, ...of) {
-          this.helpers.control.set('ready', of[2]);
-          const end = performance.now() + 2;
-          while (performance.now() < end);
-          copyIn.apply(this, of);
-        });
-      },
-    ],
-    [
-      'the main thread does not add the successors that it owns',
-      () =>
-        vi.spyOn(RoundWorker.prototype, 'add').mockImplementation(function (this: RoundWorker) {
-          const { blocks, control } = this as unknown as { blocks: Blocks; control: ControlBlock };
-          for (let block = 0; block < control.get('unfinished'); block++)
-            blocks.setFresh(block, this.number, 0);
-        }),
-    ],
-    [
-      'or does not put down the states that it should',
-      () =>
-        vi.spyOn(RoundWorker.prototype, 'append').mockImplementation(function (this: RoundWorker) {
-          (this as unknown as { control: ControlBlock }).control.claimBlock();
-        }),
-    ],
-    [
-      'or puts them down before the other has added what is its own',
-      () => vi.spyOn(Blocks.prototype, 'hasAdded').mockReturnValue(true),
-    ],
-    [
-      'the looks that are due are not taken',
-      () => vi.spyOn(Rounds.prototype, 'reportPending').mockImplementation(() => {}),
-    ],
-    [
-      'a block seems to have led to one new state more',
-      () => {
-        const { freshOf } = Blocks.prototype;
-        return vi.spyOn(Blocks.prototype, 'freshOf').mockImplementation(function (this: Blocks, block) {
-          return freshOf.call(this, block) + 1;
-        });
-      },
-    ],
-  ])('%s', async (_name, plant) => {
-    const fault = plant();
-    const noticed = await isNoticed();
-    fault.mockRestore();
-    expect(noticed).toBe(true);
-  });
-});
