@@ -7,7 +7,7 @@ import { canonical, inductive, initialState, stepsFrom } from '../../model-check
 import { PaxosConfiguration, paxosRoles, topologyOf } from '../../spec/index.ts';
 import { findMutant } from '../../spec/mutants/index.ts';
 import { conceivable, invariantOf, leadersAndAcceptors } from '../../spec/proof/induction.ts';
-import { atNight } from '../budget.ts';
+import { atNight, nightly } from '../budget.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 
 /** One acceptor decides, and another may accept what it has never promised. */
@@ -135,11 +135,12 @@ describe('on random systems', () => {
     for (const each of systems) expect(byEngine(each)).toEqual(each.expected);
   });
 
-  test('a step that is forgotten is noticed', () => {
-    const { moves } = Graph.prototype;
-    vi.spyOn(Graph.prototype, 'moves').mockImplementation(function (state) {
-      return moves.call(this, state).slice(1);
+  if (nightly)
+    test('a step that is forgotten is noticed', () => {
+      const { moves } = Graph.prototype;
+      vi.spyOn(Graph.prototype, 'moves').mockImplementation(function (state) {
+        return moves.call(this, state).slice(1);
+      });
+      expect(systems.some((each) => byEngine(each).verdict !== each.expected.verdict)).toBe(true);
     });
-    expect(systems.some((each) => byEngine(each).verdict !== each.expected.verdict)).toBe(true);
-  });
 });

@@ -25,10 +25,11 @@ test('the examples in the help run', async () => {
   );
   expect(all.length).toBeGreaterThanOrEqual(7);
   // A correct external program takes long to check within the default bounds, and so do 500 random walks and the larger bounds.
+  // The commands of docs/long-runs.md use checkpoints in the same way.
   const examples = all.filter((example) =>
     nightly
       ? hasPython || !example.includes('python3')
-      : !/python3|random-walks|merge|--learners|--ballots 3/.test(example),
+      : !/python3|random-walks|merge|--learners|--ballots 3|checkpoint/.test(example),
   );
   for (const example of examples) {
     const ended = await start(['sh', '-c', example], { cwd: folder, env }).ended;
