@@ -27,6 +27,8 @@ const READY = 4096;
 /** Blocks shrink to this size while more than `FEW` of the states are deferred: the tables learn only between rounds. */
 const SMALL = 128;
 const FEW = 1 / 64;
+/** Blocks in a round of one thread, at most. The tables and the state set then evict each other less often from the cache. */
+const ALONE = 16;
 
 /** Expansion in rounds, by all threads or by the main one alone: docs/decisions/0020-kernel.md. */
 export class Rounds {
@@ -50,6 +52,8 @@ export class Rounds {
   /** States of a block at most: fewer once their successors had no room. */
   private fitting = Rounds.size;
   private size = SMALL;
+  /** Blocks in a round of one thread: more only once they have their full size. */
+  private alone = 1;
 
   constructor(
     instance: Instance,
@@ -74,8 +78,7 @@ export class Rounds {
     const workers = helpers?.control.get('listening') === helpers?.count ? (helpers?.count ?? 0) : 0;
     const isHelped = workers > 0 && states >= Rounds.least;
     blocks.threads = isHelped ? 1 + workers : 1;
-    // One thread has only one block: it stays in the processor's cache, and the next one needs fewer fallback expansions.
-    const most = isHelped ? blocks.count : 1;
+    const most = Math.min(blocks.count, isHelped ? Infinity : this.alone);
     // Rounds of equal length: a short last one would be left to one thread.
     return evenly(states, most * this.size);
   }
@@ -198,7 +201,9 @@ export class Rounds {
     }
     const states = this.total('states');
     const deferred = this.total('deferredCount');
-    this.size = Math.max(SMALL, Math.floor(this.size * (deferred > FEW * states ? 0.5 : 1.25)));
+    const isLearning = deferred > FEW * states;
+    this.alone = isLearning || this.size < this.fitting ? 1 : Math.min(ALONE, this.alone + 1);
+    this.size = Math.max(SMALL, Math.floor(this.size * (isLearning ? 0.5 : 1.25)));
     listener.expanded(states, deferred, this.total('transitions'), blocks.threads);
     this.pendingResults = { records: blocks.found(fresh), checks };
     return states;
