@@ -6,9 +6,6 @@ import { workerFile } from '../../workers/file.ts';
 import type { SuiteEntry } from './entries.ts';
 import type { Decided } from './statements.ts';
 
-/** MiB for new objects. In this much, the tables of most entries are garbage before they are first copied. */
-const YOUNG = 192;
-
 /** What a worker is to decide: an entry, or the statement of that name. */
 export type Task = SuiteEntry | { readonly statement: string };
 
@@ -35,9 +32,7 @@ async function runThread<T extends Task>(
   signal: AbortSignal,
   receive: (task: T, answer: Answer) => void,
 ): Promise<void> {
-  const worker = new Worker(workerFile(import.meta.url, 'suite-worker'), {
-    resourceLimits: { maxYoungGenerationSizeMb: YOUNG },
-  });
+  const worker = new Worker(workerFile(import.meta.url, 'suite-worker'));
   try {
     const answers = on(worker, 'message', { signal, close: ['exit'] });
     let task = queue.shift();
