@@ -2,22 +2,16 @@
  * Before all tests: temporary files go to a folder of the run, which is removed with whatever a test that died has left in it. The
  * command line is built there as it ships: it starts in half the time that its sources take, and tests start it hundreds of times.
  */
-import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { bundle } from '../scripts/bundle.ts';
-
-const root = fileURLToPath(new URL('../', import.meta.url));
+import { bundleAsPackage } from '../scripts/bundle.ts';
 
 export default async function setUp(): Promise<() => void> {
   const before = process.env['TMPDIR'];
   const folder = mkdtempSync(join(tmpdir(), 'synod-run-'));
   process.env['TMPDIR'] = folder;
-  await bundle(join(folder, 'package/dist/cli'));
-  copyFileSync(join(root, 'package.json'), join(folder, 'package/package.json'));
-  for (const name of ['node_modules', 'examples'])
-    symlinkSync(join(root, name), join(folder, 'package', name));
+  await bundleAsPackage(join(folder, 'package'));
   return () => {
     rmSync(folder, { recursive: true, force: true });
     if (before === undefined) delete process.env['TMPDIR'];

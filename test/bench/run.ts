@@ -1,11 +1,10 @@
 /** Runs the benchmark: compiles what is to be compiled, runs every process, and checks what each counted. */
 import { randomUUID } from 'node:crypto';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { cpus, loadavg, arch as osArch, type as osType, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Report } from '../../model-check/system/report.ts';
-import { bundle } from '../../scripts/bundle.ts';
+import { bundleAsPackage } from '../../scripts/bundle.ts';
 import { missingForSpin } from '../../scripts/cross-check-runs.ts';
 import { InputError } from '../../src/input-error.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
@@ -61,7 +60,7 @@ export async function runBenchmark(
       times,
       hasSpin: !noSpin,
       timer: await compileCost(folder),
-      main: await build(folder),
+      main: await bundleAsPackage(folder),
     };
     const tasks: Task[] = [];
     for (const [at, space] of spaces.entries()) {
@@ -105,15 +104,6 @@ export function expectCounts(row: Task['row'], { states, transitions }: Measurem
   throw new Error(
     `${row.space}: ${labelOf(row)} counts ${states} states and ${transitions} transitions: expected ${row.states} and ${expected}`,
   );
-}
-
-/** Bundles the command as `npm run build` does, and returns its path. */
-async function build(folder: string): Promise<string> {
-  const root = fileURLToPath(new URL('../../', import.meta.url));
-  await bundle(join(folder, 'dist/cli'));
-  copyFileSync(join(root, 'package.json'), join(folder, 'package.json'));
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
-  return join(folder, 'dist/cli/main.js');
 }
 
 interface Setup {
