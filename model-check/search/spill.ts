@@ -11,8 +11,9 @@ export interface Spill {
   readonly onStart?: (states: number) => void;
 }
 
-/** The part of the memory at which a search spills: the state set may grow by a quarter at once. */
+/** The part of the memory at which a search spills; sooner if the next growth of the state set would go beyond `FULL`. */
 const NEAR = 0.7;
+const FULL = 0.9;
 /** Bytes of a state set that can still grow in the kernel's memory. The disk is faster than a search without the kernel. */
 const MOST = 2.2 * 2 ** 30;
 /** Bytes of recent states at least: each time they are full costs a pass over the disk. */
@@ -60,8 +61,11 @@ export class SpillPolicy {
     search.spillTo(this.spill.disk);
   }
 
-  private free(search: { readonly bytes: number }): number {
-    return NEAR * this.spill.memory - (this.peakMemory?.() ?? search.bytes);
+  private free<S, M extends Envelope, E>(search: BreadthFirstSearch<S, M, E>): number {
+    const { memory } = this.spill;
+    return (
+      Math.min(NEAR * memory, FULL * memory - search.states.growth) - (this.peakMemory?.() ?? search.bytes)
+    );
   }
 
   /** For the key and the record of each state. */

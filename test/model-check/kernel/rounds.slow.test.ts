@@ -213,7 +213,7 @@ describe('the report', () => {
 
   test('of a system that outgrows the memory of the kernels: one thread continues, and says so', async () => {
     withKernel(shared);
-    withStripes(2 ** 11);
+    withStripes(2 ** 12);
     withRounds({ size: 2, room: 8 });
     const work = roundWork();
     const system = lamport(3);
