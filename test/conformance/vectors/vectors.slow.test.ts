@@ -21,7 +21,7 @@ import { isAsExpected } from '../../../src/conformance/vectors/allowed.ts';
 import { VectorLine, VectorManifest } from '../../../src/conformance/vectors/format.ts';
 import { type Machine, machinesOf } from '../../../src/conformance/vectors/machine.ts';
 import { type Suite, suiteOf, type Vector } from '../../../src/conformance/vectors/suite.ts';
-import { sampled } from '../../budget.ts';
+import { budget, sampled } from '../../budget.ts';
 import { folderForAll, refusal, root, synod, temporaryFolder } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
 
@@ -103,7 +103,7 @@ describe('the vectors of each actor', () => {
       const byVectors = (state: unknown) => canonical(all.map((suffix) => said(state, suffix)));
       const chance = new RandomStream(7, index);
       let distinguished = 0;
-      for (let k = 0; k < 1500; k++) {
+      for (let k = 0; k < budget({ ci: 400, night: 1500 }); k++) {
         const [one, other] = [0, 1].map(() => states[chance.below(states.length)]) as [unknown, unknown];
         const inputs = Array.from(
           { length: 1 + chance.below(5) },
@@ -113,7 +113,7 @@ describe('the vectors of each actor', () => {
         distinguished += 1;
         expect(byVectors(one) === byVectors(other), `seed 7, ${k}`).toBe(false);
       }
-      expect(distinguished).toBeGreaterThan(100);
+      expect(distinguished).toBeGreaterThan(budget({ ci: 25, night: 100 }));
     });
   });
 });

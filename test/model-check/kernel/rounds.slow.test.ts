@@ -212,12 +212,12 @@ describe('the report', () => {
   });
 
   test('of a system that outgrows the memory of the kernels: one thread continues, and says so', async () => {
+    const system = lamport(3);
+    const { distinctStates, transitions } = await check(system);
     withKernel(shared);
     withStripes(2 ** 12);
     withRounds({ size: 2, room: 8 });
     const work = roundWork();
-    const system = lamport(3);
-    const { distinctStates, transitions } = await check(system);
     const onSingleThread = vi.fn();
     expect(await check(system, { workers: started()[1] as WorkerThreads, onSingleThread })).toMatchObject({
       distinctStates,
