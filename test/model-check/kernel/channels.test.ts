@@ -1,6 +1,7 @@
 /** Outboxes as bit sets: with parts so small that the random systems fill all kinds of them. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
+import { checkpoint, recordedSearch, resumedSearch } from '../../../model-check/search/checkpoint.ts';
 import { Channel } from '../../../model-check/tables/channel.ts';
 import { raft } from '../../../spec/index.ts';
 import { isMiscounted } from './brute-force.ts';
@@ -44,6 +45,24 @@ test('the size of the parts changes neither the order of states nor the calls of
   expect(withoutBitSets.size).toBeGreaterThan(1000);
   expect(explored({ bits: 2, bitSets: 3 })).toEqual(withoutBitSets);
   expect(explored({ bits, bitSets })).toEqual(withoutBitSets);
+});
+
+test('a checkpoint of a version without bit sets is resumed, though its log is longer', () => {
+  const system = raft({ campaigns: [1, 1, 0] });
+  const finished = <Search extends { done: boolean; run(count: number): boolean }>(search: Search) => {
+    while (!search.done) search.run(1000);
+    return search;
+  };
+  Object.assign(Channel, { bits, bitSets: 0 });
+  const former = recordedSearch(system, false);
+  while (former.size < 800) former.run(10);
+  const { position, pieces } = checkpoint(former, 0, undefined);
+  const words = [...pieces()].flatMap((piece) => [...piece]);
+  Object.assign(Channel, { bits, bitSets });
+  const resumed = resumedSearch(system, { position, read: (into) => into.set(words.splice(0, into.length)) });
+  expect(resumed.tabulation.replayLog?.entries.length).toBeLessThan(position.journal);
+  const { size, transitions } = finished(new BreadthFirstSearch(system));
+  expect(finished(resumed)).toMatchObject({ size, transitions });
 });
 
 /** Changes each part of a channel, when it is made. */
