@@ -114,6 +114,7 @@ export class StepSources {
   private add(actor: number, element: SleepElement, sent: Sent, listOf: StepSource['listOf']): void {
     const { sender, outboxes, ignored, lists } = sent;
     const source = { element, actor, sender, internal: element.rank === 0, outboxes, ignored, lists, listOf };
+    // The parts of a channel stay adjacent, even if a link has the same rank.
     const sibling = this.all.findLastIndex((each) => each.element === element);
     this.all = this.all
       .toSpliced(sibling === -1 ? this.all.length : sibling + 1, 0, source)

@@ -1,4 +1,4 @@
-/** A mutant that is shown on some of its runs only is never reported to hold, and says which runs were looked at. */
+/** A mutant that is shown on some of its runs only is never reported to hold, and says which runs were explored. */
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';

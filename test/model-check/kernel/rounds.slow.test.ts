@@ -273,7 +273,7 @@ if (nightly)
         () => vi.spyOn(Expansion.prototype, 'jointly').mockImplementation(() => {}),
       ],
       [
-        'the tables are not brought up to date before states are looked at',
+        'the tables are not updated before states are checked',
         () => vi.spyOn(Space.prototype, 'updateCopies').mockImplementation(() => {}),
       ],
       [
