@@ -21,7 +21,8 @@ type Numbers<Name extends string> = Readonly<Record<Name, Global>>;
 /** The exported variables that `Tables` sets, and every instance needs. */
 export const SETTINGS = [
   ...(['stateSize', 'usedSize', 'localsSize', 'successorSize', 'unpacking', 'codes'] as const),
-  ...(['sources', 'sourceCount', 'batchLocals', 'batchFields', 'batchCells', 'selection'] as const),
+  ...(['sources', 'sourceCount', 'cells', 'quartets', 'quartetsEnd'] as const),
+  ...(['batchLocals', 'batchColumns', 'selection'] as const),
   ...(['checkSets', 'checkCache', 'checkCacheMask', 'checkScratch'] as const),
   ...(['order', 'renamed', 'images', 'origins', 'orbitScratch'] as const),
   ...(['leastImages', 'leastImageCount', 'leastImageSize'] as const),
@@ -29,7 +30,9 @@ export const SETTINGS = [
 
 /** The exports of `assembly/`: constants of the layout, and variables to be set. */
 export interface Exports
-  extends Numbers<(typeof SETTINGS)[number] | 'thread' | 'COUNTS' | 'SEGMENTS' | 'BATCH'> {
+  extends Numbers<
+    (typeof SETTINGS)[number] | 'thread' | 'COUNTS' | 'SEGMENTS' | 'BATCH' | 'COLUMN' | 'ZEROS' | 'FIELDS'
+  > {
   clearSegment(number: number): void;
   copySegment(
     base: number,

@@ -1,5 +1,5 @@
 /** All kinds of steps in one form, so that the kernel needs only one way to find them. */
-import { type IntArray, upTo } from '../containers/int-array.ts';
+import { upTo } from '../containers/int-array.ts';
 import type { JointStepTable } from '../steps/finder.ts';
 import type { SleepElement } from '../steps/sleep-sets.ts';
 import { pendingIn, type StepSource } from '../steps/step-sources.ts';
@@ -13,23 +13,21 @@ export interface Key {
 
 /** A source of steps, as a function of a few fields. */
 export interface LookUp {
-  /** The view 0 of this key means that there are no steps. */
+  /** The view 0 of this key means that there are no steps. A view may become 0 later. */
   readonly guard: Key;
-  /** The actor whose whole local state matters, and further keys. */
+  /** The actor whose whole local state matters, and further keys, or whole fields. */
   readonly actor: number;
-  readonly others: readonly Key[];
+  readonly others: readonly (Key | number)[];
   /** None for steps that never sleep. */
   readonly element?: SleepElement;
   /** Whether these are events of the actor's own, of which several sources may offer the same. */
   readonly isOwn?: boolean;
   readonly isCrash?: boolean;
-  /** By local state of the actor: bits of the guard's view that do not matter. Only without further keys. */
-  readonly ignored?: IntArray | undefined;
+  /** Bits of the guard's view that do not matter. They may become more. */
+  readonly ignored?: Key | undefined;
   /** The transitions of each step, in a state that has been expanded. */
   steps(locals: Int32Array): readonly (readonly number[])[];
 }
-
-const whole = (field: number): Key => ({ field, view: (value) => value });
 
 /** Internal steps, or deliveries. */
 export function ofSource(search: SearchTables, source: StepSource): LookUp {
@@ -40,7 +38,7 @@ export function ofSource(search: SearchTables, source: StepSource): LookUp {
     others: [],
     element,
     isOwn: internal,
-    ignored,
+    ignored: ignored && { field: actor, view: (value) => ignored.get(value) },
     steps: (locals) => listed(search, lists.get(locals[actor] as number, pendingIn(source, locals))),
   };
 }
@@ -67,7 +65,7 @@ export function ofCrashes({ finder, crashField }: SearchTables): LookUp[] {
   return finder.groups.map(({ members: [actor = 0, ...others], ways }, group) => ({
     guard: { field: crashField, view: (used) => budget - used },
     actor,
-    others: others.map(whole),
+    others,
     isCrash: true,
     steps: (locals) =>
       upTo(ways.length)
@@ -80,7 +78,7 @@ export function ofActions({ actions }: SearchTables): LookUp[] {
   return actions.actors.map(([first = 0, actor = first, ...others], number) => ({
     guard: { field: first, view: (value) => 1 + value },
     actor,
-    others: others.map(whole),
+    others,
     steps: (locals) => actions.waysIn(number, locals),
   }));
 }

@@ -1,25 +1,25 @@
-import type { IntArray } from '../containers/int-array.ts';
 import type { StepSource } from '../steps/step-sources.ts';
 import type { Exports } from './instance.ts';
-import { type Key, type LookUp, ofActions, ofCrashes, ofJointStep, ofSource } from './look-ups.ts';
+import { Keys, keyIn, refresh, type StoredKey } from './keys.ts';
+import { type LookUp, ofActions, ofCrashes, ofJointStep, ofSource } from './look-ups.ts';
 import { Pairs, UNKNOWN } from './pairs.ts';
 import type { SearchTables } from './search.ts';
-import { GrowingArray, type Space } from './space.ts';
+import type { Space } from './space.ts';
 import { StepLists } from './step-lists.ts';
 
-/** A key with a copy of its views, and a table of the stage that reads it. */
-interface Stage extends Key {
-  readonly views: GrowingArray;
+/** A table, by the result of the previous one and by a key or a whole field. */
+interface Stage {
+  readonly key: StoredKey | number;
   readonly table: Pairs;
 }
 
 /** A look-up as a chain of tables. Each numbers the combinations of the keys so far, and the last has the steps. */
 interface Chain {
   readonly lookUp: LookUp;
+  readonly guard: StoredKey;
+  readonly ignored: StoredKey | null;
   /** The first is that of guard and actor. */
   readonly stages: readonly Stage[];
-  /** A copy of the look-up's, as far as expanded states have needed it. */
-  readonly ignored: GrowingArray | null;
   /** The numbers of earlier chains that may offer the same steps. */
   rivals: readonly number[];
 }
@@ -29,6 +29,7 @@ export class Sources {
   private readonly space: Space;
   private readonly exports: Exports;
   private readonly search: SearchTables;
+  private readonly keys: Keys;
   private readonly stepLists: StepLists;
   private readonly jointSteps: readonly Chain[];
   private readonly crashesAndActions: readonly Chain[];
@@ -41,6 +42,7 @@ export class Sources {
     this.space = space;
     this.exports = exports;
     this.search = search;
+    this.keys = new Keys(space, exports, search.layout.fields);
     this.stepLists = new StepLists(space, search);
     this.jointSteps = search.finder.readings.map((table) => this.chainOf(ofJointStep(search, table)));
     this.crashesAndActions = [...ofCrashes(search), ...ofActions(search)].map((each) => this.chainOf(each));
@@ -51,11 +53,7 @@ export class Sources {
     const { finder, localsOf } = this.search;
     finder.stepSources.sync();
     if (this.sources !== finder.stepSources.sources) this.layOut();
-    for (const { lookUp, stages, ignored } of this.chains) {
-      ignored?.at(localsOf(lookUp.actor) - 1);
-      for (const { field, view, views } of stages)
-        while (views.length < localsOf(field)) views.push(view(views.length));
-    }
+    this.keys.update(localsOf);
     this.stepLists.update();
   }
 
@@ -64,17 +62,15 @@ export class Sources {
     for (const chain of this.chains) this.learnChain(chain, locals);
   }
 
-  private learnChain({ lookUp, stages, ignored, rivals }: Chain, locals: Int32Array): void {
-    const local = locals[lookUp.actor] as number;
-    let row = this.viewIn(stages[0] as Stage, locals);
-    if (ignored && row !== 0) {
-      const bits = (lookUp.ignored as IntArray).get(local);
-      this.space.words[ignored.at(local)] = bits;
-      row &= ~bits;
-    }
+  private learnChain(chain: Chain, locals: Int32Array): void {
+    if (firstRow(chain, locals) === 0) return;
+    const { lookUp, guard, ignored, stages, rivals } = chain;
+    refresh(guard, locals);
+    if (ignored) refresh(ignored, locals);
+    let row = firstRow(chain, locals);
     for (let at = 0; at < stages.length && row !== 0; at++) {
       const stage = stages[at] as Stage;
-      const column = at === 0 ? local : this.viewIn(stage, locals);
+      const column = typeof stage.key === 'number' ? (locals[stage.key] as number) : keyIn(stage.key, locals);
       let next = stage.table.get(row, column);
       if (next === UNKNOWN) {
         next =
@@ -87,19 +83,20 @@ export class Sources {
     }
   }
 
-  private viewIn({ field, views }: Stage, locals: Int32Array): number {
-    return this.space.words[views.at(locals[field] as number)] as number;
-  }
-
   private chainOf(lookUp: LookUp): Chain {
-    const { space } = this;
-    const stages = [lookUp.guard, ...lookUp.others].map(({ field, view }) => ({
-      field,
-      view,
-      views: new GrowingArray(space, 1),
+    const { space, keys } = this;
+    const { guard, ignored, actor, others } = lookUp;
+    const stages = [actor, ...others].map((key) => ({
+      key: typeof key === 'number' ? key : keys.add(key),
       table: new Pairs(space),
     }));
-    return { lookUp, stages, ignored: lookUp.ignored ? new GrowingArray(space, 1) : null, rivals: [] };
+    return {
+      lookUp,
+      guard: keys.add(guard),
+      ignored: ignored ? keys.add(ignored) : null,
+      stages,
+      rivals: [],
+    };
   }
 
   private layOut(): void {
@@ -116,23 +113,26 @@ export class Sources {
         .flatMap(({ lookUp: { isOwn, actor } }, at) => (isOwn && actor === chain.lookUp.actor ? [at] : []));
     this.sources = sources;
     this.chains = chains;
-    const columns = chains.length + Math.ceil(chains.length / 32);
+    exports.cells.value = this.keys.layOut();
     exports.sources.value = space.put(chains.flatMap((chain) => this.described(chain)));
     exports.sourceCount.value = chains.length;
-    exports.batchCells.value = space.scratch(exports.BATCH.value * columns);
+    const columns = chains.length + Math.ceil(chains.length / 32);
+    exports.batchColumns.value = space.scratch((exports.cells.value + exports.COLUMN.value * columns) / 4);
   }
 
-  private described({ lookUp: { element, actor }, stages, ignored, rivals }: Chain): number[] {
-    const { space } = this;
+  private described({ lookUp: { element }, guard, ignored, stages, rivals }: Chain): number[] {
+    const { space, keys, exports } = this;
     const { bit = 0, before = 0, independent = 0 } = element ?? {};
-    const guard = stages[0] as Stage;
-    const laid = stages.flatMap(({ field, views, table }, at) => [
-      at === 0 ? actor : field,
-      views.handle,
+    const laid = stages.flatMap(({ key, table }) => [
+      typeof key === 'number' ? keys.columnOfField(key) : keys.columnOf(key),
       table.address,
     ]);
     const others = rivals.length === 0 ? 0 : space.put([...rivals, -1]);
-    const rows = [guard.field, guard.views.handle, ignored?.handle ?? 0];
-    return [bit, before, independent, others, ...rows, ...space.putRange(laid)];
+    const columns = [keys.columnOf(guard), ignored ? keys.columnOf(ignored) : exports.ZEROS.value];
+    return [bit, before, independent, others, ...columns, ...space.putRange(laid)];
   }
+}
+
+function firstRow({ guard, ignored }: Chain, locals: Int32Array): number {
+  return keyIn(guard, locals) & ~(ignored ? keyIn(ignored, locals) : 0);
 }

@@ -76,9 +76,9 @@ export class Space {
 /** An array of rows in the kernel's memory. It moves when it grows, so the kernel knows it by a *handle*: the address of its address. */
 export class GrowingArray {
   readonly handle: number;
+  readonly width: number;
   length = 0;
   private readonly space: Space;
-  private readonly width: number;
   private first = 0;
   private room = 0;
 

@@ -31,7 +31,8 @@ export class StepLists {
   add(lookUp: LookUp, locals: Int32Array, hasRivals: boolean): number {
     const { space, flips } = this;
     const { reenabled, checksAfter, mergeChecks } = this.search;
-    const list: [count: number, isIntricate: number, ...steps: number[]] = [0, Number(hasRivals)];
+    const list: [count: number, plain: number, ...steps: number[]] = [0, 0];
+    let isPlain = !hasRivals;
     for (const transitions of lookUp.steps(locals)) {
       const isLoop = !this.flip(transitions, locals, lookUp.isCrash === true);
       const effects = this.effectsOf(transitions);
@@ -49,8 +50,9 @@ export class StepLists {
       );
       for (const word of flips) list.push(word);
       list[0] += 1;
-      if (effects.length > 0) list[1] = 1;
+      isPlain &&= effects.length === 0;
     }
+    if (isPlain) list[1] = list[0];
     return list[0] === 0 ? 0 : space.put(list);
   }
 

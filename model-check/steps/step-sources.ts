@@ -7,7 +7,7 @@ import type { SleepElement, SleepSets } from './sleep-sets.ts';
 export interface StepSource extends Sent {
   readonly element: SleepElement;
   readonly actor: number;
-  /** Internal steps count as sent by the actor itself, in outbox 1. */
+  /** Internal steps count as sent by the actor itself, in outbox 1, which is emptied where there are none. */
   readonly internal: boolean;
   /** Computes the list of the steps for an outbox in a state. */
   readonly listOf: (outbox: number, locals: Int32Array) => number;
@@ -52,7 +52,11 @@ export class StepSources {
     hasInternal.forEach((own, actor) => {
       if (!own) return;
       const sent = { sender: actor, outboxes: new IntArray(), lists: new PairTable() };
-      this.add(actor, sleepSets.add(actor, 0), sent, (_, locals) => tables.internalList(actor, locals));
+      this.add(actor, sleepSets.add(actor, 0), sent, (_, locals) => {
+        const list = tables.internalList(actor, locals);
+        if (list === 0) sent.outboxes.put(locals[actor] as number, 0);
+        return list;
+      });
       this.internals += 1;
     });
   }

@@ -1,67 +1,92 @@
-/** AssemblyScript. A *column* has a word for each state of a batch, so that four states are processed at a time. */
-import { localsSize, WORD } from './state';
+/**
+ * AssemblyScript. A *column* has a word for each state of a batch, so that four states are processed at a time.
+ * Columns are known by their offsets in the batch.
+ */
+import { arrayOf, localsSize, WORD } from './state';
 
 /** States whose steps are looked up together, and successors that are added together. */
 export const BATCH: u32 = 64;
 export const COLUMN: usize = BATCH * WORD;
 
-/** Turns the unpacked states of a batch into a column for each field. */
-export function transpose(locals: usize, columns: usize, size: usize): void {
+/** The first columns: nothing; the sleep sets; the number of steps that they leave out; the fields. Keys follow. */
+export const ZEROS: usize = 0;
+export const SLEEP_SETS: usize = COLUMN;
+export const SKIPPED: usize = 2 * COLUMN;
+export const FIELDS: usize = 3 * COLUMN;
+
+/** The `Quartet`s, which `../keys.ts` lays out. */
+export let quartets: usize = 0;
+export let quartetsEnd: usize = 0;
+
+/** Four adjacent keys in the table of a field, which has a row for each value. */
+@unmanaged class Quartet {
+  field: usize;
+  /** A handle, the bytes of a row, and the offset in it. */
+  rows: usize;
+  stride: usize;
+  offset: usize;
+}
+
+/** Writes the columns of the fields and of the keys, from the unpacked states. */
+export function fillColumns(locals: usize, batch: usize, size: usize): void {
   const stride = localsSize;
-  for (let part: usize = 0; part < stride; part += 16, columns += 4 * COLUMN)
-    for (let at: usize = 0, from = locals + part; at < size; at += 16, from += 4 * stride) {
-      const a = v128.load(from);
-      const b = v128.load(from + stride);
-      const c = v128.load(from + 2 * stride);
-      const d = v128.load(from + 3 * stride);
-      storeHalves(columns + at, i32x4.shuffle(a, b, 0, 4, 1, 5), i32x4.shuffle(c, d, 0, 4, 1, 5));
-      storeHalves(columns + at + 2 * COLUMN, i32x4.shuffle(a, b, 2, 6, 3, 7), i32x4.shuffle(c, d, 2, 6, 3, 7));
-    }
-}
-
-// @ts-ignore: decorator
-@inline function storeHalves(to: usize, one: v128, other: v128): void {
-  v128.store(to, i64x2.shuffle(one, other, 0, 2));
-  v128.store(to, i64x2.shuffle(one, other, 1, 3), COLUMN);
-}
-
-/** Looks up a column of indices in an array; false if all results are 0. */
-// @ts-ignore: decorator
-@inline export function gather(array: usize, from: usize, to: usize, size: usize): bool {
-  let any: u32 = 0;
-  for (const end = from + size; from < end; from += 16, to += 16) {
-    const a = load<u32>(array + WORD * load<u32>(from));
-    const b = load<u32>(array + WORD * load<u32>(from, WORD));
-    const c = load<u32>(array + WORD * load<u32>(from, 2 * WORD));
-    const d = load<u32>(array + WORD * load<u32>(from, 3 * WORD));
-    store<u32>(to, a);
-    store<u32>(to, b, WORD);
-    store<u32>(to, c, 2 * WORD);
-    store<u32>(to, d, 3 * WORD);
-    any |= a | b | c | d;
+  let to = batch + FIELDS;
+  for (let part: usize = 0; part < stride; part += 16, to += 4 * COLUMN)
+    for (let at: usize = 0, row = locals + part; at < size; at += 16, row += 4 * stride)
+      transpose(to + at, row, row + stride, row + 2 * stride, row + 3 * stride);
+  for (let at = quartets; at < quartetsEnd; at += offsetof<Quartet>(), to += 4 * COLUMN) {
+    const quartet = changetype<Quartet>(at);
+    gather(arrayOf(quartet.rows) + quartet.offset, quartet.stride, batch + quartet.field, to, size);
   }
-  return any != 0;
 }
 
-/** Clears the bits of a column that another has; returns a bit for each state that has any left. */
+/** Looks up a column of values in a table, for four columns of keys. */
+function gather(rows: usize, stride: usize, values: usize, to: usize, size: usize): void {
+  for (const end = to + size; to < end; to += 16, values += 16)
+    transpose(
+      to,
+      rows + stride * load<u32>(values),
+      rows + stride * load<u32>(values, WORD),
+      rows + stride * load<u32>(values, 2 * WORD),
+      rows + stride * load<u32>(values, 3 * WORD),
+    );
+}
+
+/** Distributes four words of each of four rows to four columns. */
 // @ts-ignore: decorator
-@inline export function subtract(column: usize, other: usize, size: usize): u64 {
-  let left: u64 = 0;
-  for (let at: usize = 0; at < size; at += 16) {
-    const rest = v128.andnot(v128.load(column + at), v128.load(other + at));
-    v128.store(column + at, rest);
-    left |= <u64>(15 ^ i32x4.bitmask(i32x4.eq(rest, i32x4.splat(0)))) << (at / WORD);
+@inline function transpose(to: usize, first: usize, second: usize, third: usize, fourth: usize): void {
+  const a = v128.load(first);
+  const b = v128.load(second);
+  const c = v128.load(third);
+  const d = v128.load(fourth);
+  const lowAb = i32x4.shuffle(a, b, 0, 4, 1, 5);
+  const lowCd = i32x4.shuffle(c, d, 0, 4, 1, 5);
+  const highAb = i32x4.shuffle(a, b, 2, 6, 3, 7);
+  const highCd = i32x4.shuffle(c, d, 2, 6, 3, 7);
+  v128.store(to, i64x2.shuffle(lowAb, lowCd, 0, 2));
+  v128.store(to, i64x2.shuffle(lowAb, lowCd, 1, 3), COLUMN);
+  v128.store(to, i64x2.shuffle(highAb, highCd, 0, 2), 2 * COLUMN);
+  v128.store(to, i64x2.shuffle(highAb, highCd, 1, 3), 3 * COLUMN);
+}
+
+/** Writes a column without the bits of another; returns a bit for each state that has any left. */
+// @ts-ignore: decorator
+@inline export function subtract(column: usize, other: usize, to: usize): u64 {
+  let none: u64 = 0;
+  for (let k: u64 = 0; k < BATCH; k += 16, column += 64, other += 64, to += 64) {
+    const low = i16x8.narrow_i32x4_s(rest(column, other, to, 0), rest(column, other, to, 16));
+    const high = i16x8.narrow_i32x4_s(rest(column, other, to, 32), rest(column, other, to, 48));
+    // Narrowing saturates, so only 0 becomes 0.
+    none |= <u64>i8x16.bitmask(i8x16.eq(i8x16.narrow_i16x8_s(low, high), i8x16.splat(0))) << k;
   }
-  return left;
+  return ~none;
 }
 
-/** Sets a bit in `masks` for each state whose word in a column is not 0. */
 // @ts-ignore: decorator
-@inline export function mark(column: usize, masks: usize, bit: u32, size: usize): void {
-  const bits = i32x4.splat(bit);
-  const zero = i32x4.splat(0);
-  for (const end = column + size; column < end; column += 16, masks += 16)
-    v128.store(masks, v128.or(v128.load(masks), v128.andnot(bits, i32x4.eq(v128.load(column), zero))));
+@inline function rest(column: usize, other: usize, to: usize, at: usize): v128 {
+  const bits = v128.andnot(v128.load(column + at), v128.load(other + at));
+  v128.store(to + at, bits);
+  return bits;
 }
 
 // @ts-ignore: decorator

@@ -1,5 +1,5 @@
 /** AssemblyScript. Look-ups in the tables of `../pairs.ts`, without loops. */
-import { WORD, word } from './state';
+import { word } from './state';
 
 export const UNKNOWN: u32 = <u32>-1;
 
@@ -30,33 +30,4 @@ export const UNKNOWN: u32 = <u32>-1;
 @inline export function lookUp(table: Pairs, row: u32, column: u32): u32 {
   if (table.seed != 0) return inHashTable(table.cells, table.shift, table.seed, row, column);
   return word(table.cells, (min(row, table.lastRow) << table.shift) + min(column, table.lastColumn));
-}
-
-/** The same for the words of two arrays, of `size` bytes each. The results replace the rows. */
-export function lookUpAll(table: Pairs, rows: usize, columns: usize, size: usize): void {
-  const cells = table.cells;
-  const shift = table.shift;
-  const seed = table.seed;
-  const end = rows + size;
-  if (seed != 0) {
-    for (; rows < end; rows += WORD, columns += WORD)
-      store<u32>(rows, inHashTable(cells, shift, seed, load<u32>(rows), load<u32>(columns)));
-    return;
-  }
-  for (; rows < end; rows += 16, columns += 16) {
-    const row = i32x4.min_u(v128.load(rows), splat(table, offsetof<Pairs>('lastRow')));
-    const last = splat(table, offsetof<Pairs>('lastColumn'));
-    const cell = i32x4.add(i32x4.add(i32x4.mul(row, last), row), i32x4.min_u(v128.load(columns), last));
-    const at = i32x4.add(splat(table, offsetof<Pairs>('cells')), i32x4.shl(cell, 2));
-    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 0)));
-    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 1)), WORD);
-    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 2)), 2 * WORD);
-    store<u32>(rows, load<u32>(i32x4.extract_lane(at, 3)), 3 * WORD);
-  }
-}
-
-/** From memory each time: V8 would not keep it in a register, but compute it again. */
-// @ts-ignore: decorator
-@inline function splat(table: Pairs, field: usize): v128 {
-  return v128.load32_splat(changetype<usize>(table) + field);
 }

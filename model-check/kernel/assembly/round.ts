@@ -3,16 +3,16 @@
  * *region* until the owners of their segments have added them.
  */
 import { newChecks } from './checks';
-import { BATCH, COLUMN, transpose } from './columns';
+import { BATCH, fillColumns, SLEEP_SETS } from './columns';
+import { order } from './orbit';
 import { HASH_BITS, hashOf, homeOf, insert } from './set';
 import { findSteps } from './sources';
 import { copy, localsSize, own, stateSize, unpack, WORD, word } from './state';
 import { expand, FULL, MISSING, skipped, successorSize } from './successors';
 
-/** For a batch: the unpacked states; a spare column, and one for each field; and the cells. */
+/** For a batch: the unpacked states, and the columns. */
 export let batchLocals: usize = 0;
-export let batchFields: usize = 0;
-export let batchCells: usize = 0;
+export let batchColumns: usize = 0;
 /** A word for each successor of a block. */
 export let selection: usize = 0;
 /** Keeps the compiler from removing the reads. */
@@ -37,8 +37,7 @@ export let touched: u32 = 0;
  * than `room` successors.
  */
 export function expandBlock(records: usize, count: u32, region: Region, room: u32): void {
-  const locals = own(batchLocals);
-  const cells = own(batchCells);
+  const batch = own(batchColumns);
   const from = region.successors;
   const limit = from + room * successorSize;
   let to = from;
@@ -47,8 +46,8 @@ export function expandBlock(records: usize, count: u32, region: Region, room: u3
   region.deferredCount = 0;
   for (let record = records; at < count; at++, record += stateSize + WORD) {
     const k = at % BATCH;
-    if (k == 0) prepare(record, min(BATCH, count - at), locals, cells);
-    const end = expand(record, locals + k * localsSize, cells + k * WORD, to, limit);
+    if (k == 0) prepare(record, min(BATCH, count - at), batch);
+    const end = expand(record, batch + k * WORD, to, limit);
     if (end == FULL) break;
     if (end == MISSING) {
       defer(region, at, <u32>((to - from) / successorSize), asleep);
@@ -63,13 +62,16 @@ export function expandBlock(records: usize, count: u32, region: Region, room: u3
   if (region.deferredCount == 0) hashBlock(region);
 }
 
-function prepare(records: usize, count: u32, locals: usize, cells: usize): void {
-  for (let k: u32 = 0; k < count; k++) unpack(records + k * (stateSize + WORD), locals + k * localsSize);
-  const spare = own(batchFields);
-  // Up to three further states are looked up in vain: copies of the first.
-  for (; count % 4 != 0; count++) unpack(records, locals + count * localsSize);
-  transpose(locals, spare + COLUMN, WORD * count);
-  findSteps(spare + COLUMN, spare, cells, WORD * count);
+function prepare(record: usize, count: u32, batch: usize): void {
+  const locals = own(batchLocals);
+  for (let k: u32 = 0; k < count; k++, record += stateSize + WORD) {
+    unpack(record, locals + k * localsSize);
+    store<u32>(batch + WORD * k, order == 0 ? load<u32>(record + stateSize) : 0, SLEEP_SETS);
+  }
+  // Up to three further states have keys in vain: copies of the last.
+  for (let k = count; k % 4 != 0; k++) unpack(record - stateSize - WORD, locals + k * localsSize);
+  fillColumns(locals, batch, WORD * count);
+  findSteps(batch, count);
 }
 
 function defer(region: Region, state: u32, successors: u32, asleep: u32): void {

@@ -1,13 +1,15 @@
 /**
- * AssemblyScript. Finds the enabled steps of a batch of states, source by source: the inner loops have their table in
- * registers, and their cache misses overlap. `../sources.ts` lays out the tables.
+ * AssemblyScript. Finds the enabled steps of a batch of states, source by source: the branches are predictable, and
+ * cache misses overlap. `../sources.ts` lays out the tables.
  */
-import { COLUMN, clear, gather, mark, subtract } from './columns';
-import { lookUp, lookUpAll, Pairs } from './pairs';
-import { arrayOf, WORD, word } from './state';
+import { COLUMN, clear, SKIPPED, SLEEP_SETS, subtract } from './columns';
+import { lookUp, Pairs } from './pairs';
+import { WORD } from './state';
 
 export let sources: usize = 0;
 export let sourceCount: u32 = 0;
+/** For each source a column of *cells*: the address of its `Steps`, 0 for none, or `UNKNOWN`. */
+export let cells: usize = 0;
 
 @unmanaged export class Source {
   /** See `SleepElement`. */
@@ -16,20 +18,24 @@ export let sourceCount: u32 = 0;
   independent: u32;
   /** The numbers of earlier sources that may offer the same steps, ended by -1; 0 if there are none. */
   rivals: usize;
-  /** The field that gives the first row, and a handle of the rows by its value. */
-  field: u32;
-  rows: usize;
-  /** If rows are bit sets: a handle of the bits that do not matter, by the value of the only stage's field. Else 0. */
+  /** Columns. The first row is the guard without the ignored bits. */
+  guard: usize;
   ignored: usize;
   stages: usize;
   stagesEnd: usize;
 }
 
-/** A look-up by the result of the previous one, and by a field: its value, or after the first stage its view. */
+/** A look-up by the result of the previous one, and by a column. */
 @unmanaged class Stage {
-  field: u32;
-  views: usize;
+  column: usize;
   table: Pairs;
+}
+
+/** The steps follow. */
+@unmanaged export class Steps {
+  count: u32;
+  /** The count again; or 0 if each step needs a closer look, since there are effects or rivals. */
+  plain: u32;
 }
 
 // @ts-ignore: decorator
@@ -37,38 +43,48 @@ export let sourceCount: u32 = 0;
   return changetype<Source>(sources + number * offsetof<Source>());
 }
 
-/** After the cells of all sources: for each 32 of them, a column of bits for the cells that are not 0. */
+/** After the cells: for each 32 sources a column of bits, for those whose steps are to be taken. */
 // @ts-ignore: decorator
-@inline export function masksOf(cells: usize, number: u32): usize {
+@inline export function masksOf(number: u32): usize {
   return cells + COLUMN * (sourceCount + (number >>> 5));
 }
 
-/** Writes a column of cells for each source: the address of its steps, 0 for none, or `UNKNOWN`. */
-export function findSteps(fields: usize, spare: usize, cells: usize, size: usize): void {
+/** Writes the cells and masks of the first `count` states, and counts the plain steps of sleeping sources. */
+export function findSteps(batch: usize, count: u32): void {
+  clear(batch + SKIPPED);
   for (let number: u32 = 0; number < sourceCount; number++) {
-    if (number % 32 == 0) clear(masksOf(cells, number));
+    if (number % 32 == 0) clear(batch + masksOf(number));
     const source = sourceAt(number);
     const found = cells + COLUMN * number;
-    if (!gather(arrayOf(source.rows), fields + COLUMN * source.field, found, size)) continue;
-    if (source.ignored != 0) lookUpPending(source, fields, spare, found, size);
-    else
-      for (let at = source.stages; at < source.stagesEnd; at += offsetof<Stage>()) {
-        const stage = changetype<Stage>(at);
-        const values = fields + COLUMN * stage.field;
-        if (at != source.stages) gather(arrayOf(stage.views), values, spare, size);
-        lookUpAll(stage.table, found, at == source.stages ? values : spare, size);
-      }
-    mark(found, masksOf(cells, number), 1 << (number & 31), size);
+    // In most states a source has nothing but ignored messages: only the others are looked up.
+    const pending = subtract(batch + source.guard, batch + source.ignored, batch + found) & (<u64>-1 >>> (64 - count));
+    if (pending == 0) continue;
+    for (let at = source.stages; at < source.stagesEnd; at += offsetof<Stage>())
+      lookUpAll(changetype<Stage>(at), batch, found, pending);
+    mark(number, batch, found, pending);
   }
 }
 
-/** Most outboxes have nothing but ignored messages: only the others are looked up. */
-function lookUpPending(source: Source, fields: usize, spare: usize, rows: usize, size: usize): void {
-  const stage = changetype<Stage>(source.stages);
-  const values = fields + COLUMN * stage.field;
-  gather(arrayOf(source.ignored), values, spare, size);
-  for (let left = subtract(rows, spare, size); left != 0; left &= left - 1) {
-    const k = <u32>ctz(left);
-    store<u32>(rows + WORD * k, lookUp(stage.table, word(rows, k), word(values, k)));
+function lookUpAll(stage: Stage, batch: usize, rows: usize, states: u64): void {
+  const table = stage.table;
+  const column = batch + stage.column;
+  rows += batch;
+  for (; states != 0; states &= states - 1) {
+    const at = WORD * <usize>ctz(states);
+    store<u32>(rows + at, lookUp(table, load<u32>(rows + at), load<u32>(column + at)));
+  }
+}
+
+/** Without branches, which would be unpredictable. The `Steps` at address 0 are zeros. */
+function mark(number: u32, batch: usize, found: usize, states: u64): void {
+  const masks = masksOf(number);
+  const bit = sourceAt(number).bit;
+  for (; states != 0; states &= states - 1) {
+    const state = batch + WORD * <usize>ctz(states);
+    const cell = load<i32>(state + found);
+    const plain = changetype<Steps>(<usize>(cell & ~(cell >> 31))).plain;
+    const skipped = plain & -i32((load<u32>(state, SLEEP_SETS) & bit) != 0);
+    store<u32>(state, load<u32>(state, SKIPPED) + skipped, SKIPPED);
+    store<u32>(state + masks, load<u32>(state + masks) | ((u32(cell != 0) & u32(skipped == 0)) << number));
   }
 }

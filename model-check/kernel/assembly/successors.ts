@@ -1,9 +1,9 @@
 /** AssemblyScript. The successors of a state, from its cells: `Expansion.successors`. */
-import { COLUMN } from './columns';
+import { COLUMN, FIELDS, SKIPPED, SLEEP_SETS } from './columns';
 import { order, represent } from './orbit';
 import { lookUp, Pairs, UNKNOWN } from './pairs';
-import { masksOf, Source, sourceAt, sourceCount } from './sources';
-import { isSame, replace, stateSize, WORD, word, xor } from './state';
+import { cells, masksOf, Source, Steps, sourceAt, sourceCount } from './sources';
+import { isSame, replace, stateSize, WORD, xor } from './state';
 
 /** Bytes of a successor: see `Expansion`. */
 export let successorSize: usize = 0;
@@ -14,12 +14,6 @@ export const FULL: usize = 1;
 /** State-changing steps of the latest state that its sleep set has left out. */
 export let skipped: u32 = 0;
 
-/** The steps follow. */
-@unmanaged class Steps {
-  count: u32;
-  /** Whether each needs a closer look: there are effects or rivals. */
-  isIntricate: u32;
-}
 /** The bits that it flips in a state follow. */
 @unmanaged class Step {
   /** The sources that may stay asleep, and the property checks due. */
@@ -38,25 +32,24 @@ export let skipped: u32 = 0;
   table: Pairs;
 }
 
-/** Writes the successors of a record from `from` on, and returns their end. */
+/** Writes the successors of a record from `from` on, and returns their end. `line` is its word in the first column. */
 // @ts-ignore: decorator
-@inline export function expand(record: usize, locals: usize, cells: usize, from: usize, limit: usize): usize {
-  const sleepSet = order == 0 ? load<u32>(record + stateSize) : 0;
+@inline export function expand(record: usize, line: usize, from: usize, limit: usize): usize {
+  const sleepSet = load<u32>(line, SLEEP_SETS);
   let to = from;
-  skipped = 0;
+  skipped = load<u32>(line, SKIPPED);
   for (let first: u32 = 0; first < sourceCount; first += 32)
-    for (let left = load<u32>(masksOf(cells, first)); left != 0; left &= left - 1) {
+    for (let left = load<u32>(line + masksOf(first)); left != 0; left &= left - 1) {
       const number = first + ctz(left);
-      const cell = load<u32>(cells + COLUMN * number);
+      const cell = load<u32>(line + cells + COLUMN * number);
       if (cell == UNKNOWN) return MISSING;
       const steps = changetype<Steps>(<usize>cell);
       const source = sourceAt(number);
       if (to + steps.count * successorSize > limit) return FULL;
-      if (steps.isIntricate) {
-        to = takeIntricate(record, locals, cells, source, steps, sleepSet, to);
+      if (steps.plain == 0) {
+        to = takeIntricate(record, line, source, steps, sleepSet, to);
         if (to == MISSING) return MISSING;
-      } else if (sleepSet & source.bit) skipped += steps.count;
-      else
+      } else
         for (let k: u32 = 0; k < steps.count; k++, to += successorSize)
           take(record, source, stepAt(steps, k), sleepSet, to);
     }
@@ -73,8 +66,7 @@ export let skipped: u32 = 0;
 
 function takeIntricate(
   state: usize,
-  locals: usize,
-  cells: usize,
+  line: usize,
   source: Source,
   steps: Steps,
   sleepSet: u32,
@@ -82,25 +74,25 @@ function takeIntricate(
 ): usize {
   for (let k: u32 = 0; k < steps.count; k++) {
     const step = stepAt(steps, k);
-    if (source.rivals != 0 && isOffered(source.rivals, cells, step.transition)) continue;
+    if (source.rivals != 0 && isOffered(source.rivals, line, step.transition)) continue;
     if (sleepSet & source.bit && !step.isLoop) {
       skipped += 1;
       continue;
     }
     take(state, source, step, sleepSet, to);
-    if (!observe(step, locals, to)) return MISSING;
+    if (!observe(step, line, to)) return MISSING;
     if (!isSame(to, state)) to += successorSize;
   }
   return to;
 }
 
 /** Updates the records of observers and ordered links; false if one is not known. */
-function observe(step: Step, locals: usize, successor: usize): bool {
+function observe(step: Step, line: usize, successor: usize): bool {
   let field = UNKNOWN;
   let record: u32 = 0;
   for (let at = step.effects; at < step.effectsEnd; at += offsetof<Effect>()) {
     const effect = changetype<Effect>(at);
-    if (effect.field != field) record = word(locals, effect.field);
+    if (effect.field != field) record = load<u32>(line + COLUMN * effect.field, FIELDS);
     field = effect.field;
     const next = lookUp(effect.table, effect.label, record);
     if (next == UNKNOWN) return false;
@@ -110,9 +102,9 @@ function observe(step: Step, locals: usize, successor: usize): bool {
   return true;
 }
 
-function isOffered(rivals: usize, cells: usize, transition: u32): bool {
+function isOffered(rivals: usize, line: usize, transition: u32): bool {
   for (let at = rivals; load<i32>(at) >= 0; at += WORD) {
-    const steps = changetype<Steps>(load<usize>(cells + COLUMN * load<u32>(at)));
+    const steps = changetype<Steps>(load<usize>(line + cells + COLUMN * load<u32>(at)));
     if (changetype<usize>(steps) == 0) continue;
     for (let k: u32 = 0; k < steps.count; k++) if (stepAt(steps, k).transition == transition) return true;
   }
