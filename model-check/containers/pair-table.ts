@@ -1,5 +1,5 @@
 /** Cells that a grid may have in any case, and for each entry. */
-const SMALL_GRID = 1 << 17;
+const SMALL_GRID = 1 << 14;
 const CELLS_PER_ENTRY = 16;
 
 /**
@@ -52,9 +52,11 @@ export class PairTable {
       return;
     }
     const cells = new Int32Array(rows << bits).fill(-1);
-    for (let r = 0; r < this.rows; r++) {
-      cells.set(this.cells.subarray(r << this.columnBits, (r + 1) << this.columnBits), r << bits);
-    }
+    const { cells: old, columnBits } = this;
+    if (bits === columnBits) cells.set(old);
+    else
+      for (let cell = 0; cell < old.length; cell++)
+        cells[((cell >> columnBits) << bits) | (cell & ((1 << columnBits) - 1))] = old[cell] as number;
     this.cells = cells;
     this.rows = rows;
     this.columnBits = bits;
@@ -66,9 +68,8 @@ export class PairTable {
     this.hashed = true;
     this.used = 0;
     this.cells = new Int32Array(3 * 1024).fill(-1);
-    grid.forEach((value, cell) => {
-      if (value !== -1) this.set(cell >> bits, cell & ((1 << bits) - 1), value);
-    });
+    for (let cell = 0; cell < grid.length; cell++)
+      if (grid[cell] !== -1) this.set(cell >> bits, cell & ((1 << bits) - 1), grid[cell] as number);
   }
 
   private growHash(): void {

@@ -15,7 +15,7 @@ const MOST_SECONDS = 10;
 const AFTER_INTERRUPT = 500;
 /** States expanded between two tests of the limits. */
 const SHORTEST_SLICE = 1 << 10;
-export const LONGEST_SLICE = 1 << 14;
+export const LONGEST_SLICE = 1 << 16;
 
 /** They cover the whole run: the search, the repetition of calls, and the search for a counterexample. */
 export class Limits {

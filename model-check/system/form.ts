@@ -83,7 +83,7 @@ export const SystemForm = z.looseObject({
 
 /** For programs without types. @throws SystemError that names the place and the value */
 export function refuseMalformed(system: unknown): void {
-  const [issue] = SystemForm.safeParse(system, { reportInput: true }).error?.issues ?? [];
+  const [issue] = SystemForm.safeParse(system, { reportInput: true, jitless: true }).error?.issues ?? [];
   if (!issue) return;
   const { name: called = 'the system' } = Object(system) as { name?: unknown };
   const path = issue.path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`)).join('');

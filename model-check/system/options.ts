@@ -44,7 +44,7 @@ export const WALK_OPTIONS = { ...common, seed: amount(), shard: object, walks: a
 
 /** @throws SystemError if an option is unknown or invalid */
 export function refuseUnknownOptions(name: string, known: Record<string, z.ZodType>, options: unknown): void {
-  const [issue] = z.strictObject(known).safeParse(options).error?.issues ?? [];
+  const [issue] = z.strictObject(known).safeParse(options, { jitless: true }).error?.issues ?? [];
   if (!issue) return;
   if (issue.code === 'unrecognized_keys')
     throw new SystemError(

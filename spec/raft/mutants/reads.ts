@@ -34,7 +34,7 @@ function notSavingTermIn(forgetful: string): ServerRole {
   return {
     ...withRules(mapRules(server.rules, (rule, name) => (name === forgetful ? rule : saving(rule)))),
     state,
-    initial: state.parse({ ...server.initial, savedTerm: 0 }),
+    initial: { ...server.initial, savedTerm: 0 } as ServerState,
     durable: state
       .pick({ savedTerm: true, vote: true, log: true })
       .overwrite((disk) => ({ ...disk, term: disk.savedTerm })),
