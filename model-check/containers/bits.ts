@@ -22,3 +22,6 @@ export class Bits {
     this.words.fill(0);
   }
 }
+
+/** The position of the lowest bit of a word that is not 0. */
+export const lowestBit = (word: number): number => 31 - Math.clz32(word & -word);

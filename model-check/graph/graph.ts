@@ -144,6 +144,7 @@ export function memoized<T>(compute: (...of: number[]) => T): (...of: readonly n
   return (...of) => {
     key ??= new Int32Array(Math.max(1, of.length));
     keys ??= new TupleInterner(key.length);
+    if (Math.max(1, of.length) !== key.length) throw new RangeError(`expected ${key.length} arguments`);
     for (let at = 0; at < of.length; at++) key[at] = of[at] as number;
     const id = keys.id(key);
     if (!results.has(id)) results.set(id, compute(...of));

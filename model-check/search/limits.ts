@@ -9,7 +9,7 @@ export interface LimitOptions {
 }
 
 /** The part of the time and the memory that a search leaves for what follows it, and the seconds that it leaves at most. */
-const RESERVE = 0.1;
+export const RESERVE = 0.1;
 const MOST_SECONDS = 10;
 /** Milliseconds for the repetition of calls after an interrupt: somebody waits. */
 const AFTER_INTERRUPT = 500;

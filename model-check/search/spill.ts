@@ -1,6 +1,7 @@
 import type { Disk } from '../states/disk.ts';
 import type { Envelope } from '../system/system.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
+import { RESERVE } from './limits.ts';
 
 /** Lets a search that outgrows memory continue on disk. */
 export interface Spill {
@@ -13,7 +14,7 @@ export interface Spill {
 
 /** The part of the memory at which a search spills; sooner if the next growth of the state set would go beyond `FULL`. */
 const NEAR = 0.7;
-const FULL = 0.9;
+const FULL = 1 - RESERVE;
 /** Bytes of a state set that can still grow in the kernel's memory. The disk is faster than a search without the kernel. */
 const MOST = 2.2 * 2 ** 30;
 /** Bytes of recent states at least: each time they are full costs a pass over the disk. */

@@ -1,3 +1,4 @@
+import { lowestBit } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { Interner } from './interner.ts';
@@ -79,7 +80,7 @@ class BitSetPart implements ChannelPart {
   messagesIn(outbox: number): readonly number[] {
     const messages: number[] = [];
     for (let left = outbox; left !== 0; left &= left - 1)
-      messages.push(this.messages[31 - Math.clz32(left & -left)] as number);
+      messages.push(this.messages[lowestBit(left)] as number);
     return messages;
   }
 

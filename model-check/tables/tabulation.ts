@@ -131,7 +131,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       if (!stub && this.isListed(id)) transitions.push(id);
       else part.ignore?.(local, message);
     }
-    return this.list(transitions);
+    return this.append(transitions);
   }
 
   /** The step by which `actor` receives a message from an ordered link, if it accepts it. */
@@ -280,10 +280,14 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
 
   /** @param transitions without duplicates */
   private list(transitions: readonly number[]): number {
-    const kept = transitions.filter((id) => this.isListed(id));
-    if (kept.length === 0) return 0;
-    const offset = this.lists.push(kept.length);
-    for (const id of kept) this.lists.push(id);
+    return this.append(transitions.filter((id) => this.isListed(id)));
+  }
+
+  /** Returns the offset of the new list. */
+  private append(transitions: readonly number[]): number {
+    if (transitions.length === 0) return 0;
+    const offset = this.lists.push(transitions.length);
+    for (const id of transitions) this.lists.push(id);
     return offset;
   }
 }
