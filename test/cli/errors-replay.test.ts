@@ -30,7 +30,7 @@ describe('a replay', () => {
     steps: steps.map((step, at) => ({ ...step, number: at + 1 })),
   });
 
-  test('of the report as it is confirms the violation', async () => {
+  test('of the unchanged report confirms the violation', async () => {
     expect(await replayed(good)).toMatchObject({ status: 1, stderr: '' });
   });
 

@@ -232,20 +232,25 @@ describe('properties by name', () => {
 });
 
 test('progress is reported during a long run, and only grows', async () => {
-  const told: { states: number; transitions: number; depth: number; seconds: number; frontier: number }[] =
-    [];
+  const reported: {
+    states: number;
+    transitions: number;
+    depth: number;
+    seconds: number;
+    frontier: number;
+  }[] = [];
   const larger = watched(4, 45);
   const stop = new AbortController();
   await check(larger, {
     signal: stop.signal,
     enough: never,
     onProgress: (progress) => {
-      if (told.push(progress) === budget({ ci: 1, night: 2 })) stop.abort();
+      if (reported.push(progress) === budget({ ci: 1, night: 2 })) stop.abort();
     },
   });
-  expect(told.length).toBeGreaterThanOrEqual(1);
-  for (const [at, { states, depth, seconds, frontier, transitions }] of told.entries()) {
-    const before = told[at - 1] ?? { states: 0, depth: 0, seconds: 0, transitions: 0 };
+  expect(reported.length).toBeGreaterThanOrEqual(1);
+  for (const [at, { states, depth, seconds, frontier, transitions }] of reported.entries()) {
+    const before = reported[at - 1] ?? { states: 0, depth: 0, seconds: 0, transitions: 0 };
     expect(states).toBeGreaterThan(before.states);
     expect(transitions).toBeGreaterThan(before.transitions);
     expect(depth).toBeGreaterThanOrEqual(before.depth);

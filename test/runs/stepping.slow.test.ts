@@ -177,7 +177,7 @@ describe('a link that somebody else has made', () => {
     expect(read('acceptors=9').run).toHaveLength(1);
   });
 
-  test('a shell takes each word of its command as it is', () => {
+  test('a shell takes each word of its command literally', () => {
     const words = fc.string({ minLength: 1, unit: fc.constantFrom(...'a1 ;#$`\'"\\\n()<>&|*?~!{}=-é') });
     const run = (body: string, command: string) =>
       spawnSync('bash', ['-c', `synod() { ${body}; }; ${command}`], { encoding: 'utf8' }).stdout;

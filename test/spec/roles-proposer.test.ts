@@ -59,7 +59,7 @@ describe('phase 1a', () => {
     expect(each.takes(start('v1')).send).toEqual([prepare('3.p1')]);
   });
 
-  test('the next number is higher than what it has used and than what it has heard of', () => {
+  test('the next number is higher than any that it has used or seen', () => {
     const at = (round: number | null, seenRound: number): ProposerState => ({
       ...proposer.initial,
       ballot: round === null ? null : { round, proposer: 'p1' },

@@ -95,7 +95,7 @@ test.each([
   expect(existsSync(lock)).toBe(false);
 });
 
-test('another file stays as it is, and our own roles need no lock', async () => {
+test('another file is unchanged, and our own roles need no lock', async () => {
   const other = temporaryFile('notes.txt', 'mine');
   expect(refusal(await check(other, program('stateless')))).toMatch(
     /: is not a lock file: expected one written by --lock/,

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
+import { Neighborhood } from '../../../model-check/search/neighborhood.ts';
 import { canonical } from '../../../model-check/system/canonical.ts';
 import { PaxosConfiguration } from '../../../spec/configuration.ts';
 import { findMutant, mutated } from '../../../spec/mutants/index.ts';
@@ -39,6 +40,18 @@ test('the comparison notices a state that is overlooked on the way back', async 
       at += 1;
       if (depth === 0 || at > 1) visit(locals);
     });
+  });
+  await expect(compareCounterexamples(system)).rejects.toThrow();
+  spy.mockRestore();
+});
+
+test('the comparison notices a filter of predecessors that overlooks the steps of one actor', async () => {
+  const mutant = findMutant('promise-not-durable')!;
+  const system = mutated(PaxosConfiguration.parse(mutant.smallest), mutant);
+  const { mayHave } = Neighborhood.prototype;
+  const spy = vi.spyOn(Neighborhood.prototype, 'mayHave').mockImplementation(function (this: never, locals) {
+    const { movers } = this as { movers: number[][] };
+    return mayHave.call(Object.create(this, { movers: { value: movers.slice(1) } }), locals);
   });
   await expect(compareCounterexamples(system)).rejects.toThrow();
   spy.mockRestore();

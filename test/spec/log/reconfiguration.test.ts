@@ -46,7 +46,7 @@ describe('who the acceptors are', () => {
       expect(changesIn([{ slot: 1, value }])).toEqual([]);
   });
 
-  test('is known of a log that grows, in whatever order, as it is found by a look at all of it', () => {
+  test('is the same whether the log is read at once or grows in any order', () => {
     const value = fc.constantFrom('no-op', moved, encodeChange(['a6'], { after: 1 }));
     const entry = fc.record({ slot: fc.integer({ min: 1, max: 12 }), value });
     fc.assert(

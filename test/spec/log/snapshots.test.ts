@@ -145,7 +145,7 @@ describe('under the checker', () => {
   });
 
   if (nightly)
-    test('symmetry leaves the number of states as it is', async () => {
+    test('symmetry does not change the number of states', async () => {
       const system = systemOf({ acceptors: 3, replicas: 1, slots: 1 });
       const plain = await check(system);
       const reduced = await check(system, { symmetry: true });
