@@ -10,12 +10,16 @@ test('the store of the survivor is restored into a new cluster', async () => {
   const all = ['n1', 'n2', 'n3'];
   const config = where.files[0] as string;
   const backup = join(where.folder, 'store.backup');
-  for (const id of all) await start(id, true);
+  const { runtime: survivor } = await start('n1', true);
+  for (const id of ['n2', 'n3']) await start(id, true);
   await agree(...all);
   for (let key = 0; key < 20; key++) expect(await ask('n2', 'SET', `k${key}`, `${key}`)).toBe('OK');
   await vi.waitUntil(async () => (await ask('n2', 'SET', 'lock', 'ann', 'PX', '600000')) === 'OK', 20_000);
-  // INFO shows what this node has applied itself; another may answer DBSIZE.
-  await vi.waitUntil(async () => /db0:keys=21\b/.test(String(await ask('n1', 'INFO'))), 20_000);
+  // What a node has applied reaches its disk a little later.
+  await vi.waitUntil(() => {
+    const { keys, applied, stored } = survivor.status();
+    return keys === 21 && stored === applied;
+  }, 20_000);
   for (const id of ['n2', 'n3']) {
     await stop(id);
     rmSync(configOf(id).data, { recursive: true });
