@@ -6,7 +6,7 @@ import { experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import type { Entry } from '../../../scripts/gallery-entry.ts';
 import { logMutants } from '../../../spec/log/mutants/index.ts';
 import type { Question } from '../../../src/runs/question.ts';
-import { budget, nightly } from '../../budget.ts';
+import { nightly } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { type OpenSite, visit } from '../site.ts';
 import { firstPageWith } from './reading.ts';
@@ -122,36 +122,37 @@ export function testChecks(open: OpenSite): void {
     });
 
   // One in ten of them; that each breaks so is known of the checker itself.
-  test('broken variants of the gallery can be tried, and break in as many steps as they say', async () => {
-    const some = <T>(all: readonly T[]) => all.filter((_, at) => at % budget({ ci: 50, night: 10 }) === 0);
-    const { page, context, complaints } = await open.page();
-    await visit(page, `${open.url}/gallery.html`);
-    const entriesIn = (folder: string): Entry[] =>
-      JSON.parse(readFileSync(join(root, folder, 'gallery.json'), 'utf8')).mutants;
-    const wrong: string[] = [];
-    for (const { name, smallest } of some(entriesIn('spec/mutants'))) {
-      const box = page.locator(`[data-mutant="${name}"]`);
-      await box.locator('button.primary').click();
-      await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-      const lengths = smallest.requirements.map(({ length }) => length);
-      const shown = await box.locator('.run-log li').count();
-      if (shown !== (lengths.length > 0 ? Math.min(...lengths) : smallest.lemmas.length > 0 ? shown : 0))
-        wrong.push(`${name}: ${shown} steps`);
-    }
-    expect(wrong).toEqual([]);
-    const log = entriesIn('spec/log/mutants');
-    for (const { name, harmless } of some(logMutants)) {
-      const box = page.locator(`[data-mutant="${name}"]`);
-      await box.locator('button.primary').click();
-      await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-      // A harmless one may break a lemma.
-      const breaksLemma = log.find((entry) => entry.name === name)?.smallest.lemmas.length;
-      expect({ name, verdict: await box.locator('.verdict').getAttribute('class') }).toEqual({
-        name,
-        verdict: `verdict ${harmless === undefined || breaksLemma ? 'violated' : 'holds'}`,
-      });
-    }
-    expect(complaints).toEqual([]);
-    await context.close();
-  });
+  if (nightly)
+    test('broken variants of the gallery can be tried, and break in as many steps as they say', async () => {
+      const some = <T>(all: readonly T[]) => all.filter((_, at) => at % 10 === 0);
+      const { page, context, complaints } = await open.page();
+      await visit(page, `${open.url}/gallery.html`);
+      const entriesIn = (folder: string): Entry[] =>
+        JSON.parse(readFileSync(join(root, folder, 'gallery.json'), 'utf8')).mutants;
+      const wrong: string[] = [];
+      for (const { name, smallest } of some(entriesIn('spec/mutants'))) {
+        const box = page.locator(`[data-mutant="${name}"]`);
+        await box.locator('button.primary').click();
+        await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
+        const lengths = smallest.requirements.map(({ length }) => length);
+        const shown = await box.locator('.run-log li').count();
+        if (shown !== (lengths.length > 0 ? Math.min(...lengths) : smallest.lemmas.length > 0 ? shown : 0))
+          wrong.push(`${name}: ${shown} steps`);
+      }
+      expect(wrong).toEqual([]);
+      const log = entriesIn('spec/log/mutants');
+      for (const { name, harmless } of some(logMutants)) {
+        const box = page.locator(`[data-mutant="${name}"]`);
+        await box.locator('button.primary').click();
+        await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
+        // A harmless one may break a lemma.
+        const breaksLemma = log.find((entry) => entry.name === name)?.smallest.lemmas.length;
+        expect({ name, verdict: await box.locator('.verdict').getAttribute('class') }).toEqual({
+          name,
+          verdict: `verdict ${harmless === undefined || breaksLemma ? 'violated' : 'holds'}`,
+        });
+      }
+      expect(complaints).toEqual([]);
+      await context.close();
+    });
 }

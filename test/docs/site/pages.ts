@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Experiment, experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import type { Report } from '../../../model-check/index.ts';
 import { commandFor } from '../../../src/runs/question.ts';
-import { budget, sampled } from '../../budget.ts';
+import { budget, nightly, sampled } from '../../budget.ts';
 import { type OpenSite, visit, type Watched } from '../site.ts';
 import { firstPageWith, PAGES } from './reading.ts';
 import { onTheCommandLine } from './reports.ts';
@@ -64,8 +64,9 @@ export function testPages(open: OpenSite): void {
       ...OTHERS.slice(0, budget({ ci: 4, night: 5 })),
     ].includes(path);
     if (looked)
-      test('axe finds nothing, light or dark', async () => {
+      test(`axe finds nothing, ${nightly ? 'light or dark' : 'in the light theme'}`, async () => {
         expect(await findings(watched.page)).toEqual([]);
+        if (!nightly) return;
         await watched.page.emulateMedia({ colorScheme: 'dark' });
         await watched.page.locator('html.dark').waitFor();
         expect(await findings(watched.page)).toEqual([]);

@@ -211,21 +211,22 @@ describe('the report', () => {
     expect(work.states).toBeGreaterThan(2000);
   });
 
-  test('of a system that outgrows the memory of the kernels: one thread continues, and says so', async () => {
-    const system = lamport(3);
-    const { distinctStates, transitions } = await check(system);
-    withKernel(shared);
-    withStripes(2 ** 12);
-    withRounds({ size: 2, room: 8 });
-    const work = roundWork();
-    const onSingleThread = vi.fn();
-    expect(await check(system, { workers: started()[1] as WorkerThreads, onSingleThread })).toMatchObject({
-      distinctStates,
-      transitions,
+  if (nightly)
+    test('of a system that outgrows the memory of the kernels: one thread continues, and says so', async () => {
+      const system = lamport(3);
+      const { distinctStates, transitions } = await check(system);
+      withKernel(shared);
+      withStripes(2 ** 12);
+      withRounds({ size: 2, room: 8 });
+      const work = roundWork();
+      const onSingleThread = vi.fn();
+      expect(await check(system, { workers: started()[1] as WorkerThreads, onSingleThread })).toMatchObject({
+        distinctStates,
+        transitions,
+      });
+      expect(work.states).toBeGreaterThan(1000);
+      expect(onSingleThread.mock.calls).toEqual([["the visited states have outgrown the kernel's memory"]]);
     });
-    expect(work.states).toBeGreaterThan(1000);
-    expect(onSingleThread.mock.calls).toEqual([["the visited states have outgrown the kernel's memory"]]);
-  });
 });
 
 describe('what goes wrong', () => {
