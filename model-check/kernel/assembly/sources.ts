@@ -2,8 +2,8 @@
  * AssemblyScript. Finds the enabled steps of a batch of states, source by source: the branches are predictable, and
  * cache misses overlap. `../sources.ts` lays out the tables.
  */
-import { COLUMN, clear, SKIPPED, SLEEP_SETS, subtract } from './columns';
-import { lookUp, Pairs } from './pairs';
+import { COLUMN, clear, SKIPPED, SLEEP_SETS, subtract, ZEROS } from './columns';
+import { lookUpAll, Pairs } from './pairs';
 import { WORD } from './state';
 
 export let sources: usize = 0;
@@ -51,32 +51,26 @@ export let cells: usize = 0;
 
 /** Writes the cells and masks of the first `count` states, and counts the plain steps of sleeping sources. */
 export function findSteps(batch: usize, count: u32): void {
+  const all = <u64>-1 >>> (64 - count);
   clear(batch + SKIPPED);
   for (let number: u32 = 0; number < sourceCount; number++) {
     if (number % 32 == 0) clear(batch + masksOf(number));
     const source = sourceAt(number);
-    const found = cells + COLUMN * number;
+    const found = batch + cells + COLUMN * number;
     // In most states a source has nothing but ignored messages: only the others are looked up.
-    const pending = subtract(batch + source.guard, batch + source.ignored, batch + found) & (<u64>-1 >>> (64 - count));
+    const pending = subtract(batch + source.guard, batch + source.ignored, found) & all;
     if (pending == 0) continue;
-    for (let at = source.stages; at < source.stagesEnd; at += offsetof<Stage>())
-      lookUpAll(changetype<Stage>(at), batch, found, pending);
-    mark(number, batch, found, pending);
+    for (let at = source.stages; at < source.stagesEnd; at += offsetof<Stage>()) {
+      const stage = changetype<Stage>(at);
+      lookUpAll(stage.table, found, batch + stage.column, pending, count);
+    }
+    mark(number, batch, subtract(found, batch + ZEROS, found) & all);
   }
 }
 
-function lookUpAll(stage: Stage, batch: usize, rows: usize, states: u64): void {
-  const table = stage.table;
-  const column = batch + stage.column;
-  rows += batch;
-  for (; states != 0; states &= states - 1) {
-    const at = WORD * <usize>ctz(states);
-    store<u32>(rows + at, lookUp(table, load<u32>(rows + at), load<u32>(column + at)));
-  }
-}
-
-/** Without branches, which would be unpredictable. The `Steps` at address 0 are zeros. */
-function mark(number: u32, batch: usize, found: usize, states: u64): void {
+/** Without branches, which would be unpredictable. For `UNKNOWN` it reads the zeros at address 0. */
+function mark(number: u32, batch: usize, states: u64): void {
+  const found = cells + COLUMN * number;
   const masks = masksOf(number);
   const bit = sourceAt(number).bit;
   for (; states != 0; states &= states - 1) {
@@ -85,6 +79,6 @@ function mark(number: u32, batch: usize, found: usize, states: u64): void {
     const plain = changetype<Steps>(<usize>(cell & ~(cell >> 31))).plain;
     const skipped = plain & -i32((load<u32>(state, SLEEP_SETS) & bit) != 0);
     store<u32>(state, load<u32>(state, SKIPPED) + skipped, SKIPPED);
-    store<u32>(state + masks, load<u32>(state + masks) | ((u32(cell != 0) & u32(skipped == 0)) << number));
+    store<u32>(state + masks, load<u32>(state + masks) | (u32(skipped == 0) << number));
   }
 }

@@ -13,7 +13,7 @@ const faults: Record<string, Fault> = {
   'a source sleeps on though its own actor has stepped': [' & source.independent', ''],
   'a source is put to sleep by a step that comes before it': ['(sleepSet | source.before) & ', ''],
   'sleeping steps are not counted': ['load<u32>(state, SKIPPED) + skipped', 'load<u32>(state, SKIPPED)'],
-  'sleeping steps are counted and taken': [' & u32(skipped == 0)', ''],
+  'sleeping steps are counted and taken': ['u32(skipped == 0) << number', '1 << number'],
   'sleeping steps of an earlier batch are counted': ['  clear(batch + SKIPPED);\n', ''],
   'sleeping steps with effects are not counted': ['skipped += 1', 'skipped += 0'],
   'a sleeping self-loop is counted': [' && !step.isLoop', ''],
@@ -33,6 +33,7 @@ const faults: Record<string, Fault> = {
   ],
   'a source is skipped in the last state of a batch': ['(64 - count)', '(65 - count)'],
   'the keys of a field are those of its first four': [' + quartet.offset', ''],
+  'in a grid the second state gets the result of the first': ['extract_lane(at, 1)', 'extract_lane(at, 0)'],
   'only ignored messages are looked up': ['v128.andnot(', 'v128.and('],
   'a step has no property checks': ['step.due, WORD', '0, WORD'],
   'all views are taken for one': ['isSame(entry, view) && ', ''],
@@ -40,6 +41,7 @@ const faults: Record<string, Fault> = {
 };
 
 const inSparseTables: Record<string, Fault> = {
+  'each state is looked up by the key of the first': ['load<u32>(columns + at)', 'load<u32>(columns)'],
   'a missing pair means no steps': [
     '(load<u32>(second, 8) & -i32(load<u64>(second) == pair)) - u32(row != 0)',
     'max<u32>(load<u32>(second, 8) & -i32(load<u64>(second) == pair), 1) - 1',
