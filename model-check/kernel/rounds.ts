@@ -25,7 +25,7 @@ interface RoundResults {
 /** States copied in at a time. */
 const READY = 4096;
 /** Blocks shrink to this size while more than `FEW` of the states are deferred: the tables learn only between rounds. */
-const SMALL = 128;
+const SMALL = 256;
 const FEW = 1 / 64;
 /** Blocks in a round of one thread, at most. The tables and the state set then evict each other less often from the cache. */
 const ALONE = 16;
