@@ -15,7 +15,7 @@ export interface Key {
 export interface LookUp {
   /** The view 0 of this key means that there are no steps. A view may become 0 later. */
   readonly guard: Key;
-  /** The actor whose whole local state matters, and further keys, or whole fields. */
+  /** The actor whose whole local state matters, and further keys; a number stands for a whole field. */
   readonly actor: number;
   readonly others: readonly (Key | number)[];
   /** None for steps that never sleep. */
@@ -23,7 +23,7 @@ export interface LookUp {
   /** Whether these are events of the actor's own, of which several sources may offer the same. */
   readonly isOwn?: boolean;
   readonly isCrash?: boolean;
-  /** Bits of the guard's view that do not matter. They may become more. */
+  /** Bits of the guard's view that do not matter. More may be added later. */
   readonly ignored?: Key | undefined;
   /** The transitions of each step, in a state that has been expanded. */
   steps(locals: Int32Array): readonly (readonly number[])[];

@@ -1,6 +1,6 @@
 /**
  * AssemblyScript. A *column* has a word for each state of a batch, so that four states are processed at a time.
- * Columns are known by their offsets in the batch.
+ * A column is addressed by its offset in the batch.
  */
 import { arrayOf, localsSize, WORD } from './state';
 
@@ -8,7 +8,7 @@ import { arrayOf, localsSize, WORD } from './state';
 export const BATCH: u32 = 64;
 export const COLUMN: usize = BATCH * WORD;
 
-/** The first columns: nothing; the sleep sets; the number of steps that they leave out; the fields. Keys follow. */
+/** The first columns: zeros, sleep sets, the counts of skipped steps, and the fields. The keys follow. */
 export const ZEROS: usize = 0;
 export const SLEEP_SETS: usize = COLUMN;
 export const SKIPPED: usize = 2 * COLUMN;

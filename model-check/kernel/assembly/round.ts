@@ -68,7 +68,7 @@ function prepare(record: usize, count: u32, batch: usize): void {
     unpack(record, locals + k * localsSize);
     store<u32>(batch + WORD * k, order == 0 ? load<u32>(record + stateSize) : 0, SLEEP_SETS);
   }
-  // Up to three further states have keys in vain: copies of the last.
+  // Copies of the last state pad the batch to a multiple of four.
   for (let k = count; k % 4 != 0; k++) unpack(record - stateSize - WORD, locals + k * localsSize);
   fillColumns(locals, batch, WORD * count);
   findSteps(batch, count);

@@ -64,11 +64,15 @@ export function findSteps(batch: usize, count: u32): void {
       const stage = changetype<Stage>(at);
       lookUpAll(stage.table, found, batch + stage.column, pending, count);
     }
-    mark(number, batch, subtract(found, batch + ZEROS, found) & all);
+    const withSteps = subtract(found, batch + ZEROS, found) & all;
+    mark(number, batch, withSteps);
   }
 }
 
-/** Without branches, which would be unpredictable. For `UNKNOWN` it reads the zeros at address 0. */
+/**
+ * Sets the source's bit in the masks of these states, or counts its steps as skipped. It has no branches, which would be
+ * unpredictable: for `UNKNOWN` it reads the zeros at address 0.
+ */
 function mark(number: u32, batch: usize, states: u64): void {
   const found = cells + COLUMN * number;
   const masks = masksOf(number);

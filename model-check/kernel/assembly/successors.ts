@@ -32,7 +32,7 @@ export let skipped: u32 = 0;
   table: Pairs;
 }
 
-/** Writes the successors of a record from `from` on, and returns their end. `line` is its word in the first column. */
+/** Writes the successors of a record from `from` on, and returns their end. `line` is its address in column 0. */
 // @ts-ignore: decorator
 @inline export function expand(record: usize, line: usize, from: usize, limit: usize): usize {
   const sleepSet = load<u32>(line, SLEEP_SETS);
