@@ -23,7 +23,7 @@ interface Definition<F extends z.ZodRawShape> {
    * The version of the protocol between nodes (net/handshake.ts) since which all nodes execute it. With a command that they do not know, nodes of
    * version 1 ignore the whole batch, and later ones stop. So a command with a new field is a new command.
    */
-  readonly since: 1 | 2 | 3;
+  readonly since: 1 | 2 | 3 | 4;
   readonly fields: F;
   /** It changes nothing, so that a replica can answer it. */
   readonly reads?: true;
