@@ -7,7 +7,7 @@ import { canonical, inductive, initialState, stepsFrom } from '../../model-check
 import { PaxosConfiguration, paxosRoles, topologyOf } from '../../spec/index.ts';
 import { findMutant } from '../../spec/mutants/index.ts';
 import { conceivable, invariantOf, leadersAndAcceptors } from '../../spec/proof/induction.ts';
-import { atNight, nightly } from '../budget.ts';
+import { atNight, nightly, testEach } from '../budget.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 
 /** One acceptor decides, and another may accept what it has never promised. */
@@ -27,7 +27,7 @@ describe('the invariant of Paxos', () => {
     expect(decided(topology, invariantOf(topology))).toEqual({ verdict: 'holds', distinctStates: 2180 });
   });
 
-  test.each([
+  testEach([
     ['remembers-highest', one, 'promise-reports-truly', '1b'],
     ...atNight(['accepted-is-promised', topology, 'promise-reports-truly', '1b']),
     ['promise-binds', one, 'promise-reports-truly', '2b'],
@@ -135,12 +135,11 @@ describe('on random systems', () => {
     for (const each of systems) expect(byEngine(each)).toEqual(each.expected);
   });
 
-  if (nightly)
-    test('a step that is forgotten is noticed', () => {
-      const { moves } = Graph.prototype;
-      vi.spyOn(Graph.prototype, 'moves').mockImplementation(function (state) {
-        return moves.call(this, state).slice(1);
-      });
-      expect(systems.some((each) => byEngine(each).verdict !== each.expected.verdict)).toBe(true);
+  test.runIf(nightly)('a step that is forgotten is noticed', () => {
+    const { moves } = Graph.prototype;
+    vi.spyOn(Graph.prototype, 'moves').mockImplementation(function (state) {
+      return moves.call(this, state).slice(1);
     });
+    expect(systems.some((each) => byEngine(each).verdict !== each.expected.verdict)).toBe(true);
+  });
 });

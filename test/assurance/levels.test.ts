@@ -6,7 +6,7 @@ import { AbstractConfiguration } from '../../spec/abstract/bounds.ts';
 import { consensus, lamportPaxos, PaxosConfiguration, paxos, topologyOf, voting } from '../../spec/index.ts';
 import { demonstration, findMutant } from '../../spec/mutants/index.ts';
 import { lamportPaxosAsVoting, rolesAsLamportPaxos, votingAsConsensus } from '../../spec/proof/mappings.ts';
-import { atNight } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 
 const bounds = AbstractConfiguration.parse({ acceptors: 3, values: 2, ballots: 2 });
 
@@ -22,7 +22,7 @@ function asLamportPaxos(given, system) {
   return refines(system, level, rolesAsLamportPaxos(topology));
 }
 
-test.each([
+testEach([
   ...atNight([{ acceptors: 3, proposers: 2, ballots: 1 }, 2905]),
   [{ acceptors: 2, proposers: 2, ballots: 1, crashes: 1 }, 546],
 ])('the roles refine Lamport’s Paxos: %o', (configuration, distinctStates) => {

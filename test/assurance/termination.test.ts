@@ -5,21 +5,21 @@ import { canonical, endless, eventually } from '../../model-check/index.ts';
 import { decided, isDue, patient } from '../../spec/distinguished-proposer.ts';
 import { paxos, topologyOf } from '../../spec/index.ts';
 import { raiseRounds } from '../../spec/proof/duel.ts';
-import { atNight, budget } from '../budget.ts';
+import { atNight, budget, testEach } from '../budget.ts';
 
 const bounds = { acceptors: 1, proposers: 2, learners: 1, ballots: [2, 1], nacks: true };
 const verdict = (configuration, due = isDue) =>
   eventually(patient(paxos(configuration)), decided(topologyOf(configuration)), due);
 
 describe('with a distinguished proposer every fair run chooses a value, and learns it', () => {
-  test.each([
+  testEach([
     bounds,
     ...atNight<object>({ ...bounds, ballots: [3, 1], crashes: 1 }, { ...bounds, acceptors: 2, learners: 0 }),
   ])('of %o', (configuration) => expect(verdict(configuration).verdict).toBe('holds'));
 
   const withoutDeliveries = (step) => isDue(step) && step.event.type !== 'receive';
   const withoutLearning = (step) => isDue(step) && step.role !== 'learner';
-  test.each([
+  testEach([
     ['it is told when it is refused', { ...bounds, nacks: false }, isDue, 3],
     ...atNight(['the other proposer comes to an end', { ...bounds, ballots: 2 }, isDue, 6]),
     ['it has a ballot left after a crash', { ...bounds, crashes: 1 }, isDue, 9],

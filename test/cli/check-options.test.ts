@@ -7,7 +7,7 @@ import { PaxosConfiguration } from '../../spec/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { checkOptions, presentName } from '../../src/cli/options.ts';
 import { systems } from '../../src/systems/registry.ts';
-import { atNight, nightly, sampled } from '../budget.ts';
+import { budget, sampled, testEach } from '../budget.ts';
 import { report, reportIn, synod, temporaryFile, temporaryFolder, timeless } from './run.ts';
 
 const small = ['paxos', '--acceptors', '2', '--proposers', '2', '--ballots', '1'];
@@ -156,10 +156,7 @@ describe('options', () => {
     // What was asked for is what was checked.
     const asked = Object.entries(file).filter(([name]) => name in byFlag.configuration);
     for (const [name, value] of asked) expect(byFlag.configuration[name]).toEqual(value);
-    if (nightly)
-      expect(timeless(await report('--config', temporaryFile('options.json', file)))).toEqual(
-        timeless(byFlag),
-      );
+    expect(timeless(await report('--config', temporaryFile('options.json', file)))).toEqual(timeless(byFlag));
   });
 
   test('the diagram by flag and by file is the same', async () => {
@@ -274,7 +271,7 @@ describe('options', () => {
     const large = ['lamport-paxos', '--ballots', '3'];
     const alone = await counted(...large);
     expect(alone.distinctStates).toBe(185_369);
-    for (const workers of ['2', ...atNight('3')])
+    for (const workers of budget({ ci: ['2'], night: ['2', '3'] }))
       expect(await counted(...large, '--workers', workers)).toEqual(alone);
   });
 
@@ -288,7 +285,7 @@ describe('options', () => {
   const quick = mutants.filter(
     ({ hears, harmless, smallest }) => !hears && !harmless && (smallest.acceptors ?? 3) <= 2,
   );
-  test.each(sampled(quick, 4))(
+  testEach(sampled(quick, 4))(
     '--mutant $name alone takes its smallest configuration',
     async ({ name, smallest }) => {
       const { mutant, configuration, verdict, properties } = await report('--mutant', name);

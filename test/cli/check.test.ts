@@ -7,7 +7,7 @@ import { exploreNaively, Report } from '../../model-check/internal.ts';
 import { checkOptions } from '../../src/cli/options.ts';
 import { describeProgress, progressLine } from '../../src/cli/report/progress.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
-import { atNight } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 import { command, report, reportIn, root, spawnSynod, start, synod, timeless } from './run.ts';
 
 /** The report's JSON Schema as it is published, read by Zod's own reader of JSON Schema. */
@@ -99,7 +99,7 @@ describe('exit status and verdict', () => {
 
 describe('the report', () => {
   type Counted = [args: string[], states: number, transitions: number];
-  test.each<Counted>([
+  testEach<Counted>([
     // TLC's count of the module of the same name.
     [['lamport-paxos', '--acceptors', '3', '--values', '2', '--ballots', '2'], 3921, 9442],
     [['consensus', '--values', '3'], 4, 3],
@@ -136,7 +136,7 @@ describe('the report', () => {
     expect(told.reached.some(({ reached }) => reached)).toBe(true);
   });
 
-  test.each([
+  testEach([
     ['holds', [...small, '--json']],
     ['violated', ['--mutant', 'own-value', '--json']],
     ['incomplete', [...large, '--max-states', '1000', '--json']],
@@ -247,7 +247,7 @@ describe('what is printed', () => {
   const code = '\u001b';
 
   type Coloring = [name: string, env: Record<string, string>, colored: boolean];
-  test.each<Coloring>([
+  testEach<Coloring>([
     ...atNight<Coloring>(
       ['piped', {}, false],
       ['piped, with NO_COLOR set', { NO_COLOR: '1', FORCE_COLOR: '1' }, false],

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { InputError } from '../../src/input-error.ts';
-import { atNight } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 import { reportIn, spawnSynod, synod, temporaryFolder } from './run.ts';
 import { modules, refused, type Words } from './words.ts';
 
@@ -155,7 +155,7 @@ describe('on the command line', () => {
     expect(ended.stderr).toMatch(/^Usage: synod /);
   });
 
-  test.each([
+  testEach([
     [['check', '--acceptors', 'abc'], 'synod: --acceptors: "abc": expected a whole number of acceptors\n'],
     ...atNight<[string[], string]>(
       [['chekc'], "synod: unknown command 'chekc' (Did you mean check?)\n"],

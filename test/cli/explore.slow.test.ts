@@ -6,7 +6,7 @@ import { systemOf } from '../../docs/.vitepress/site/question.ts';
 import { serve } from '../../src/cli/explorer/serve.ts';
 import { linkFrom } from '../../src/runs/link.ts';
 import { runFrom } from '../../src/runs/stepping.ts';
-import { atNight } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 import { type Ended, refusal, reportIn, synod, temporaryFolder } from './run.ts';
 
 const site = vi.hoisted(() => ({ folder: '' }));
@@ -55,7 +55,7 @@ describe.skipIf(process.platform !== 'linux')('in a browser', () => {
     expect({ status, stdout }).toEqual({ status: 0, stdout: `${await opened()}  (Ctrl-C to stop)\n` });
   });
 
-  test.each([
+  testEach([
     'paxos --mutant own-value',
     'paxos --mutant accepted-not-durable --acceptors 3 --crashes 1 --property agreement --symmetry on',
     'paxos --mutant learner-counts-values --learning distinguished --derive-receive-only on',

@@ -43,21 +43,20 @@ describe('SIGINT', () => {
     expect(stdout).not.toMatch(/✓ (holds|agreement)/);
   });
 
-  if (nightly)
-    test('with --json, one object', async () => {
-      const ended = await interrupted([...endless, '--json']);
-      expect({ status: ended.status, stderr: ended.stderr }).toEqual({ status: 3, stderr: '' });
-      expect(ended.late).toBeLessThan(20);
-      const { verdict, stopped, distinctStates, frontier, properties, counterexample } = reportIn(ended);
-      expect({ verdict, stopped, counterexample }).toEqual({
-        verdict: 'incomplete',
-        stopped: 'an interrupt',
-        counterexample: undefined,
-      });
-      expect(distinctStates).toBeGreaterThan(1000);
-      expect(frontier).toBeGreaterThan(0);
-      expect(properties.filter((property) => property.verdict === 'holds')).toEqual([]);
+  test.runIf(nightly)('with --json, one object', async () => {
+    const ended = await interrupted([...endless, '--json']);
+    expect({ status: ended.status, stderr: ended.stderr }).toEqual({ status: 3, stderr: '' });
+    expect(ended.late).toBeLessThan(20);
+    const { verdict, stopped, distinctStates, frontier, properties, counterexample } = reportIn(ended);
+    expect({ verdict, stopped, counterexample }).toEqual({
+      verdict: 'incomplete',
+      stopped: 'an interrupt',
+      counterexample: undefined,
     });
+    expect(distinctStates).toBeGreaterThan(1000);
+    expect(frontier).toBeGreaterThan(0);
+    expect(properties.filter((property) => property.verdict === 'holds')).toEqual([]);
+  });
 
   test('the suite ends with status 3 and says how much was finished', async () => {
     const { status, stdout, stderr, late } = await interrupted(['suite'], /\nconsensus .* holds/);
@@ -73,15 +72,14 @@ describe('SIGINT', () => {
     expect(Number(finished) + Number(missing)).toBe(Number(all));
   });
 
-  if (nightly)
-    test('the suite with --json: one object', async () => {
-      const { status, stdout, stderr, late } = await interrupted(['suite', '--json']);
-      expect({ status, stderr }).toEqual({ status: 3, stderr: '' });
-      expect(late).toBeLessThan(20);
-      expect(stdout).toMatch(/^\{[^\n]*\}\n$/);
-      const { failed, entries, finished, of } = JSON.parse(stdout);
-      expect(failed).toBe(0);
-      expect(finished).toBe(entries.length);
-      expect(of).toBeGreaterThan(finished);
-    });
+  test.runIf(nightly)('the suite with --json: one object', async () => {
+    const { status, stdout, stderr, late } = await interrupted(['suite', '--json']);
+    expect({ status, stderr }).toEqual({ status: 3, stderr: '' });
+    expect(late).toBeLessThan(20);
+    expect(stdout).toMatch(/^\{[^\n]*\}\n$/);
+    const { failed, entries, finished, of } = JSON.parse(stdout);
+    expect(failed).toBe(0);
+    expect(finished).toBe(entries.length);
+    expect(of).toBeGreaterThan(finished);
+  });
 });

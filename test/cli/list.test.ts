@@ -7,7 +7,7 @@ import { logMutants } from '../../spec/log/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { raftMutants } from '../../spec/raft/mutants/index.ts';
 import { systems } from '../../src/systems/registry.ts';
-import { sampled } from '../budget.ts';
+import { everyNth } from '../budget.ts';
 import { reportIn, spawnSynod, synod } from './run.ts';
 
 const List = z.strictObject({
@@ -138,7 +138,7 @@ describe('synod list', () => {
 
   test('every property that is listed can be checked alone', async () => {
     const { properties } = await list();
-    for (const { system, name } of sampled(properties, 20)) {
+    for (const { system, name } of everyNth(properties, 20)) {
       const bound = ['consensus', 'locks', 'raft'].includes(system) ? [] : ['--acceptors', '1'];
       const ended = await synod('check', system, ...bound, '--property', name, '--json');
       if (ended.stderr.includes('not applicable in this configuration')) continue;

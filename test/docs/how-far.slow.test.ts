@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { nightly } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 import { synod } from '../cli/run.ts';
 
 const page = readFileSync(new URL('../../docs/how-far.md', import.meta.url), 'utf8');
@@ -18,7 +18,7 @@ describe('what the page says was explored to the end', () => {
     expect(rows.length).toBeGreaterThan(10);
   });
 
-  test.each(rows.filter((row) => nightly || isQuick(row)))(
+  testEach(rows.flatMap((row) => (isQuick(row) ? [row] : atNight(row))))(
     '$bounds',
     async ({ bounds, states, explored }) => {
       const { status, stdout } = await synod('check', ...bounds.split(' '));

@@ -22,14 +22,16 @@ test('the page shows the program, as a user of the package writes it', () => {
   expect(readFileSync(join(root, 'docs/your-own-server.md'), 'utf8')).toContain(`\`\`\`ts\n${code}\`\`\``);
 });
 
-if (nightly)
-  test.each(['time-out', 'resend', 'truncate'])('without the event %s the log stops', (event) => {
+test.runIf(nightly).each(['time-out', 'resend', 'truncate'])(
+  'without the event %s the log stops',
+  (event) => {
     const changed = program.replace(new RegExp(`\\w\\.take\\(\\{ type: '${event}' \\}\\)`), 'void 0');
     expect(changed).not.toBe(program);
     const counts = [...run(changed, 5000).matchAll(/'(\d+) after slot/g)].map(([, count]) => Number(count));
     expect(counts).toHaveLength(3);
     expect(Math.max(...counts)).toBeLessThan(200);
-  });
+  },
+);
 
 test('a role restarts from what the page says to save', async () => {
   const { durablePart, leader, logAcceptor, replicaOf, restart, keyValue } = await import(

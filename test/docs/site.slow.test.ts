@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { experiments } from '../../docs/.vitepress/site/experiments.ts';
-import { nightly, sampled } from '../budget.ts';
+import { nightly, sampled, testEach } from '../budget.ts';
 import { testChecks } from './site/checks.ts';
 import { testExplorer } from './site/explorer.ts';
 import { testPages } from './site/pages.ts';
@@ -99,7 +99,7 @@ inChromium(`in Chromium${executable === undefined ? ', SKIPPED: there is none on
     await context.close();
   });
 
-  test.each(
+  testEach(
     sampled(
       [
         ['livelock', 'Progress and its price'],
@@ -120,22 +120,21 @@ inChromium(`in Chromium${executable === undefined ? ', SKIPPED: there is none on
     await context.close();
   });
 
-  if (nightly)
-    test('a page that is open keeps working without a network', async () => {
-      const { page, context, complaints } = await open.page();
-      await visit(page, `${open.url}/reading/index.html`, { waitUntil: 'networkidle' });
-      const box = page.locator('[data-experiment="paxos"]');
-      const check = async () => {
-        await box.locator('button.primary').click();
-        await box.locator('[data-state="done"]').waitFor();
-        return await box.locator('.same').count();
-      };
-      expect(await check()).toBe(1);
-      await context.setOffline(true);
-      expect(await check()).toBe(1);
-      expect(complaints).toEqual([]);
-      await context.close();
-    });
+  test.runIf(nightly)('a page that is open keeps working without a network', async () => {
+    const { page, context, complaints } = await open.page();
+    await visit(page, `${open.url}/reading/index.html`, { waitUntil: 'networkidle' });
+    const box = page.locator('[data-experiment="paxos"]');
+    const check = async () => {
+      await box.locator('button.primary').click();
+      await box.locator('[data-state="done"]').waitFor();
+      return await box.locator('.same').count();
+    };
+    expect(await check()).toBe(1);
+    await context.setOffline(true);
+    expect(await check()).toBe(1);
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
 
   test('the first page asks for little before it can be used', async () => {
     const { page, context } = await open.page();

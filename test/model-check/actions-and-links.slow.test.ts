@@ -37,23 +37,22 @@ const samples = (seed, numRuns, change = (spec) => spec) =>
     .map(([spec, additions]) => extended(build(change(light(spec))), additions));
 const withoutObservers = (spec) => ({ ...spec, observers: [] });
 
-if (nightly)
-  test('the random systems have all of them', () => {
-    const searches = samples(5, 150)
-      .map((system) => explored(system, 240))
-      .filter(({ done }) => done);
-    const share = (isSuch) => searches.filter(isSuch).length / searches.length;
-    const takes = (isSuch) =>
-      share((search) => transitionsOf(search).some(({ step }) => isSuch(step, search.system)));
-    const hasQueue = ({ link, records }) => link && records.values.some(({ sent }) => sent.length > 1);
-    expect(searches.length).toBeGreaterThan(90);
-    expect(share(({ initials }) => initials.length > 1)).toBeGreaterThan(0.2);
-    expect(takes(({ event }) => event.type === 'action')).toBeGreaterThan(0.4);
-    expect(takes(({ event }) => event.way === 2)).toBeGreaterThan(0.1);
-    expect(takes(({ event }) => event.type === 'break')).toBeGreaterThan(0.05);
-    expect(takes(({ event }, { links }) => links && event.type === 'crash')).toBeGreaterThan(0.1);
-    expect(share(({ observers }) => observers.some(hasQueue))).toBeGreaterThan(0.1);
-  });
+test.runIf(nightly)('the random systems have all of them', () => {
+  const searches = samples(5, 150)
+    .map((system) => explored(system, 240))
+    .filter(({ done }) => done);
+  const share = (isSuch) => searches.filter(isSuch).length / searches.length;
+  const takes = (isSuch) =>
+    share((search) => transitionsOf(search).some(({ step }) => isSuch(step, search.system)));
+  const hasQueue = ({ link, records }) => link && records.values.some(({ sent }) => sent.length > 1);
+  expect(searches.length).toBeGreaterThan(90);
+  expect(share(({ initials }) => initials.length > 1)).toBeGreaterThan(0.2);
+  expect(takes(({ event }) => event.type === 'action')).toBeGreaterThan(0.4);
+  expect(takes(({ event }) => event.way === 2)).toBeGreaterThan(0.1);
+  expect(takes(({ event }) => event.type === 'break')).toBeGreaterThan(0.05);
+  expect(takes(({ event }, { links }) => links && event.type === 'crash')).toBeGreaterThan(0.1);
+  expect(share(({ observers }) => observers.some(hasQueue))).toBeGreaterThan(0.1);
+});
 
 test('a variable needs no transition', async () => {
   const variable = (name) => ({ name, role: 'variable', initial: 0 });
@@ -90,26 +89,25 @@ test('runs that are saved and resumed end as they do without', () => {
   }
 });
 
-if (nightly)
-  test('receive-only actors are derived alongside them, or explored', async () => {
-    let derived = 0;
-    const sampled = fc.sample(fc.tuple(QuietSpec, Additions), {
-      seed: 13,
-      numRuns: 120,
-    });
-    for (const [at, [spec, additions]] of sampled.entries()) {
-      // With links, none is receive-only.
-      const links = at % 3 === 0 ? additions.links : null;
-      const system = extended(unclaimed(buildQuiet(spec)), { ...additions, links });
-      const oracle = byOracleWithin(system, 150);
-      if (!oracle) continue;
-      const { transitions, ...expected } = oracle;
-      const { counts, actors } = await countsApart(system);
-      expect(counts).toEqual(expected);
-      if (actors.length > 0) derived += 1;
-    }
-    expect(derived).toBeGreaterThan(3);
+test.runIf(nightly)('receive-only actors are derived alongside them, or explored', async () => {
+  let derived = 0;
+  const sampled = fc.sample(fc.tuple(QuietSpec, Additions), {
+    seed: 13,
+    numRuns: 120,
   });
+  for (const [at, [spec, additions]] of sampled.entries()) {
+    // With links, none is receive-only.
+    const links = at % 3 === 0 ? additions.links : null;
+    const system = extended(unclaimed(buildQuiet(spec)), { ...additions, links });
+    const oracle = byOracleWithin(system, 150);
+    if (!oracle) continue;
+    const { transitions, ...expected } = oracle;
+    const { counts, actors } = await countsApart(system);
+    expect(counts).toEqual(expected);
+    if (actors.length > 0) derived += 1;
+  }
+  expect(derived).toBeGreaterThan(3);
+});
 
 test('random walks are, step by step, those taken by brute force', async () => {
   const options = { seed: 4, walks: 6, steps: 15 };
@@ -117,84 +115,83 @@ test('random walks are, step by step, those taken by brute force', async () => {
     expect(tallied(await simulate(system, options))).toEqual(tallyByReference(system, options));
 });
 
-if (nightly)
-  describe('decided by definition', () => {
-    const goalOf = ({ actors: [{ name }] }, at) => ({
-      facts: [{ name: 'at', of: [name], view: ({ state }) => state.at, combine: ([seen]) => seen }],
-      holds: (seen) => seen === at,
-    });
-    const isDue = ({ event }) => event.type === 'receive' || event.type === 'action';
-
-    test('what happens eventually', () => {
-      const answers = samples(9, 700, withoutObservers).flatMap((system, k) => {
-        const goal = goalOf(system, 1 + (k % 2));
-        const expected = eventuallyByDefinition(system, goal, isDue);
-        if (!expected || expected.states < 2) return [];
-        const { verdict } = eventually(system, goal, isDue);
-        expect(verdict).toBe(expected.verdict);
-        return [verdict];
-      });
-      for (const verdict of ['holds', 'violated'])
-        expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
-    });
-
-    test('refinement', () => {
-      const bare = (system) => ({ ...system, observers: [], properties: [], situations: [] });
-      const without = (spec) => ({ ...spec, crashes: 0, observers: [] });
-      const answers = samples(10, 150, without).flatMap((system, k) => {
-        const { links, ...unlinked } = bare(system);
-        const { actions } = unlinked;
-        const level = { ...unlinked, actions: k % 3 === 0 ? actions.slice(1) : actions };
-        const expected = refinesByDefinition(unlinked, level, 60);
-        if (expected === undefined) return [];
-        const mapping = level.actors.map(({ name }) => ({
-          ...{ name, of: [name], view: (local) => local, combine: ([local]) => local },
-        }));
-        expect(refines(unlinked, level, mapping).verdict === 'holds').toBe(expected);
-        return [expected];
-      });
-      for (const answer of [true, false])
-        expect(answers.filter((each) => each === answer).length).toBeGreaterThan(3);
-    });
-
-    test('induction', () => {
-      const few = (spec) => ({ ...spec, observers: [], reachable: [], clauses: spec.clauses.slice(0, 1) });
-      const answers = samples(11, 250, few).flatMap((system, k) => {
-        const states = new Map(initialStates(system).map((state) => [canonical(state), state]));
-        for (const state of states.values()) {
-          if (states.size > 30) return [];
-          for (const { next } of stepsFrom(system, state)) states.set(canonical(next), next);
-        }
-        const places = [...states.values()].map(({ actors, links }) => ({ ...actors, ...links }));
-        const all = k % 3 === 0 && places.length > 3 ? places.slice(0, -1) : places;
-        const locals = Object.fromEntries(
-          Object.keys(all[0]).map((name) => {
-            const each = all.map(({ [name]: { state, sent } }) => ({ state, sent }));
-            return [name, [...new Map(each.map((local) => [canonical(local), local])).values()]];
-          }),
-        );
-        const plain = ({ state, sent }) => ({ state, sent });
-        const textOf = (each) => canonical(Object.keys(locals).map((name) => plain(each[name])));
-        const known = new Set(places.map(textOf));
-        const fact = {
-          name: 'all',
-          of: Object.keys(locals),
-          view: plain,
-          combine: (seen) => canonical(seen),
-        };
-        const check = (text) => (known.has(text) ? undefined : 'not among them');
-        const invariant = [
-          { name: 'within', kind: 'lemma', statement: '', clauses: [{ facts: [fact], check }] },
-        ];
-        const expected = inductiveByDefinition(system, locals, invariant);
-        if (!expected) return [];
-        expect(inductive(system, locals, invariant).verdict).toBe(expected);
-        return [expected];
-      });
-      for (const verdict of ['holds', 'violated'])
-        expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
-    });
+describe.runIf(nightly)('decided by definition', () => {
+  const goalOf = ({ actors: [{ name }] }, at) => ({
+    facts: [{ name: 'at', of: [name], view: ({ state }) => state.at, combine: ([seen]) => seen }],
+    holds: (seen) => seen === at,
   });
+  const isDue = ({ event }) => event.type === 'receive' || event.type === 'action';
+
+  test('what happens eventually', () => {
+    const answers = samples(9, 700, withoutObservers).flatMap((system, k) => {
+      const goal = goalOf(system, 1 + (k % 2));
+      const expected = eventuallyByDefinition(system, goal, isDue);
+      if (!expected || expected.states < 2) return [];
+      const { verdict } = eventually(system, goal, isDue);
+      expect(verdict).toBe(expected.verdict);
+      return [verdict];
+    });
+    for (const verdict of ['holds', 'violated'])
+      expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
+  });
+
+  test('refinement', () => {
+    const bare = (system) => ({ ...system, observers: [], properties: [], situations: [] });
+    const without = (spec) => ({ ...spec, crashes: 0, observers: [] });
+    const answers = samples(10, 150, without).flatMap((system, k) => {
+      const { links, ...unlinked } = bare(system);
+      const { actions } = unlinked;
+      const level = { ...unlinked, actions: k % 3 === 0 ? actions.slice(1) : actions };
+      const expected = refinesByDefinition(unlinked, level, 60);
+      if (expected === undefined) return [];
+      const mapping = level.actors.map(({ name }) => ({
+        ...{ name, of: [name], view: (local) => local, combine: ([local]) => local },
+      }));
+      expect(refines(unlinked, level, mapping).verdict === 'holds').toBe(expected);
+      return [expected];
+    });
+    for (const answer of [true, false])
+      expect(answers.filter((each) => each === answer).length).toBeGreaterThan(3);
+  });
+
+  test('induction', () => {
+    const few = (spec) => ({ ...spec, observers: [], reachable: [], clauses: spec.clauses.slice(0, 1) });
+    const answers = samples(11, 250, few).flatMap((system, k) => {
+      const states = new Map(initialStates(system).map((state) => [canonical(state), state]));
+      for (const state of states.values()) {
+        if (states.size > 30) return [];
+        for (const { next } of stepsFrom(system, state)) states.set(canonical(next), next);
+      }
+      const places = [...states.values()].map(({ actors, links }) => ({ ...actors, ...links }));
+      const all = k % 3 === 0 && places.length > 3 ? places.slice(0, -1) : places;
+      const locals = Object.fromEntries(
+        Object.keys(all[0]).map((name) => {
+          const each = all.map(({ [name]: { state, sent } }) => ({ state, sent }));
+          return [name, [...new Map(each.map((local) => [canonical(local), local])).values()]];
+        }),
+      );
+      const plain = ({ state, sent }) => ({ state, sent });
+      const textOf = (each) => canonical(Object.keys(locals).map((name) => plain(each[name])));
+      const known = new Set(places.map(textOf));
+      const fact = {
+        name: 'all',
+        of: Object.keys(locals),
+        view: plain,
+        combine: (seen) => canonical(seen),
+      };
+      const check = (text) => (known.has(text) ? undefined : 'not among them');
+      const invariant = [
+        { name: 'within', kind: 'lemma', statement: '', clauses: [{ facts: [fact], check }] },
+      ];
+      const expected = inductiveByDefinition(system, locals, invariant);
+      if (!expected) return [];
+      expect(inductive(system, locals, invariant).verdict).toBe(expected);
+      return [expected];
+    });
+    for (const verdict of ['holds', 'violated'])
+      expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
+  });
+});
 
 test('symmetry finds the orbits that brute force finds', async () => {
   let [compared, linked] = [0, 0];

@@ -8,7 +8,7 @@ import { voting } from '../../spec/abstract/voting.ts';
 import { PaxosConfiguration } from '../../spec/configuration.ts';
 import { raft } from '../../spec/raft/system.ts';
 import { paxos } from '../../spec/single-decree.ts';
-import { atNight, budget, nightly } from '../budget.ts';
+import { atNight, budget, nightly, testEach } from '../budget.ts';
 import { byEngine, byOracle } from './compare.ts';
 
 describe('counts that were published or found independently', () => {
@@ -21,12 +21,11 @@ describe('counts that were published or found independently', () => {
     expect(report.verdict).toBe('holds');
   });
 
-  if (nightly)
-    test('paxos, 3 acceptors, 2 proposers, ballots [2, 1]', async () => {
-      const report = await check(paxos(PaxosConfiguration.parse({ ballots: [2, 1] })));
-      expect(report).toMatchObject({ distinctStates: 119_865, verdict: 'holds', frontier: 0 });
-      expect(report.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
-    });
+  test.runIf(nightly)('paxos, 3 acceptors, 2 proposers, ballots [2, 1]', async () => {
+    const report = await check(paxos(PaxosConfiguration.parse({ ballots: [2, 1] })));
+    expect(report).toMatchObject({ distinctStates: 119_865, verdict: 'holds', frontier: 0 });
+    expect(report.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
+  });
 
   test('paxos, 3 acceptors, 2 proposers, 1 ballot each, 1 crash', async () => {
     // 7,337 was found by a search to which the crashes used are not part of the state. All states without a crash are
@@ -57,7 +56,7 @@ describe('the abstract levels against the reference checker', () => {
     expect(await byEngine(system)).toEqual(byOracle(system));
   });
 
-  test.each([
+  testEach([
     { acceptors: 1, values: 2, ballots: 2 },
     { acceptors: 2, values: 2, ballots: 2 },
     { acceptors: 3, values: 2, ballots: 1 },
@@ -97,7 +96,7 @@ const small = [
 ];
 
 describe('raft against the reference checker', () => {
-  test.each([
+  testEach([
     { servers: 2, crashes: 1 },
     ...atNight({ servers: 2, campaigns: [2, 1] }, { campaigns: [1, 1, 0] }),
   ])('%o', async (bounds) => {
@@ -107,7 +106,7 @@ describe('raft against the reference checker', () => {
 });
 
 describe('paxos against the reference checker', () => {
-  test.each(small)('%o', async (bounds) => {
+  testEach(small)('%o', async (bounds) => {
     const system = paxos(PaxosConfiguration.parse(bounds));
     const counts = await byEngine(system);
     expect(counts).toEqual(byOracle(system));

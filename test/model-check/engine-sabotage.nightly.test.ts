@@ -18,7 +18,7 @@ import { Fields } from '../../model-check/tables/fields.ts';
 import { TupleInterner } from '../../model-check/tables/interner.ts';
 import { OrderedLink } from '../../model-check/tables/ordered-link.ts';
 import { Tabulation } from '../../model-check/tables/tabulation.ts';
-import { atNight } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 import { byEngine } from './compare.ts';
 import type { Event, Msg, State } from './random-system.ts';
 import { extendedSystems, firstSeen, systems } from './sabotage.ts';
@@ -132,7 +132,7 @@ describe('what the differential test would notice', () => {
     expect(await firstSeen(byEngine)).toBeDefined();
   });
 
-  test.each([
+  testEach([
     // With this fault one search ends only at its time limit.
     ...atNight<[string, boolean, number]>(['no crash', false, 0]),
     ['no step that comes first', true, 1],

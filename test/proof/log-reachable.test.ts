@@ -1,6 +1,6 @@
 // @ts-nocheck: tests need no annotations.
 /** What the roles of the log do in whole systems is among what they do in the most general environment. */
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { canonical, check } from '../../model-check/index.ts';
 import { logTopologyOf, multiPaxos } from '../../spec/index.ts';
 import { NO_OP } from '../../spec/log/entry.ts';
@@ -8,7 +8,7 @@ import { openAcceptor } from '../../spec/log/proof/acceptor.ts';
 import { openLeader } from '../../spec/log/proof/leader.ts';
 import { explore } from '../../spec/log/proof/open-actor.ts';
 import { openReplica } from '../../spec/log/proof/replica.ts';
-import { atNight } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 import { recorded } from '../mutation/behaviour.ts';
 
 /** The local states of each actor in every reachable state of a system. */
@@ -45,7 +45,7 @@ function votesIn({ ballots, acceptors, commands }, log) {
     .reduce((all, choices) => all.flatMap((some) => choices.map((votes) => [...some, ...votes])), [[]]);
 }
 
-test.each([
+testEach([
   ...atNight({
     acceptors: 1,
     leaders: 2,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { recordedWalks } from '../../model-check/internal.ts';
 import { type RaftMutant, type RaftSystem, raft, raftMutants, raftMutated } from '../../spec/index.ts';
 import { raft as theory } from '../../spec/proof/raft.ts';
-import { nightly } from '../budget.ts';
+import { atNight, nightly, testEach } from '../budget.ts';
 import { initialStructure, replayed } from './raft-correspondence.ts';
 import { isTrue, parse } from './structure.ts';
 
@@ -18,24 +18,21 @@ function* runsOf(system: RaftSystem, count: number) {
       .map(({ step }) => step);
 }
 
-test.each(nightly ? [3, 4, 5] : [3])(
-  '%i shipped servers take the actions of the proof, and no others',
-  (size) => {
-    const system = raft({ ...bounds, servers: size });
-    const servers = serversOf(system);
-    const seen = new Set<string>();
-    for (const run of runsOf(system, nightly ? 200 : 20)) {
-      const initial = initialStructure(servers, run);
-      for (const [name, axiom] of Object.entries(theory.axioms))
-        expect(isTrue(initial, parse(axiom)), name).toBe(true);
-      if (seen.size === 0) expect(isTrue(initial, parse(theory.initially))).toBe(true);
-      const actions = replayed(servers, run);
-      expect(actions).toBeDefined();
-      for (const action of actions ?? []) seen.add(action);
-    }
-    expect(seen).toEqual(new Set(theory.actions.map(({ name }) => name)));
-  },
-);
+testEach([3, ...atNight(4, 5)])('%i shipped servers take the actions of the proof, and no others', (size) => {
+  const system = raft({ ...bounds, servers: size });
+  const servers = serversOf(system);
+  const seen = new Set<string>();
+  for (const run of runsOf(system, nightly ? 200 : 20)) {
+    const initial = initialStructure(servers, run);
+    for (const [name, axiom] of Object.entries(theory.axioms))
+      expect(isTrue(initial, parse(axiom)), name).toBe(true);
+    if (seen.size === 0) expect(isTrue(initial, parse(theory.initially))).toBe(true);
+    const actions = replayed(servers, run);
+    expect(actions).toBeDefined();
+    for (const action of actions ?? []) seen.add(action);
+  }
+  expect(seen).toEqual(new Set(theory.actions.map(({ name }) => name)));
+});
 
 const mistakes = [
   'late-append-truncates',
@@ -47,7 +44,7 @@ const mistakes = [
   'applied-when-received',
 ];
 
-test.each(nightly ? mistakes : mistakes.slice(0, 2))('%s takes other steps', (name) => {
+test.each(mistakes)('%s takes other steps', (name) => {
   const system = raftMutated(bounds, raftMutants.find((each) => each.name === name) as RaftMutant);
   for (const run of runsOf(system, 400)) if (!replayed(serversOf(system), run)) return;
   expect.unreachable('the proof allows every run');

@@ -6,7 +6,7 @@ import type { Entry, Run } from '../../scripts/gallery-entry.ts';
 import { fill } from '../../scripts/gallery-readme.ts';
 import { lessOne, smallerThan } from '../../spec/mutants/index.ts';
 import { type NamedMutant, type NamedSystem, systems } from '../../src/systems/registry.ts';
-import { sampled } from '../budget.ts';
+import { sampled, testEach } from '../budget.ts';
 
 const galleries = [
   ['paxos', '../../spec/mutants/'],
@@ -111,7 +111,7 @@ describe.each(galleries)('the gallery of %s', (name, folder) => {
       .filter(({ distinctStates }) => distinctStates <= 500)
       .map((run) => ({ mutant: mutantOf(entry), name: entry.name, run, bounds: run.configuration })),
   );
-  test.each(sampled(small, 5))('has the lengths of $name, $bounds', async ({ mutant, run }) => {
+  testEach(sampled(small, 5))('has the lengths of $name, $bounds', async ({ mutant, run }) => {
     const searched = run.runs === 'all' ? mutant.build(run.configuration) : mutant.demonstration();
     const report = await check(searched, { enough: () => false });
     const found = report.properties.flatMap((each) =>

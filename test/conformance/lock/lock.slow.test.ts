@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { atNight } from '../../budget.ts';
+import { atNight, testEach } from '../../budget.ts';
 import { refusal, reportIn, root, synod, temporaryFile, temporaryFolder, timeless } from '../../cli/run.ts';
 
 const program = (kind: string, how = 'not') =>
@@ -11,7 +11,7 @@ const check = (lock: string, acceptor: string, ...args: readonly string[]) =>
   synod('check', '--acceptors', '1', '--crashes', '1', '--acceptor', acceptor, '--lock', lock, ...args);
 const newFile = () => join(temporaryFolder(), 'paxos.lock');
 
-test.each(['stateless', ...atNight('stateful')])(
+testEach(['stateless', ...atNight('stateful')])(
   'as long as a %s program answers as before, the verdict stands',
   async (kind) => {
     const lock = newFile();
@@ -80,7 +80,7 @@ test('a lock of other bounds, of another version, or that was edited is ignored,
   expect(reportIn(await checkSmall('--json')).lock?.unchanged).toBe(true);
 });
 
-test.each([
+testEach([
   ['hides its state', program('history'), ['--max-deliveries', '2']],
   ['answers as it likes', program('stateless', 'random'), []],
   ...atNight<[string, string, string[]]>([

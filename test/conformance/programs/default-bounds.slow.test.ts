@@ -1,20 +1,23 @@
 /** Each harmful mutant of the gallery, as another program, is caught without options for the bounds. */
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
 import { rolesOf } from '../../../src/conformance/programs/known-mistakes.ts';
 import { paxosSetup } from '../../../src/conformance/programs/setup.ts';
 import { checkInAll, knownMistakeScenarios } from '../../../src/conformance/programs/suite.ts';
-import { nightly } from '../../budget.ts';
+import { atNight, testEach } from '../../budget.ts';
 import { ours } from './external.ts';
 
 // Wrong quorums are what the checker says, not what a program does.
 const harmful = mutants.filter(({ harmless, roles }) => harmless === undefined && roles);
 
-/** Each takes seconds. That of CI needs a crash, so that only the bounds of known mistakes show it. */
-const some = harmful.filter(({ name }) => nightly || name === 'promise-not-durable');
+/** Each mutant takes seconds. The one that CI runs needs a crash, so only the bounds of known mistakes expose it. */
+const cases = harmful.flatMap((mutant) => {
+  const row = { name: mutant.name, mutant };
+  return mutant.name === 'promise-not-durable' ? [row] : atNight(row);
+});
 
-test.each(some.map((mutant) => ({ name: mutant.name, mutant })))('$name', async ({ name, mutant }) => {
+testEach(cases)('$name', async ({ name, mutant }) => {
   const configuration = PaxosConfiguration.parse({ learners: 1 });
   const program = ours(name, 'stateless', configuration);
   const commands = Object.fromEntries(rolesOf(mutant).map((role) => [role, program]));

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
-import { atNight, nightly } from '../../budget.ts';
+import { atNight, nightly, testEach } from '../../budget.ts';
 import { folderForAll, root, temporaryFolder } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
 import { checked } from './external.ts';
@@ -53,20 +53,19 @@ const examples: readonly Example[] = [
 ];
 
 describe.skipIf(without.python3)('in Python', () => {
-  if (nightly)
-    test.each(examples)('the $right is Paxos', async ({ right, role }) => {
-      const report = await checked(
-        PaxosConfiguration.parse(small),
-        { [role]: python(right) },
-        { mostOtherPaths: 500 },
-      );
-      expect([report.verdict, report.foreign?.flatMap(({ findings }) => findings)]).toEqual(['holds', []]);
-      expect(report.reached.filter(({ reached, notApplicable }) => !reached && !notApplicable)).toEqual([]);
-      expect(report.rules.filter(({ tabulated, idle }) => tabulated === 0 && !idle)).toEqual([]);
-    });
+  test.runIf(nightly).each(examples)('the $right is Paxos', async ({ right, role }) => {
+    const report = await checked(
+      PaxosConfiguration.parse(small),
+      { [role]: python(right) },
+      { mostOtherPaths: 500 },
+    );
+    expect([report.verdict, report.foreign?.flatMap(({ findings }) => findings)]).toEqual(['holds', []]);
+    expect(report.reached.filter(({ reached, notApplicable }) => !reached && !notApplicable)).toEqual([]);
+    expect(report.rules.filter(({ tabulated, idle }) => tabulated === 0 && !idle)).toEqual([]);
+  });
 
   // Commands of the pages show the other two.
-  test.each(examples.filter(({ role }) => nightly || role === 'learner'))(
+  testEach(examples.flatMap((example) => (example.role === 'learner' ? [example] : atNight(example))))(
     '$broken is caught',
     async ({ broken, role, bounds, property, length }) => {
       const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
@@ -86,18 +85,17 @@ describe.skipIf(without.python3)('in Python', () => {
     expect(verdict).toBe('holds');
   });
 
-  if (nightly)
-    test('all three roles together are Paxos', async () => {
-      const commands = {
-        acceptor: python('acceptor'),
-        proposer: python('proposer'),
-        learner: python('learner'),
-      };
-      const report = await checked(PaxosConfiguration.parse({ ...small, crashes: 0 }), commands, {
-        mostOtherPaths: 500,
-      });
-      expect([report.verdict, report.foreign?.length]).toEqual(['holds', 3]);
+  test.runIf(nightly)('all three roles together are Paxos', async () => {
+    const commands = {
+      acceptor: python('acceptor'),
+      proposer: python('proposer'),
+      learner: python('learner'),
+    };
+    const report = await checked(PaxosConfiguration.parse({ ...small, crashes: 0 }), commands, {
+      mostOtherPaths: 500,
     });
+    expect([report.verdict, report.foreign?.length]).toEqual(['holds', 3]);
+  });
 });
 
 describe.skipIf(without.go)('in Go', () => {
@@ -111,7 +109,7 @@ describe.skipIf(without.go)('in Go', () => {
     expect(execFileSync('gofmt', ['-l', '.'], { cwd: join(root, 'examples/go'), encoding: 'utf8' })).toBe('');
   });
 
-  test.each(['stateful', ...atNight('stateless')])(
+  testEach(['stateful', ...atNight('stateless')])(
     'all three roles, as %s programs, are Paxos',
     async (kind) => {
       const commands = {
@@ -127,7 +125,7 @@ describe.skipIf(without.go)('in Go', () => {
     },
   );
 
-  test.each(examples.filter(({ role }) => nightly || role === 'learner'))(
+  testEach(examples.flatMap((example) => (example.role === 'learner' ? [example] : atNight(example))))(
     'the $role with the same mistake as $broken is caught',
     async (example) => {
       const { role, bounds, property, length } = example;

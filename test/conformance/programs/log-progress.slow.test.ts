@@ -1,11 +1,11 @@
 /** Leaders and replicas of the log that break nothing, and get nowhere. */
-import { expect, test } from 'vitest';
-import { atNight } from '../../budget.ts';
+import { expect } from 'vitest';
+import { atNight, testEach } from '../../budget.ts';
 import { found, mistaken, reportOn } from './represents.ts';
 
 const decisions = { replicas: 1, learning: 'distinguished', acceptors: 1 };
 
-test.each([
+testEach([
   ...atNight([
     'leader',
     'never-proposes',
@@ -22,7 +22,7 @@ test.each([
   expect(report.counterexample?.facts).toMatch(facts);
 });
 
-test.each([...atNight({ slots: 2 }), { slots: 2, ...decisions }])(
+testEach([...atNight({ slots: 2 }), { slots: 2, ...decisions }])(
   'a leader that does all that makes progress: %o',
   async (bounds) => {
     expect(found(await reportOn('leader', mistaken('none'), bounds))).toBe('holds');

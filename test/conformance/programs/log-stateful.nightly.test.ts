@@ -1,7 +1,7 @@
-import { describe, test } from 'vitest';
+import { describe } from 'vitest';
 import { logMutants } from '../../../spec/log/mutants/index.ts';
 import { leading } from '../../../spec/log/mutants/leading.ts';
-import { sampled } from '../../budget.ts';
+import { sampled, testEach } from '../../budget.ts';
 import { byTurns, expectAsInProcess, expectBrokenAlike, plays } from './log.ts';
 
 /** One is about time-outs that a program cannot be asked for; the others have too many states for what this shows. */
@@ -13,7 +13,7 @@ const OTHERS = [
 ];
 
 describe('our roles as other programs are those of Multi-Paxos', () => {
-  test.each(sampled(byTurns(plays, 'stateful'), 3))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
+  testEach(sampled(byTurns(plays, 'stateful'), 3))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
     expectAsInProcess(kind, roles, bounds),
   );
 });
@@ -21,7 +21,7 @@ describe('our roles as other programs are those of Multi-Paxos', () => {
 describe('mutants break in as many steps as in process', () => {
   // What those of `leading` break is inside of a leader.
   const tested = logMutants.filter((mutant) => !OTHERS.includes(mutant.name) && !leading.includes(mutant));
-  test.each(sampled(byTurns(tested, 'stateful'), 3))('$kind: $each.name', ({ kind, each }) =>
+  testEach(sampled(byTurns(tested, 'stateful'), 3))('$kind: $each.name', ({ kind, each }) =>
     expectBrokenAlike(kind, each),
   );
 });

@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
 import { logSetup } from '../../../src/conformance/programs/setup.ts';
-import { sampled } from '../../budget.ts';
+import { sampled, testEach } from '../../budget.ts';
 import { refusal, synod } from '../../cli/run.ts';
 import { checked, ours } from './external.ts';
 import { byTurns, expectAsInProcess, expectBrokenAlike, logMutant, plays } from './log.ts';
 
 describe('our roles as other programs are those of Multi-Paxos', () => {
-  test.each(sampled(byTurns(plays, 'stateless'), 2))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
+  testEach(sampled(byTurns(plays, 'stateless'), 2))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
     expectAsInProcess(kind, roles, bounds),
   );
 });
@@ -19,7 +19,7 @@ describe('mutants break in as many steps as in process', () => {
   const ofLeaders = ['hole-filled-with-nothing', 'phase-1-skipped', 'phase-1-for-one-slot'];
   const ofReplicas = ['gap-applied', 'sessions-not-durable', 'answered-before-applied'];
 
-  test.each(sampled(byTurns([...ofAcceptors, ...ofLeaders, ...ofReplicas], 'stateless'), 2))(
+  testEach(sampled(byTurns([...ofAcceptors, ...ofLeaders, ...ofReplicas], 'stateless'), 2))(
     '$kind: $each',
     ({ kind, each }) => expectBrokenAlike(kind, logMutant(each)),
   );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { check, type Report } from '../../../model-check/index.ts';
 import { demonstration, findMutant, type Mutant } from '../../../spec/mutants/index.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, testEach } from '../../budget.ts';
 import { externalMutant } from './external.ts';
 
 /** A crash, a write that is lost, a proposer, a learner: each in few states. The nightly tests have all of the gallery, in both kinds. */
@@ -22,7 +22,7 @@ function comparable({ verdict, distinctStates, transitions, diameter, properties
   return { verdict, distinctStates, transitions, diameter, found };
 }
 
-test.each(few)('%s, as a %s program, is what it is in process', async (name, kind) => {
+testEach(few)('%s, as a %s program, is what it is in process', async (name, kind) => {
   const mutant = findMutant(name) as Mutant;
   const report = await externalMutant(mutant, kind);
   expect(comparable(report)).toEqual(comparable(await check(demonstration(mutant))));

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { atNight, nightly } from '../../budget.ts';
+import { atNight, nightly, testEach } from '../../budget.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
 import { found, mistaken, reportOn } from './represents.ts';
 
@@ -12,19 +12,18 @@ test('what is right under the usual labels is asked again under others, and the 
   );
 });
 
-test.each([
+testEach([
   ['acceptor', 'empty-is-none', 'agreement'],
   ...atNight(['proposer', 'null-is-none', 'agreement'] as const),
 ] as const)('%s: %s breaks %s', async (role, mistake, property) => {
   expect(found(await reportOn(role, mistaken(mistake)))).toBe(property);
 });
 
-if (nightly)
-  test('a difference that does no harm is named, and is no violation', async () => {
-    const report = await reportOn('learner', mistaken('names-by-length'));
-    expect(found(report)).toBe('holds');
-    expect(report.covers.at(-1)).toMatch(/^harmless under other labels: l1, given accepted \(9\.p2, false\)/);
-  });
+test.runIf(nightly)('a difference that does no harm is named, and is no violation', async () => {
+  const report = await reportOn('learner', mistaken('names-by-length'));
+  expect(found(report)).toBe('holds');
+  expect(report.covers.at(-1)).toMatch(/^harmless under other labels: l1, given accepted \(9\.p2, false\)/);
+});
 
 test('a lock does not hide an answer that depends on labels', async () => {
   const lock = join(temporaryFolder(), 'answers.lock');

@@ -1,12 +1,12 @@
 /** The Raft servers and wrappers of the examples. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { RaftConfiguration } from '../../../spec/raft/configuration.ts';
 import { checkWithLock } from '../../../src/cli/lock.ts';
 import { checkServers, USUAL_BOUNDS } from '../../../src/conformance/raft/check.ts';
 import { lockableServers } from '../../../src/conformance/raft/lock.ts';
-import { atNight, nightly, sampled } from '../../budget.ts';
+import { atNight, describeEach, nightly, sampled, testEachIf } from '../../budget.ts';
 import { root, temporaryFolder } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
 
@@ -40,7 +40,7 @@ async function checked(commands: string | string[], bounds: readonly object[] = 
   return (await checkServers(configurations, serversOf(commands))).report;
 }
 
-describe.each([
+describeEach([
   ['Python', !has('python3'), () => python],
   ...atNight(['Go', !has('go', 'version'), go] as const),
 ] as const)('the server in %s', (_, isMissing, commandOf) => {
@@ -56,7 +56,7 @@ describe.each([
     );
   });
 
-  test.skipIf(isMissing).each(sampled(mistakes, 8))('%s: violates %s', async (mistake, property, length) => {
+  testEachIf(!isMissing)(sampled(mistakes, 8))('%s: violates %s', async (mistake, property, length) => {
     const report = await checked(`MISTAKE=${mistake} ${commandOf()}`);
     expect(report).toMatchObject({ verdict: 'violated', counterexample: { property, length } });
   });
@@ -76,7 +76,7 @@ const wrapper = (shape: string) => () => `python3 ${join(root, `examples/python/
 /** It came with Go 1.25. */
 const hasSynctest = spawnSync('go', ['list', 'testing/synctest']).status === 0;
 
-describe.each([
+describeEach([
   ['callbacks', !has('python3'), wrapper('callbacks')],
   ['threads', !has('python3'), wrapper('threads')],
   ['futures', !has('python3'), wrapper('futures')],
@@ -87,34 +87,31 @@ describe.each([
     expect((await checked(commandOf(), bounds)).verdict).toBe('holds');
   });
 
-  if (nightly)
-    test.skipIf(isMissing).each([
-      ['forgets-vote', 'one-vote', USUAL_BOUNDS[0]],
-      ['truncates-always', 'majority-keeps', USUAL_BOUNDS[2]],
-    ])('shows %s', async (mistake, property, bounds) => {
-      expect((await checked(`MISTAKE=${mistake} ${commandOf()}`, [bounds])).counterexample?.property).toBe(
-        property,
-      );
-    });
+  test.runIf(nightly && !isMissing).each([
+    ['forgets-vote', 'one-vote', USUAL_BOUNDS[0]],
+    ['truncates-always', 'majority-keeps', USUAL_BOUNDS[2]],
+  ])('shows %s', async (mistake, property, bounds) => {
+    expect((await checked(`MISTAKE=${mistake} ${commandOf()}`, [bounds])).counterexample?.property).toBe(
+      property,
+    );
+  });
 });
 
-if (nightly)
-  test.runIf(has('python3') && has('go', 'version'))(
-    'servers in Python and Go form one cluster',
-    async () => {
-      const report = await checked([python, `s2=${go()}`], [USUAL_BOUNDS[3]]);
-      expect(report).toMatchObject({ verdict: 'holds', foreign: [{}, { actors: ['s2'] }] });
-    },
-  );
+test.runIf(nightly && has('python3') && has('go', 'version'))(
+  'servers in Python and Go form one cluster',
+  async () => {
+    const report = await checked([python, `s2=${go()}`], [USUAL_BOUNDS[3]]);
+    expect(report).toMatchObject({ verdict: 'holds', foreign: [{}, { actors: ['s2'] }] });
+  },
+);
 
-if (nightly)
-  test.runIf(has('python3'))('a lock covers every configuration', async () => {
-    const configurations = USUAL_BOUNDS.slice(0, 3).map((each) => RaftConfiguration.parse(each));
-    const file = join(temporaryFolder(), 'raft.lock');
-    const locked = async (command: string) =>
-      (await checkWithLock(file, lockableServers(configurations, serversOf(command)))).report;
-    const { covers } = await locked(python);
-    expect(await locked(python)).toMatchObject({ covers, lock: { unchanged: true } });
-    // It answers differently in the second configuration, not in the first.
-    expect((await locked(`MISTAKE=counts-late-votes ${python}`)).verdict).toBe('violated');
-  });
+test.runIf(nightly && has('python3'))('a lock covers every configuration', async () => {
+  const configurations = USUAL_BOUNDS.slice(0, 3).map((each) => RaftConfiguration.parse(each));
+  const file = join(temporaryFolder(), 'raft.lock');
+  const locked = async (command: string) =>
+    (await checkWithLock(file, lockableServers(configurations, serversOf(command)))).report;
+  const { covers } = await locked(python);
+  expect(await locked(python)).toMatchObject({ covers, lock: { unchanged: true } });
+  // It answers differently in the second configuration, not in the first.
+  expect((await locked(`MISTAKE=counts-late-votes ${python}`)).verdict).toBe('violated');
+});

@@ -8,18 +8,17 @@ import { USUAL_BOUNDS } from '../../../src/conformance/raft/check.ts';
 import { breachOf } from '../../../src/conformance/raft/rules.ts';
 import { RaftVector } from '../../../src/conformance/raft/vector-format.ts';
 import { raftVectors } from '../../../src/conformance/raft/vectors.ts';
-import { nightly, sampled } from '../../budget.ts';
+import { nightly, sampled, testEach } from '../../budget.ts';
 import { firstFailure, passes, stepsOf, stuck, unsafe } from './in-process.ts';
 
-if (nightly)
-  test('our server holds', async () => {
-    expect(await firstFailure(server, USUAL_BOUNDS)).toBeUndefined();
-  });
+test.runIf(nightly)('our server holds', async () => {
+  expect(await firstFailure(server, USUAL_BOUNDS)).toBeUndefined();
+});
 
 // It needs five servers and three terms, so only the vectors catch it.
 const withinBounds = unsafe.filter(({ name }) => name !== 'old-answers-counted');
 
-test.each(sampled(withinBounds, 24))(
+testEach(sampled(withinBounds, 24))(
   '$name is caught, with a vector that only it fails',
   async ({ server: mutant }) => {
     const report = await firstFailure(mutant);
@@ -33,10 +32,9 @@ test.each(sampled(withinBounds, 24))(
   },
 );
 
-if (nightly)
-  test.each(stuck)('$name is not said to hold', async ({ server: mutant }) => {
-    expect(await firstFailure(mutant)).toBeDefined();
-  });
+test.runIf(nightly).each(stuck)('$name is not said to hold', async ({ server: mutant }) => {
+  expect(await firstFailure(mutant)).toBeDefined();
+});
 
 test('a leader that never retries is not said to hold', async () => {
   const mutant = withRules({
@@ -48,23 +46,22 @@ test('a leader that never retries is not said to hold', async () => {
   });
 });
 
-if (nightly)
-  describe('vectors', () => {
-    const vectors: RaftVector[] = [];
-    beforeAll(async () => {
-      for (const bounds of [{ campaigns: [1, 1, 0], entries: 2, crashes: 1 }, { campaigns: [2, 1, 0] }])
-        vectors.push(...[...(await raftVectors(RaftConfiguration.parse(bounds))).values()].flat());
-    });
-
-    test('our server passes them, and none of its answers is called wrong', () => {
-      for (const vector of vectors) {
-        expect(passes(server, RaftVector.parse(vector))).toBe(true);
-        const steps = stepsOf(server, vector);
-        expect(steps.flatMap((_, at) => breachOf(steps.slice(0, at + 1), 3) ?? [])).toEqual([]);
-      }
-    });
-
-    test.each(unsafe)('$name fails one', ({ server: mutant }) => {
-      expect(vectors.some((vector) => !passes(mutant, vector))).toBe(true);
-    });
+describe.runIf(nightly)('vectors', () => {
+  const vectors: RaftVector[] = [];
+  beforeAll(async () => {
+    for (const bounds of [{ campaigns: [1, 1, 0], entries: 2, crashes: 1 }, { campaigns: [2, 1, 0] }])
+      vectors.push(...[...(await raftVectors(RaftConfiguration.parse(bounds))).values()].flat());
   });
+
+  test('our server passes them, and none of its answers is called wrong', () => {
+    for (const vector of vectors) {
+      expect(passes(server, RaftVector.parse(vector))).toBe(true);
+      const steps = stepsOf(server, vector);
+      expect(steps.flatMap((_, at) => breachOf(steps.slice(0, at + 1), 3) ?? [])).toEqual([]);
+    }
+  });
+
+  test.each(unsafe)('$name fails one', ({ server: mutant }) => {
+    expect(vectors.some((vector) => !passes(mutant, vector))).toBe(true);
+  });
+});

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { walkTraces } from '../../../src/conformance/traces/walks.ts';
 import { learnersOf } from '../../../src/systems/trace-format.ts';
-import { atNight, budget, nightly } from '../../budget.ts';
+import { atNight, budget, nightly, testEach } from '../../budget.ts';
 import { checked, systemOf } from './checked.ts';
 import { chance, corrupted, KINDS, variant } from './corrupt.ts';
 import { firstUnexplained } from './oracle.ts';
@@ -52,7 +52,7 @@ const TOLD = {
 };
 
 describe('corruptions', () => {
-  test.each([['paxos', 1000], ...atNight(['multi-paxos', 500] as const)] as const)(
+  testEach([['paxos', 1000], ...atNight(['multi-paxos', 500] as const)] as const)(
     'of %s, up to %d are refused at the line at which the reference checker refuses them, or not at all',
     (name, count) => {
       const refused: Record<string, number> = {};

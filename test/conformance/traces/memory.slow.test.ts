@@ -7,7 +7,7 @@ import { ContradictionChecker } from '../../../src/conformance/traces/contradict
 import { Network } from '../../../src/conformance/traces/network.ts';
 import { type AnyMessage, participantsOf } from '../../../src/conformance/traces/participants.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, testEach } from '../../budget.ts';
 import { header, longTrace } from './long.ts';
 
 setFlagsFromString('--expose-gc');
@@ -18,7 +18,7 @@ interface Inside {
   readonly run: { readonly locals: ReadonlyMap<string, { readonly state: object }> };
 }
 
-test.each([...atNight(0), 1])('past states are released, with up to %d hidden steps', async (bridge) => {
+testEach([...atNight(0), 1])('past states are released, with up to %d hidden steps', async (bridge) => {
   const checker = new TraceChecker(participantsOf(header), { bridge, skew: 10 });
   const ordinals = new Map<string, number>();
   let number = 1;

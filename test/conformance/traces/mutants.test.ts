@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import { walkTraces } from '../../../src/conformance/traces/walks.ts';
-import { sampled } from '../../budget.ts';
+import { sampled, testEach } from '../../budget.ts';
 import { checked, systemOf } from './checked.ts';
 
 /** Single-decree mutants that misbehave in what they send or remember, and in which words their traces are refused. */
@@ -20,7 +20,7 @@ const MUTANTS: readonly (readonly [string, string | RegExp])[] = [
 ];
 
 describe('traces of mutants', () => {
-  test.each(sampled(MUTANTS, 3))('%s: refused, with the reason', (name, words) => {
+  testEach(sampled(MUTANTS, 3))('%s: refused, with the reason', (name, words) => {
     // Random walks crash early: what is forgotten of an accepted proposal shows where there is little else to do.
     const one = name.endsWith('not-durable');
     const learning = { learners: 2, learning: 'distinguished' };

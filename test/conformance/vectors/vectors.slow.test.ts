@@ -21,7 +21,7 @@ import { isAsExpected } from '../../../src/conformance/vectors/allowed.ts';
 import { VectorLine, VectorManifest } from '../../../src/conformance/vectors/format.ts';
 import { type Machine, machinesOf } from '../../../src/conformance/vectors/machine.ts';
 import { type Suite, suiteOf, type Vector } from '../../../src/conformance/vectors/suite.ts';
-import { budget, sampled } from '../../budget.ts';
+import { budget, sampled, testEach } from '../../budget.ts';
 import { folderForAll, refusal, root, synod, temporaryFolder } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
 
@@ -226,7 +226,7 @@ describe('mutants of the gallery', () => {
     ]);
   });
 
-  test.each(sampled(beyond, 3))('fail, but for $missed', async ({ within, missed }) => {
+  testEach(sampled(beyond, 3))('fail, but for $missed', async ({ within, missed }) => {
     const tested = (await machinesOf(within)).map(({ self, ...machine }) => ({
       self,
       vectors: suiteOf({ self, ...machine }).vectors,

@@ -56,8 +56,9 @@ export function testChecks(open: OpenSite): void {
     await context.close();
   });
 
-  if (nightly)
-    test('a broken rule is asked about in its smallest configuration, and nonsense gets one sentence', async () => {
+  test.runIf(nightly)(
+    'a broken rule is asked about in its smallest configuration, and nonsense gets one sentence',
+    async () => {
       const { page, context, complaints } = await open.page();
       await visit(page, `${open.url}/check.html`);
       const box = page.locator('.panel');
@@ -78,10 +79,12 @@ export function testChecks(open: OpenSite): void {
         .waitFor();
       expect(complaints).toEqual([]);
       await context.close();
-    });
+    },
+  );
 
-  if (nightly)
-    test('of a log, too, every bound can be asked for, and what remains reachable is not said to hold of one state', async () => {
+  test.runIf(nightly)(
+    'of a log, too, every bound can be asked for, and what remains reachable is not said to hold of one state',
+    async () => {
       const { page, context, complaints } = await open.page();
       await visit(page, `${open.url}/check.html`);
       const box = page.locator('.panel');
@@ -119,11 +122,13 @@ export function testChecks(open: OpenSite): void {
       expect(await page.getByRole('checkbox', { name: 'unrepaired' }).isChecked()).toBe(true);
       expect(complaints).toEqual([]);
       await context.close();
-    });
+    },
+  );
 
   // One in ten of them; that each breaks so is known of the checker itself.
-  if (nightly)
-    test('broken variants of the gallery can be tried, and break in as many steps as they say', async () => {
+  test.runIf(nightly)(
+    'broken variants of the gallery can be tried, and break in as many steps as they say',
+    async () => {
       const some = <T>(all: readonly T[]) => all.filter((_, at) => at % 10 === 0);
       const { page, context, complaints } = await open.page();
       await visit(page, `${open.url}/gallery.html`);
@@ -154,5 +159,6 @@ export function testChecks(open: OpenSite): void {
       }
       expect(complaints).toEqual([]);
       await context.close();
-    });
+    },
+  );
 }

@@ -48,32 +48,32 @@ export function testExplorer(open: OpenSite): void {
     await context.close();
   });
 
-  if (nightly)
-    test('the explorer leads to each situation and to what is broken, and wanders', async () => {
-      const { page, context, complaints } = await open.page();
-      await visit(page, `${open.url}/explorer.html`);
-      const report = await onTheCommandLine({ system: 'paxos' });
-      const goal = page.locator('.explorer .stepper select');
-      await goal.waitFor();
-      const steps = () => page.locator('.past li').count();
-      for (const { name, statement, length } of report.reached.filter(({ reached }) => reached)) {
-        await goal.selectOption(name);
-        await page.locator('.situation', { hasText: statement }).waitFor();
-        await expect.poll(steps, { message: name }).toBe(length);
-        await page.getByRole('button', { name: 'Start again' }).click();
-      }
-      await goal.selectOption('agreement');
-      await page.getByRole('alert').getByText('no run leads there; all were tried').waitFor();
-      // One run in forty ends before its tenth step; the one that always takes the first does not.
-      await page.evaluate('Math.random = () => 0');
-      await page.getByRole('button', { name: 'Ten random steps' }).click();
-      await expect.poll(steps).toBe(10);
-      expect(complaints).toEqual([]);
-      await context.close();
-    });
+  test.runIf(nightly)('the explorer leads to each situation and to what is broken, and wanders', async () => {
+    const { page, context, complaints } = await open.page();
+    await visit(page, `${open.url}/explorer.html`);
+    const report = await onTheCommandLine({ system: 'paxos' });
+    const goal = page.locator('.explorer .stepper select');
+    await goal.waitFor();
+    const steps = () => page.locator('.past li').count();
+    for (const { name, statement, length } of report.reached.filter(({ reached }) => reached)) {
+      await goal.selectOption(name);
+      await page.locator('.situation', { hasText: statement }).waitFor();
+      await expect.poll(steps, { message: name }).toBe(length);
+      await page.getByRole('button', { name: 'Start again' }).click();
+    }
+    await goal.selectOption('agreement');
+    await page.getByRole('alert').getByText('no run leads there; all were tried').waitFor();
+    // One run in forty ends before its tenth step; the one that always takes the first does not.
+    await page.evaluate('Math.random = () => 0');
+    await page.getByRole('button', { name: 'Ten random steps' }).click();
+    await expect.poll(steps).toBe(10);
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
 
-  if (nightly)
-    test('in the explorer the focus stays where it was, and the verdict is in view and announced', async () => {
+  test.runIf(nightly)(
+    'in the explorer the focus stays where it was, and the verdict is in view and announced',
+    async () => {
       const { page, context } = await open.page({ viewport: { width: 1280, height: 800 } });
       await visit(page, `${open.url}/explorer.html`);
       const second = page.locator('.choice').nth(1);
@@ -96,18 +96,19 @@ export function testExplorer(open: OpenSite): void {
       await page.getByRole('button', { name: 'Chosen, not learned' }).click();
       await verdict.getByText('l1 does not know yet').waitFor();
       await context.close();
-    });
+    },
+  );
 
-  if (nightly)
-    test('a link of a megabyte is refused in words', async () => {
-      const { page, context } = await open.page();
-      await visit(page, `${open.url}/explorer.html#system=paxos&run=${'0.'.repeat(500_000)}`);
-      await page.getByRole('alert').getByText('this link has 1000017 characters').waitFor();
-      await context.close();
-    });
+  test.runIf(nightly)('a link of a megabyte is refused in words', async () => {
+    const { page, context } = await open.page();
+    await visit(page, `${open.url}/explorer.html#system=paxos&run=${'0.'.repeat(500_000)}`);
+    await page.getByRole('alert').getByText('this link has 1000017 characters').waitFor();
+    await context.close();
+  });
 
-  if (nightly)
-    test('a counterexample opens in the explorer, and a link of something else says so', async () => {
+  test.runIf(nightly)(
+    'a counterexample opens in the explorer, and a link of something else says so',
+    async () => {
       const { page, context, complaints } = await open.page();
       await visit(page, `${open.url}${firstPageWith('own-value')}`);
       const box = page.locator('[data-experiment="own-value"]').first();
@@ -130,5 +131,6 @@ export function testExplorer(open: OpenSite): void {
       await page.getByRole('alert').getByText('this link is of another system').waitFor();
       expect(complaints).toEqual([]);
       await context.close();
-    });
+    },
+  );
 }

@@ -1,11 +1,11 @@
 /** Every page: its boxes show what the command line says, it can be read by everybody, and it logs no errors. */
 import { createRequire } from 'node:module';
 import type { Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Experiment, experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import type { Report } from '../../../model-check/index.ts';
 import { commandFor } from '../../../src/runs/question.ts';
-import { budget, nightly, sampled } from '../../budget.ts';
+import { budget, describeEach, nightly, sampled } from '../../budget.ts';
 import { type OpenSite, visit, type Watched } from '../site.ts';
 import { firstPageWith, PAGES } from './reading.ts';
 import { onTheCommandLine } from './reports.ts';
@@ -27,7 +27,7 @@ export function testPages(open: OpenSite): void {
   const asked = new Set<string>();
 
   // In CI every fourth page, and of their boxes every eighth.
-  describe.each(sampled([...PAGES, ...OTHERS], 4))('%s', (path) => {
+  describeEach(sampled([...PAGES, ...OTHERS], 4))('%s', (path) => {
     let watched: Watched;
     beforeAll(async () => {
       watched = await open.page({ colorScheme: 'light', viewport: { width: 1280, height: 900 } });
@@ -58,19 +58,13 @@ export function testPages(open: OpenSite): void {
       }
     }
 
-    // In CI, where time is short, only the first of the reading, and not the long page of the API.
-    const looked = [
-      ...PAGES.filter((_, at) => at < budget({ ci: 1, night: PAGES.length })),
-      ...OTHERS.slice(0, budget({ ci: 4, night: 5 })),
-    ].includes(path);
-    if (looked)
-      test(`axe finds nothing, ${nightly ? 'light or dark' : 'in the light theme'}`, async () => {
-        expect(await findings(watched.page)).toEqual([]);
-        if (!nightly) return;
-        await watched.page.emulateMedia({ colorScheme: 'dark' });
-        await watched.page.locator('html.dark').waitFor();
-        expect(await findings(watched.page)).toEqual([]);
-      });
+    // The page of the API is so long that axe needs minutes for it.
+    test.runIf(nightly || !path.startsWith('/api/'))('axe finds nothing, light or dark', async () => {
+      expect(await findings(watched.page)).toEqual([]);
+      await watched.page.emulateMedia({ colorScheme: 'dark' });
+      await watched.page.locator('html.dark').waitFor();
+      expect(await findings(watched.page)).toEqual([]);
+    });
 
     test.each([768, 360])('it fits a width of %d', async (width) => {
       await watched.page.setViewportSize({ width, height: 800 });

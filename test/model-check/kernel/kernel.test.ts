@@ -10,7 +10,7 @@ import { recordedSearch } from '../../../model-check/search/checkpoint.ts';
 import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
-import { atNight, budget } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { byEngine, byOracleWithin, withSymmetry } from '../compare.ts';
 import { alike, counters, expected, expectedAlike, reversed } from '../counters.ts';
 import { build, most, Spec } from '../random-system.ts';
@@ -119,7 +119,7 @@ describe('the kernel', () => {
   ])('%s: does what is done without it, to the last word', (_name, symmetric, system) => {
     withKernel(little, Tables.checkCache);
     const work = kernelWork();
-    for (const slice of [97, ...atNight(5000)]) {
+    for (const slice of budget({ ci: [97], night: [97, 5000] })) {
       const before = work.states;
       const without = everything(explored(system, Infinity, { slice, symmetric }));
       expect(work.states).toBe(before);

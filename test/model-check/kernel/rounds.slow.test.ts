@@ -15,7 +15,7 @@ import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import type { WorkerThreads } from '../../../src/workers/worker-pool.ts';
-import { atNight, budget, nightly, sampled } from '../../budget.ts';
+import { atNight, budget, nightly, sampled, testEach } from '../../budget.ts';
 import { alike, counters, expectedAlike } from '../counters.ts';
 import { exploreOrbits } from '../symmetry/orbits.ts';
 import { buildSymmetric, SymmetricSpec } from '../symmetry/symmetric-system.ts';
@@ -124,13 +124,13 @@ test('the orbits of random systems with symmetries are those of one thread, and 
 });
 
 describe('several threads', () => {
-  test.each(sampled(familiar, 2))(
+  testEach(sampled(familiar, 2))(
     '%s: have the set and the log of one, word by word',
     (_name, symmetric, system) => {
       withKernel(shared);
       const alone = explored(system, null, symmetric);
       const work = roundWork();
-      for (const size of [7, ...atNight(256)]) {
+      for (const size of budget({ ci: [7], night: [7, 256] })) {
         work.states = 0;
         withRounds({ size });
         for (const pool of started()) expect(explored(system, pool, symmetric)).toEqual(alone);
@@ -159,7 +159,7 @@ describe('the report', () => {
     expect(work.states).toBeGreaterThan((times * distinctStates) / 2);
   });
 
-  test.each([true, ...atNight(false)])(
+  testEach([true, ...atNight(false)])(
     'is the same with receive-only actors derived, symmetry: %s',
     async (symmetry) => {
       withKernel(shared);
@@ -189,7 +189,7 @@ describe('the report', () => {
     });
   });
 
-  test.each([
+  testEach([
     { limits: [9, 9, 9, 9], inert: 46 },
     ...atNight({ limits: [25, 25, 25], inert: 45 }, { limits: [300, 20], inert: 50 }),
   ])('$limits counters, whose states outgrow their fields in mid-run', async ({ limits, inert }) => {
@@ -211,8 +211,9 @@ describe('the report', () => {
     expect(work.states).toBeGreaterThan(2000);
   });
 
-  if (nightly)
-    test('of a system that outgrows the memory of the kernels: one thread continues, and says so', async () => {
+  test.runIf(nightly)(
+    'of a system that outgrows the memory of the kernels: one thread continues, and says so',
+    async () => {
       const system = lamport(3);
       const { distinctStates, transitions } = await check(system);
       withKernel(shared);
@@ -226,7 +227,8 @@ describe('the report', () => {
       });
       expect(work.states).toBeGreaterThan(1000);
       expect(onSingleThread.mock.calls).toEqual([["the visited states have outgrown the kernel's memory"]]);
-    });
+    },
+  );
 });
 
 describe('what goes wrong', () => {
@@ -249,88 +251,87 @@ describe('what goes wrong', () => {
   });
 });
 
-if (nightly)
-  describe('faults that the comparison notices', () => {
-    const systems = smallRandom();
+describe.runIf(nightly)('faults that the comparison notices', () => {
+  const systems = smallRandom();
 
-    async function isNoticed(): Promise<boolean> {
-      withKernel(shared);
-      withRounds({ size: 4 });
-      return await isMiscounted(systems, started()[0] as WorkerThreads);
-    }
+  async function isNoticed(): Promise<boolean> {
+    withKernel(shared);
+    withRounds({ size: 4 });
+    return await isMiscounted(systems, started()[0] as WorkerThreads);
+  }
 
-    test('none, where there is none', async () => {
-      expect(systems.length).toBeGreaterThan(15);
-      expect(await isNoticed()).toBe(false);
-    });
-
-    test.each<[string, () => { mockRestore(): void }]>([
-      [
-        'no hole is filled',
-        () => vi.spyOn(Expansion.prototype, 'expand').mockImplementation(() => new Int32Array(0)),
-      ],
-      [
-        'a state with a hole is not known to have crashed',
-        () => vi.spyOn(Expansion.prototype, 'jointly').mockImplementation(() => {}),
-      ],
-      [
-        'the tables are not updated before states are checked',
-        () => vi.spyOn(Space.prototype, 'updateCopies').mockImplementation(() => {}),
-      ],
-      [
-        'records are said to lie ready before they do',
-        () => {
-          type Copying = {
-            helpers: Helpers;
-            copyIn(...of: [log: StateQueue, from: number, count: number]): void;
-          };
-          const inside = Rounds.prototype as unknown as Copying;
-          const { copyIn } = inside;
-          return vi.spyOn(inside, 'copyIn').mockImplementation(function (this: Copying, ...of) {
-            this.helpers.control.set('ready', of[2]);
-            const end = performance.now() + 2;
-            while (performance.now() < end);
-            copyIn.apply(this, of);
-          });
-        },
-      ],
-      [
-        'the main thread does not add the successors that it owns',
-        () =>
-          vi.spyOn(RoundWorker.prototype, 'add').mockImplementation(function (this: RoundWorker) {
-            const { blocks, control } = this as unknown as { blocks: Blocks; control: ControlBlock };
-            for (let block = 0; block < control.get('unfinished'); block++)
-              blocks.setFresh(block, this.number, 0);
-          }),
-      ],
-      [
-        'or does not put down the states that it should',
-        () =>
-          vi.spyOn(RoundWorker.prototype, 'append').mockImplementation(function (this: RoundWorker) {
-            (this as unknown as { control: ControlBlock }).control.claimBlock();
-          }),
-      ],
-      [
-        'or puts them down before the other has added what is its own',
-        () => vi.spyOn(Blocks.prototype, 'hasAdded').mockReturnValue(true),
-      ],
-      [
-        'the looks that are due are not taken',
-        () => vi.spyOn(Rounds.prototype, 'reportPending').mockImplementation(() => {}),
-      ],
-      [
-        'a block seems to have led to one new state more',
-        () => {
-          const { freshOf } = Blocks.prototype;
-          return vi.spyOn(Blocks.prototype, 'freshOf').mockImplementation(function (this: Blocks, block) {
-            return freshOf.call(this, block) + 1;
-          });
-        },
-      ],
-    ])('%s', async (_name, plant) => {
-      const fault = plant();
-      const noticed = await isNoticed();
-      fault.mockRestore();
-      expect(noticed).toBe(true);
-    });
+  test('none, where there is none', async () => {
+    expect(systems.length).toBeGreaterThan(15);
+    expect(await isNoticed()).toBe(false);
   });
+
+  test.each<[string, () => { mockRestore(): void }]>([
+    [
+      'no hole is filled',
+      () => vi.spyOn(Expansion.prototype, 'expand').mockImplementation(() => new Int32Array(0)),
+    ],
+    [
+      'a state with a hole is not known to have crashed',
+      () => vi.spyOn(Expansion.prototype, 'jointly').mockImplementation(() => {}),
+    ],
+    [
+      'the tables are not updated before states are checked',
+      () => vi.spyOn(Space.prototype, 'updateCopies').mockImplementation(() => {}),
+    ],
+    [
+      'records are said to lie ready before they do',
+      () => {
+        type Copying = {
+          helpers: Helpers;
+          copyIn(...of: [log: StateQueue, from: number, count: number]): void;
+        };
+        const inside = Rounds.prototype as unknown as Copying;
+        const { copyIn } = inside;
+        return vi.spyOn(inside, 'copyIn').mockImplementation(function (this: Copying, ...of) {
+          this.helpers.control.set('ready', of[2]);
+          const end = performance.now() + 2;
+          while (performance.now() < end);
+          copyIn.apply(this, of);
+        });
+      },
+    ],
+    [
+      'the main thread does not add the successors that it owns',
+      () =>
+        vi.spyOn(RoundWorker.prototype, 'add').mockImplementation(function (this: RoundWorker) {
+          const { blocks, control } = this as unknown as { blocks: Blocks; control: ControlBlock };
+          for (let block = 0; block < control.get('unfinished'); block++)
+            blocks.setFresh(block, this.number, 0);
+        }),
+    ],
+    [
+      'or does not put down the states that it should',
+      () =>
+        vi.spyOn(RoundWorker.prototype, 'append').mockImplementation(function (this: RoundWorker) {
+          (this as unknown as { control: ControlBlock }).control.claimBlock();
+        }),
+    ],
+    [
+      'or puts them down before the other has added what is its own',
+      () => vi.spyOn(Blocks.prototype, 'hasAdded').mockReturnValue(true),
+    ],
+    [
+      'the looks that are due are not taken',
+      () => vi.spyOn(Rounds.prototype, 'reportPending').mockImplementation(() => {}),
+    ],
+    [
+      'a block seems to have led to one new state more',
+      () => {
+        const { freshOf } = Blocks.prototype;
+        return vi.spyOn(Blocks.prototype, 'freshOf').mockImplementation(function (this: Blocks, block) {
+          return freshOf.call(this, block) + 1;
+        });
+      },
+    ],
+  ])('%s', async (_name, plant) => {
+    const fault = plant();
+    const noticed = await isNoticed();
+    fault.mockRestore();
+    expect(noticed).toBe(true);
+  });
+});

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { check, protocol } from '../../../model-check/index.ts';
 import { checkOwnSystem } from '../../../src/conformance/programs/own-system.ts';
 import { program } from '../../../src/conformance/programs/program.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, testEachIf } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
 
@@ -74,7 +74,7 @@ test('mistakes that only a type check would find, or not even that, are refused'
   );
 });
 
-test.skipIf(!has('python3')).each([...atNight(['', 'holds']), ['careless', 'violated']])(
+testEachIf(has('python3'))([...atNight(['', 'holds']), ['careless', 'violated']])(
   'an external program is an actor: customer.py %s %s',
   async (flag, expected) => {
     const customer = program({

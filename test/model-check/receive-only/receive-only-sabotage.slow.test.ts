@@ -189,8 +189,7 @@ test.each(Object.entries(faults))('%s', async (_name, plant) => {
   expect.fail('no system shows it');
 });
 
-if (nightly)
-  test('without a fault there is no difference', async () => {
-    for (const { system, expected } of systems()) expect(await differs(system, expected)).toBe(false);
-    expect([...systems()].length).toBeGreaterThan(60);
-  });
+test.runIf(nightly)('without a fault there is no difference', async () => {
+  for (const { system, expected } of systems()) expect(await differs(system, expected)).toBe(false);
+  expect([...systems()].length).toBeGreaterThan(60);
+});

@@ -5,13 +5,15 @@ import { paxos } from '../../../spec/single-decree.ts';
 import { budget, nightly } from '../../budget.ts';
 import { compareApart } from './receive-only-system.ts';
 
-if (nightly)
-  test('3 acceptors, 2 proposers with 2 ballots each, a learner, a crash: 337,628,866 states, of which 3,018,526 are explored', async () => {
+test.runIf(nightly)(
+  '3 acceptors, 2 proposers with 2 ballots each, a learner, a crash: 337,628,866 states, of which 3,018,526 are explored',
+  async () => {
     const system = paxos(PaxosConfiguration.parse({ learners: 1, crashes: 1, ballots: 2 }));
     const report = await check(system, { passive: true, symmetry: true });
     expect(report).toMatchObject({ verdict: 'holds', frontier: 0, distinctStates: 3_018_526 });
     expect(report.passive).toMatchObject({ actors: ['l1'], represented: 337_628_866 });
-  });
+  },
+);
 
 test('random systems', async () => {
   const runs = budget({ ci: 12, night: 1000 });

@@ -85,11 +85,10 @@ function records(
 }
 
 describe('what these comparisons would notice', () => {
-  if (nightly)
-    test('nothing, if nothing was changed', () => {
-      expect(fixed.filter(halfWay).length).toBeGreaterThan(20);
-      expect(fixed.some((system) => differs(system, unchanged))).toBe(false);
-    });
+  test.runIf(nightly)('nothing, if nothing was changed', () => {
+    expect(fixed.filter(halfWay).length).toBeGreaterThan(20);
+    expect(fixed.some((system) => differs(system, unchanged))).toBe(false);
+  });
 
   test.each<[string, Change]>([
     [
@@ -163,21 +162,13 @@ describe('what these comparisons would notice', () => {
     vi.restoreAllMocks();
   });
 
-  test.each(Object.entries(EntryKind).filter(([name]) => nightly || name !== 'act'))(
-    'a journal that does not note: %s',
-    (_name, kind) => {
-      const { note } = ReplayLog.prototype;
-      vi.spyOn(ReplayLog.prototype, 'note').mockImplementation(function (
-        this: ReplayLog,
-        noted,
-        values,
-        more,
-      ) {
-        if (noted !== kind) note.call(this, noted, values, more);
-      });
-      expectNoticed(unchanged);
-    },
-  );
+  test.each(Object.entries(EntryKind))('a journal that does not note: %s', (_name, kind) => {
+    const { note } = ReplayLog.prototype;
+    vi.spyOn(ReplayLog.prototype, 'note').mockImplementation(function (this: ReplayLog, noted, values, more) {
+      if (noted !== kind) note.call(this, noted, values, more);
+    });
+    expectNoticed(unchanged);
+  });
 });
 
 function journalIn({ position, words }: Copy): { entries: Int32Array[]; rest: Int32Array } {

@@ -6,7 +6,7 @@ import { Neighborhood } from '../../../model-check/search/neighborhood.ts';
 import { canonical } from '../../../model-check/system/canonical.ts';
 import { PaxosConfiguration } from '../../../spec/configuration.ts';
 import { findMutant, mutated } from '../../../spec/mutants/index.ts';
-import { budget, sampled } from '../../budget.ts';
+import { budget, sampled, testEach } from '../../budget.ts';
 import { byOracleWithin } from '../compare.ts';
 import { compareCounterexamples } from '../compare-counterexamples.ts';
 import { build, most, Spec } from '../random-system.ts';
@@ -58,7 +58,7 @@ test('the comparison notices a filter of predecessors that overlooks the steps o
 });
 
 describe('counterexamples of broken Paxos', () => {
-  test.each(
+  testEach(
     sampled(
       [
         'own-value',

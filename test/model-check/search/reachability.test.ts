@@ -11,7 +11,7 @@ import { factsOf, type PaxosFact } from '../../../spec/facts.ts';
 import type { PaxosProperty } from '../../../spec/properties.ts';
 import { nextRound, type ProposerState } from '../../../spec/proposer.ts';
 import { paxos } from '../../../spec/single-decree.ts';
-import { atNight, budget } from '../../budget.ts';
+import { atNight, budget, testEach } from '../../budget.ts';
 import { byEngine, byOracle, explored } from '../compare.ts';
 import { compareCounterexamples } from '../compare-counterexamples.ts';
 
@@ -122,7 +122,7 @@ describe('a choice in single-decree Paxos', () => {
       ).toMatchObject({ verdict: 'holds', outOfReach: none });
   });
 
-  test.each([
+  testEach([
     { acceptors: 1, proposers: 2, crashes: 1 },
     ...atNight({ acceptors: 1, proposers: 2, crashes: 1, nacks: true }),
     { acceptors: 1, proposers: 1, ballots: 2, crashes: 2 },

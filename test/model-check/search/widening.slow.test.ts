@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
-import { atNight, nightly } from '../../budget.ts';
+import { atNight, nightly, testEach } from '../../budget.ts';
 import { byEngine, byOracle } from '../compare.ts';
 import { type Counters, counters, expected } from '../counters.ts';
 
@@ -18,7 +18,7 @@ function wordsInTurn(system: Counters) {
 }
 
 describe('widening in mid-run', () => {
-  test.each([
+  testEach([
     { limits: [9, 9, 9, 9], inert: 56, least: 3 },
     ...atNight(
       { limits: [600, 20], inert: 50, least: 5 },
@@ -74,28 +74,26 @@ describe('widening in mid-run', () => {
     expect(new Set(before).size).toBe(61 * 61);
   });
 
-  if (nightly)
-    test('of the records of an observer, and in the midst of a crash', async () => {
-      const tight = counters([3, 3], 40);
-      const system: Counters = {
-        ...tight,
-        actors: tight.actors.map((actor) =>
-          actor.name.startsWith('c') ? { ...actor, restart: (count) => (count > 1 ? 1 : 0) } : actor,
-        ),
-        crashes: { budget: 2, groups: [['c0', 'c1'], ['c1']] },
-        observers: [
-          {
-            name: 'history',
-            initial: '',
-            label: ({ actor, event }) =>
-              (event as { type: string }).type === 'crash' ? 'x' : actor.slice(1),
-            observe: (record, label) => `${record}${label}`.slice(-5),
-          },
-        ],
-      };
-      expect(await byEngine(system)).toEqual(byOracle(system));
-      const { words, search } = wordsInTurn(system);
-      expect(words.length).toBeGreaterThan(3);
-      expect(search.observers[0]?.records.values.length).toBeGreaterThan(40);
-    });
+  test.runIf(nightly)('of the records of an observer, and in the midst of a crash', async () => {
+    const tight = counters([3, 3], 40);
+    const system: Counters = {
+      ...tight,
+      actors: tight.actors.map((actor) =>
+        actor.name.startsWith('c') ? { ...actor, restart: (count) => (count > 1 ? 1 : 0) } : actor,
+      ),
+      crashes: { budget: 2, groups: [['c0', 'c1'], ['c1']] },
+      observers: [
+        {
+          name: 'history',
+          initial: '',
+          label: ({ actor, event }) => ((event as { type: string }).type === 'crash' ? 'x' : actor.slice(1)),
+          observe: (record, label) => `${record}${label}`.slice(-5),
+        },
+      ],
+    };
+    expect(await byEngine(system)).toEqual(byOracle(system));
+    const { words, search } = wordsInTurn(system);
+    expect(words.length).toBeGreaterThan(3);
+    expect(search.observers[0]?.records.values.length).toBeGreaterThan(40);
+  });
 });

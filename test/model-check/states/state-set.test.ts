@@ -6,7 +6,7 @@ import { Stripes } from '../../../model-check/kernel/stripes.ts';
 import { hashOf, toState } from '../../../model-check/states/hash.ts';
 import { Shape } from '../../../model-check/states/shape.ts';
 import { StateSet } from '../../../model-check/states/state-set.ts';
-import { atNight, budget } from '../../budget.ts';
+import { atNight, budget, testEach } from '../../budget.ts';
 
 const stripes = () =>
   new Stripes(instantiated(prepared(KERNEL)!, memoryOf(2 ** 28, 2 ** 28)!, () => {})!, 4096, 1, 0);
@@ -53,7 +53,7 @@ test.each([false, true])(
   },
 );
 
-test.each([...atNight(false), true])(
+testEach([...atNight(false), true])(
   'a large segment keeps its keys at every scale; in the kernel: %s',
   (inKernel) => {
     const set = new StateSet({ words: 2, bits: 50 });

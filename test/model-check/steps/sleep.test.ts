@@ -6,7 +6,7 @@ import { StateSet } from '../../../model-check/states/state-set.ts';
 import type { System } from '../../../model-check/system/system.ts';
 import { AbstractConfiguration, lamportPaxos, PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, testEach } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { withKernel } from '../kernel/kernels.ts';
 
@@ -82,7 +82,7 @@ describe('sleep sets', () => {
 
   const decision = readFileSync(join(root, 'docs/decisions/0007-sleep-sets.md'), 'utf8');
 
-  test.each([
+  testEach([
     [
       'lamport-paxos, 3 acceptors, 2 values, ballots 0..1',
       lamportPaxos(AbstractConfiguration.parse({ ballots: 2 })),

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { lockMutants } from '../../../spec/log/locks/mutants.ts';
 import { LocksConfiguration, locks } from '../../../spec/log/locks/system.ts';
-import { sampled } from '../../budget.ts';
+import { sampled, testEach } from '../../budget.ts';
 
 /** The property that each mutant breaks, and in how many steps. */
 const expected = {
@@ -22,7 +22,7 @@ describe('locks', () => {
     expect(report.reached.filter(({ reached }) => !reached)).toEqual([]);
   });
 
-  test.each(sampled(lockMutants, 3))('of the mutant $name do not', async ({ name, rules, smallest }) => {
+  testEach(sampled(lockMutants, 3))('of the mutant $name do not', async ({ name, rules, smallest }) => {
     const { properties, counterexample } = await check(locks(smallest, rules));
     const violated = properties.filter(({ verdict }) => verdict === 'violated');
     expect(violated.map((property) => [property.name, property.length])).toEqual([

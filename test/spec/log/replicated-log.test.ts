@@ -13,7 +13,7 @@ import { type LogRoles, logRoles } from '../../../spec/log/multi-paxos.ts';
 import { asMultiPaxos, ReplicatedLogConfiguration, replicatedLog } from '../../../spec/log/replicated-log.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import { paxosRoles, type Roles } from '../../../spec/single-decree.ts';
-import { atNight, sampled } from '../../budget.ts';
+import { atNight, sampled, testEach } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 
 type Bounds = z.input<typeof ReplicatedLogConfiguration>;
@@ -21,7 +21,7 @@ const of = (bounds: Bounds) => ReplicatedLogConfiguration.parse(bounds);
 const deciders = ['single-server', 'single-decree', 'multi-paxos'] as const;
 
 describe('against the reference checker', () => {
-  test.each([
+  testEach([
     { decider: 'single-server', replicas: 2, crashes: 1 },
     { decider: 'single-server', replicas: 1, crashes: 1, unrepaired: true },
     { decider: 'single-decree', acceptors: 1, proposers: 1, ballots: 2, replicas: 0, slots: 1, crashes: 1 },
@@ -193,7 +193,7 @@ describe('every claim can fail', () => {
     return { ...replica, rules: Object.fromEntries(rules) } as LogRoles['replica'];
   };
 
-  test.each(sampled(deciders, 3))('by replicas, over %s', async (decider) => {
+  testEach(sampled(deciders, 3))('by replicas, over %s', async (decider) => {
     const configuration = of({ ...small, crashes: 0, decider });
     const over = (replica: LogRoles['replica']) => violated(replicatedLog(configuration, undefined, replica));
     expect(await over(wrongly(({ decided }) => ({ applied: decided.length })))).toContain('no-gap');

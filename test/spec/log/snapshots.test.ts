@@ -9,7 +9,7 @@ import type { LogMessage } from '../../../spec/log/message.ts';
 import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { restart } from '../../../spec/role.ts';
-import { atNight, nightly } from '../../budget.ts';
+import { atNight, nightly, testEach } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accept, accepted, at, decision, prepare, promise, receive, request, timeOut } from './log.ts';
@@ -134,7 +134,7 @@ describe('under the checker', () => {
       MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 2, replicas: 2, snapshots: true, ...bounds }),
     );
 
-  test.each([
+  testEach([
     ...atNight([{ leaders: 1, slots: 2 }, 227] as const),
     [{ slots: 1, crashes: 1, replicas: 1 }, 235],
   ] as const)('against the reference checker: %o', async (bounds, states) => {
@@ -144,13 +144,12 @@ describe('under the checker', () => {
     expect(counts.distinctStates).toBe(states);
   });
 
-  if (nightly)
-    test('symmetry does not change the number of states', async () => {
-      const system = systemOf({ acceptors: 3, replicas: 1, slots: 1 });
-      const plain = await check(system);
-      const reduced = await check(system, { symmetry: true });
-      expect(plain).toMatchObject({ verdict: 'holds', distinctStates: 31_348 });
-      expect(reduced).toMatchObject({ verdict: 'holds', symmetry: { represented: 31_348 } });
-      expect(reduced.reached).toEqual(plain.reached);
-    });
+  test.runIf(nightly)('symmetry does not change the number of states', async () => {
+    const system = systemOf({ acceptors: 3, replicas: 1, slots: 1 });
+    const plain = await check(system);
+    const reduced = await check(system, { symmetry: true });
+    expect(plain).toMatchObject({ verdict: 'holds', distinctStates: 31_348 });
+    expect(reduced).toMatchObject({ verdict: 'holds', symmetry: { represented: 31_348 } });
+    expect(reduced.reached).toEqual(plain.reached);
+  });
 });

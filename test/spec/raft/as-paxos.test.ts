@@ -4,9 +4,9 @@ import { check } from '../../../model-check/index.ts';
 import { byHolding, p2c, raftAsPaxos } from '../../../spec/raft/as-paxos.ts';
 import { type RaftMutant, raftDemonstration, raftMutants } from '../../../spec/raft/mutants/index.ts';
 import { raftRestrictedTo } from '../../../spec/raft/mutants/mutant.ts';
-import { atNight, nightly } from '../../budget.ts';
+import { atNight, nightly, testEach } from '../../budget.ts';
 
-test.each([
+testEach([
   { campaigns: [1, 1, 0] },
   ...atNight({ campaigns: [2, 1, 0] }),
   ...atNight({ servers: 2, campaigns: 2, entries: 2 }),
@@ -33,8 +33,9 @@ test('a server that holds an old entry has not voted for it in its ballot', asyn
   expect(counterexample?.steps.at(-1)?.text).toBe('s2 changes its log to x@1, as s1 says');
 });
 
-if (nightly)
-  test('Raft does without P2c: a leader need not propose again what its voters have beyond its log', async () => {
+test.runIf(nightly)(
+  'Raft does without P2c: a leader need not propose again what its voters have beyond its log',
+  async () => {
     const bounds = { campaigns: [2, 2, 0], entries: 2 };
     const system = raftRestrictedTo(raftAsPaxos(bounds), {
       s1: ['request-vote 2', 'request-vote 4'],
@@ -49,4 +50,5 @@ if (nightly)
     expect(report.counterexample?.facts).toBe(
       's2 votes for y@4 at index 2 in ballot 4, and a member of each majority has voted for another value last',
     );
-  });
+  },
+);

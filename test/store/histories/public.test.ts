@@ -1,26 +1,25 @@
 /** Histories that others have published, with their known verdicts. They lie next to the project, or are not there. */
-import { existsSync, readdirSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import { readHistory } from '../../../src/store/histories/read.ts';
-import { sampled } from '../../budget.ts';
+import { hasShared, sharedPath } from '../../shared.ts';
 
-const folder = fileURLToPath(new URL('../../../../shared/histories/', import.meta.url));
+const folder = sharedPath('histories/');
 
 /** Of Jepsen against etcd: those in which an answer is wrong. */
 const WRONG_IN_ETCD = /_(000|010|015|020|040|057|085|097|099)\.log$/;
 
 const isWrong = (file: string) => (file.endsWith('.log') ? WRONG_IN_ETCD.test(file) : /-bad[-.]/.test(file));
 
-const files = existsSync(folder)
+const files = hasShared
   ? ['knossos', 'porcupine'].flatMap((from) =>
       readdirSync(`${folder}${from}`).map((file) => `${from}/${file}`),
     )
   : [];
 
-describe.skipIf(files.length === 0)('public histories have the verdict that is known', () => {
-  test.each(files.length === 0 ? ['none'] : sampled(files, 3))('%s', async (file) => {
+describe.runIf(hasShared)('public histories have the verdict that is known', () => {
+  test.each(hasShared ? files : ['shared/histories is not next to the checkout'])('%s', async (file) => {
     const { verdict, violation } = checkHistory(await readHistory(`${folder}${file}`));
     expect(verdict).toBe(isWrong(file) ? 'violated' : 'holds');
     if (violation) expect(violation).toMatchObject({ shortest: true, all: true });

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, ReplicaState } from '../../../spec/index.ts';
 import { logRoles, multiPaxos } from '../../../spec/log/multi-paxos.ts';
-import { atNight } from '../../budget.ts';
+import { atNight, testEach } from '../../budget.ts';
 
 type Durable = (typeof logRoles.replica)['durable'];
 
@@ -22,7 +22,7 @@ const nothing = ReplicaState.pick({});
 const withoutSessions = ReplicaState.pick({ decided: true, applied: true, truncated: true, machine: true });
 
 describe('replicas that forget', () => {
-  test.each([
+  testEach([
     { ...small, replicas: 2, slots: 2, commands: 2 },
     ...atNight({ ...small, replicas: 1, slots: 2, clients: 'w,wr' }),
     { ...small, replicas: 2, slots: 1, clients: 'w,r' },

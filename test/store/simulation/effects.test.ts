@@ -1,9 +1,9 @@
 /** Each kind of fault alone has its effects, and clients see another run than without it. */
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import type { Effect } from '../../../src/store/simulation/effects.ts';
 import { type Fault, planOf } from '../../../src/store/simulation/plan.ts';
 import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
-import { sampled } from '../../budget.ts';
+import { sampled, testEach } from '../../budget.ts';
 
 /** Even seeds have no changes of members: three nodes. */
 const PLAN = { ...planOf(2, { operations: 60 }), faults: [] as readonly Fault[] };
@@ -31,7 +31,7 @@ const FAULTS: readonly (readonly [what: string, fault: Fault, effects: readonly 
 
 const without = await simulatePlan(PLAN);
 
-test.each(sampled(FAULTS, 4))('%s makes a difference', async (_, fault, expected) => {
+testEach(sampled(FAULTS, 4))('%s makes a difference', async (_, fault, expected) => {
   const outcome = await simulatePlan({ ...PLAN, faults: [fault] });
   expect([without.wrong, outcome.wrong]).toEqual([null, null]);
   // Messages overtake one another all the time.

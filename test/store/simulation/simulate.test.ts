@@ -8,7 +8,7 @@ import { planOf } from '../../../src/store/simulation/plan.ts';
 import { NodeSimulationReport } from '../../../src/store/simulation/report.ts';
 import { shrink } from '../../../src/store/simulation/shrink.ts';
 import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
-import { budget, nightly, sampled } from '../../budget.ts';
+import { budget, nightly, sampled, testEach } from '../../budget.ts';
 import { refusal, synod } from '../../cli/run.ts';
 import { catchingSeed, cleanSeeds } from './seeds.ts';
 
@@ -27,24 +27,23 @@ test('the same seed is the same run, to the last message; another is another', a
 });
 
 describe('a mistake is noticed', () => {
-  test.each(sampled(runtimeMutants, 4))('$name', async (mutant) => {
+  testEach(sampled(runtimeMutants, 4))('$name', async (mutant) => {
     expect(await catchingSeed(mutant)).not.toBeNull();
   });
 });
 
-if (nightly)
-  test('a failing plan is shrunk to a smaller one that fails in the same way', async () => {
-    const mutant = runtimeMutants.find(({ name }) => name === 'forget-sessions')!;
-    const seed = (await catchingSeed(mutant))!;
-    const plan = planOf(seed, { operations: 100 });
-    const { what } = (await simulatePlan(plan, mutant)).wrong!;
-    const same = async (smaller: typeof plan) => (await simulatePlan(smaller, mutant)).wrong?.what === what;
-    const shrunk = await shrink(plan, same, 25);
-    const sizeOf = ({ requests, faults }: typeof plan) => requests.length + faults.length;
-    expect(sizeOf(shrunk.plan)).toBeLessThan(sizeOf(plan));
-    expect(await same(shrunk.plan)).toBe(true);
-    expect((await simulatePlan(shrunk.plan)).wrong).toBeNull();
-  });
+test.runIf(nightly)('a failing plan is shrunk to a smaller one that fails in the same way', async () => {
+  const mutant = runtimeMutants.find(({ name }) => name === 'forget-sessions')!;
+  const seed = (await catchingSeed(mutant))!;
+  const plan = planOf(seed, { operations: 100 });
+  const { what } = (await simulatePlan(plan, mutant)).wrong!;
+  const same = async (smaller: typeof plan) => (await simulatePlan(smaller, mutant)).wrong?.what === what;
+  const shrunk = await shrink(plan, same, 25);
+  const sizeOf = ({ requests, faults }: typeof plan) => requests.length + faults.length;
+  expect(sizeOf(shrunk.plan)).toBeLessThan(sizeOf(plan));
+  expect(await same(shrunk.plan)).toBe(true);
+  expect((await simulatePlan(shrunk.plan)).wrong).toBeNull();
+});
 
 test('shrinking leaves only what is needed', async () => {
   const plan = planOf(5, { operations: 40 });

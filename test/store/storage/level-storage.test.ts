@@ -244,25 +244,24 @@ describe('rows on disk', () => {
     );
   });
 
-  if (nightly)
-    test('that are overwritten again and again take no more and more room', async () => {
-      const folder = fresh();
-      const storage = await openStorage(place(folder));
-      await storage.load();
-      const text = (at: number) => String(at).repeat(20_000);
-      for (let at = 1000; at < 1100; at++)
-        await write(
-          storage,
-          Array.from({ length: 5 }, (_, row) => [`k${row}`, text(at + row)]),
-        );
-      await storage.close();
-      const size = readdirSync(join(folder, 'db')).reduce(
-        (sum, name) => sum + statSync(join(folder, 'db', name)).size,
-        0,
+  test.runIf(nightly)('that are overwritten again and again take no more and more room', async () => {
+    const folder = fresh();
+    const storage = await openStorage(place(folder));
+    await storage.load();
+    const text = (at: number) => String(at).repeat(20_000);
+    for (let at = 1000; at < 1100; at++)
+      await write(
+        storage,
+        Array.from({ length: 5 }, (_, row) => [`k${row}`, text(at + row)]),
       );
-      // 40 MB were written, of which 400 kB are left; LevelDB keeps a log of 4 MB and a few tables.
-      expect(size).toBeLessThan(30_000_000);
-    });
+    await storage.close();
+    const size = readdirSync(join(folder, 'db')).reduce(
+      (sum, name) => sum + statSync(join(folder, 'db', name)).size,
+      0,
+    );
+    // 40 MB were written, of which 400 kB are left; LevelDB keeps a log of 4 MB and a few tables.
+    expect(size).toBeLessThan(30_000_000);
+  });
 });
 
 /** Changes bits of one byte of a file. */

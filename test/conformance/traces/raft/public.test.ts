@@ -2,15 +2,14 @@
  * The public trace of etcd's Raft library (etcd-io/raft, tla/example.ndjson): 4,888 events, with servers added and removed. It lies next to
  * the project, or is not there.
  */
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { linesOf } from '../../../../src/read-input.ts';
+import { hasShared, sharedPath } from '../../../shared.ts';
 import { checkedEtcd, type EtcdEvent, type EtcdTraceLine } from './etcd.ts';
 
-const path = fileURLToPath(new URL('../../../../../shared/raft/etcd-trace.ndjson.gz', import.meta.url));
+const path = sharedPath('raft/etcd-trace.ndjson.gz');
 
-describe.skipIf(!existsSync(path))('the public trace', () => {
+describe.runIf(hasShared)('the public trace', () => {
   const lines: EtcdTraceLine[] = [];
   beforeAll(async () => {
     for await (const { text } of linesOf(path, 'a trace')) lines.push(JSON.parse(text));

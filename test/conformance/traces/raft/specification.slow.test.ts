@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { raftMutants } from '../../../../spec/index.ts';
 import { extensionsOf } from '../../../../spec/raft/configuration.ts';
 import { raftWalkTraces } from '../../../../src/conformance/traces/raft/walks.ts';
-import { budget, sampled } from '../../../budget.ts';
+import { budget, sampled, testEach } from '../../../budget.ts';
 import { systemOf } from '../checked.ts';
 import { checkedRaft } from './checked.ts';
 
@@ -24,7 +24,12 @@ const ofFigure2 = raftMutants.filter(
     extensionsOf(smallest).length === 0 && !['old-answers-counted', 'refusal-ignored'].includes(name),
 );
 
-test.each(sampled(ofFigure2, 4).map(({ name }) => name))('%s is refused', (name) => {
+testEach(
+  sampled(
+    ofFigure2.map(({ name }) => name),
+    4,
+  ),
+)('%s is refused', (name) => {
   const { trace } = raftWalkTraces(configuration, systemOf('raft', configuration, name), 3);
   const isRefused = (walk: number) => checkedRaft(trace(walk, 60)).verdict === 'violated';
   expect(Array.from({ length: 400 }).some((_, walk) => isRefused(walk))).toBe(true);
