@@ -10,6 +10,12 @@ const METRICS: readonly Metric[] = [
   ['leads', '1 if this node is the leader', ({ leads }) => Number(leads)],
   ['knows_leader', '1 if a leader is known', ({ leader }) => Number(leader !== null)],
   ['serving', '1 if a leader is known and a majority is reachable', ({ serving }) => Number(serving)],
+  [
+    'refusing',
+    '1 if some commands are refused; /health says why',
+    ({ refusals }) => Number(refusals.length > 0),
+  ],
+  ['cluster_protocol', 'The latest protocol whose commands the cluster executes', ({ level }) => level],
   ['applied_slots', 'Slots applied by the replica', ({ applied }) => applied],
   ['truncated_slots', 'Slots truncated from the log', ({ truncated }) => truncated],
   ['stored_slots', 'Applied slots that are on disk', ({ stored }) => stored],

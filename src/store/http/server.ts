@@ -4,15 +4,22 @@ import { createServer } from 'node:http';
 import { listen } from '../net/listen.ts';
 import type { Address } from '../net/transport.ts';
 import type { Log } from '../node/interfaces.ts';
+import { describeRefusal } from '../node/refusals.ts';
 import { change, MEMBERS } from './members.ts';
 import { metricsOf } from './metrics.ts';
 import { Permits } from './permit.ts';
-import { type NodeParts, statusOf } from './status.ts';
+import { type NodeParts, type NodeStatus, statusOf } from './status.ts';
 import { backupOrRestore, STORE } from './store.ts';
 
-function healthOf(parts: NodeParts): [status: number, text: string] {
-  const { leader, serving } = statusOf(parts);
-  return serving ? [200, 'ok\n'] : [503, leader === null ? 'no leader\n' : 'no majority\n'];
+/** A node that refuses only some commands is healthy: otherwise a load balancer would drop all nodes in an upgrade. */
+export function healthOf({
+  leader,
+  serving,
+  refusals,
+}: Pick<NodeStatus, 'leader' | 'serving' | 'refusals'>): [status: number, text: string] {
+  if (!serving) return [503, leader === null ? 'no leader\n' : 'no majority\n'];
+  const reasons = refusals.map((refusal) => `${describeRefusal(refusal)}\n`).join('');
+  return refusals.some(({ kind }) => kind === 'catching-up') ? [503, reasons] : [200, `ok\n${reasons}`];
 }
 
 /** Serves `/health`, `/status`, `/metrics`, `/members` and `/store`; rejects if it cannot listen. */
@@ -30,7 +37,7 @@ export async function serveHttp(address: Address, parts: NodeParts, warn?: Log) 
       change(parts, request).then(([status, text]) => send(status, `${text}\n`), fail(400));
     else if (method !== 'GET' && method !== 'HEAD')
       response.writeHead(405, { allow: 'GET, HEAD' }).end('only GET and HEAD\n');
-    else if (url === '/health') send(...healthOf(parts));
+    else if (url === '/health') send(...healthOf(statusOf(parts)));
     else if (url === '/status') send(200, `${JSON.stringify(statusOf(parts))}\n`, 'application/json');
     else if (url === '/metrics')
       registry.metrics().then((text) => send(200, text, registry.contentType), fail(500));

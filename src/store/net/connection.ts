@@ -4,6 +4,7 @@ import { z } from 'zod';
 import type { Log, NodeId } from '../node/interfaces.ts';
 import type { PeerRecords } from '../node/peers.ts';
 import type { FrameError, FrameReader } from './frames.ts';
+import { PROTOCOL } from './handshake.ts';
 
 export interface Address {
   readonly host: string;
@@ -27,6 +28,8 @@ export interface TransportOptions {
   readonly peers: Readonly<Record<NodeId, Address>>;
   /** What this node remembers of its peers. */
   readonly records: PeerRecords;
+  /** The earliest protocol with which a peer may take part; any if absent. It is read only after `start`. */
+  readonly minProtocol?: () => number;
   /** If set, both sides also show certificates. */
   readonly tls?: Tls;
   /** Called when a peer refuses this node permanently. */
@@ -43,6 +46,18 @@ export const LONGEST_FRAME = 64 * 1024 * 1024;
 export const HANDSHAKE = 5000;
 /** The interval between the empty frames that keep a connection alive, and the time-out without them. */
 export const PULSE = { every: 500, missing: 3000 };
+
+/** The reason why a peer's protocol is too old for the cluster; null if it is not. */
+export function protocolRefusal(
+  { minProtocol }: TransportOptions,
+  peer: NodeId,
+  protocol: number,
+): string | null {
+  if (protocol >= PROTOCOL) return null;
+  const required = minProtocol?.() ?? protocol;
+  if (protocol >= required) return null;
+  return `${peer} speaks protocol ${protocol}, but the cluster requires protocol ${required}: start a later version of synod on ${peer}`;
+}
 
 /** Passes on each frame; an error in `take` ends the connection. */
 export function read(

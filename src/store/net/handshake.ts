@@ -9,14 +9,10 @@ import { z } from 'zod';
 import { NodeId } from '../node/interfaces.ts';
 import type { FolderId } from '../node/peers.ts';
 
-/**
- * The current version of the protocol between nodes, and the first. With a node that knows only earlier ones, its latest is used. A release
- * with new commands in the log has a new version, so that nodes know which commands all others execute (`since` in store/commands.ts).
- */
-export const PROTOCOL = 4;
-export const FIRST_PROTOCOL = 1;
-/** From this version on, nonces name the data folder of the node. */
-const NAMES_FOLDER = 3;
+export { FIRST_PROTOCOL, PROTOCOL } from '../../systems/store/protocol.ts';
+
+/** From this version on, nonces name the data folder of the node, and a refusal may have a proof. */
+export const NAMES_FOLDER = 3;
 
 const hex = z.string().regex(/^[0-9a-f]{64}$/);
 /** The first frame of the caller. */

@@ -7,6 +7,7 @@ import {
   HANDSHAKE,
   LONGEST_FRAME,
   PULSE,
+  protocolRefusal,
   read,
   type TransportOptions,
 } from './connection.ts';
@@ -130,6 +131,7 @@ export class Link {
         if ('refused' in welcome) {
           const latest = Number(KNOWS_EARLIER.exec(welcome.refused)?.[1]);
           if (latest >= FIRST_PROTOCOL && latest < this.protocol) {
+            this.checkProtocol(latest);
             accepted = latest;
             this.wait = BACK_OFF.first;
           }
@@ -140,6 +142,7 @@ export class Link {
         const agreed = { hello, nonce: welcome.nonce };
         if (!sameProof(welcome.proof, proofOf(key, 'called', agreed)))
           throw new Error('the peer does not know the key of the cluster');
+        this.checkProtocol(this.protocol);
         const folder = folderIn(welcome.nonce, this.protocol);
         records.note(this.peer, this.protocol, folder);
         watch();
@@ -158,7 +161,10 @@ export class Link {
   }
 
   send(messages: readonly PeerMessage[]): void {
-    const { socket, seal, open } = this;
+    const { socket, seal } = this;
+    // The cluster may have raised its protocol since the handshake. An older peer would misread a snapshot.
+    if (this.open && protocolRefusal(this.options, this.peer, this.protocol)) socket?.destroy();
+    const open = this.open && !socket?.destroyed;
     const body = open && socket && seal ? encodeMessages(this.protocol, messages) : null;
     if (body && body.length + 64 > LONGEST_FRAME && messages.length > 1) {
       const half = messages.length >> 1;
@@ -179,6 +185,11 @@ export class Link {
     this.closed = true;
     clearTimeout(this.timer);
     this.socket?.destroy();
+  }
+
+  private checkProtocol(protocol: number): void {
+    const refusal = protocolRefusal(this.options, this.peer, protocol);
+    if (refusal) throw new Error(refusal);
   }
 
   private again(): void {

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { LogMessage, LogSnapshot } from '../../../spec/log/message.ts';
 import { isState } from '../../systems/store/state.ts';
 import type { PeerMessage } from '../node/interfaces.ts';
+import { LeaseQuery, LeaseReport } from '../node/lease-messages.ts';
 import { SnapshotFetch, SnapshotOffer, SnapshotPiece } from '../node/snapshots/messages.ts';
 import { FIRST_PROTOCOL } from './handshake.ts';
 import { isBytes, lengthen, shorten } from './texts.ts';
@@ -17,7 +18,9 @@ const others = LogMessage.options.filter((option) => option !== LogSnapshot);
 const MOST = 100_000;
 const FirstMessages = z.array(z.discriminatedUnion('type', [StoreSnapshot, ...others])).max(MOST);
 const transfer = [SnapshotOffer, SnapshotFetch, SnapshotPiece] as const;
-const Messages = z.array(z.discriminatedUnion('type', [...transfer, ...others])).max(MOST);
+const Messages = z
+  .array(z.discriminatedUnion('type', [...transfer, LeaseQuery, LeaseReport, ...others]))
+  .max(MOST);
 
 /** The longest text within the JSON, in characters. */
 const SHORT = 256;

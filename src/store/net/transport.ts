@@ -17,6 +17,7 @@ import {
   HANDSHAKE,
   LONGEST_FRAME,
   PULSE,
+  protocolRefusal,
   read,
   type TransportOptions,
 } from './connection.ts';
@@ -26,6 +27,7 @@ import {
   FIRST_PROTOCOL,
   folderIn,
   Hello,
+  NAMES_FOLDER,
   nonce,
   PROTOCOL,
   Proof,
@@ -212,6 +214,11 @@ export class TcpTransport implements Transport {
     // Until it has started, it does not know who has joined since.
     if (!this.links.has(hello.from))
       refuse(this.receive ? `node ${hello.from} is none of the cluster` : 'this node is starting');
+    // Nor does it know which protocol its data requires.
+    if (!this.receive && hello.protocol < PROTOCOL) refuse('this node is starting');
+    const outdated = protocolRefusal(this.options, hello.from, hello.protocol);
+    if (outdated)
+      refuse(outdated, hello.protocol >= NAMES_FOLDER ? { proof: refusalOf(key, hello, outdated) } : {});
     const replaced = records.replaced(hello.from, folderIn(hello.nonce, hello.protocol));
     if (replaced) refuse(replaced, { proof: refusalOf(key, hello, replaced) });
     const agreed = { hello, nonce: nonce(records.own) };
@@ -222,6 +229,8 @@ export class TcpTransport implements Transport {
 
   private take({ from, protocol }: Hello, body: Buffer | null): void {
     if (body === null) throw new Error('a frame that was changed on the way');
+    const outdated = protocolRefusal(this.options, from, protocol);
+    if (outdated) throw new Error(outdated);
     const messages = decodeMessages(protocol, body);
     this.counts.received += messages.length;
     this.receive?.(from, messages);

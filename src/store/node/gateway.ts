@@ -108,6 +108,16 @@ export class Gateway {
     this.queues[commands.every(isQuery) ? 'query' : 'command'].push({ commands, bytes, deadline, done });
   }
 
+  /** Takes a command of the node itself. It overtakes the queue, so that an overload does not stop the lease clock. */
+  executeUrgently(command: StoreCommand, done: (answer: Answer) => void): void {
+    const bytes = sizeOf(command);
+    this.waiting = { commands: this.waiting.commands + 1, bytes: this.waiting.bytes + bytes };
+    const queue = this.queues.command;
+    // `tick` expects the deadlines in the queue to be in order.
+    const deadline = queue[0]?.deadline ?? this.clock.now() + this.settings.timeout;
+    queue.unshift({ commands: [command], bytes, deadline, done });
+  }
+
   /**
    * Gives queued requests to idle clients. A short queue waits while a larger batch is in progress: its answers will bring
    * new requests, and large batches cost the nodes less.
@@ -248,6 +258,7 @@ export class Gateway {
 function sizeOf(command: StoreCommand): number {
   const sum = (texts: readonly string[]) => texts.reduce((total, { length }) => total + length, 0);
   if ('keys' in command) return sum(command.keys);
+  if ('leases' in command) return sum(command.leases.map(({ key }) => key));
   if ('pairs' in command) return sum(command.pairs.flat());
   const compared = 'if' in command && typeof command.if === 'object' ? sum(Object.values(command.if)) : 0;
   const value = 'value' in command ? command.value.length : 0;

@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LeaseMessage } from './lease-messages.ts';
 import type { TransferMessage } from './snapshots/messages.ts';
 
 /** The name of a node: n1, n2, ... It hosts the acceptor a1, the leader p1 and the replica r1. */
@@ -65,8 +66,8 @@ export class StorageUnavailable extends StorageError {
   override name = 'StorageUnavailable';
 }
 
-/** A message between nodes: one of their roles, or one of the transfer of a snapshot. */
-export type PeerMessage = LogMessage | TransferMessage;
+/** A message between nodes: for a role, for the transfer of a snapshot, or about the time of leases. */
+export type PeerMessage = LogMessage | TransferMessage | LeaseMessage;
 
 /**
  * The network between nodes. It may lose, delay, duplicate and reorder messages without notice. Received messages are validated, and their

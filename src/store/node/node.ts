@@ -9,7 +9,6 @@ import type { StoreState } from '../../systems/store/state.ts';
 import type { TraceHeader, TraceLine } from '../../systems/trace-format.ts';
 import { version } from '../../version.ts';
 import { serveHttp } from '../http/server.ts';
-import { PROTOCOL } from '../net/handshake.ts';
 import { openTransport } from '../net/transport.ts';
 import { serveClients } from '../resp/server.ts';
 import { openStorage } from '../storage/level-storage.ts';
@@ -106,6 +105,7 @@ export async function runNode(
       listen: addressOf(own.peer),
       peers: mapValues(nodes, ({ peer }) => addressOf(peer)),
       records,
+      minProtocol: () => runtime.version.minProtocol,
       ...(peerTls ? { tls: peerTls } : {}),
       refused: (peer, reason) => failed(new InputError(`${peer} refuses this node: ${reason}`)),
       ...withoutRepetitions(logs),
@@ -116,13 +116,24 @@ export async function runNode(
       trace === undefined ? undefined : recordTo(trace, traceHeader(all, settings, first), logs.warn);
     if (recording) closing.push(async () => recording.close());
     const recorder = recording && new Recorder(self, recording.write);
-    const options = { id: self, nodes: first, others: all, settings, failed, room: roomForStore() };
-    const runtime = await startNode({ ...options, ...logs, ...withoutUndefined({ recorder, roles }) }, world);
+    const protocolOf = (peer: NodeId) => records.protocolOf(peer);
+    const options = {
+      id: self,
+      nodes: first,
+      others: all,
+      settings,
+      failed,
+      room: roomForStore(),
+      protocolOf,
+    };
+    const runtime: Runtime = await startNode(
+      { ...options, ...logs, ...withoutUndefined({ recorder, roles }) },
+      world,
+    );
     // Where nothing is chosen, the others may never have started.
     records.begin(runtime.status().applied > 0 ? peersOf(runtime) : []);
     closing.push(async () => runtime.stop());
-    /** The version of the protocol between nodes that all members are known to have. */
-    const level = () => Math.min(PROTOCOL, ...peersOf(runtime).map((id) => records.protocolOf(id)));
+    const level = () => runtime.version.level;
     const clients = await serveClients({
       listen: addressOf(own.client),
       password,

@@ -3,11 +3,10 @@
  * a restarted node knows which commands all members execute, also if one of them is down; and a peer that has lost its data, and with them
  * its votes, cannot return under its name.
  */
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { syncFolder } from '../../sync-folder.ts';
+import { replaceFile } from '../storage/replace-file.ts';
 import { diskError } from './disk-error.ts';
 import { NodeId, StorageError } from './interfaces.ts';
 
@@ -92,16 +91,16 @@ export class PeerRecords {
 
   private save(peers: Peers): void {
     try {
-      if (this.file !== null) replace(this.file, `${JSON.stringify(peers)}\n`);
+      if (this.file !== null) replaceFile(this.file, `${JSON.stringify(peers)}\n`);
     } catch (error) {
       throw diskError(this.file as string, error as Error);
     }
     this.peers = peers;
   }
 
-  /** The protocol that a peer spoke last; the first if it has never been connected. */
-  protocolOf(peer: NodeId): number {
-    return this.peers[peer]?.protocol ?? 1;
+  /** The protocol that a peer spoke last; undefined if it has never been connected. */
+  protocolOf(peer: NodeId): number | undefined {
+    return this.peers[peer]?.protocol;
   }
 }
 
@@ -111,18 +110,4 @@ function recordsIn(file: string): Peers {
   } catch {
     throw new StorageError(`${file}: damaged: expected the protocol and the data folder of each peer`);
   }
-}
-
-/** Replaces a file atomically and durably. (`writeFileSync` of Node 20 ignores `flush` for a string.) */
-function replace(file: string, text: string): void {
-  const next = `${file}.new`;
-  const opened = openSync(next, 'w', 0o600);
-  try {
-    writeSync(opened, text);
-    fsyncSync(opened);
-  } finally {
-    closeSync(opened);
-  }
-  renameSync(next, file);
-  syncFolder(dirname(file));
 }

@@ -28,8 +28,10 @@ export function readExpire(words: readonly string[], unit: 1 | 1000, name: strin
 export function encodeLeft(unit: 1 | 1000): Encode {
   return (reply, { command, left }) => {
     if (reply === null) return integer(-2);
-    const [number, lasts] = (reply as readonly string[]).map(Number);
+    const [number, lasts, promised] = (reply as readonly string[]).map(Number);
     if (number === undefined) return integer(-1);
+    if (promised !== undefined) return integer(Math.round(promised / unit));
+    // Nodes of protocol 3 have no timekeeper, so during an upgrade each node answers by its own clock.
     const known = 'key' in command ? left(command.key) : undefined;
     // The replica of this node may not have applied the lease yet.
     const milliseconds = known?.number === number ? known.left : (lasts as number);

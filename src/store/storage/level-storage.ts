@@ -6,21 +6,27 @@
  * write.
  */
 import { hash, randomBytes } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
-import { mkdir, open as openFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { ClassicLevel } from 'classic-level';
 import { z } from 'zod';
 import { syncFolder } from '../../sync-folder.ts';
 import { diskError } from '../node/disk-error.ts';
-import { type Change, NodeId, type Storage, StorageError } from '../node/interfaces.ts';
+import { type Change, type NodeId, type Storage, StorageError } from '../node/interfaces.ts';
+import {
+  checkIdentity,
+  Identity,
+  INITIAL_FORMAT,
+  LATEST_FORMAT,
+  readIdentity,
+  writeIdentity,
+} from './identity.ts';
 import { Journal, type JournalRecord } from './journal.ts';
 import { Marker } from './marker.ts';
 import { makePrivate } from './private.ts';
+import { recordsProtocol } from './rows.ts';
 
-/** The version of the layout described in docs/node.md. */
-const FORMAT = 2;
 const HEAD = 'head';
 const ROW = 'row/';
 /** Sums have 48 bits, for which numbers are exact. */
@@ -36,7 +42,6 @@ const ROWS_AT_ONCE = 200;
 /** The share of the journal's capacity above which a write is split into parts: a received snapshot may be as large as memory. */
 const PART = 1 / 8;
 
-const Identity = z.object({ format: z.int(), cluster: z.string(), node: NodeId });
 const Head = z.strictObject({
   ...Identity.shape,
   write: z.int().min(0),
@@ -74,11 +79,8 @@ export async function openStorage(place: StoragePlace): Promise<LevelStorage> {
 
 async function open(place: StoragePlace): Promise<LevelStorage> {
   const { folder } = place;
-  const identityFile = join(folder, 'identity.json');
-  // Unlike existsSync, this does not take a folder that may not be read for an empty one.
-  const known = statSync(identityFile, { throwIfNoEntry: false }) ? identityOf(identityFile) : null;
-  if (known) check(known, place, identityFile);
-  else if (!place.firstStart)
+  const known = readIdentity(folder, place);
+  if (!known && !place.firstStart)
     throw new StorageError(
       `${folder} has no data of a node; a node that has lost its data has lost its votes and must not come back under its name (--first-start, if it has never been started)`,
     );
@@ -92,7 +94,7 @@ async function open(place: StoragePlace): Promise<LevelStorage> {
   try {
     const head = await headOf(db, place, known !== null);
     journal = new Journal(folder, place.capacity ?? CAPACITY, head.salt, known !== null);
-    if (!known) await writeDurably(identityFile, `${JSON.stringify(identityFor(place))}\n`);
+    if (!known) writeIdentity(folder, head);
     marker = new Marker(join(folder, 'last-write'));
     if (!known) syncFolders(folder, made);
     const later = laterThan(head, journal, place);
@@ -126,7 +128,7 @@ function laterThan({ write }: Head, journal: Journal, { folder }: StoragePlace):
 
 type Level = ClassicLevel<string, string>;
 
-const identityFor = ({ cluster, node }: StoragePlace) => ({ format: FORMAT, cluster, node });
+const identityFor = ({ cluster, node }: StoragePlace) => ({ format: INITIAL_FORMAT, cluster, node });
 
 /** The stored head; at the first start, a new one, already on disk. */
 async function headOf(db: Level, place: StoragePlace, expected: boolean): Promise<Head> {
@@ -145,29 +147,8 @@ async function headOf(db: Level, place: StoragePlace, expected: boolean): Promis
     return head;
   }
   const head = Head.parse(JSON.parse(unchecked(db.location, HEAD, text)));
-  check(head, place, db.location);
+  checkIdentity(head, place, db.location);
   return head;
-}
-
-function identityOf(file: string): z.infer<typeof Identity> {
-  const text = readFileSync(file, 'utf8');
-  try {
-    return Identity.parse(JSON.parse(text));
-  } catch {
-    throw new StorageError(`${file}: damaged: expected a format, a cluster and a node`);
-  }
-}
-
-function check(
-  { format, cluster, node }: z.infer<typeof Identity>,
-  place: StoragePlace,
-  where: string,
-): void {
-  if (format !== FORMAT)
-    throw new StorageError(`${where}: format ${format}; this version of synod knows format ${FORMAT}`);
-  if (cluster !== place.cluster)
-    throw new StorageError(`${where}: data of cluster ${cluster}; expected ${place.cluster}`);
-  if (node !== place.node) throw new StorageError(`${where}: data of node ${node}; expected ${place.node}`);
 }
 
 export class LevelStorage implements Storage {
@@ -236,6 +217,15 @@ export class LevelStorage implements Storage {
   }
 
   write(changes: readonly Change[], done: (error?: Error) => void): void {
+    try {
+      // This happens once, and before the row is on disk, so no earlier version ever opens a folder with the row.
+      if (changes.some(recordsProtocol))
+        writeIdentity(dirname(this.where), { ...this.head, format: LATEST_FORMAT });
+    } catch (error) {
+      this.failure ??= diskError(this.where, error as Error);
+      this.next = setImmediate(done, this.failure);
+      return;
+    }
     this.note(changes);
     this.append(changes, 0, done);
   }
@@ -357,11 +347,4 @@ function syncFolders(folder: string, made: string | undefined): void {
   const last = made === undefined ? resolve(folder) : dirname(resolve(made));
   for (let at = resolve(folder); at !== last; at = dirname(at)) syncFolder(at);
   syncFolder(last);
-}
-
-async function writeDurably(file: string, text: string): Promise<void> {
-  const handle = await openFile(file, 'w');
-  await handle.writeFile(text);
-  await handle.sync();
-  await handle.close();
 }

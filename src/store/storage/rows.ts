@@ -6,6 +6,7 @@ import type { Slot } from '../../../spec/log/entry.ts';
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import { LeaderState, LogAcceptorState, ReplicaState } from '../../../spec/log/states.ts';
 import type { StoredMachine } from '../../systems/store/machine.ts';
+import { PROTOCOL_ROW } from '../../systems/store/state.ts';
 import { type Change, StorageError } from '../node/interfaces.ts';
 
 /** The durable parts of the three roles of a node. */
@@ -16,6 +17,11 @@ export interface Durable {
   /** The number of starts of the node, so that its clients never reuse a number. */
   readonly starts: number;
 }
+
+const PROTOCOL_KEY = `replica/machine/${PROTOCOL_ROW}`;
+
+/** Whether a change records the protocol of the cluster, which all rows of later versions come with or after. */
+export const recordsProtocol = ([key]: Change): boolean => key === PROTOCOL_KEY;
 
 const slotKey = (slot: Slot) => String(slot).padStart(16, '0');
 

@@ -1,10 +1,22 @@
 /** The commands of the store: what each is made of, what it does, and its reply. One record each. */
 import { z } from 'zod';
 import { ends, LeaseEnd } from '../../../spec/log/expiry.ts';
+import { LeaseClock, leaseClockRules } from '../../../spec/log/lease-clock/rules.ts';
 import { isLong, longOf } from './long.ts';
 import { lookUp, sizeOf } from './map.ts';
 import type { StoreReply } from './reply.ts';
-import { isWatched, leaseOf, type StoreState, unwatching, valuesOf, watching, withKey } from './state.ts';
+import {
+  isWatched,
+  leaseClockOf,
+  leaseOf,
+  type StoreState,
+  unwatching,
+  valuesOf,
+  watching,
+  withKey,
+  withLeaseClock,
+  withProtocol,
+} from './state.ts';
 
 const DONE: StoreReply = { ok: true };
 const NOT_A_NUMBER: StoreReply = { error: 'ERR value is not an integer or out of range' };
@@ -20,7 +32,7 @@ export interface Performed {
 
 interface Definition<F extends z.ZodRawShape> {
   /**
-   * The version of the protocol between nodes (net/handshake.ts) since which all nodes execute it. With a command that they do not know, nodes of
+   * The version of the protocol between nodes (protocol.ts) since which all nodes execute it. With a command that they do not know, nodes of
    * version 1 ignore the whole batch, and later ones stop. So a command with a new field is a new command.
    */
   readonly since: 1 | 2 | 3 | 4;
@@ -183,14 +195,46 @@ export const commands = {
       return { state, reply: lease ? [String(lease.number), String(lease.lasts)] : [] };
     },
   }),
-  /** Proposed by the leader. */
+  /** Ends leases while there is no timekeeper. Proposed by the leader. */
   'end-leases': define({
     since: 3,
     fields: { leases: z.array(LeaseEnd).readonly() },
-    perform: (state, { leases }) => {
-      const over = leases.filter((end) => ends(end, leaseOf(state, end.key)));
-      return { state: over.reduce((map, { key }) => without(map, key), state), reply: over.length };
+    perform: (state, { leases }) => endLeases(state, 0, leases),
+  }),
+  /** Ends leases. Proposed by the timekeeper of an epoch (spec/log/lease-clock/rules.ts). */
+  expire: define({
+    since: 4,
+    fields: { epoch: z.int().min(1), leases: z.array(LeaseEnd).readonly() },
+    perform: (state, { epoch, leases }) => endLeases(state, epoch, leases),
+  }),
+  /** Makes the proposer the timekeeper. The reply is the new epoch. */
+  'start-epoch': define({
+    since: 4,
+    fields: {},
+    perform: (state) => {
+      const clock = leaseClockRules.startEpoch(leaseClockOf(state));
+      return { state: withLeaseClock(state, clock), reply: clock.epoch };
     },
+  }),
+  checkpoint: define({
+    since: 4,
+    fields: LeaseClock.shape,
+    perform: (state, checkpoint) => ({
+      state: withLeaseClock(state, leaseClockRules.applyCheckpoint(leaseClockOf(state), checkpoint)),
+      reply: DONE,
+    }),
+  }),
+  epoch: define({
+    since: 4,
+    reads: true,
+    fields: {},
+    perform: (state) => ({ state, reply: leaseClockOf(state).epoch }),
+  }),
+  /** Records that every node must speak this protocol from now on (node/cluster-version.ts). */
+  'require-protocol': define({
+    since: 4,
+    fields: { protocol: z.int().min(4) },
+    perform: (state, { protocol }) => ({ state: withProtocol(state, protocol), reply: DONE }),
   }),
   /** From now on any change of these keys is noticed for this client. */
   watch: define({
@@ -254,6 +298,12 @@ export function lengthOf(reply: StoreReply): number {
 /** The state without a key; the same state if it has none, so that those who watch the key notice nothing. */
 function without(state: StoreState, key: string): StoreState {
   return valueIn(state, key) === null ? state : withKey(state, key, null);
+}
+
+function endLeases(state: StoreState, epoch: number, leases: readonly LeaseEnd[]): Performed {
+  if (!leaseClockRules.acceptsExpiry(leaseClockOf(state), epoch)) return { state, reply: 0 };
+  const over = leases.filter((end) => ends(end, leaseOf(state, end.key)));
+  return { state: over.reduce((map, { key }) => without(map, key), state), reply: over.length };
 }
 
 function meets(present: string | null, condition: Condition | undefined): boolean {

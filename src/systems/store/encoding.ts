@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { preview } from '../../input-error.ts';
 import { tryParseJson } from '../../json.ts';
 import { commands, StoreCommand } from './commands.ts';
+import { UnsupportedVersion } from './protocol.ts';
 import { StoreReply } from './reply.ts';
 
 const Commands = z.array(StoreCommand).readonly();
@@ -19,15 +20,10 @@ export function decodeReplies(reply: string): StoreReply[] {
   return Replies.parse(JSON.parse(reply));
 }
 
-/** A command of a later version. */
-export class UnknownCommand extends Error {
-  override name = 'UnknownCommand';
-}
-
 /**
  * The commands in an operation; none if it is invalid.
  *
- * @throws UnknownCommand for a command of a later version: since other nodes execute it, this one must not ignore it
+ * @throws UnsupportedVersion for a command of a later version: since other nodes execute it, this one must not ignore it
  */
 export function decode(operation: string): readonly StoreCommand[] {
   const given = [tryParseJson(operation) ?? []].flat();
@@ -36,7 +32,7 @@ export function decode(operation: string): readonly StoreCommand[] {
   const ops = given.map((command) => Object(command).op).filter((op) => typeof op === 'string');
   const unknown = ops.find((op) => !Object.hasOwn(commands, op));
   if (unknown === undefined) return [];
-  throw new UnknownCommand(
+  throw new UnsupportedVersion(
     `the log has the command ${preview(unknown)}, which this version does not know: start a later one`,
   );
 }

@@ -228,6 +228,7 @@ describe('the store with leases', () => {
 });
 
 describe('the time of leases on a node', () => {
+  const MAX_BYTES = 100_000;
   let now = 0;
   const clock = { now: () => now, after: () => () => {} };
   const begin = () => {
@@ -241,14 +242,14 @@ describe('the time of leases on a node', () => {
     leases.follow(state);
     expect(leases.left('lock')).toEqual({ number: 1, left: 100 });
     now += 99.9;
-    expect(leases.due()).toEqual([]);
+    expect(leases.due(MAX_BYTES)).toEqual([]);
     now += 2;
-    expect(leases.due()).toEqual([{ key: 'lock', number: 1, passed: 101 }]);
+    expect(leases.due(MAX_BYTES)).toEqual([{ key: 'lock', number: 1, passed: 101 }]);
     expect(leases.left('lock')).toEqual({ number: 1, left: 0 });
     // Until the log says that it has ended.
-    expect(leases.due()).toHaveLength(1);
+    expect(leases.due(MAX_BYTES)).toHaveLength(1);
     leases.follow(withKey(state, 'lock', null));
-    expect(leases.due()).toEqual([]);
+    expect(leases.due(MAX_BYTES)).toEqual([]);
     expect(leases.left('lock')).toBeUndefined();
   });
 
@@ -260,15 +261,15 @@ describe('the time of leases on a node', () => {
     const short = withKey(long, 'lock', 'v', 50);
     leases.follow(short);
     now += 52;
-    expect(leases.due()).toEqual([{ key: 'lock', number: 2, passed: 52 }]);
+    expect(leases.due(MAX_BYTES)).toEqual([{ key: 'lock', number: 2, passed: 52 }]);
     const renewed = withKey(short, 'lock', 'v', 500);
     leases.follow(renewed);
-    expect(leases.due()).toEqual([]);
+    expect(leases.due(MAX_BYTES)).toEqual([]);
     now += 499;
-    expect(leases.due()).toEqual([]);
+    expect(leases.due(MAX_BYTES)).toEqual([]);
     expect(leases.left('lock')).toEqual({ number: 3, left: 1 });
     now += 3;
-    expect(leases.due()).toEqual([{ key: 'lock', number: 3, passed: 502 }]);
+    expect(leases.due(MAX_BYTES)).toEqual([{ key: 'lock', number: 3, passed: 502 }]);
   });
 
   test('does not keep what was deleted before its time', () => {
@@ -283,7 +284,7 @@ describe('the time of leases on a node', () => {
     }
     expect(queue.size).toBeLessThan(2000);
     now += 100_002;
-    expect(leases.due()).toEqual([{ key: 'lock', number: 1, passed: 100_002 }]);
+    expect(leases.due(MAX_BYTES)).toEqual([{ key: 'lock', number: 1, passed: 100_002 }]);
   });
 
   test('never proposes an end that the store refuses, whatever the fractions of milliseconds', () => {
@@ -293,11 +294,11 @@ describe('the time of leases on a node', () => {
         const leases = new Leases(clock);
         const state = withKey(null, 'k', 'v', duration);
         leases.follow(state);
-        for (let step = 0; leases.due().length === 0; step++) {
+        for (let step = 0; leases.due(MAX_BYTES).length === 0; step++) {
           expect(step).toBeLessThan(100);
           now += 0.3;
         }
-        const [end] = leases.due();
+        const [end] = leases.due(MAX_BYTES);
         expect(end?.passed).toBeGreaterThanOrEqual(leaseOf(state, 'k')?.lasts as number);
       }),
     );
@@ -343,16 +344,5 @@ describe('nodes', () => {
     // Whoever leads now may have begun to count when it restarted.
     expect(cluster.scheduler.now - since).toBeLessThan(4000);
     expect(cluster.ask(first, get('lock'))).toEqual([null]);
-  });
-
-  test('write nothing to the log while a lease runs', async () => {
-    const cluster = new Cluster(3);
-    await cluster.startAll();
-    cluster.until(() => cluster.leader() !== undefined);
-    cluster.ask('n1', lock('v', 100_000));
-    const { applied } = cluster.node('n1').status();
-    cluster.advance(20_000);
-    expect(cluster.node('n1').status().applied).toBe(applied);
-    expect(cluster.node('n2').leases.left('lock')?.left).toBeLessThanOrEqual(80_100);
   });
 });

@@ -8,11 +8,11 @@ import { nodes } from './running.ts';
 
 const [own, theirs] = ['a'.repeat(32), 'b'.repeat(32)];
 
-test('records survive a restart; a peer without one may have the first protocol', () => {
+test('records survive a restart; a peer that has never connected has none', () => {
   const file = join(temporaryFolder(), 'peers.json');
   new PeerRecords(own, file).note('n2', 3, theirs);
   const again = new PeerRecords(own, file);
-  expect([again.protocolOf('n2'), again.protocolOf('n3')]).toEqual([3, 1]);
+  expect([again.protocolOf('n2'), again.protocolOf('n3')]).toEqual([3, undefined]);
   again.note('n2', 2, undefined);
   expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ n2: { protocol: 2, folder: theirs } });
   writeFileSync(file, '{"n2":');

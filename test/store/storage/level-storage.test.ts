@@ -81,9 +81,9 @@ describe('rows on disk', () => {
     );
     await expect(openStorage({ ...place(fresh()), firstStart: false })).rejects.toThrow(/has lost its votes/);
     const identity = join(folder, 'identity.json');
-    writeFileSync(identity, readFileSync(identity, 'utf8').replace('"format":2', '"format":3'));
+    writeFileSync(identity, readFileSync(identity, 'utf8').replace('"format":2', '"format":4'));
     await expect(openStorage(place(folder))).rejects.toThrow(
-      /format 3; this version of synod knows format 2/,
+      /format 4; this version of synod knows formats 2 and 3/,
     );
   });
 

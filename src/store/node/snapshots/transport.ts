@@ -2,6 +2,7 @@
 import type { LogMessage } from '../../../../spec/log/message.ts';
 import type { ReplicaState } from '../../../../spec/log/states.ts';
 import type { Clock, NodeId, PeerMessage, Transport } from '../interfaces.ts';
+import type { LeaseMessage } from '../lease-messages.ts';
 import type { Snapshot, SnapshotMachine } from './messages.ts';
 import { Receiver } from './receiver.ts';
 import { Sender } from './sender.ts';
@@ -14,7 +15,7 @@ const REST = 20;
 /** Pieces after which a snapshot counts as long. */
 const LONG = 16;
 
-type Receive = (from: NodeId, messages: readonly LogMessage[]) => void;
+type Receive = (from: NodeId, messages: readonly (LogMessage | LeaseMessage)[]) => void;
 type Progress = Pick<ReplicaState, 'applied' | 'truncated'>;
 
 interface Options {
@@ -107,8 +108,8 @@ export class SnapshotTransport {
     this.options.transport.send(this.source?.peer ?? to, [message]);
   }
 
-  /** Takes the messages about snapshots; returns those for the roles. */
-  private take(from: NodeId, message: PeerMessage): readonly LogMessage[] {
+  /** Takes the messages about snapshots; returns the other messages. */
+  private take(from: NodeId, message: PeerMessage): readonly (LogMessage | LeaseMessage)[] {
     switch (message.type) {
       case 'snapshot-offer':
         if (!this.receiver.waiting && message.last > this.progress.applied) {

@@ -1,0 +1,89 @@
+/**
+ * Decides which commands a cluster of mixed versions can execute, and which versions may still take part.
+ *
+ * Until the log records a protocol, the answer comes from the protocol that each member spoke last. When every
+ * member speaks protocol 4 and a client uses a command of protocol 3 or later, the log records protocol 4. From
+ * then on no peer can lower the version, as with the cluster version of etcd.
+ */
+import { type StoreCommand, sinceOf } from '../../systems/store/commands.ts';
+import { FIRST_PROTOCOL, PROTOCOL } from '../../systems/store/protocol.ts';
+import { recordedProtocolOf, requiredProtocolOf, type StoreState } from '../../systems/store/state.ts';
+import type { Gateway } from './gateway.ts';
+import type { NodeId } from './interfaces.ts';
+import type { Membership } from './membership.ts';
+
+/** The last protocol that the log cannot record, because its nodes do not know the command for that. */
+const LAST_UNRECORDED_PROTOCOL = 3;
+
+/** A member that keeps the cluster from using the latest commands. */
+export interface OutdatedMember {
+  readonly id: NodeId;
+  /** The protocol that the member spoke last; null if it has never connected. */
+  readonly protocol: number | null;
+}
+
+interface VersionParts {
+  readonly id: NodeId;
+  readonly gateway: Pick<Gateway, 'executeUrgently'>;
+  readonly state: () => StoreState;
+  readonly membership: Pick<Membership, 'members' | 'known'>;
+  /** The protocol that a peer spoke last; undefined if it has never connected. */
+  readonly protocolOf: (peer: NodeId) => number | undefined;
+}
+
+export class ClusterVersion {
+  private readonly parts: VersionParts;
+  /** Whether a client of this node has used a command that ends the possibility of a rollback. */
+  private hasUsedNewCommand = false;
+  private isProposing = false;
+  /** The latest protocol whose commands the cluster executes. Every request reads it, so `tick` computes it. */
+  level: number;
+
+  constructor(parts: VersionParts) {
+    this.parts = parts;
+    this.level = this.computeLevel();
+  }
+
+  /** The earliest protocol with which a peer may take part. */
+  get minProtocol(): number {
+    return Math.max(recordedProtocolOf(this.parts.state()), Math.min(this.level, LAST_UNRECORDED_PROTOCOL));
+  }
+
+  /** A non-voter that has never connected does not count: it is refused if it turns out to be too old. */
+  get outdatedMembers(): OutdatedMember[] {
+    const { id: self, membership, protocolOf } = this.parts;
+    const { nodes, named, voters, inForce } = membership.members;
+    // A node that is being removed votes until the change is in force.
+    const hasLeft = (id: NodeId) => inForce && named.has(id) && !nodes.has(id);
+    // Nodes that only the configuration lists count too, since the local log may be behind.
+    return [...membership.known.keys()]
+      .filter((id) => id !== self && !hasLeft(id))
+      .map((id) => ({ id, protocol: protocolOf(id) ?? null }))
+      .filter(({ id, protocol }) => (protocol === null ? voters.includes(id) : protocol < PROTOCOL));
+  }
+
+  /** Notes the commands of a client. */
+  noteCommands(commands: readonly StoreCommand[]): void {
+    this.hasUsedNewCommand ||= commands.some((command) => sinceOf(command) >= LAST_UNRECORDED_PROTOCOL);
+  }
+
+  /** Updates the level, and proposes to record the current protocol in the log if that is due. */
+  tick(leads: boolean): void {
+    this.level = this.computeLevel();
+    const state = this.parts.state();
+    if (this.isProposing || recordedProtocolOf(state) === PROTOCOL) return;
+    const isInUse = this.hasUsedNewCommand || (leads && requiredProtocolOf(state) > FIRST_PROTOCOL);
+    if (!isInUse || this.level < PROTOCOL) return;
+    this.isProposing = true;
+    this.parts.gateway.executeUrgently({ op: 'require-protocol', protocol: PROTOCOL }, () => {
+      this.isProposing = false;
+    });
+  }
+
+  private computeLevel(): number {
+    const required = requiredProtocolOf(this.parts.state());
+    if (required === PROTOCOL) return required;
+    const protocols = this.outdatedMembers.map(({ protocol }) => protocol ?? FIRST_PROTOCOL);
+    return Math.max(required, Math.min(PROTOCOL, ...protocols));
+  }
+}

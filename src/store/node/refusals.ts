@@ -1,0 +1,24 @@
+/** Why a node that has a leader and a majority still refuses some commands. */
+import type { OutdatedMember } from './cluster-version.ts';
+
+export type Refusal =
+  | { readonly kind: 'upgrade'; readonly level: number; readonly waitsFor: readonly OutdatedMember[] }
+  | { readonly kind: 'full'; readonly bytes: number; readonly maxBytes: number }
+  | { readonly kind: 'catching-up' };
+
+export function describeRefusal(refusal: Refusal): string {
+  switch (refusal.kind) {
+    case 'upgrade':
+      return `commands that need a later protocol than ${refusal.level} are refused: ${refusal.waitsFor.map(describeMember).join(', ')}`;
+    case 'full':
+      return `commands that add data are refused: the store takes ${megabytes(refusal.bytes)} of at most ${megabytes(refusal.maxBytes)}`;
+    case 'catching-up':
+      return 'all commands are refused until the node has received a snapshot';
+  }
+}
+
+function describeMember({ id, protocol }: OutdatedMember): string {
+  return protocol === null ? `${id} has never connected` : `${id} last spoke protocol ${protocol}`;
+}
+
+const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
