@@ -15,7 +15,11 @@ import type { Settings } from './settings.ts';
  * commands are queries with long replies, there may be replies to the first ones only: the others have to be sent again.
  */
 export type Answer =
-  | { readonly replies: readonly StoreReply[] }
+  | {
+      readonly replies: readonly StoreReply[];
+      /** Set if the store is full: no command was executed, and every reply is the same error. */
+      readonly isFull?: true;
+    }
   | { readonly refused: string }
   | { readonly unknown: string };
 

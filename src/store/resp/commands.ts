@@ -2,8 +2,9 @@
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import { isLong } from '../../systems/store/long.ts';
 import { encodeLeft, readExpire } from './expiry.ts';
-import { bulk, encodeNumber, failure, integer, list, nil, ok } from './reply.ts';
-import type { Encode } from './request.ts';
+import { bulk, encodeNumber, integer, list, nil, ok } from './reply.ts';
+import type { Encode, Translation } from './request.ts';
+import { parseScan } from './scan.ts';
 import { conditionOf, durationOf, readSet } from './set.ts';
 import { integerOf, keyOf, Refused, wrongArity } from './words.ts';
 
@@ -13,9 +14,7 @@ export interface KeyCommand {
   readonly flags: readonly string[];
   /** The words that are keys: the first, the last (-1: of all), and the step. */
   readonly keys: readonly [number, number, number];
-  readonly read: (words: readonly string[]) => StoreCommand;
-  /** Writes the reply, if not as usual. */
-  readonly encode: Encode | undefined;
+  readonly parse: (words: readonly string[]) => Translation;
 }
 
 const allKeys = (words: readonly string[]) => words.map(keyOf);
@@ -49,6 +48,7 @@ export const keyCommands: Readonly<Record<string, KeyCommand>> = {
   decr: command(2, ['write', 'fast'], [1, 1, 1], ([key = '']) => add(key, -1n)),
   decrby: command(3, ['write', 'fast'], [1, 1, 1], ([key = '', by = '']) => add(key, -integerOf(by))),
   dbsize: command(1, ['readonly', 'fast'], [0, 0, 0], () => ({ op: 'size' })),
+  scan: { arity: -2, flags: ['readonly'], keys: [0, 0, 0], parse: parseScan },
   mget: command(-2, ['readonly', 'fast'], [1, -1, 1], (words) => ({ op: 'mget', keys: allKeys(words) })),
   mset: command(-3, ['write'], [1, -1, 2], mset),
 };
@@ -57,10 +57,10 @@ function command(
   arity: number,
   flags: readonly string[],
   keys: readonly [number, number, number],
-  read: KeyCommand['read'],
+  read: (words: readonly string[]) => StoreCommand,
   encode?: Encode,
 ): KeyCommand {
-  return { arity, flags, keys, read, encode };
+  return { arity, flags, keys, parse: (words) => ({ command: read(words), encode }) };
 }
 
 /** `SETEX key seconds value`, or in milliseconds. */
@@ -117,5 +117,5 @@ export const encodeReply: Encode = (reply, { command: { op }, protocol }) => {
   if (typeof reply === 'number') return integer(reply);
   if (typeof reply === 'string') return op === 'incr' || op === 'add' ? integer(reply) : bulk(reply);
   if (Array.isArray(reply)) return list(reply.map((value) => (value === null ? nil(protocol) : bulk(value))));
-  return 'error' in reply ? failure(reply.error) : ok;
+  return ok;
 };

@@ -1,11 +1,12 @@
 import type { Socket } from 'node:net';
-import { LONGEST_REPLY, type StoreCommand } from '../../systems/store/commands.ts';
+import { isGrowing, LONGEST_REPLY, type StoreCommand } from '../../systems/store/commands.ts';
+import { isError } from '../../systems/store/reply.ts';
 import type { Answer } from '../node/gateway.ts';
 import type { Holder, Memory } from './memory.ts';
 import { nextPortion } from './portion.ts';
 import { HttpRequest, ProtocolError, RequestReader } from './reader.ts';
 import { failure } from './reply.ts';
-import { commandsOf, type ParsedRequest, replyTo } from './request.ts';
+import { commandsOf, failRequest, type ParsedRequest, rejectRequest, replyTo } from './request.ts';
 import type { Session } from './session.ts';
 import { Refused } from './words.ts';
 
@@ -22,6 +23,8 @@ export interface ServerHooks {
   readonly refused: (error: ProtocolError) => void;
   /** Called when the client has held some bytes for too long. */
   readonly released: (bytes: number) => void;
+  /** Called when a defect of the server has closed the connection. */
+  readonly failed: (error: unknown) => void;
 }
 
 /** Requests of one connection that are parsed together at most, and their bytes. */
@@ -102,8 +105,25 @@ export class Connection implements Holder {
     return !this.busy && this.output === '' && !socket.writableNeedDrain && !socket.destroyed;
   }
 
-  /** Executes requests, as far as the client reads the replies. */
+  /**
+   * Closes this connection if `action` throws. The callers are the socket and the node's event loop, where an
+   * exception would end the process, and a client that fails over would then end the other nodes, too.
+   */
+  private closeOnDefect(action: () => void): void {
+    try {
+      action();
+    } catch (error) {
+      this.socket.destroy();
+      this.server.failed(error);
+    }
+  }
+
   private proceed(): void {
+    this.closeOnDefect(() => this.executePending());
+  }
+
+  /** Executes requests, as far as the client reads the replies. */
+  private executePending(): void {
     const { socket } = this;
     while (this.isReady) {
       if (this.pending.length === 0) this.take();
@@ -167,7 +187,7 @@ export class Connection implements Holder {
       this.replyBytes = bytes;
       (long ? executeInTurn : execute)(commands, (answer) => {
         this.busy = false;
-        this.answer(portion, answer);
+        this.closeOnDefect(() => this.answer(portion, answer));
         this.proceed();
       });
     }
@@ -189,7 +209,9 @@ export class Connection implements Holder {
 
   /** Answers a portion, as far as it has been executed. */
   private answer(portion: readonly (readonly StoreCommand[])[], answer: Answer): void {
-    if ('replies' in answer) {
+    if ('replies' in answer && answer.isFull)
+      this.rejectGrowing(portion.length, answer.replies.find(isError)!.error);
+    else if ('replies' in answer) {
       const replies = answer.replies[Symbol.iterator]();
       const texts: string[] = [];
       let left = answer.replies.length;
@@ -201,11 +223,21 @@ export class Connection implements Holder {
       // Only a transaction can have more replies than fit into one answer.
       this.write(texts.length > 0 ? texts : [TOO_LONG]);
     } else {
-      const text = failure(
-        'refused' in answer ? `TRYAGAIN nothing was done: ${answer.refused}` : `UNKNOWN ${answer.unknown}`,
-      );
-      this.write(this.pending.slice(0, portion.length).map((each) => ('reply' in each ? each.reply : text)));
+      const error =
+        'refused' in answer ? `TRYAGAIN nothing was done: ${answer.refused}` : `UNKNOWN ${answer.unknown}`;
+      this.write(this.pending.slice(0, portion.length).map((request) => failRequest(request, error)));
     }
+  }
+
+  /**
+   * A full store refuses a whole portion for one command that needs room. This rejects the requests with such
+   * commands, among the first `count`. The others remain pending, and are sent again.
+   */
+  private rejectGrowing(count: number, error: string): void {
+    this.replyBytes = 0;
+    this.pending = this.pending.map((request, index) =>
+      index < count && commandsOf(request).some(isGrowing) ? rejectRequest(request, error) : request,
+    );
   }
 
   /** Writes the replies to the first pending requests. */

@@ -42,5 +42,6 @@ export function nextPortion(
 }
 
 function returnsValues(command: StoreCommand): boolean {
-  return command.op === 'get' || command.op === 'mget' || ('get' in command && command.get === true);
+  const { op } = command;
+  return op === 'get' || op === 'mget' || op === 'scan' || ('get' in command && command.get === true);
 }

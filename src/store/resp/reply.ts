@@ -31,6 +31,5 @@ export const text = (words: string) => bulk(Buffer.from(words).toString('latin1'
 
 /** A reply of the store as an integer: a count, or else whether the command has taken effect. */
 export function encodeNumber(reply: StoreReply): string {
-  if (typeof reply === 'object' && reply !== null && 'error' in reply) return failure(reply.error);
   return integer(typeof reply === 'number' ? reply : Number(reply !== null));
 }

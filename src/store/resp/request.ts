@@ -1,7 +1,7 @@
 /** Parsed requests, and their replies. */
 import type { StoreCommand } from '../../systems/store/commands.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
-import { list, type Protocol } from './reply.ts';
+import { isError, type StoreReply } from '../../systems/store/reply.ts';
+import { failure, list, type Protocol } from './reply.ts';
 
 /** What the reply to a command depends on, other than the store's reply. */
 export interface ReplyContext {
@@ -10,12 +10,27 @@ export interface ReplyContext {
   /** The number of a key's lease, and the milliseconds that are left of it, as far as this node knows. */
   readonly left: (key: string) => { readonly number: number; readonly left: number } | undefined;
 }
+
+/** Formats a reply of the store. It is never called with an error, or for a command that was skipped. */
 export type Encode = (reply: StoreReply, context: ReplyContext) => string;
+
+/** The store command that a request stands for. `encode` is absent if the reply has the usual format. */
+export interface Translation {
+  readonly command: StoreCommand;
+  readonly encode?: Encode | undefined;
+}
 
 /** An immediate reply; a command for the store, with a function that writes its reply; or several of both, as a transaction. */
 export type ParsedRequest =
   | { readonly reply: string; readonly quits?: true }
-  | { readonly command: StoreCommand; readonly encode: (reply: StoreReply) => string }
+  | {
+      readonly command: StoreCommand;
+      readonly encode: (reply: StoreReply) => string;
+      /** Called instead of `encode` if the store refuses the command, or if its outcome is unknown. */
+      readonly onFailure?: () => void;
+      /** The reply in these cases, if the failure does not matter to the client. */
+      readonly fallback?: string;
+    }
   | {
       readonly transaction: readonly ParsedRequest[];
       /** The first command, which says whether the others are executed; if not, there is another reply. */
@@ -36,9 +51,32 @@ export function replyTo(request: ParsedRequest, replies: Iterator<StoreReply>): 
   if ('reply' in request) return request.reply;
   if ('transaction' in request) {
     const { guard, otherwise = '', transaction } = request;
-    const isSkipped = guard !== undefined && replies.next().value === 0;
-    const parts = transaction.map((each) => replyTo(each, replies));
-    return isSkipped ? otherwise : list(parts);
+    if (guard === undefined || replies.next().value !== 0)
+      return list(transaction.map((part) => replyTo(part, replies)));
+    for (const _skipped of transaction.flatMap(commandsOf)) replies.next();
+    return otherwise;
   }
-  return request.encode(replies.next().value ?? null);
+  const reply: StoreReply = replies.next().value ?? null;
+  return isError(reply) ? failure(reply.error) : request.encode(reply);
+}
+
+/** The reply to a request whose commands the store has refused, or has not answered in time. */
+export function failRequest(request: ParsedRequest, error: string): string {
+  if ('reply' in request) return request.reply;
+  if ('transaction' in request)
+    return commandsOf(request).length === 0 ? replyTo(request, [].values()) : failure(error);
+  request.onFailure?.();
+  return request.fallback ?? failure(error);
+}
+
+/** A request that only ends watches. The session has forgotten them, so the reply does not depend on the store. */
+export function afterUnwatch(command: StoreCommand, reply: string): ParsedRequest {
+  return { command, encode: () => reply, fallback: reply };
+}
+
+/** Replaces a request by one that only replies with an error. A refused EXEC still has to end its watches. */
+export function rejectRequest(request: ParsedRequest, error: string): ParsedRequest {
+  const guard = 'transaction' in request ? request.guard : undefined;
+  if (guard?.op !== 'unwatch') return { reply: failure(error) };
+  return afterUnwatch({ ...guard, guards: 0 }, failure(error));
 }

@@ -3,43 +3,82 @@
  * same.
  */
 import { createHash } from 'node:crypto';
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
-import { encodeNumber, integer } from './reply.ts';
-import type { ReplyContext } from './request.ts';
+import { commands, LEASE_TOO_LONG } from '../../systems/store/commands.ts';
+import { encodeNumber, failure, integer } from './reply.ts';
+import type { ReplyContext, Translation } from './request.ts';
 import { durationOf, millisecondsIn } from './set.ts';
 import { keyOf, Refused } from './words.ts';
 
-interface Call {
-  readonly key: string;
-  /** The arguments: the owner's value, a duration, and for redis-py whether the duration replaces the remaining time. */
-  readonly value: string;
-  readonly duration: string;
-  readonly replaces: string;
-  /** The time that is left of the key's lease. */
-  readonly rest: ReturnType<ReplyContext['left']>;
+/** What a script needs to know from the node. */
+export interface ScriptContext {
+  readonly left: ReplyContext['left'];
+  /** The peer protocol version that all nodes are known to have. */
+  readonly level: () => number;
 }
 
-type Script = (call: Call) => {
-  readonly command: StoreCommand;
-  readonly encode?: (reply: StoreReply) => string;
-};
+interface Call {
+  readonly key: string;
+  /** The first argument: the owner's value. */
+  readonly value: string | undefined;
+  /** The second argument. */
+  readonly duration: string;
+  /** The third argument: for redis-py, whether the duration replaces the remaining time. */
+  readonly replaces: string | undefined;
+}
+
+type Script = (call: Call, context: ScriptContext) => Translation;
 
 /** No lease has this number. */
 const UNKNOWN_LEASE = { number: 0, left: 0 };
-/** The argument for PEXPIRE or EXPIRE. */
-const lastsOf = (duration: string, unit: 1 | 1000 = 1) =>
+
+/** Parses the argument of PEXPIRE or EXPIRE into milliseconds. */
+const parseTtl = (duration: string, unit: 1 | 1000 = 1): number =>
   Math.max(0, millisecondsIn(duration, unit, unit === 1 ? 'pexpire' : 'expire'));
 
-const acquire: Script = ({ key, value, duration }) => ({
-  command: { op: 'put', key, value, if: 'absent', lasts: durationOf(duration, 1, 'set') },
+/**
+ * A script that acts only if the key has the owner's value. As in Lua, a missing value equals no value, not even
+ * the empty one, and the other arguments cause an error only if the comparison succeeds.
+ */
+function ifOwner(act: (call: Call & { value: string }, context: ScriptContext) => Translation): Script {
+  return (call, context) => {
+    const { key, value } = call;
+    if (value === undefined) return { command: { op: 'get', key }, encode: () => integer(0) };
+    try {
+      return act({ ...call, value }, context);
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
+      const { message } = error;
+      return {
+        command: { op: 'get', key },
+        encode: (reply) => (reply === value ? failure(message) : integer(0)),
+      };
+    }
+  };
+}
+
+const acquire: Script = ({ key, value, duration }) => {
+  if (value === undefined) throw new Refused('ERR the script needs a value and a duration');
+  return { command: { op: 'put', key, value, if: 'absent', lasts: durationOf(duration, 1, 'set') } };
+};
+
+const release = ifOwner(({ key, value }) => ({ command: { op: 'remove', key, if: { equals: value } } }));
+
+const renew = (unit: 1 | 1000): Script =>
+  ifOwner(({ key, value, duration }) => ({
+    command: { op: 'lease', key, lasts: parseTtl(duration, unit), if: { equals: value } },
+  }));
+
+/** Replaces the remaining time of a key that has an expiry, or adds to it. */
+const extend = ifOwner(({ key, value, duration, replaces }, { left, level }) => {
+  const lasts = parseTtl(duration);
+  const lease = { op: 'lease', key, lasts, if: { equals: value }, leased: true } as const;
+  if (replaces !== '0') return { command: lease };
+  const rest = left(key) ?? UNKNOWN_LEASE;
+  if (!Number.isSafeInteger(lasts + rest.left)) throw new Refused(LEASE_TOO_LONG.error);
+  // Locks keep working during an upgrade, with only the check above.
+  if (level() < commands.extend.since) return { command: { ...lease, rest } };
+  return { command: { op: 'extend', key, equals: value, lasts, rest } };
 });
-const release: Script = ({ key, value }) => ({ command: { op: 'remove', key, if: { equals: value } } });
-const extend =
-  (unit: 1 | 1000): Script =>
-  ({ key, value, duration }) => ({
-    command: { op: 'lease', key, lasts: lastsOf(duration, unit), if: { equals: value } },
-  });
 
 /** The ways to write "compare, and then make this call", as in the documentation of Redis. */
 const comparing = (call: string) => [
@@ -50,8 +89,8 @@ const comparing = (call: string) => [
 const calls: readonly (readonly [string, Script])[] = [
   ['redis.call("del", KEYS[1])', release],
   ['redis.call("unlink", KEYS[1])', release],
-  ['redis.call("pexpire", KEYS[1], ARGV[2])', extend(1)],
-  ['redis.call("expire", KEYS[1], ARGV[2])', extend(1000)],
+  ['redis.call("pexpire", KEYS[1], ARGV[2])', renew(1)],
+  ['redis.call("expire", KEYS[1], ARGV[2])', renew(1000)],
 ];
 
 /** By the SHA-1 of their normalized text. */
@@ -61,19 +100,19 @@ const scripts: Readonly<Record<string, Script>> = {
   ),
   // redis-py, Lock: release, reacquire, extend.
   '65f18a8c05dab0ed3973f4127afc00f7bdb036a8': release,
-  '360b00d6bc0c520bcb6872f3ed66589a8bb72fc7': extend(1),
-  '66fe8603e31b9eab3da421e07e0bfb8190a546f9': ({ key, value, duration, replaces, rest = UNKNOWN_LEASE }) => {
-    const lease = { key, lasts: lastsOf(duration), if: { equals: value }, leased: true };
-    return { command: { op: 'lease', ...lease, ...(replaces === '0' ? { rest } : {}) } };
-  },
+  '360b00d6bc0c520bcb6872f3ed66589a8bb72fc7': renew(1),
+  '66fe8603e31b9eab3da421e07e0bfb8190a546f9': extend,
+  // redis-semaphore, Mutex: refresh, release.
+  f8cae3acd1af962f79b661ccf47a80755a065c43: renew(1),
+  '8ad16597e6f0a5d38a35385a80b3f0077572702a': release,
   // redlock for Node, 4 and 5: acquire, extend, release.
   e91f2355856c64a79d2951dec1827cbe8a5ebba7: acquire,
-  '9fecd690e195a22f3ca18b74786be8e88d041269': extend(1),
+  '9fecd690e195a22f3ca18b74786be8e88d041269': renew(1),
   '0547584f06b6b14aaa171b91c97d656a9f227c84': release,
   // redsync for Go: release, which distinguishes an absent key from another value. (Its extend is above.)
-  '1a65d4bdf6625125dd08de6637e0ef18127aef31': (call) => ({
-    ...release(call),
-    encode: (reply) => integer(reply === null ? -1 : Number(reply)),
+  '1a65d4bdf6625125dd08de6637e0ef18127aef31': (call, context) => ({
+    ...release(call, context),
+    encode: (reply) => integer(reply === null ? -1 : Number(reply === 1)),
   }),
 };
 
@@ -94,7 +133,7 @@ const UNKNOWN =
   "ERR this script is not supported: the store runs no Lua, and knows only scripts of common lock libraries; 'DELEX key IFEQ value' releases a lock";
 
 /** The maximum number of loaded scripts: the same script may come in any number of layouts. */
-const MOST = 1000;
+const MAX_LOADED_SCRIPTS = 1000;
 
 /** Scripts that clients of this node have loaded, by the SHA-1 of their text. */
 export class Scripts {
@@ -106,7 +145,7 @@ export class Scripts {
     if (!script) throw new Refused(UNKNOWN);
     const name = sha1(text);
     // A client whose script is gone sends its text again.
-    if (this.loaded.size >= MOST) this.loaded.clear();
+    if (this.loaded.size >= MAX_LOADED_SCRIPTS) this.loaded.clear();
     this.loaded.set(name, script);
     return name;
   }
@@ -124,15 +163,16 @@ export class Scripts {
    *
    * @throws Refused for an unknown script, or for other than one key
    */
-  call(name: string, [count, key, ...args]: readonly string[], left: ReplyContext['left']) {
+  call(name: string, [count, key, ...args]: readonly string[], context: ScriptContext): Translation {
     const script = this.loaded.get(name.toLowerCase());
     if (!script) throw new Refused('NOSCRIPT No matching script. Please use EVAL.');
     if (count !== '1' || key === undefined)
       throw new Refused(`ERR a script with ${count} keys: expected a lock of one key`);
-    const [value = '', duration = '', replaces = ''] = args;
-    return {
-      encode: encodeNumber,
-      ...script({ key: keyOf(key), value, duration, replaces, rest: left(key) }),
-    };
+    const [value, duration = '', replaces] = args;
+    const { command, encode = encodeNumber } = script(
+      { key: keyOf(key), value, duration, replaces },
+      context,
+    );
+    return { command, encode };
   }
 }

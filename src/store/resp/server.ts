@@ -25,6 +25,7 @@ const HTTP_REQUEST =
   'closed a connection that sent an HTTP request to the client port: a web page may have tried to send commands';
 const RELEASED =
   'clients hold more memory than they may (settings.clientBytes): a stalled connection is closed';
+const DEFECT = 'closed a client connection because of a defect in Synod: please report it';
 
 /** Milliseconds between two warnings of the same kind. */
 const WARN_EVERY = 60_000;
@@ -100,7 +101,10 @@ export class ClientServer {
     const { execute, replyLengths } = this.options;
     const { remoteAddress, remotePort } = socket;
     new Connection(socket, new Session(this.options, ++this.ids, this.scripts), {
-      ...{ execute, replyLengths, memory: this.memory, counts: this.counts },
+      execute,
+      replyLengths,
+      memory: this.memory,
+      counts: this.counts,
       executeInTurn: (commands, done) => this.executeInTurn(commands, done),
       refused: (error) => {
         if (error instanceof HttpRequest) this.warn(HTTP_REQUEST, { remoteAddress, remotePort });
@@ -108,6 +112,10 @@ export class ClientServer {
       released: (bytes) => {
         this.counts.released++;
         this.warn(RELEASED, { remoteAddress, remotePort, bytes });
+      },
+      failed: (error) => {
+        const stack = error instanceof Error ? error.stack : String(error);
+        this.warn(DEFECT, { remoteAddress, remotePort, error: stack });
       },
     });
   }

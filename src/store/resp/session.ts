@@ -1,6 +1,7 @@
 /** The state of a client's connection, and the commands about connections and the server, not about keys. */
-import { createHash, randomUUID, timingSafeEqual } from 'node:crypto';
+import { createHash, timingSafeEqual } from 'node:crypto';
 import { type StoreCommand, sinceOf } from '../../systems/store/commands.ts';
+import { describeCommands } from './command-info.ts';
 import { encodeReply, fits, type KeyCommand, keyCommands } from './commands.ts';
 import {
   bulk,
@@ -11,15 +12,21 @@ import {
   nilList,
   ok,
   type Protocol,
-  set,
   simple,
   table,
   text,
 } from './reply.ts';
-import { commandsOf, type Encode, type ParsedRequest, type ReplyContext } from './request.ts';
+import {
+  afterUnwatch,
+  commandsOf,
+  type ParsedRequest,
+  type ReplyContext,
+  type Translation,
+} from './request.ts';
 import { Scripts } from './scripts.ts';
 import { Transaction } from './transaction.ts';
-import { keyOf, Refused, wrongArity } from './words.ts';
+import { Watches } from './watches.ts';
+import { keyOf, NotUpgraded, Refused, wrongArity } from './words.ts';
 
 /** The common settings of a server's connections. */
 export interface Server {
@@ -41,9 +48,7 @@ export class Session {
   private name = '';
   /** The transaction between MULTI and EXEC or DISCARD. */
   private transaction: Transaction | null = null;
-  /** The keys that it watches, and its name for the store. */
-  private watched: readonly string[] = [];
-  private readonly watcher = randomUUID();
+  private watches: Watches | null = null;
   readonly scripts: Scripts;
 
   constructor(server: Server, id: number, scripts = new Scripts()) {
@@ -91,24 +96,22 @@ export class Session {
       throw new Refused(
         `ERR unknown command '${word.slice(0, 64)}': not supported; COMMAND lists the supported ones`,
       );
-    if (!fits(known.arity, rest.length + 1)) throw wrongArity(name);
+    if (!fits(known.arity, rest.length + 1)) {
+      if (name === 'exec') return { atOnce: true, parse: () => this.abortMalformedExec() };
+      throw wrongArity(name);
+    }
     if (own) return { atOnce: own.atOnce, parse: () => own.run(this, rest) };
     return { parse: this.parseKeyCommand(name, onKeys!, rest) };
   }
 
   /** Reads a command; one with a wrong argument is refused when it is executed, so that the others of a transaction are executed, as in Redis. */
-  private parseKeyCommand(
-    name: string,
-    { read, encode }: KeyCommand,
-    rest: readonly string[],
-  ): () => ParsedRequest {
+  private parseKeyCommand(name: string, { parse }: KeyCommand, rest: readonly string[]): () => ParsedRequest {
     try {
-      const command = read(rest);
-      this.refuseUntilUpgraded(name, command);
-      return () => this.forStore(command, encode);
+      const translation = parse(rest);
+      this.refuseUntilUpgraded(name, translation.command);
+      return () => this.forStore(translation);
     } catch (error) {
-      if (!(error instanceof Refused) || !this.transaction || error.message.startsWith('TRYAGAIN'))
-        throw error;
+      if (!(error instanceof Refused) || !this.transaction || error instanceof NotUpgraded) throw error;
       return () => {
         throw error;
       };
@@ -118,39 +121,44 @@ export class Session {
   /** Refuses a command that some nodes may not know. */
   private refuseUntilUpgraded(name: string, command: StoreCommand): void {
     if (sinceOf(command) > this.server.level())
-      throw new Refused(`TRYAGAIN '${name}' waits until all nodes are known to be upgraded`);
+      throw new NotUpgraded(`TRYAGAIN '${name}' waits until all nodes are known to be upgraded`);
   }
 
-  private forStore(command: StoreCommand, encode: Encode = encodeReply): ParsedRequest {
+  private forStore({ command, encode = encodeReply }: Translation): ParsedRequest {
     const context: ReplyContext = { command, protocol: this.protocol, left: this.server.left };
     return { command, encode: (reply) => encode(reply, context) };
   }
 
   watch(keys: readonly string[]): ParsedRequest {
     if (this.transaction) return { reply: failure('ERR WATCH inside MULTI is not allowed') };
-    const command: StoreCommand = { op: 'watch', client: this.watcher, keys: keys.map(keyOf) };
-    this.refuseUntilUpgraded('watch', command);
-    this.watched = [...new Set([...this.watched, ...keys])];
-    return this.forStore(command);
+    this.refuseUntilUpgraded('watch', { op: 'watch', client: '', keys: keys.map(keyOf) });
+    this.watches ??= new Watches();
+    const { watches } = this;
+    const command = watches.add(keys);
+    if (!command) return { reply: ok };
+    const onFailure = () => {
+      watches.hasFailed = true;
+    };
+    return { command, encode: () => ok, onFailure };
   }
 
-  /** The command that ends all watches; undefined if there are none. */
-  unwatch(): Extract<StoreCommand, { op: 'unwatch' }> | undefined {
-    const { watched: keys, watcher: client } = this;
-    this.watched = [];
-    return keys.length === 0 ? undefined : { op: 'unwatch', client, keys, guards: 0 };
+  /** Forgets all watches, and returns the command that ends them in the store; undefined if there are none. */
+  unwatch(): StoreCommand | undefined {
+    const command = this.watches?.end();
+    this.watches = null;
+    return command;
   }
 
   /** The same reply, whether or not there are watches to end before. */
   unwatching(reply: string): ParsedRequest {
     const command = this.unwatch();
-    return command ? { command, encode: () => reply } : { reply };
+    return command ? afterUnwatch(command, reply) : { reply };
   }
 
   evaluate(name: string, words: readonly string[]): ParsedRequest {
-    const { command, encode } = this.scripts.call(name, words, this.server.left);
-    this.refuseUntilUpgraded('eval', command);
-    return this.forStore(command, encode);
+    const translation = this.scripts.call(name, words, this.server);
+    this.refuseUntilUpgraded('eval', translation.command);
+    return this.forStore(translation);
   }
 
   script([word = '', ...words]: readonly string[]): ParsedRequest {
@@ -181,11 +189,28 @@ export class Session {
     const transaction = this.endTransaction('EXEC');
     if (transaction.isAborted)
       return this.unwatching(failure('EXECABORT Transaction discarded because of previous errors.'));
-    const guard = this.unwatch();
-    const parts = transaction.execute();
-    if (!guard) return { transaction: parts };
-    const guards = parts.flatMap(commandsOf).length;
-    return { transaction: parts, guard: { ...guard, guards }, otherwise: nilList(this.protocol) };
+    const otherwise = nilList(this.protocol);
+    if (this.watches?.hasFailed) return this.unwatching(otherwise);
+    // An UNWATCH in the transaction must find no watches.
+    const { watches } = this;
+    this.watches = null;
+    try {
+      const parts = transaction.execute();
+      if (!watches) return { transaction: parts };
+      return { transaction: parts, guard: watches.end(parts.flatMap(commandsOf).length), otherwise };
+    } catch (error) {
+      if (!(error instanceof NotUpgraded)) throw error;
+      this.watches = watches;
+      return this.unwatching(failure(error.message));
+    }
+  }
+
+  /** As in Redis, even an EXEC with arguments ends the transaction and the watches. */
+  private abortMalformedExec(): ParsedRequest {
+    this.transaction = null;
+    return this.unwatching(
+      failure("EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command"),
+    );
   }
 
   discard(): ParsedRequest {
@@ -317,7 +342,12 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
   hello: { arity: -1, noAuth: true, run: (session, words) => session.hello(words) },
   client: { arity: -2, run: (session, words) => session.client(words) },
   info: { arity: -1, run: (session, names) => session.info(names) },
-  command: { arity: -1, run: (session, words) => ({ reply: commandReply(session.protocol, words) }) },
+  command: {
+    arity: -1,
+    run: (session, words) => ({
+      reply: describeCommands({ ...keyCommands, ...connectionCommands }, session.protocol, words),
+    }),
+  },
   select: {
     arity: 2,
     run: (_session, [database]) => {
@@ -338,31 +368,3 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
   discard: { arity: 1, atOnce: true, run: (session) => session.discard() },
   quit: { arity: -1, noAuth: true, atOnce: true, run: () => ({ reply: ok, quits: true }) },
 };
-
-type Described = Pick<KeyCommand, 'arity'> & Partial<KeyCommand>;
-
-function commandReply(protocol: Protocol, [word, ...names]: readonly string[]): string {
-  const commands = Object.entries<Described>({ ...keyCommands, ...connectionCommands });
-  const described = new Map(
-    commands.map(([name, { arity, flags = ['fast'], keys = [0, 0, 0] }]) => [
-      name,
-      // The last four are details of access lists, clusters and subcommands. There are none, but clients expect ten elements.
-      list([
-        ...[bulk(name), integer(arity), set(protocol, flags.map(simple)), ...keys.map(integer)],
-        ...Array.from({ length: 4 }, () => set(protocol, [])),
-      ]),
-    ]),
-  );
-  switch (word?.toLowerCase()) {
-    case undefined:
-      return list([...described.values()]);
-    case 'count':
-      return integer(described.size);
-    case 'docs':
-      return table(protocol, []);
-    case 'info':
-      return list(names.map((name) => described.get(name.toLowerCase()) ?? nil(protocol)));
-    default:
-      throw new Refused(`ERR unknown subcommand '${word?.slice(0, 64)}' of COMMAND: not supported`);
-  }
-}

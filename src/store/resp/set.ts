@@ -2,9 +2,7 @@
 
 import { withoutUndefined } from '../../collections.ts';
 import type { Condition, StoreCommand } from '../../systems/store/commands.ts';
-import { integerOf, keyOf, Refused } from './words.ts';
-
-const SYNTAX = 'ERR syntax error';
+import { integerOf, keyOf, Refused, syntaxError } from './words.ts';
 
 const invalidTime = (command: string) => new Refused(`ERR invalid expire time in '${command}' command`);
 
@@ -40,31 +38,41 @@ export function readSet([key = '', value = '', ...words]: readonly string[]): St
   const left = words[Symbol.iterator]();
   const next = () => {
     const { done, value: word } = left.next();
-    if (done) throw new Refused(SYNTAX);
+    if (done) throw syntaxError();
     return word;
   };
+  // As in Redis, an option may be repeated, and only its last argument counts.
+  let conditionOption: string | undefined;
   let condition: Condition | undefined;
-  let lasts: number | 'keep' | undefined;
+  let expiryOption: string | undefined;
+  let expiryArgument = '';
   let get = false;
   for (const word of left) {
     const option = word.toUpperCase();
     const found = conditionOf(option, next);
-    const unit = UNITS[option];
     if (found !== undefined) {
-      if (condition !== undefined && condition !== found) throw new Refused(SYNTAX);
+      if ((conditionOption ?? option) !== option) throw syntaxError();
+      conditionOption = option;
       condition = found;
+    } else if (option === 'KEEPTTL' || Object.hasOwn(UNITS, option)) {
+      if ((expiryOption ?? option) !== option) throw syntaxError();
+      expiryOption = option;
+      if (option !== 'KEEPTTL') expiryArgument = next();
     } else if (option === 'GET') get = true;
-    else if (lasts !== undefined) throw new Refused(SYNTAX);
-    else if (option === 'KEEPTTL') lasts = 'keep';
-    else if (unit !== undefined) {
-      const duration = durationOf(next(), unit, 'set');
-      // A time of day is measured on the clock of this node. One that is over removes the key.
-      lasts = option.endsWith('AT') ? Math.max(0, duration - Date.now()) : duration;
-    } else throw new Refused(SYNTAX);
+    else throw syntaxError();
   }
+  const lasts = expiryOption === undefined ? undefined : parseExpiry(expiryOption, expiryArgument);
   const set = { key: keyOf(key), value, ...(get ? { get } : {}) };
   // Nodes of earlier versions execute `set`.
   if (lasts === undefined && typeof condition !== 'object')
     return { op: 'set', ...set, ...(condition ? { if: condition } : {}) };
   return { op: 'put', ...set, ...withoutUndefined({ if: condition, lasts }) };
+}
+
+function parseExpiry(option: string, argument: string): number | 'keep' {
+  const unit = UNITS[option];
+  if (unit === undefined) return 'keep';
+  const milliseconds = durationOf(argument, unit, 'set');
+  // A time of day is measured on the clock of this node. One that is over removes the key.
+  return option.endsWith('AT') ? Math.max(0, milliseconds - Date.now()) : milliseconds;
 }

@@ -1,7 +1,7 @@
 import { LIMITS } from './reader.ts';
 import { failure } from './reply.ts';
 import type { ParsedRequest } from './request.ts';
-import { Refused } from './words.ts';
+import { NotUpgraded, Refused } from './words.ts';
 
 /** The requests of a client since MULTI. EXEC executes all of them, or none. */
 export class Transaction {
@@ -33,7 +33,11 @@ export class Transaction {
     this.bytes = 0;
   }
 
-  /** All requests. */
+  /**
+   * Interprets all requests.
+   *
+   * @throws NotUpgraded if one of them has to wait for an upgrade
+   */
   execute(): ParsedRequest[] {
     return this.queue.map(orFailure);
   }
@@ -43,7 +47,7 @@ function orFailure(parse: () => ParsedRequest): ParsedRequest {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof Refused) return { reply: failure(error.message) };
+    if (error instanceof Refused && !(error instanceof NotUpgraded)) return { reply: failure(error.message) };
     throw error;
   }
 }

@@ -6,6 +6,13 @@ export class Refused extends Error {
   override name = 'Refused';
 }
 
+/** The refusal of a command that some nodes may not know yet. It aborts a whole transaction. */
+export class NotUpgraded extends Refused {
+  override name = 'NotUpgraded';
+}
+
+export const syntaxError = (): Refused => new Refused('ERR syntax error');
+
 export const wrongArity = (name: string) =>
   new Refused(`ERR wrong number of arguments for '${name}' command`);
 

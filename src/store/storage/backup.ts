@@ -44,7 +44,9 @@ export async function* backupOf(
   let chunk = `${JSON.stringify(header)}\n`;
   for (const entry of entriesOf(values)) {
     const lease = leaseOf(store, entry[0]);
-    chunk += `${JSON.stringify(lease ? [...entry, lease.lasts] : entry)}\n`;
+    // Version 3 let clients extend a lease beyond the largest duration that a backup can hold.
+    const line = lease ? [...entry, Math.min(lease.lasts, Number.MAX_SAFE_INTEGER)] : entry;
+    chunk += `${JSON.stringify(line)}\n`;
     if (chunk.length < CHUNK) continue;
     sum.update(chunk);
     yield chunk;

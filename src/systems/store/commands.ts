@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ends, LeaseEnd } from '../../../spec/log/expiry.ts';
 import { LeaseClock, leaseClockRules } from '../../../spec/log/lease-clock/rules.ts';
 import { isLong, longOf } from './long.ts';
-import { lookUp, sizeOf } from './map.ts';
+import { lookUp, scanKeys, sizeOf } from './map.ts';
 import type { StoreReply } from './reply.ts';
 import {
   isWatched,
@@ -21,6 +21,7 @@ import {
 const DONE: StoreReply = { ok: true };
 const NOT_A_NUMBER: StoreReply = { error: 'ERR value is not an integer or out of range' };
 const OVERFLOW: StoreReply = { error: 'ERR increment or decrement would overflow' };
+export const LEASE_TOO_LONG = { error: "ERR invalid expire time in 'pexpire' command" } as const;
 
 /** The longest reply to a command, in bytes. */
 export const LONGEST_REPLY = 16 * 2 ** 20;
@@ -92,6 +93,16 @@ export const commands = {
     reads: true,
     fields: {},
     perform: (state) => ({ state, reply: sizeOf(valuesOf(state)) }),
+  }),
+  /** A page of keys, limited by `count` and `bytes`. The reply is a list of the next cursor and the keys. */
+  scan: define({
+    since: 4,
+    reads: true,
+    fields: { cursor: z.int().min(0), count: z.int().min(1), bytes: z.int().min(1) },
+    perform: (state, { cursor, count, bytes }) => {
+      const page = scanKeys(valuesOf(state), cursor, count, bytes);
+      return { state, reply: [String(page.cursor), ...page.keys] };
+    },
   }),
   /** With `get`, the reply is the previous value, whether or not the condition holds. */
   set: define({
@@ -184,6 +195,32 @@ export const commands = {
       return { state: total === 0 ? without(state, key) : withKey(state, key, present, total), reply: 1 };
     },
   }),
+  /**
+   * Adds to the lease of a key that has the value `equals`, as `lease` does with `rest`, but refuses a sum that
+   * is not a safe integer. `lease` cannot refuse it, since replicas of version 3 would not.
+   */
+  extend: define({
+    since: 4,
+    fields: {
+      key: Bytes,
+      equals: Bytes,
+      lasts,
+      rest: z.strictObject({ number: z.int(), left: z.int().min(0) }),
+    },
+    perform: (state, { key, equals, lasts: duration, rest }): Performed => {
+      const extended = perform(state, {
+        op: 'lease',
+        key,
+        lasts: duration,
+        if: { equals },
+        leased: true,
+        rest,
+      });
+      const isTooLong =
+        extended.reply === 1 && !Number.isSafeInteger(leaseOf(extended.state, key)?.lasts ?? 0);
+      return isTooLong ? { state, reply: LEASE_TOO_LONG } : extended;
+    },
+  }),
   /** The reply is null for an absent key; else a list: of nothing, or of the number and the duration of its lease. */
   'lease-of': define({
     since: 3,
@@ -267,8 +304,15 @@ export const StoreCommand = z.discriminatedUnion('op', [
 ]) as unknown as z.ZodType<StoreCommand>;
 
 export const isQuery = ({ op }: StoreCommand): boolean => commands[op].reads === true;
-export const isGrowing = ({ op }: StoreCommand): boolean => commands[op].grows === true;
+export const isGrowing = (command: StoreCommand): boolean =>
+  commands[command.op].grows === true && !isRenewal(command);
 export const sinceOf = ({ op }: StoreCommand): number => commands[op].since;
+
+/** Whether a command can only replace a value by one that is no longer, as the renewal of a lock does. */
+function isRenewal(command: StoreCommand): boolean {
+  if (command.op !== 'put' || typeof command.if !== 'object') return false;
+  return 'equals' in command.if && command.value.length <= command.if.equals.length;
+}
 
 /** One command. */
 export function perform(state: StoreState, command: StoreCommand): Performed {

@@ -106,6 +106,64 @@ function* entriesBelow({ children }: Branch): Generator<Entry> {
   for (const child of children) yield* entriesOf(child);
 }
 
+/** Every cursor of `scanKeys` is below this number. */
+export const CURSOR_END = 2 ** (DIGIT * DIGITS);
+
+/** The place of a key in a depth-first walk of the trie: the digits of its hash, with the root's digit first. */
+function positionOf(key: string): number {
+  const code = hash(key);
+  let position = 0;
+  for (let depth = 0; depth < DIGITS; depth++) position = position * 2 ** DIGIT + digitOf(code, depth);
+  return position;
+}
+
+/**
+ * Returns the keys from a cursor on, until there are `maxKeys` of them or they have `maxBytes`, and the cursor
+ * of the next key, or 0 if there is none.
+ *
+ * A cursor is a position, and a key's position depends on nothing but the key. So an iteration returns each key
+ * that exists throughout exactly once, however the map changes and whichever replica answers each call.
+ */
+export function scanKeys(
+  map: StringMap,
+  cursor: number,
+  maxKeys: number,
+  maxBytes: number,
+): { readonly cursor: number; readonly keys: readonly string[] } {
+  const keys: string[] = [];
+  let bytes = 0;
+  let lastPosition: number | undefined;
+  for (const { key, position } of keysFrom(map, cursor, 0, CURSOR_END)) {
+    // A cursor cannot point between two keys with the same hash.
+    const canStop = lastPosition !== undefined && position !== lastPosition;
+    if (canStop && (keys.length >= maxKeys || bytes >= maxBytes)) return { cursor: position, keys };
+    keys.push(key);
+    bytes += key.length;
+    lastPosition = position;
+  }
+  return { cursor: 0, keys };
+}
+
+/** The keys at or after a cursor, by position, in a subtree that covers `width` positions from `start` on. */
+function* keysFrom(
+  map: StringMap,
+  cursor: number,
+  start: number,
+  width: number,
+): Generator<{ readonly key: string; readonly position: number }> {
+  if (map === null || start + width <= cursor) return;
+  if (isList(map)) {
+    yield* map.entries
+      .map(([key]) => ({ key, position: positionOf(key) }))
+      .filter(({ position }) => position >= cursor)
+      .sort((a, b) => a.position - b.position);
+    return;
+  }
+  const childWidth = width / map.children.length;
+  for (const [digit, child] of map.children.entries())
+    yield* keysFrom(child, cursor, start + digit * childWidth, childWidth);
+}
+
 /** The keys with different values, each with the new one; null if it is removed. Shared nodes are skipped. */
 export function* differences(
   before: StringMap,

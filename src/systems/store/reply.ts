@@ -9,3 +9,7 @@ export const StoreReply = z.union([
   z.strictObject({ error: z.string() }),
 ]);
 export type StoreReply = z.infer<typeof StoreReply>;
+
+export function isError(reply: StoreReply): reply is { error: string } {
+  return typeof reply === 'object' && reply !== null && 'error' in reply;
+}

@@ -177,7 +177,7 @@ describe('a session', () => {
     [['MSET', 'a', '1', 'b'], "ERR wrong number of arguments for 'mset' command"],
     [['GET'], "ERR wrong number of arguments for 'get' command"],
     [['GET', 'k'.repeat(16_385)], 'ERR a key of 16385 bytes; at most 16384'],
-    [['SCAN', '0'], "ERR unknown command 'SCAN': not supported; COMMAND lists the supported ones"],
+    [['KEYS', '*'], "ERR unknown command 'KEYS': not supported; COMMAND lists the supported ones"],
     [['__proto__'], "ERR unknown command '__proto__': not supported; COMMAND lists the supported ones"],
     [['PING'], '+PONG\r\n'],
     [['PING', 'hi'], '$2\r\nhi\r\n'],
@@ -187,7 +187,7 @@ describe('a session', () => {
     [['INFO'], '$29\r\n# Server\r\na:1\r\n\r\n# Keyspace\r\n\r\n'],
     [['INFO', 'SERVER', 'memory'], '$17\r\n# Server\r\na:1\r\n\r\n\r\n'],
     [['INFO', 'memory'], '$0\r\n\r\n'],
-    [['COMMAND', 'COUNT'], ':39\r\n'],
+    [['COMMAND', 'COUNT'], ':40\r\n'],
     [['ECHO', 'hi'], '$2\r\nhi\r\n'],
     [['UNLINK', 'a', 'b'], { op: 'del', keys: ['a', 'b'] }],
     [['SETNX', 'k', 'v'], { op: 'set', key: 'k', value: 'v', if: 'absent' }],
@@ -288,6 +288,5 @@ describe('a session', () => {
     ]);
     expect(encode({ op: 'mget', keys: ['a', 'b'] }, ['1', null], 2)).toBe('*2\r\n$1\r\n1\r\n$-1\r\n');
     expect(encode({ op: 'incr', key: 'k' }, '12', 2)).toBe(':12\r\n');
-    expect(encode({ op: 'incr', key: 'k' }, { error: 'ERR no' }, 2)).toBe('-ERR no\r\n');
   });
 });

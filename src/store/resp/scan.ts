@@ -1,0 +1,45 @@
+/** SCAN. The store returns a page of keys, and the client's node filters the page by the pattern. */
+import { CURSOR_END } from '../../systems/store/map.ts';
+import { compileGlob } from './glob.ts';
+import { bulk, list } from './reply.ts';
+import type { Translation } from './request.ts';
+import { integerOf, Refused, syntaxError } from './words.ts';
+
+const DEFAULT_COUNT = 10;
+/** A larger COUNT is accepted, since COUNT is only a hint. */
+const MAX_COUNT = 1000;
+const MAX_PATTERN_BYTES = 1024;
+/** A page ends once its keys have this many bytes. */
+const MAX_PAGE_BYTES = 256 * 1024;
+/** A page also ends once matching its keys could take this many steps. */
+const MAX_MATCH_STEPS = 4_000_000;
+
+/** `SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]` */
+export function parseScan([cursor = '', ...options]: readonly string[]): Translation {
+  if (!/^\d+$/.test(cursor) || Number(cursor) >= CURSOR_END) throw new Refused('ERR invalid cursor');
+  let pattern = '*';
+  let count = DEFAULT_COUNT;
+  let type = 'string';
+  for (let index = 0; index < options.length; index += 2) {
+    const option = options[index]?.toUpperCase();
+    const value = options[index + 1];
+    if (value === undefined) throw syntaxError();
+    if (option === 'MATCH') pattern = value;
+    else if (option === 'COUNT') count = Math.min(Number(integerOf(value)), MAX_COUNT);
+    else if (option === 'TYPE') type = value.toLowerCase();
+    else throw syntaxError();
+    if (count < 1) throw syntaxError();
+  }
+  if (pattern.length > MAX_PATTERN_BYTES)
+    throw new Refused(`ERR a pattern of ${pattern.length} bytes; at most ${MAX_PATTERN_BYTES}`);
+  const bytes = Math.min(MAX_PAGE_BYTES, Math.floor(MAX_MATCH_STEPS / pattern.length));
+  return {
+    command: { op: 'scan', cursor: Number(cursor), count, bytes },
+    encode: (reply) => {
+      const [nextCursor = '0', ...keys] = reply as readonly string[];
+      // Every value is a string.
+      const matching = type === 'string' ? keys.filter(compileGlob(pattern)) : [];
+      return list([bulk(nextCursor), list(matching.map(bulk))]);
+    },
+  };
+}

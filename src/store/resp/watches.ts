@@ -1,0 +1,28 @@
+import { randomUUID } from 'node:crypto';
+import type { StoreCommand } from '../../systems/store/commands.ts';
+
+/**
+ * The keys that a connection watches, from its first WATCH to the next EXEC, DISCARD or UNWATCH.
+ *
+ * The store records who watches a key, and erases that record when the key changes. A second `watch` command
+ * for the key would restore the record and hide the change, so each key is sent to the store only once.
+ */
+export class Watches {
+  /** A new name for each set of watches, so that a delayed command cannot affect a later transaction. */
+  private readonly client = randomUUID();
+  private readonly keys = new Set<string>();
+  /** Whether a WATCH has failed. It may still take effect, but too late to notice a change. */
+  hasFailed = false;
+
+  /** Adds keys, and returns the command that watches the new ones; undefined if all are watched already. */
+  add(keys: readonly string[]): StoreCommand | undefined {
+    const newKeys = [...new Set(keys)].filter((key) => !this.keys.has(key));
+    for (const key of newKeys) this.keys.add(key);
+    return newKeys.length === 0 ? undefined : { op: 'watch', client: this.client, keys: newKeys };
+  }
+
+  /** The command that ends the watches. If a key has changed, the store skips the next `guards` commands. */
+  end(guards = 0): StoreCommand {
+    return { op: 'unwatch', client: this.client, keys: [...this.keys], guards };
+  }
+}

@@ -1,0 +1,70 @@
+/** The real client server on a real socket, in front of a node of a cluster with a virtual clock. */
+import { onTestFinished } from 'vitest';
+import { PROTOCOL } from '../../../src/store/net/handshake.ts';
+import type { Answer } from '../../../src/store/node/gateway.ts';
+import { type ClientServerOptions, serveClients } from '../../../src/store/resp/server.ts';
+import type { StoreCommand } from '../../../src/systems/store/commands.ts';
+import { replyLengths } from '../../../src/systems/store/machine.ts';
+import type { StoreState } from '../../../src/systems/store/state.ts';
+import type { Cluster } from '../node/cluster.ts';
+import { freePorts } from '../node/machine.ts';
+import { Client } from './client.ts';
+
+export interface SimulatedServer {
+  connect(): Client;
+  /** What the server has logged. */
+  readonly warnings: readonly string[];
+}
+
+/** Hands commands to a node, and runs the cluster until the node has answered. */
+export function executeOn(
+  cluster: Cluster,
+  id: string,
+  commands: readonly StoreCommand[],
+  done: (answer: Answer) => void,
+): void {
+  let isAnswered = false;
+  cluster.node(id).execute(commands, (answer) => {
+    isAnswered = true;
+    done(answer);
+  });
+  cluster.until(() => isAnswered);
+}
+
+export async function serveNode(
+  cluster: Cluster,
+  id: string,
+  options: Partial<ClientServerOptions> = {},
+): Promise<SimulatedServer> {
+  const [port = 0] = await freePorts(1);
+  const address = { host: '127.0.0.1', port };
+  const warnings: string[] = [];
+  const clients: Client[] = [];
+  let isFinished = false;
+  const { execute = (commands, done) => executeOn(cluster, id, commands, done) } = options;
+  const server = await serveClients({
+    listen: address,
+    version: '0',
+    info: () => '# Server\r\n',
+    level: () => PROTOCOL,
+    left: (key) => cluster.node(id).leases.left(key),
+    replyLengths: (commands) =>
+      replyLengths(cluster.node(id).states().replica.machine as StoreState, commands),
+    memory: 2 ** 28,
+    warn: (what, details) => warnings.push(`${what}: ${JSON.stringify(details)}`),
+    ...options,
+    // As in a real node, the answer comes in a later turn of the event loop, where nothing catches an exception.
+    execute: (commands, done) => void setImmediate(() => isFinished || execute(commands, done)),
+  });
+  onTestFinished(async () => {
+    isFinished = true;
+    for (const client of clients) client.close();
+    await server.close();
+  });
+  const connect = () => {
+    const client = new Client(address);
+    clients.push(client);
+    return client;
+  };
+  return { connect, warnings };
+}
