@@ -67,7 +67,8 @@ const LEASE_NUMBER = 1;
 
 const latest = ({ log }: World): Replica => log.at(-1) as Replica;
 const nodeIn = ({ nodes }: World, index: number): Node => nodes[index] as Node;
-const replicaOf = (world: World, index: number): Replica => world.log[nodeIn(world, index).applied] as Replica;
+const replicaOf = (world: World, index: number): Replica =>
+  world.log[nodeIn(world, index).applied] as Replica;
 const isTimekeeper = (world: World, index: number): boolean => replicaOf(world, index).timekeeper === index;
 
 function withNode(world: World, index: number, changes: Partial<Node>): World {
@@ -126,7 +127,8 @@ function nodeRules(bounds: LeaseClockBounds, rules: LeaseClockRules): Record<str
     },
     'propose-checkpoint'(world, index) {
       const { reading, proposal } = nodeIn(world, index);
-      if (!isTimekeeper(world, index) || proposal || world.checkpoints === bounds.checkpoints) return undefined;
+      if (!isTimekeeper(world, index) || proposal || world.checkpoints === bounds.checkpoints)
+        return undefined;
       const { epoch, horizon } = replicaOf(world, index).clock;
       const checkpoint = { epoch, time: reading, horizon: reading + bounds.horizon };
       if (checkpoint.horizon <= horizon) return undefined;
@@ -153,7 +155,9 @@ function nodeRules(bounds: LeaseClockBounds, rules: LeaseClockRules): Record<str
       }
       const end = { number: LEASE_NUMBER, passed: proposal.passed };
       const isOver = ends(end, { number: LEASE_NUMBER, lasts: bounds.lease });
-      return isOver && rules.acceptsExpiry(clock, proposal.epoch) ? { ...world, expiredAt: world.now } : world;
+      return isOver && rules.acceptsExpiry(clock, proposal.epoch)
+        ? { ...world, expiredAt: world.now }
+        : world;
     },
   };
 }
@@ -217,7 +221,11 @@ export function leaseClockModel(
         internal: (world) => steps.filter((step) => take(world, step) !== undefined),
         transition(world, event) {
           const next = 'node' in event ? take(world, event) : undefined;
-          return { rule: next ? event.type : null, state: next ? recordPromises(next, bounds, rules) : world, send: [] };
+          return {
+            rule: next ? event.type : null,
+            state: next ? recordPromises(next, bounds, rules) : world,
+            send: [],
+          };
         },
       },
     ],
@@ -243,8 +251,7 @@ export function leaseClockModel(
       {
         name: 'expires-after-takeover',
         statement: 'the second timekeeper ends a lease',
-        step: ({ after: { state } }) =>
-          state.expiredAt !== null && latest(state).clock.epoch === 2,
+        step: ({ after: { state } }) => state.expiredAt !== null && latest(state).clock.epoch === 2,
       },
     ],
     rules: Object.keys(allRules),

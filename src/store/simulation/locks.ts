@@ -24,6 +24,8 @@ const KEY = 'lock';
 interface Holder {
   readonly value: string;
   readonly until: number;
+  /** Until when a reply to PTTL has promised the lock. */
+  promisedUntil?: number;
 }
 
 export class LockClients {
@@ -78,9 +80,12 @@ export class LockClients {
     const { now } = this.scheduler;
     if (this.holder && this.holder.value !== holder.value && now < this.holder.until)
       this.failed(`${this.holder.value} and ${holder.value} both hold the lock`);
+    else if (this.holder && this.holder.value !== holder.value && now < (this.holder.promisedUntil ?? 0))
+      this.failed(`${holder.value} holds the lock while PTTL has promised it to ${this.holder.value}`);
     this.holder = holder;
     this.acquired++;
     const left = holder.until - now;
+    this.scheduler.after(this.chance.between(0, left), () => this.askTimeLeft(holder));
     const end = this.chance.oneOf(['expires', 'released', 'renewed'] as const);
     if (end === 'expires') this.scheduler.after(left, next);
     else if (end === 'renewed')
@@ -102,7 +107,21 @@ export class LockClients {
     });
   }
 
-  private ask(command: StoreCommand, done: (answer: Answer) => void): void {
+  /** Asks any node for the time to live, which the holder may rely on like the duration of a lease. */
+  private askTimeLeft(holder: Holder): void {
+    const askedAt = this.scheduler.now;
+    const commands: StoreCommand[] = [
+      { op: 'get', key: KEY },
+      { op: 'lease-of', key: KEY },
+    ];
+    this.ask(commands, (answer) => {
+      const [value, lease] = 'replies' in answer ? answer.replies : [];
+      if (value === holder.value && Array.isArray(lease))
+        holder.promisedUntil = askedAt + Number(lease[2]) / (1 + DRIFT);
+    });
+  }
+
+  private ask(commands: StoreCommand | readonly StoreCommand[], done: (answer: Answer) => void): void {
     let open = true;
     const end = (answer: Answer) => {
       if (!open) return;
@@ -110,7 +129,7 @@ export class LockClients {
       done(answer);
     };
     const host = this.chance.oneOf(this.hosts);
-    host.enter(() => host.runtime?.execute([command], end));
+    host.enter(() => host.runtime?.execute([commands].flat(), end));
     this.scheduler.after(TIMEOUT, () => end({ unknown: 'it takes too long' }));
   }
 }

@@ -88,7 +88,7 @@ const endsAnyLease: typeof store = {
   apply(state, operation) {
     const commands = decode(operation).map(
       (command): StoreCommand =>
-        command.op === 'end-leases' ? { op: 'del', keys: command.leases.map(({ key }) => key) } : command,
+        'leases' in command ? { op: 'del', keys: command.leases.map(({ key }) => key) } : command,
     );
     return store.apply(state, encodeCommands(commands));
   },

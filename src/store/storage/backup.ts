@@ -1,6 +1,6 @@
 /**
  * A backup: the whole store at one point of the log, as lines of JSON. The first has the cluster and that point, each of the others a key with
- * its value, and the milliseconds of its lease if it has one, and the last a checksum.
+ * its value, and the milliseconds that its lease had left at the last checkpoint if it has one, and the last a checksum.
  */
 import { createHash } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
@@ -10,7 +10,13 @@ import { InputError, parseInput } from '../../input-error.ts';
 import { parseJson } from '../../json.ts';
 import { linesOf, nameOf } from '../../read-input.ts';
 import { entriesOf, sizeOf } from '../../systems/store/map.ts';
-import { leaseOf, type StoreState, valuesOf } from '../../systems/store/state.ts';
+import {
+  leaseClockOf,
+  leaseOf,
+  type StoredLease,
+  type StoreState,
+  valuesOf,
+} from '../../systems/store/state.ts';
 
 const count = z.int().min(0);
 const Header = z.strictObject({
@@ -44,9 +50,7 @@ export async function* backupOf(
   let chunk = `${JSON.stringify(header)}\n`;
   for (const entry of entriesOf(values)) {
     const lease = leaseOf(store, entry[0]);
-    // Version 3 let clients extend a lease beyond the largest duration that a backup can hold.
-    const line = lease ? [...entry, Math.min(lease.lasts, Number.MAX_SAFE_INTEGER)] : entry;
-    chunk += `${JSON.stringify(line)}\n`;
+    chunk += `${JSON.stringify(lease ? [...entry, timeLeft(lease, store)] : entry)}\n`;
     if (chunk.length < CHUNK) continue;
     sum.update(chunk);
     yield chunk;
@@ -54,6 +58,12 @@ export async function* backupOf(
     await yieldToEventLoop();
   }
   yield `${chunk}${JSON.stringify({ sha256: sum.update(chunk).digest('hex') })}\n`;
+}
+
+function timeLeft({ lasts, latestStart }: StoredLease, store: StoreState): number {
+  const left = lasts - Math.max(0, leaseClockOf(store).time - latestStart);
+  // Protocol 3 let clients extend a lease beyond the largest duration that a backup can hold.
+  return Math.min(Math.max(1, left), Number.MAX_SAFE_INTEGER);
 }
 
 /**

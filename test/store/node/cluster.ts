@@ -12,6 +12,7 @@ import { Chance } from '../../../src/store/simulation/chance.ts';
 import { Host } from '../../../src/store/simulation/host.ts';
 import { Network } from '../../../src/store/simulation/network.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
+import { PROTOCOL } from '../../../src/systems/store/protocol.ts';
 import type { StoreReply } from '../../../src/systems/store/reply.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
 import { checked } from '../../conformance/traces/checked.ts';
@@ -32,6 +33,8 @@ export class Cluster {
   readonly lines: TraceLine[] = [];
   /** How many bytes the store may take. */
   room = Number.POSITIVE_INFINITY;
+  /** The protocol that each node is known to speak, or undefined if it has never connected; by default the current one. */
+  readonly protocols = new Map<NodeId, number | undefined>();
   private readonly network: Network;
   private readonly settings: Settings;
 
@@ -45,6 +48,7 @@ export class Cluster {
       nodes: this.first,
       settings,
       room: this.room,
+      protocolOf: (peer: NodeId) => (this.protocols.has(peer) ? this.protocols.get(peer) : PROTOCOL),
       ...(roles ? { roles } : {}),
       observe: (transition: Transition) => void this.transitions.push(transition),
       recorder: new Recorder(id, (line) => void this.lines.push(line)),

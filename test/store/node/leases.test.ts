@@ -260,7 +260,7 @@ describe('the time of leases on a node', () => {
     now += 900;
     const short = withKey(long, 'lock', 'v', 50);
     leases.follow(short);
-    now += 52;
+    now += 52.25;
     expect(leases.due(MAX_BYTES)).toEqual([{ key: 'lock', number: 2, passed: 52 }]);
     const renewed = withKey(short, 'lock', 'v', 500);
     leases.follow(renewed);
@@ -268,7 +268,7 @@ describe('the time of leases on a node', () => {
     now += 499;
     expect(leases.due(MAX_BYTES)).toEqual([]);
     expect(leases.left('lock')).toEqual({ number: 3, left: 1 });
-    now += 3;
+    now += 3.5;
     expect(leases.due(MAX_BYTES)).toEqual([{ key: 'lock', number: 3, passed: 502 }]);
   });
 
