@@ -1,4 +1,5 @@
-import { differByOne, hasCommittedInTerm, isChanging } from '../extensions/membership.ts';
+import { misreading } from '../../mutant.ts';
+import { differByOne, hasCommittedInTerm, isChanging, resign } from '../extensions/membership.ts';
 import { proposed } from '../replication.ts';
 import { membersOf, type ServerRule } from '../states.ts';
 import { type RaftMutant, withRules } from './mutant.ts';
@@ -57,6 +58,18 @@ export const membership: readonly RaftMutant[] = [
       s2: ['request-vote 1', 'append 3'],
       s3: ['request-vote 1', 'request-vote 2', 'request-vote 3'],
       s4: ['request-vote 2', 'append 2'],
+    },
+  },
+  {
+    name: 'refusal-counted-when-resigning',
+    breaks: 'A leader that is not a member counts a refusal as an acknowledgement.',
+    who: 'Synod 0.1.0, whose rule for a removed leader came before the rule for refusals.',
+    server: withRules({ resign: misreading(resign, 'appended', () => ({ success: true })) }),
+    smallest: { servers: 4, campaigns: [1, 1, 0, 0], entries: 2, memberships: 's2,s3,s4/s1,s2,s3,s4' },
+    hears: {
+      s2: ['request-vote 1', 'append 1 with 2'],
+      s3: ['request-vote 1', 'append 1 with 1'],
+      s4: ['request-vote 2 from s2', 'append 2 with 1'],
     },
   },
 ];
