@@ -1,7 +1,7 @@
 /**
- * npm run why: checks refinement, the inductive invariant and liveness of Paxos in small systems, and lists the gallery's
- * mutants that do not refine Lamport's Paxos or that violate the invariant. Exits with 1 if an expected result does not
- * hold.
+ * npm run why: checks refinement, the inductive invariant, the lemmas of each role and liveness, and prints the bounds
+ * of each check. With --gallery it lists the mutants that do not refine Lamport's Paxos or that violate the invariant.
+ * Exits with 1 if an expected result does not hold.
  */
 import { endless, eventually } from '../model-check/index.ts';
 import { decided, isDue, patient } from '../spec/distinguished-proposer.ts';
@@ -13,21 +13,23 @@ import {
   type Decided,
   inductionBounds,
   invariantHolds,
+  showBounds,
   statements,
 } from '../src/systems/suite/statements.ts';
 
 const print = (line = '') => process.stdout.write(`${line}\n`);
 
-function conclude(what: string, { verdict, distinctStates, wrong }: Decided) {
+function conclude(what: string, bounds: readonly string[], { verdict, distinctStates, wrong }: Decided) {
   if (verdict !== 'holds') process.exitCode = 1;
   print(`${verdict === 'holds' ? '✓' : '✗'} ${what} (${distinctStates.toLocaleString('en')} states)`);
   if (wrong) print(`  ${wrong}`);
+  for (const line of bounds) print(`    bounds: ${line}`);
 }
 
 function termination() {
   const bounds = { acceptors: 2, proposers: 2, ballots: [2, 1], nacks: true };
   const found = eventually(patient(paxos(bounds)), decided(topologyOf(bounds)), isDue);
-  conclude('with one distinguished proposer, every fair run chooses a value', found);
+  conclude('with one distinguished proposer, every fair run chooses a value', [showBounds(bounds)], found);
 }
 
 function duel() {
@@ -35,7 +37,7 @@ function duel() {
   const system = patient(paxos(bounds), ['p1', 'p2']);
   const run = endless(system, decided(topologyOf(bounds)), raiseRounds);
   if (!run) throw new Error('no duel found');
-  print('\nWith two, a run that never does:');
+  print(`\nWith two, a run that never does (${showBounds(bounds)}):`);
   for (const step of run.steps) print(`  ${system.tell?.(step)}`);
   print(`and forever, each time ${run.by} rounds higher:`);
   for (const step of run.cycle) print(`  ${system.tell?.(step)}`);
@@ -53,11 +55,12 @@ function gallery() {
   const row = (name: string, [harm = '', step = '', conjunct = '']: readonly string[]) =>
     print(`${name.padEnd(38)}${harm.padEnd(10)}${step.padEnd(15)}${conjunct}`);
   print();
+  print(`Each mutant in its smallest configuration; the invariant with ${showBounds(inductionBounds)}:`);
   row('mutant', ['', 'wrong step', 'breaks']);
   for (const mutant of mutants) row(mutant.name, broken(mutant));
 }
 
-for (const { name, decide } of statements) conclude(name, await decide());
+for (const { name, bounds, decide } of statements) conclude(name, bounds, await decide());
 termination();
 duel();
 if (process.argv.includes('--gallery')) gallery();

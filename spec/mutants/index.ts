@@ -62,7 +62,10 @@ export function demonstration(mutant: Mutant): PaxosSystem {
 }
 
 /** A system restricted to the runs that demonstrate the mutant, if it names some. */
-export function demonstrating<S, E>(system: System<S, Message, E>, { hears }: Mutant): System<S, Message, E> {
+export function demonstrating<S, E>(
+  system: System<S, Message, E>,
+  { hears }: Pick<Mutant, 'hears'>,
+): System<S, Message, E> {
   return restrictedTo(system, hears, (message) =>
     message.type === 'prepare' || message.type === 'accept'
       ? `${message.type} ${showBallot(message.ballot)}`

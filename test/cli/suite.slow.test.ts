@@ -1,11 +1,13 @@
 /** The default suite: its entries, and the failures it reports. The suite itself is run by `npm run check`. */
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { check, type Report, type System } from '../../model-check/index.ts';
 import { lockMutants } from '../../spec/log/locks/mutants.ts';
 import { logMutants } from '../../spec/log/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { raftMutants } from '../../spec/raft/mutants/index.ts';
-import { buildSystem, systems } from '../../src/systems/registry.ts';
+import { systems } from '../../src/systems/registry.ts';
+import { buildEntry, controlEntries } from '../../src/systems/suite/controls.ts';
 import {
   failures,
   foilEntries,
@@ -14,24 +16,25 @@ import {
   soundEntries,
 } from '../../src/systems/suite/entries.ts';
 import { runEntries } from '../../src/systems/suite/pool.ts';
+import { statements } from '../../src/systems/suite/statements.ts';
 
-const entries = [...soundEntries, ...mutantEntries, ...foilEntries];
-const key = (entry: SuiteEntry) => JSON.stringify([entry.system, entry.mutant, entry.configuration]);
-const built = (entry: SuiteEntry) => buildSystem(entry, (path) => path.map(String).join('.'));
+const entries = [...soundEntries, ...controlEntries, ...mutantEntries, ...foilEntries];
+const key = (entry: SuiteEntry) =>
+  JSON.stringify([entry.system, entry.mutant, entry.configuration, entry.hears]);
 
 async function reportOf(entry: SuiteEntry, options: Parameters<typeof check>[1] = {}): Promise<Report> {
-  return await check(built(entry).system, options);
+  return await check(buildEntry(entry).system, options);
 }
 
 describe('the entries', () => {
   test('each can be built, and stands there once', () => {
-    for (const entry of entries) expect(built(entry).system.actors.length).toBeGreaterThan(0);
+    for (const entry of entries) expect(buildEntry(entry).system.actors.length).toBeGreaterThan(0);
     expect(new Set(entries.map(key)).size).toBe(entries.length);
   });
 
   test('the unbroken ones hold, the mutants are caught or harmless, all of them', () => {
     expect(new Set(soundEntries.map(({ mutant, expected }) => `${mutant} ${expected}`))).toEqual(
-      new Set(['null holds']),
+      new Set(['null holds', 'null safe']),
     );
     expect(
       mutantEntries.map(({ mutant, configuration, expected }) => ({ mutant, configuration, expected })),
@@ -81,7 +84,7 @@ describe('the entries', () => {
     (name) => {
       const possible = soundEntries
         .filter(({ system }) => system === name)
-        .map((entry) => built(entry).system)
+        .map((entry) => buildEntry(entry).system)
         .map(({ situations = [], rules = [], idleRules = {} }) => ({
           situations: situations
             .filter(({ notApplicable }) => notApplicable === undefined)
@@ -93,6 +96,48 @@ describe('the entries', () => {
       expect(reachable).toEqual(new Set(possible.flatMap(({ all }) => all)));
     },
   );
+});
+
+describe('the controls', () => {
+  const unsafeMutants = systems.flatMap((system) =>
+    system.mutants.filter(({ harmless }) => harmless === undefined).map((mutant) => ({ system, mutant })),
+  );
+  const controlOf = (name: string) => {
+    const { hears } = raftMutants.find((mutant) => mutant.name === name) ?? {};
+    return controlEntries.find((entry) => hears && entry.hears === hears) as SuiteEntry;
+  };
+
+  test('run the correct system in all runs that catch a mutant', () => {
+    expect(unsafeMutants.length).toBeGreaterThan(100);
+    const uncovered = unsafeMutants.filter(({ system, mutant }) => {
+      const bounds = system.configuration.parse(mutant.smallest);
+      return ![...soundEntries, ...controlEntries].some(
+        (entry) =>
+          entry.system === system.name &&
+          isDeepStrictEqual(system.configuration.parse(entry.configuration), bounds) &&
+          (entry.hears === undefined || isDeepStrictEqual(entry.hears, mutant.hears)),
+      );
+    });
+    expect(uncovered.map(({ mutant }) => mutant.name)).toEqual([]);
+  });
+
+  test('pass with the correct server, and fail if the bug of 2015 is in the server', async () => {
+    const control = controlOf('change-before-commit');
+    expect(failures(control, await reportOf(control))).toEqual([]);
+    const edited = await reportOf({ ...control, mutant: 'change-before-commit' });
+    expect(failures(control, edited)).toContain('state-machine-safety is violated');
+  });
+
+  test('fail if the search of the restricted runs is not finished', async () => {
+    const control = controlOf('change-before-commit');
+    expect(failures(control, await reportOf(control, { maxStates: 10 }))).toEqual([
+      'not finished: ended by the bound of 10 states',
+    ]);
+  });
+});
+
+test('each statement names its bounds', () => {
+  expect(statements.filter(({ bounds }) => !/\d/.test(bounds.join())).map(({ name }) => name)).toEqual([]);
 });
 
 /** The smallest of the unbroken entries in which every kind of thing is there. */
@@ -122,7 +167,7 @@ describe('failures', () => {
   });
 
   test('a situation that is possible and not reached', async () => {
-    const { system } = built(sound);
+    const { system } = buildEntry(sound);
     const [first, ...others] = system.situations ?? [];
     const asleep: System = {
       ...system,
@@ -134,7 +179,7 @@ describe('failures', () => {
   });
 
   test('a situation that is impossible is no matter', async () => {
-    const { system } = built(sound);
+    const { system } = buildEntry(sound);
     const [first, ...others] = system.situations ?? [];
     const impossible = { ...first, state: undefined, step: () => false, notApplicable: 'needs more' };
     expect(failures(sound, await check({ ...system, situations: [impossible as never, ...others] }))).toEqual(
@@ -143,7 +188,7 @@ describe('failures', () => {
   });
 
   test('a rule that never fires', async () => {
-    const { system } = built(sound);
+    const { system } = buildEntry(sound);
     const report = await check({ ...system, rules: [...(system.rules ?? []), '3a'] });
     expect(failures(sound, report)).toEqual(['rule "3a" never fires']);
     const idle = { ...system.idleRules, '3a': 'there is no phase 3' };
@@ -153,7 +198,7 @@ describe('failures', () => {
   });
 
   test('a rule that really never fires, since another is in its place', async () => {
-    const { system } = built(sound);
+    const { system } = buildEntry(sound);
     const actors = system.actors.map((actor) => ({
       ...actor,
       transition: (state: never, event: never) => {

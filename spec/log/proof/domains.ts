@@ -11,33 +11,11 @@ import { type LogRoles, logRoles } from '../multi-paxos.ts';
 import { encodeChange } from '../reconfiguration.ts';
 import { openAcceptor } from './acceptor.ts';
 import { openLeader } from './leader.ts';
-import { explore, type OpenActor } from './open-actor.ts';
 import { openReplica } from './replica.ts';
 
+export { decide } from '../../open-actor.ts';
+
 type Configuration = z.input<typeof MultiPaxosConfiguration>;
-
-export interface Decision {
-  /** The number of local states, each with its history. */
-  readonly states: number;
-  readonly transitions: number;
-  /** The first violation of a lemma. */
-  readonly broken?: { readonly lemma: string; readonly wrong: string; readonly rules: readonly string[] };
-}
-
-/** Explores some actors, one after the other, until one breaks a lemma. */
-export function decide<S, H, E>(actors: readonly OpenActor<S, H, E>[]): Decision {
-  let [states, transitions] = [0, 0];
-  for (const actor of actors) {
-    const found = explore(actor);
-    states += found.states.size;
-    transitions += found.transitions;
-    if (!found.finding) continue;
-    const { lemma, wrong, steps } = found.finding;
-    const rules = steps.map(({ rule }) => rule ?? 'nothing');
-    return { states, transitions, broken: { lemma: lemma.name, wrong, rules } };
-  }
-  return { states, transitions };
-}
 
 /** Three slots, and four ballots of two leaders; some propose the same value. */
 export const acceptorDomain: Configuration = {

@@ -5,10 +5,14 @@ import { type Recipe, systems } from '../registry.ts';
 /** One line of the suite: what to check, and the expected result. */
 export interface SuiteEntry extends Recipe {
   /**
-   * `holds`: every property, every applicable coverage goal is reached, every rule that can fire does. `caught`: a
-   * requirement is violated. `harmless`: every requirement holds, whatever becomes of the lemmas.
+   * - `holds`: every property holds, every applicable coverage goal is reached, and every rule that can fire does.
+   * - `safe`: no property is violated. The configuration may be too small for some goals and rules.
+   * - `caught`: a requirement is violated.
+   * - `harmless`: every requirement holds, whatever becomes of the lemmas.
    */
-  readonly expected: 'holds' | 'caught' | 'harmless';
+  readonly expected: 'holds' | 'safe' | 'caught' | 'harmless';
+  /** Restricts the correct system to the runs in which each actor receives only these requests. */
+  readonly hears?: Readonly<Record<string, readonly string[]>>;
   /** Whether one state of each orbit is explored only. */
   readonly symmetry?: boolean;
 }
@@ -24,6 +28,11 @@ const holds = (system: string, configuration: Record<string, unknown>): SuiteEnt
   configuration,
   mutant: null,
   expected: 'holds',
+});
+
+const safe = (system: string, configuration: Record<string, unknown>): SuiteEntry => ({
+  ...holds(system, configuration),
+  expected: 'safe',
 });
 
 /** The unbroken systems, in configurations that are each there for a reason. */
@@ -198,6 +207,10 @@ export const soundEntries: readonly SuiteEntry[] = [
   // Locks that expire: clocks of different rates, and a client that renews its lease, or asks again.
   holds('locks', {}),
   holds('locks', { attempts: [2, 1], time: 1 }),
+  // Other lease lengths, so that the client's safety margin is rounded in each of the three ways.
+  holds('locks', { lease: 2, time: 1 }),
+  holds('locks', { lease: 4 }),
+  holds('locks', { lease: 6 }),
   // Raft: all servers stand for election; one does twice, and one crashes; four elections, as in the paper's Figure 8; logs of two entries;
   // a majority of three. And a leader that is elected, and commits.
   holds('raft', {}),
@@ -206,10 +219,15 @@ export const soundEntries: readonly SuiteEntry[] = [
   { ...holds('raft', { campaigns: [1, 1, 0], entries: 2 }), symmetry: true },
   holds('raft', { servers: 5, campaigns: [1, 1, 0, 0, 0] }),
   holds('raft', { servers: 2, campaigns: 2, entries: 2, crashes: 1, election: 'timely' }),
+  // An even cluster, in which two halves must not both elect a leader.
+  holds('raft', { servers: 4, campaigns: [1, 1, 0, 0] }),
   // Its extensions, just large enough for each rule: test/spec/raft/extensions.nightly.test.ts has more.
   holds('raft', { campaigns: [1, 0, 0], entries: 2, memberships: 's1,s2,s3/s2,s3' }),
   holds('raft', { campaigns: [2, 0, 0], snapshots: true, crashes: 1 }),
   holds('raft', { servers: 2, preVote: true, queries: 1 }),
+  // Rival candidates next to a server that is not a member, and rival candidates that ask for pre-votes.
+  safe('raft', { servers: 4, campaigns: [1, 1, 0, 0], memberships: 's1,s2,s3/s1,s2,s3,s4' }),
+  holds('raft', { preVote: true, entries: 0 }),
   // The same log over whatever decides; what a single server cannot do, Paxos can: continue without a process that never comes back.
   holds('replicated-log', { decider: 'single-server', replicas: 2, crashes: 1 }),
   holds('replicated-log', { decider: 'single-decree', acceptors: 1, replicas: 1, crashes: 1 }),
@@ -247,7 +265,7 @@ export const foilEntries: readonly SuiteEntry[] = [
 ];
 
 /** What is wrong with the outcome of an entry; nothing if all is as expected. */
-export function failures({ expected }: SuiteEntry, report: Report): string[] {
+export function failures({ expected, hears }: SuiteEntry, report: Report): string[] {
   const requirements = report.properties.filter(({ kind }) => kind === 'requirement');
   const broken = report.properties.filter(({ verdict }) => verdict === 'violated');
   if (expected === 'caught') {
@@ -256,8 +274,9 @@ export function failures({ expected }: SuiteEntry, report: Report): string[] {
   }
   const wrong = expected === 'harmless' ? broken.filter(({ kind }) => kind === 'requirement') : broken;
   // A harmless mutant may break a lemma, so that its verdict does not say whether the other states were explored.
-  const undecided =
-    report.stopped !== null && wrong.length === 0 ? [`not finished: ended by ${report.stopped}`] : [];
-  const missed = expected === 'harmless' ? [] : unreached(report);
+  // A report on restricted runs always counts as stopped. Its search is finished if no state is left to expand.
+  const isFinished = hears ? report.frontier === 0 : report.stopped === null;
+  const undecided = !isFinished && wrong.length === 0 ? [`not finished: ended by ${report.stopped}`] : [];
+  const missed = expected === 'holds' ? unreached(report) : [];
   return [...undecided, ...wrong.map(({ name }) => `${name} is violated`), ...missed];
 }

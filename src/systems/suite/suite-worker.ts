@@ -1,7 +1,7 @@
 /** A worker thread of the suite: one task at a time. */
 import { parentPort } from 'node:worker_threads';
 import { check, type Report } from '../../../model-check/index.ts';
-import { buildSystem } from '../registry.ts';
+import { buildEntry } from './controls.ts';
 import { LIMITS, type SuiteEntry } from './entries.ts';
 import type { Answer, Task } from './pool.ts';
 import { statements } from './statements.ts';
@@ -9,7 +9,7 @@ import { statements } from './statements.ts';
 const say = (answer: Answer) => parentPort?.postMessage(answer);
 
 async function checkEntry(entry: SuiteEntry): Promise<Report> {
-  const { system, configuration } = buildSystem(entry, (path) => `suite: ${path.map(String).join('.')}`);
+  const { system, configuration } = buildEntry(entry);
   return await check(system, {
     configuration: configuration as Report['configuration'],
     mutant: entry.mutant,

@@ -1,0 +1,198 @@
+/**
+ * A node of the lock service in the most general environment: the log has any commands in any order, and the
+ * clock of the node advances by any amount between steps. The lemmas read only the entries and the messages.
+ */
+import type { Crash } from '../../../../model-check/index.ts';
+import type { Lemma, OpenActor, OpenState } from '../../../open-actor.ts';
+import type { LockCommand } from '../machine.ts';
+import type { LocksSystem } from '../system.ts';
+import { findActor, type LocksMessage, type LocksState, MESSAGE_IS_KNOWN, takeJointStep } from './harness.ts';
+
+export interface NodeDomain {
+  /** The length of the log. */
+  readonly entries: number;
+  /** The durations for which clients ask, in ticks. */
+  readonly leases: readonly number[];
+}
+
+interface GrantedLease {
+  readonly value: string;
+  readonly token: number;
+  readonly lasts: number;
+  /** The time at which the node applied the request. */
+  readonly grantedAt: number;
+}
+
+/** The lock that the applied entries define. */
+interface History {
+  readonly applied: number;
+  readonly now: number;
+  readonly lastToken: number;
+  readonly lease: GrantedLease | null;
+}
+
+type NodeEvent =
+  | { readonly type: 'apply'; readonly command: LockCommand; readonly applied: number; readonly now: number }
+  | { readonly type: 'look-at-clock'; readonly now: number };
+
+type NodeLemma = Lemma<LocksState, History, NodeEvent, LocksMessage>;
+
+/** The values that clients write into the lock. One is a prefix of another, and two belong to one client. */
+const VALUES = ['c1.1', 'c1.10', 'c2.1'];
+
+const requestName = (applied: number) => `c1:${applied}`;
+
+function possibleEvents({ entries, leases }: NodeDomain, history: History): NodeEvent[] {
+  const { applied, now, lastToken, lease } = history;
+  const deadline = lease ? lease.grantedAt + lease.lasts : now;
+  const times = [now, deadline - 1, deadline, deadline + 1].filter((time) => time >= now);
+  const looks = times.map((time): NodeEvent => ({ type: 'look-at-clock', now: time }));
+  if (applied === entries) return looks;
+  const durations = leases.flatMap((lasts) => [lasts - 1, lasts, lasts + 1]).filter((passed) => passed > 0);
+  const commands = [
+    ...VALUES.flatMap((by): LockCommand[] => [
+      ...leases.map((lasts) => ({ op: 'acquire' as const, by, lasts })),
+      ...leases.map((lasts) => ({ op: 'renew' as const, by, lasts })),
+      { op: 'release', by },
+    ]),
+    ...Array.from({ length: lastToken }, (_, index) => index + 1).flatMap((number) =>
+      durations.map((passed): LockCommand => ({ op: 'end', number, passed })),
+    ),
+  ];
+  // An entry is applied while the lease lasts, or long after the lease is over on this clock.
+  const applyTimes = [now + 1, now + 2 * Math.max(...leases)];
+  return [
+    ...looks,
+    ...applyTimes.flatMap((time) =>
+      commands.map((command): NodeEvent => ({ type: 'apply', command, applied, now: time })),
+    ),
+  ];
+}
+
+/** The specification of a lock. */
+function remember({ history }: OpenState<LocksState, History>, event: NodeEvent | Crash): History {
+  if (event.type !== 'apply') return history;
+  const { command, now } = event;
+  const { lease, lastToken } = history;
+  const next = { ...history, applied: history.applied + 1, now };
+  if (command.op === 'release') return lease?.value === command.by ? { ...next, lease: null } : next;
+  if (command.op === 'end')
+    return lease?.token === command.number && command.passed >= lease.lasts ? { ...next, lease: null } : next;
+  const isGranted = command.op === 'acquire' ? lease === null : lease?.value === command.by;
+  if (!isGranted) return next;
+  const token = lastToken + 1;
+  return {
+    ...next,
+    lastToken: token,
+    lease: { value: command.by, token, lasts: command.lasts, grantedAt: now },
+  };
+}
+
+const showLease = (lease: GrantedLease | null) =>
+  lease ? `${lease.value} has lease ${lease.token}` : 'the lock is free';
+
+const NODE_LEMMAS: readonly NodeLemma[] = [
+  MESSAGE_IS_KNOWN,
+  {
+    name: 'lease-is-exclusive',
+    statement:
+      'A node grants a lease only if the lock is free, or renews a lease for its holder. Only a release by the holder, or the end of that very lease after its whole duration, frees the lock.',
+    wrong({ event, sent, before, after }) {
+      const isGranted = sent.some((message) => message.type === 'reply' && message.token !== null);
+      return isGranted && after.history.lastToken === before.history.lastToken
+        ? `the node grants ${JSON.stringify(event.type === 'apply' ? event.command : event)} while ${showLease(before.history.lease)}`
+        : undefined;
+    },
+  },
+  {
+    name: 'token-counts-leases',
+    statement:
+      'The token of a lease is the number of leases so far, so that tokens grow and all nodes agree on them.',
+    wrong({ sent, after: { history } }) {
+      for (const message of sent)
+        if (message.type === 'reply' && message.token !== null && message.token !== history.lastToken)
+          return `the node gives lease ${history.lastToken} the token ${message.token}`;
+      return undefined;
+    },
+  },
+  {
+    name: 'node-replies',
+    statement:
+      'A node replies to each request for a lease, and to nothing else. It refuses only a lease that it must refuse.',
+    wrong({ event, sent, before, after }) {
+      const replies = sent.filter((message) => message.type === 'reply');
+      const isAwaited =
+        event.type === 'apply' && (event.command.op === 'acquire' || event.command.op === 'renew');
+      if (!isAwaited)
+        return replies.length > 0 ? 'the node replies without a request for a lease' : undefined;
+      const [reply] = replies;
+      if (replies.length !== 1 || reply?.name !== requestName(event.applied) || reply.to.join() !== 'c1')
+        return `the node does not reply to the request ${requestName(event.applied)}`;
+      return reply.token === null && after.history.lastToken > before.history.lastToken
+        ? `the node refuses ${JSON.stringify(event.command)} while ${showLease(before.history.lease)}`
+        : undefined;
+    },
+  },
+  {
+    name: 'end-is-timely',
+    statement:
+      'A node proposes only the end of the current lease, and claims no more time than has passed on its clock since it applied that lease.',
+    wrong({ event, sent, after: { history } }) {
+      const { lease } = history;
+      for (const message of sent) {
+        if (message.type !== 'request' || event.type === 'crash') continue;
+        const { command } = message;
+        if (command.op !== 'end' || command.number !== lease?.token)
+          return `the node proposes ${JSON.stringify(command)} while ${showLease(lease)}`;
+        if (command.passed > event.now - lease.grantedAt)
+          return `the node claims that ${command.passed} ticks of lease ${lease.token} have passed, after ${event.now - lease.grantedAt} ticks`;
+      }
+      return undefined;
+    },
+  },
+  {
+    name: 'lease-expires',
+    statement: 'A node proposes to end a lease exactly when the lease is over on its clock.',
+    wrong({ event, sent, before: { history } }) {
+      const { lease } = history;
+      if (event.type !== 'look-at-clock' || !lease) return undefined;
+      const passed = event.now - lease.grantedAt;
+      const when = `after ${passed} of the ${lease.lasts} ticks of lease ${lease.token}`;
+      if (passed < lease.lasts) return sent.length > 0 ? `the node proposes an end ${when}` : undefined;
+      const isProposed = sent.some(
+        (message) =>
+          message.type === 'request' &&
+          message.to.includes('log') &&
+          message.command.op === 'end' &&
+          message.command.passed >= lease.lasts,
+      );
+      return isProposed ? undefined : `the node proposes no effective end ${when}`;
+    },
+  },
+];
+
+export function openNode(
+  system: LocksSystem,
+  domain: NodeDomain,
+): OpenActor<LocksState, History, NodeEvent, LocksMessage> {
+  const actor = findActor(system, 'n1');
+  return {
+    name: actor.name,
+    role: 'node',
+    // The first entry is applied one tick later, at time 0.
+    initial: { state: actor.initial, history: { applied: 0, now: -1, lastToken: 0, lease: null } },
+    events: ({ history }) => possibleEvents(domain, history),
+    transition(state, event) {
+      if (event.type === 'crash') throw new Error('the nodes of the system locks do not crash');
+      const { now } = event;
+      if (event.type === 'look-at-clock') return takeJointStep(system, actor, 'propose-end', state, { now });
+      // The log has only the next entry, so a node that reads another position does not reply.
+      const entries = new Array(event.applied + 2);
+      entries[event.applied] = { name: requestName(event.applied), command: event.command };
+      return takeJointStep(system, actor, 'apply', state, { now, entries });
+    },
+    remember,
+    key: (current) => JSON.stringify(current),
+    lemmas: NODE_LEMMAS,
+  };
+}

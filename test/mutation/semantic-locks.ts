@@ -1,0 +1,105 @@
+/**
+ * Edits of the locks that a good engineer might make on purpose, each with the lemma that it breaks or the reason why
+ * it does no harm. The list is model-labelled.
+ */
+import type { RuleEdit } from './semantic-edit.ts';
+
+export const lockEdits: readonly RuleEdit[] = [
+  {
+    name: 'extra-tick-for-long-leases',
+    wanted: 'a client that wastes less of its lease',
+    file: 'spec/log/locks/roles.ts',
+    changes: [
+      [
+        'Math.floor((lasts * RATES.slow) / RATES.fast)',
+        'Math.floor((lasts * RATES.slow) / RATES.fast) + (lasts > 10 ? 1 : 0)',
+      ],
+    ],
+    outcome: { breaks: 'belief-is-within-lease' },
+  },
+  {
+    name: 'margin-capped',
+    wanted: 'a bounded safety margin for long leases',
+    file: 'spec/log/locks/roles.ts',
+    changes: [
+      [
+        'Math.floor((lasts * RATES.slow) / RATES.fast)',
+        'Math.max(lasts - 10, Math.floor((lasts * RATES.slow) / RATES.fast))',
+      ],
+    ],
+    outcome: { breaks: 'belief-is-within-lease' },
+  },
+  {
+    name: 'renewal-counted-from-reply',
+    wanted: 'a full lease after each renewal, since the client held the lock all along',
+    file: 'spec/log/locks/roles.ts',
+    changes: [
+      ['answered(state, token) {', 'answered(state, token, now) {'],
+      ['since: state.asked,', "since: state.phase === 'renews' ? now : state.asked,"],
+    ],
+    outcome: { breaks: 'belief-is-within-lease' },
+  },
+  {
+    name: 'renewal-assumed-to-succeed',
+    wanted: 'no gap while a renewal is on its way',
+    file: 'spec/log/locks/system.ts',
+    changes: [
+      [
+        'asked: event.now, requests',
+        'since: state.since === null ? null : event.now, asked: event.now, requests',
+      ],
+    ],
+    outcome: { breaks: 'belief-is-within-lease' },
+  },
+  {
+    name: 'any-reply-accepted',
+    wanted: 'no bookkeeping of request names',
+    file: 'spec/log/locks/system.ts',
+    changes: [['reply.name === last', 'reply.name <= last']],
+    outcome: { breaks: 'belief-is-within-lease' },
+  },
+  {
+    name: 'two-values-alternate',
+    wanted: 'values of a bounded size',
+    file: 'spec/log/locks/roles.ts',
+    changes: [['{request}`', '{request % 2}`']],
+    outcome: { breaks: 'value-is-fresh' },
+  },
+  {
+    name: 'release-matches-client',
+    wanted: 'a client that can release a lock from before its restart',
+    file: 'spec/log/locks/machine.ts',
+    changes: [['held?.by === command.by ?', "held?.by.split('.')[0] === command.by.split('.')[0] ?"]],
+    outcome: { breaks: 'lease-expires' },
+  },
+  {
+    name: 'renewal-takes-free-lock',
+    wanted: 'no failed renewal when nobody else wants the lock',
+    file: 'spec/log/locks/machine.ts',
+    changes: [[': held?.by !== by)', ': held !== null && held.by !== by)']],
+    outcome: { breaks: 'lease-is-exclusive' },
+  },
+  {
+    name: 'renewal-keeps-token',
+    wanted: 'a resource that sees one token for each holder',
+    file: 'spec/log/locks/machine.ts',
+    changes: [['const number = granted + 1;', 'const number = held ? granted : granted + 1;']],
+    outcome: { breaks: 'token-counts-leases' },
+  },
+  {
+    name: 'timer-rounded-down',
+    wanted: 'timers that share a coarse clock',
+    file: 'spec/log/locks/roles.ts',
+    changes: [['state.since : now;', 'state.since : now - (now % 4);']],
+    outcome: { breaks: 'end-is-timely' },
+  },
+  {
+    name: 'larger-margin',
+    wanted: 'more room for clocks that drift',
+    file: 'spec/log/locks/roles.ts',
+    changes: [['Math.floor((lasts * RATES.slow) / RATES.fast)', 'Math.floor(lasts / 2)']],
+    outcome: {
+      harmless: 'A client that stops relying on the lock earlier cannot overlap with the next holder.',
+    },
+  },
+];
