@@ -4,6 +4,7 @@
  */
 import ts from 'typescript';
 import { programOf } from './program.ts';
+import { isRule } from './rules.ts';
 
 /** One edit: the text from `start` to `end` is replaced. */
 export interface Edit {
@@ -198,7 +199,8 @@ function inFile(file: string, source: ts.SourceFile, checker: ts.TypeChecker): E
     }
     ts.forEachChild(node, (child) => visit(child, within === '' ? nameOf(child) : within));
   };
-  for (const statement of source.statements) visit(statement, nameOf(statement));
+  for (const statement of source.statements)
+    if (isRule(file, nameOf(statement))) visit(statement, nameOf(statement));
   return numbered([...edits.values()]);
 }
 

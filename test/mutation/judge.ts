@@ -4,7 +4,9 @@ import type { AnySystem } from '../../src/systems/registry.ts';
 import { failures, LIMITS, type SuiteEntry } from '../../src/systems/suite/entries.ts';
 import { type Behaviour, behavesAs, recorded } from './behaviour.ts';
 import type { Edit } from './edits.ts';
+import { findBrokenLemma } from './lemmas.ts';
 import { editedSystems } from './load.ts';
+import { runsRulesOf } from './rules.ts';
 
 export interface Judgement {
   /** What is wrong, in the words of the suite; undefined if it finds nothing. */
@@ -58,13 +60,17 @@ async function suiteSays(
   return report.stopped !== null && maxStates !== undefined ? null : failures(entry, report)[0];
 }
 
-/** Tries the configurations one after the other, until one is found in which something is wrong. */
+/** Tries the lemmas, and then the configurations one after the other, until something is wrong. */
 export async function judge(edit: Edit, sound: readonly Sound[]): Promise<Judgement> {
   let different = 0;
   const grown: [AnySystem, SuiteEntry][] = [];
+  const broken = attempt(() => findBrokenLemma(edit));
+  if (broken instanceof Error) return { wrong: `error: ${broken.message}`, different };
+  if (broken) return { wrong: `${broken.lemma}: ${broken.wrong}`, different };
   const systems = attempt(() => editedSystems(edit));
   if (systems instanceof Error) return { wrong: `error: ${systems.message}`, different };
   for (const { entry, states, behaviour } of sound) {
+    if (!runsRulesOf(entry.system, edit.file)) continue;
     const system = attempt(() => build(systems, entry));
     if (system instanceof Error) return { wrong: `error: ${system.message}`, entry, different };
     if (behavesAs(behaviour, system)) continue;

@@ -11,12 +11,12 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { InputError, oneLine, thrown } from '../../src/input-error.ts';
-import { soundEntries } from '../../src/systems/suite/entries.ts';
+import { type SuiteEntry, soundEntries } from '../../src/systems/suite/entries.ts';
 import { type Edit, editsOf, nameOfEdit } from './edits.ts';
 import { larger, reasonFor, unused } from './harmless.ts';
 import type { Judgement } from './judge.ts';
 import { judgeAll, soundConfigurations } from './pool.ts';
-import { ruleFiles } from './rules.ts';
+import { ruleFiles, runsRulesOf } from './rules.ts';
 import { compiling } from './types.ts';
 
 type Outcome = 'caught' | 'refused' | 'harmless' | 'escaped';
@@ -86,7 +86,11 @@ async function outcomes(edits: readonly Edit[], decided: (rows: readonly Row[]) 
     if (!compiled.includes(edit))
       rows.set(edit, { edit, outcome: 'refused', reason: 'TypeScript refuses it' });
   decided(inOrder());
-  const sounds = [...(await soundConfigurations(soundEntries)), ...(await soundConfigurations(larger))];
+  const isAffected = ({ system }: SuiteEntry) => compiled.some(({ file }) => runsRulesOf(system, file));
+  const sounds = [
+    ...(await soundConfigurations(soundEntries.filter(isAffected))),
+    ...(await soundConfigurations(larger.filter(isAffected))),
+  ];
   await judgeAll(compiled, sounds, (edit, judgement) => {
     rows.set(edit, rowOf(edit, judgement));
     decided(inOrder());
@@ -112,13 +116,13 @@ const OUTCOMES = ['caught', 'refused', 'harmless', 'escaped'] as const;
 function table(rows: readonly Row[]): string[] {
   const line = (name: string, some: readonly Row[]) =>
     [
-      name.padEnd(30),
+      name.padEnd(36),
       `${some.length}`.padStart(7),
       ...OUTCOMES.map((outcome) => `${some.filter((row) => row.outcome === outcome).length}`.padStart(9)),
     ].join('');
   const files = [...new Set(rows.map(({ edit }) => edit.file))];
   return [
-    `${'file'.padEnd(30)}${'mutants'.padStart(7)}${OUTCOMES.map((outcome) => outcome.padStart(9)).join('')}`,
+    `${'file'.padEnd(36)}${'mutants'.padStart(7)}${OUTCOMES.map((outcome) => outcome.padStart(9)).join('')}`,
     ...files.map((file) =>
       line(
         file,

@@ -1,0 +1,28 @@
+/** Holds an edit of Raft or of the locks against the lemmas of the edited role. */
+import type * as LockDomains from '../../spec/log/locks/proof/domains.ts';
+import { type Decision, decide } from '../../spec/open-actor.ts';
+import type * as RaftDomains from '../../spec/raft/proof/domains.ts';
+import type * as RaftWalks from '../../spec/raft/proof/walks.ts';
+import type { Edit } from './edits.ts';
+import { editedModule } from './load.ts';
+import { areaOf } from './rules.ts';
+
+/** Returns the first violation of a lemma. Edits of other areas are judged by configurations alone. */
+export function findBrokenLemma(edit: Edit): Decision['broken'] {
+  const { name } = areaOf(edit.file);
+  if (name === 'raft') {
+    const { openServers } = editedModule('spec/raft/proof/domains.ts', edit) as typeof RaftDomains;
+    const { broken } = decide(openServers());
+    return (
+      broken ?? (editedModule('spec/raft/proof/walks.ts', edit) as typeof RaftWalks).walkServers().broken
+    );
+  }
+  if (name === 'locks') {
+    const { openNodes, openClients } = editedModule(
+      'spec/log/locks/proof/domains.ts',
+      edit,
+    ) as typeof LockDomains;
+    return decide(openNodes()).broken ?? decide(openClients()).broken;
+  }
+  return undefined;
+}
