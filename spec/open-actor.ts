@@ -1,14 +1,3 @@
-<<<<<<< Updated upstream
-/** The open actors of spec/open-actor.ts, with the messages of the log. */
-import type * as Open from '../../open-actor.ts';
-import type { LogMessage } from '../message.ts';
-
-export { explore, type OpenState, takingSteps } from '../../open-actor.ts';
-
-export type OpenStep<S, H, E> = Open.OpenStep<S, H, E, LogMessage>;
-export type Lemma<S, H, E> = Open.Lemma<S, H, E, LogMessage>;
-export type OpenActor<S, H, E> = Open.OpenActor<S, H, E, LogMessage>;
-=======
 /**
  * One actor in the most general environment. The actor receives whatever the other actors could have sent if
  * they keep their lemmas, in any order, and each of its steps must keep its own lemmas. So no other actor needs
@@ -165,4 +154,3 @@ export function decide<S, H, E, M>(actors: readonly OpenActor<S, H, E, M>[]): De
   }
   return { states, transitions };
 }
->>>>>>> Stashed changes
