@@ -48,7 +48,7 @@ export class Cluster {
       nodes: this.first,
       settings,
       room: this.room,
-      protocolOf: (peer: NodeId) => (this.protocols.has(peer) ? this.protocols.get(peer) : PROTOCOL),
+      protocolOf: (peer: NodeId) => this.protocolBetween(id, peer),
       ...(roles ? { roles } : {}),
       observe: (transition: Transition) => void this.transitions.push(transition),
       recorder: new Recorder(id, (line) => void this.lines.push(line)),
@@ -75,6 +75,12 @@ export class Cluster {
     };
     this.hosts = this.nodes.map((id) => new Host(id, around));
     if (!roles) onTestFinished(() => this.explained());
+  }
+
+  /** Two nodes speak the earlier of their protocols. */
+  private protocolBetween(id: NodeId, peer: NodeId): number | undefined {
+    const ofPeer = this.protocols.has(peer) ? this.protocols.get(peer) : PROTOCOL;
+    return ofPeer && Math.min(ofPeer, this.protocols.get(id) ?? PROTOCOL);
   }
 
   /** Checks the steps of the nodes against the specification, after each test. */

@@ -105,6 +105,10 @@ export class Processes {
     return (await answer?.json().catch(() => undefined)) as NodeStatus | undefined;
   }
 
+  async health(at: number): Promise<string> {
+    return await (await fetch(`${this.http(at)}/health`)).text();
+  }
+
   /** How often a node has been started, as soon as it says so. */
   async starts(at: number): Promise<number> {
     let starts: number | undefined;
@@ -212,16 +216,49 @@ export class Line {
   }
 }
 
+/** Sends one request over a new connection, and repeats it while the node refuses it or is not reachable. */
+export async function askUntilAnswered(address: string, request: string): Promise<string> {
+  let reply: string | undefined;
+  const isAnswered = async () => {
+    reply = await askOnce(address, request);
+    return reply !== undefined && !/^-(TRYAGAIN|UNKNOWN) /.test(reply);
+  };
+  await until(isAnswered, () => `that ${address} answers ${request.slice(0, 60)}: ${reply}`);
+  return reply as string;
+}
+
+export async function askOnce(address: string, request: string): Promise<string | undefined> {
+  const line = new Line(address);
+  const reply = await line.ask(request);
+  line.end();
+  return reply;
+}
+
+/** The acknowledged keys of some writers that a node does not have with the written value. */
+export async function lostWrites(address: string, writers: readonly Writer[]): Promise<string[]> {
+  const keys = writers.flatMap(({ acknowledged }) => acknowledged.map(({ key }) => key));
+  const lost: string[] = [];
+  for (let from = 0; from < keys.length; from += 500) {
+    const some = keys.slice(from, from + 500);
+    const values = saidBy(await askUntilAnswered(address, `MGET ${some.join(' ')}`)) as (string | null)[];
+    lost.push(...some.filter((key, index) => values[index] !== key.split(':')[1]));
+  }
+  return lost;
+}
+
 /** Writes one key after the other, to whichever node answers, until it is stopped. */
 export class Writer {
   /** The keys whose write was acknowledged, and when, in milliseconds. */
   readonly acknowledged: { readonly key: string; readonly at: number }[] = [];
   private readonly name: string;
   private readonly addresses: readonly string[];
+  private readonly pauseMs: number;
   private stopped = false;
   readonly done: Promise<void>;
 
-  constructor(name: string, addresses: readonly string[], first: number) {
+  /** @param pauseMs the pause after each write, which keeps a test's CPU time low */
+  constructor(name: string, addresses: readonly string[], first: number, pauseMs = 0) {
+    this.pauseMs = pauseMs;
     this.name = name;
     this.addresses = addresses;
     this.done = this.write(first);
@@ -231,6 +268,15 @@ export class Writer {
     this.stopped = true;
   }
 
+  /** Waits until some more writes are acknowledged. */
+  async progress(writes: number): Promise<void> {
+    const target = this.acknowledged.length + writes;
+    await until(
+      async () => this.acknowledged.length >= target,
+      () => `that ${this.name} gets ${writes} more writes acknowledged`,
+    );
+  }
+
   private async write(first: number): Promise<void> {
     let at = first;
     let line = new Line(this.addresses[at % this.addresses.length] as string);
@@ -238,6 +284,7 @@ export class Writer {
       const key = `${this.name}:${number}`;
       const reply = await line.ask(`SET ${key} ${number}`);
       if (reply === '+OK\r\n') this.acknowledged.push({ key, at: performance.now() });
+      if (this.pauseMs > 0) await sleep(this.pauseMs);
       if (reply !== undefined) continue;
       line.end();
       await sleep(5);

@@ -89,13 +89,18 @@ export class World {
     this.ways.join(this.chance.happens(0.5));
   }
 
-  /** A node is killed, or asked to stop, and is started again after a while: once more than before. */
-  async restart(at: number, signal: 'SIGTERM' | 'SIGKILL', after: number): Promise<void> {
+  /** A node is killed, or asked to stop, and is started again after a while: once more than before. `program` may be another version. */
+  async restart(
+    at: number,
+    signal: 'SIGTERM' | 'SIGKILL',
+    after: number,
+    program?: readonly string[],
+  ): Promise<void> {
     const starts = await this.processes.starts(at);
     this.processes.signal(at, signal);
     expect(await this.processes.ended(at)).toBe(signal === 'SIGKILL' ? signal : 0);
     await this.wait(0, after);
-    this.processes.start(at);
+    this.processes.start(at, false, program);
     expect(await this.processes.starts(at)).toBe(starts + 1);
   }
 

@@ -1,0 +1,64 @@
+/** A peer whose protocol is older than the cluster requires gets no message through, in either direction. */
+import { expect, onTestFinished, test } from 'vitest';
+import type { LogMessage } from '../../../spec/log/message.ts';
+import { Link } from '../../../src/store/net/link.ts';
+import { openTransport, type TransportOptions } from '../../../src/store/net/transport.ts';
+import type { PeerMessage } from '../../../src/store/node/interfaces.ts';
+import { PeerRecords } from '../../../src/store/node/peers.ts';
+import { freePorts } from '../node/machine.ts';
+
+const MESSAGE: LogMessage = { type: 'truncated', from: 'r2', to: ['a1'], last: 1 };
+
+/** The transport of n1, and a link from n2 that starts with protocol 3. */
+async function connectWithProtocol3(minProtocols: { n1: number; n2: number }) {
+  const [port1, port2] = (await freePorts(2)) as [number, number];
+  const peers = { n1: { host: '127.0.0.1', port: port1 }, n2: { host: '127.0.0.1', port: port2 } };
+  const refusals: string[] = [];
+  const optionsOf = (self: 'n1' | 'n2'): TransportOptions => ({
+    self,
+    cluster: 'c',
+    key: 'secret',
+    listen: peers[self],
+    peers,
+    records: new PeerRecords('a'.repeat(32), null),
+    minProtocol: () => minProtocols[self],
+    refused: (_peer, reason) => refusals.push(reason),
+  });
+  const options = optionsOf('n1');
+  const transport = await openTransport(options);
+  const received: PeerMessage[] = [];
+  transport.start((_from, messages) => received.push(...messages));
+  const counts = { sent: 0, received: 0, lost: 0, ended: 0 };
+  const link = new Link(optionsOf('n2'), 'n1', peers.n1, counts, () => {
+    counts.ended++;
+    link.close();
+  });
+  link.protocol = 3;
+  link.call();
+  onTestFinished(async () => {
+    link.close();
+    await transport.close();
+  });
+  return { link, received, refusals, counts, records: options.records };
+}
+
+test('a caller that is too old is told so, and its protocol is not recorded', async () => {
+  const { refusals, records } = await connectWithProtocol3({ n1: 4, n2: 1 });
+  await expect.poll(() => refusals[0]).toMatch(/^n2 speaks protocol 3, but the cluster requires protocol 4/);
+  expect(records.protocolOf('n2')).not.toBe(3);
+});
+
+test.each([
+  { side: 'receiver', node: 'n1', sent: 2 },
+  { side: 'sender', node: 'n2', sent: 1 },
+] as const)('an open connection ends when the $side requires a later protocol', async ({ node, sent }) => {
+  const minProtocols = { n1: 3, n2: 3 };
+  const { link, received, counts } = await connectWithProtocol3(minProtocols);
+  await expect.poll(() => link.open).toBe(true);
+  link.send([MESSAGE]);
+  await expect.poll(() => received).toHaveLength(1);
+  minProtocols[node] = 4;
+  link.send([MESSAGE]);
+  await expect.poll(() => counts.ended).toBe(1);
+  expect([counts.sent, received.length]).toEqual([sent, 1]);
+});

@@ -1,0 +1,133 @@
+/** The data folders and the backup that released versions have written open whole. They are in `shared/released`. */
+import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createClient, RESP_TYPES } from '@redis/client';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { type NodeConfig, readConfig } from '../../../src/store/node/config.ts';
+import { type RunningNode, runNode } from '../../../src/store/node/node.ts';
+import { synod, temporaryFolder } from '../../cli/run.ts';
+import { hasShared, sharedPath } from '../../shared.ts';
+import { freePorts } from './machine.ts';
+
+const PATIENCE = { timeout: 120_000, interval: 100 };
+
+/** Keys and values are in base64; a long value is given by its hash. The oldest set has its keys as text. */
+interface Expected {
+  readonly values?: readonly (readonly [string, string | { readonly sha256: string }])[];
+  readonly values_base64?: Readonly<Record<string, string>>;
+  readonly absent: readonly string[];
+  readonly expiring?: readonly string[];
+  /** The duration of the leases in milliseconds, and the Unix time in seconds at which they were written. */
+  readonly lasts?: number;
+  readonly written?: number;
+}
+
+/** Unpacks a data set, and gives its nodes free ports. Returns the paths of their configurations. */
+async function unpack(commit: string): Promise<{ readonly folder: string; readonly files: string[] }> {
+  const parent = temporaryFolder();
+  execFileSync('tar', ['-xzf', sharedPath('released', `data-${commit}.tgz`), '-C', parent]);
+  const folder = join(parent, 'h');
+  const files = readdirSync(folder)
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => join(folder, name));
+  const ports = await freePorts(15);
+  for (const file of files) {
+    const config = JSON.parse(readFileSync(file, 'utf8'));
+    for (const [id, addresses] of Object.entries<{ peer: string }>(config.nodes)) {
+      const address = (offset: number) => `127.0.0.1:${ports[3 * Number(id.slice(1)) + offset]}`;
+      // After a change of the members, the addresses of peers are in the log, so they have to stay.
+      config.nodes[id] = {
+        peer: config.first ? addresses.peer : address(0),
+        client: address(1),
+        http: address(2),
+      };
+    }
+    writeFileSync(file, JSON.stringify(config));
+  }
+  return { folder, files };
+}
+
+async function startNodes(configs: readonly NodeConfig[], firstStart = false): Promise<() => Promise<void>> {
+  const running: RunningNode[] = [];
+  const stopAll = async () => {
+    for (const node of running.splice(0)) await node.stop();
+  };
+  onTestFinished(stopAll);
+  for (const config of configs) {
+    // Another test may hold a fixed port for a while.
+    const startNode = () => runNode(config, { firstStart });
+    running.push(await (config.first ? vi.waitFor(startNode, PATIENCE) : startNode()));
+  }
+  return stopAll;
+}
+
+async function expectWholeStore(config: NodeConfig, commit: string): Promise<void> {
+  const expected: Expected = JSON.parse(readFileSync(sharedPath('released', `data-${commit}.json`), 'utf8'));
+  const entries =
+    expected.values ??
+    Object.entries(expected.values_base64 ?? {}).map(
+      ([key, value]) => [Buffer.from(key).toString('base64'), value] as const,
+    );
+  expect(entries.length).toBeGreaterThanOrEqual(200);
+  const client = createClient({ url: `redis://${config.nodes[config.node]?.client}` });
+  await client.connect();
+  const keys = entries.map(([key]) => Buffer.from(key, 'base64'));
+  const binary = client.withTypeMapping({ [RESP_TYPES.BLOB_STRING]: Buffer });
+  // Nodes reply TRYAGAIN until they have a leader and know the versions of their peers.
+  const [size, absent, values, times] = await vi.waitFor(
+    () =>
+      Promise.all([
+        client.dbSize(),
+        client.mGet([...expected.absent]),
+        Promise.all(keys.map((key) => binary.get(key))),
+        Promise.all(keys.map((key) => client.pTTL(key))),
+      ]),
+    PATIENCE,
+  );
+  expect(size).toBe(entries.length);
+  expect(absent).toEqual(expected.absent.map(() => null));
+  expect(values.map((value) => value && hash('sha256', value))).toEqual(
+    entries.map(([, value]) =>
+      typeof value === 'string' ? hash('sha256', Buffer.from(value, 'base64')) : value.sha256,
+    ),
+  );
+  const { expiring = [], lasts = 0, written = 0 } = expected;
+  const minLeft = lasts - Math.max(0, Date.now() - 1000 * written) - 3_600_000;
+  expect(times.map((left) => (left >= Math.max(0, minLeft) && left <= lasts ? 'expires' : left))).toEqual(
+    entries.map(([key]) => (expiring.includes(key) ? 'expires' : -1)),
+  );
+  await vi.waitFor(() => client.set('probe', 'v', { expiration: { type: 'PX', value: 50 } }), PATIENCE);
+  await vi.waitFor(async () => expect(await client.exists('probe')).toBe(0), PATIENCE);
+  await client.close();
+}
+
+describe.runIf(hasShared)('what a released version has written', () => {
+  test.each(['50f0789', '0c6d19c', '53038f0'])(
+    'opens whole, before and after the change of format: %s',
+    async (commit) => {
+      const configs = (await unpack(commit)).files.map((file) => readConfig(file));
+      expect(configs).toHaveLength(3);
+      const formats = () =>
+        configs.map(({ data }) => JSON.parse(readFileSync(join(data, 'identity.json'), 'utf8')).format);
+      for (const format of [2, 3]) {
+        expect(formats()).toEqual([format, format, format]);
+        const stopAll = await startNodes(configs);
+        for (const config of configs) await expectWholeStore(config, commit);
+        await expect.poll(formats).toEqual([3, 3, 3]);
+        await stopAll();
+      }
+    },
+  );
+
+  test('is restored whole from the backup of 53038f0', async () => {
+    const { folder, files } = await unpack('53038f0');
+    const configs = files.map((file) => readConfig(file));
+    for (const { data } of configs) rmSync(data, { recursive: true });
+    await startNodes(configs, true);
+    const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
+    expect(restored).toMatchObject({ status: 0 });
+    for (const config of configs) await expectWholeStore(config, '53038f0');
+  });
+});
