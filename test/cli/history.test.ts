@@ -74,15 +74,22 @@ describe('a verdict', () => {
     expect(stdout).not.toContain('-> 7');
   });
 
-  test('of one with a key that may expire at once, for want of times', async () => {
+  test('of one with a key that expires: it does not hold unless its times can be read', async () => {
     const lock = { op: 'set', key: 'lock', value: 'ann', if: 'absent', ttl: 1000 } as const;
     const check = (time: unknown) => {
       const lines = [invoke('ann', lock), answer('ann', 'ann')].map((line) => ({ ...line, time }));
       return synod('history', 'check', temporaryFile('history.jsonl', jsonLines(lines)));
     };
     expect(await check(5)).toMatchObject({ status: 0, stderr: '' });
-    const { stderr } = await check('12:00');
-    expect(stderr).toContain('line 1: has a ttl, but no time in milliseconds: the key may expire at once');
+    expect(await check('2026-01-02T10:00:00Z')).toMatchObject({ status: 0, stderr: '' });
+    expect(await check('12:00')).toMatchObject({
+      status: 3,
+      stderr: expect.stringContaining('line 1: time: "12:00": '),
+    });
+    expect(await check(undefined)).toMatchObject({
+      status: 3,
+      stderr: expect.stringContaining('line 1: has no time'),
+    });
   });
 
   test('of one that is not looked at to the end', async () => {

@@ -4,45 +4,74 @@
  */
 
 import type { Operation } from './format.ts';
-import { endpointsOf } from './operations.ts';
 import { firstIndex } from './places.ts';
+import { type TimedLine, timedLinesOf } from './times.ts';
+
+/**
+ * How to treat a line without a time. With `lenient` a key may have expired there, so a violation is certain. With
+ * `strict` it has not, so a linearization is certain. If all lines have times, the two are the same.
+ */
+export type MissingTimes = 'lenient' | 'strict';
+
+const hasTtl = ({ command }: Operation): boolean => command.op === 'set' && command.ttl !== undefined;
 
 /** The operations, with the expiry of each key that was written with a `ttl`. */
-export function withExpiries(operations: readonly Operation[]): readonly Operation[] {
-  const leased = operations.filter(({ command }) => command.op === 'set' && command.ttl !== undefined);
+export function withExpiries(
+  operations: readonly Operation[],
+  missingTimes: MissingTimes,
+): readonly Operation[] {
+  const leased = operations.filter(hasTtl);
   if (leased.length === 0) return operations;
-  const firstLineAt = lineFinder(operations);
-  const expiries = leased.flatMap(({ command, invoked, times }): Operation[] => {
+  const lines = timedLinesOf(operations);
+  const timeOfLine = new Map(lines.map(({ line, milliseconds }) => [line, milliseconds]));
+  const firstLineAt = lineFinder(lines, missingTimes);
+  const expiries = leased.flatMap(({ command, invoked }): Operation[] => {
     if (command.op !== 'set') return [];
     const { key, ttl = 0 } = command;
-    const [begun] = times ?? [];
-    // Without timestamps the key may expire at once.
-    const line = typeof begun === 'number' ? firstLineAt(begun + ttl) : invoked + 1;
+    const start = timeOfLine.get(invoked);
+    // Without a time the key may expire at once. `findUnusableTime` then rules out the verdict `holds`.
+    const line = start === undefined ? invoked + 1 : firstLineAt(start + ttl);
     if (line === undefined) return [];
     const expiry = { op: 'expire' as const, key, lease: invoked };
     const client = `expiry of line ${invoked}`;
     return [{ client, command: expiry, invoked: line - 0.5, returned: null, reply: null }];
   });
   const named = operations.map((each) =>
-    leased.includes(each)
+    hasTtl(each)
       ? { ...each, command: { ...each.command, lease: each.invoked } as Operation['command'] }
       : each,
   );
   return [...named, ...expiries].sort((a, b) => a.invoked - b.invoked);
 }
 
-/** The first write with a `ttl` but no timestamp in milliseconds: its key may expire at once. */
-export function firstUntimed(operations: readonly Operation[]): Operation | undefined {
-  return operations.find(
-    ({ command, times }) =>
-      command.op === 'set' && command.ttl !== undefined && typeof times?.[0] !== 'number',
-  );
+/** The lines without a readable time. Times matter only to expiry, so a history without a `ttl` has none. */
+export function untimedLinesOf(operations: readonly Operation[]): TimedLine[] {
+  if (!operations.some(hasTtl)) return [];
+  return timedLinesOf(operations).filter(({ milliseconds }) => milliseconds === undefined);
+}
+
+/** The first line whose time is needed but unknown: the time cannot be read, or a write with a `ttl` has none. */
+export function findUnusableTime(operations: readonly Operation[]): TimedLine | undefined {
+  const leaseLines = new Set(operations.filter(hasTtl).map(({ invoked }) => invoked));
+  return untimedLinesOf(operations).find(({ line, given }) => given !== undefined || leaseLines.has(line));
 }
 
 /** Returns a function that finds the first line with at least a given time. The times of a history need not increase. */
-function lineFinder(operations: readonly Operation[]): (time: number) => number | undefined {
+function lineFinder(
+  lines: readonly TimedLine[],
+  missingTimes: MissingTimes,
+): (time: number) => number | undefined {
   const latest: { line: number; time: number }[] = [];
-  for (const { line, time } of endpointsOf(operations))
-    if (typeof time === 'number') latest.push({ line, time: Math.max(time, latest.at(-1)?.time ?? time) });
-  return (time) => latest[firstIndex(latest, (each) => each.time >= time)]?.line;
+  /** The first of the lines without a time since the last line with one. */
+  let gapStart: number | undefined;
+  for (const { line, milliseconds } of lines) {
+    if (milliseconds !== undefined) {
+      latest.push({
+        line: gapStart ?? line,
+        time: Math.max(milliseconds, latest.at(-1)?.time ?? milliseconds),
+      });
+      gapStart = undefined;
+    } else if (missingTimes === 'lenient') gapStart ??= line;
+  }
+  return (time) => latest[firstIndex(latest, (each) => each.time >= time)]?.line ?? gapStart;
 }
