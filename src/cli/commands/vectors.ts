@@ -7,9 +7,9 @@ import { VectorLine, VectorManifest } from '../../conformance/vectors/format.ts'
 import { vectorFiles } from '../../conformance/vectors/write.ts';
 import { InputError, preview } from '../../input-error.ts';
 import { digits } from '../../words.ts';
-import { makeFolder, writeWhole } from '../files.ts';
 import { print } from '../report/terminal.ts';
 import { checkRequest, EVERY_RULE } from '../request.ts';
+import { writeVectorFolder } from '../vector-folder.ts';
 import { systemOf } from './check.ts';
 
 /** `synod vectors`: writes what our roles do, for implementations to be tested against. Returns the exit status. */
@@ -29,11 +29,16 @@ const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
 async function writePaxos(out: string, given: Record<string, unknown>): Promise<void> {
   const built = await systemOf(checkRequest('paxos', { ...EVERY_RULE, ...given }));
   const { manifest, files } = await vectorFiles(PaxosConfiguration.parse(built.configuration));
-  makeFolder('--out', out);
-  for (const [name, text] of files) writeWhole(join(out, name), text);
-  writeWhole(join(out, 'vector.schema.json'), json(z.toJSONSchema(VectorLine, { io: 'input' })));
-  writeWhole(join(out, 'manifest.schema.json'), json(z.toJSONSchema(VectorManifest, { io: 'input' })));
-  writeWhole(join(out, 'manifest.json'), json(manifest));
+  writeVectorFolder(out, [
+    ...[...files].map(([name, text]) => ({ name, text, format: VectorLine })),
+    { name: 'vector.schema.json', text: json(z.toJSONSchema(VectorLine, { io: 'input' })) },
+    { name: 'manifest.schema.json', text: json(z.toJSONSchema(VectorManifest, { io: 'input' })) },
+    {
+      name: 'manifest.json',
+      text: json(manifest),
+      format: z.object({ format: VectorManifest.shape.format }),
+    },
+  ]);
   const rows = manifest.files.map(
     ({ file, vectors, steps, states, questions }) =>
       `${join(out, file)}: ${digits(vectors)} vectors of ${digits(steps)} steps in all, for ${digits(questions)} calls in ${digits(states)} states`,
@@ -45,11 +50,13 @@ async function writeRaft(out: string, given: Record<string, unknown>): Promise<v
   const defaults = 'servers' in given ? {} : { campaigns: [1, 1, 0], entries: 2, crashes: 1 };
   const built = await systemOf(checkRequest('raft', { ...defaults, ...given }));
   const byServer = await raftVectors(RaftConfiguration.parse(built.configuration));
-  makeFolder('--out', out);
-  writeWhole(join(out, 'raft-vector.schema.json'), json(z.toJSONSchema(RaftVector, { io: 'input' })));
-  for (const [id, vectors] of byServer) {
-    const file = join(out, `server-${id}.jsonl`);
-    writeWhole(file, vectors.map((vector) => `${JSON.stringify(vector)}\n`).join(''));
-    print(`${file}: ${digits(vectors.length)} vectors`);
-  }
+  const files = [...byServer].map(([id, vectors]) => ({
+    name: `server-${id}.jsonl`,
+    text: vectors.map((vector) => `${JSON.stringify(vector)}\n`).join(''),
+    format: RaftVector,
+    count: vectors.length,
+  }));
+  const schema = { name: 'raft-vector.schema.json', text: json(z.toJSONSchema(RaftVector, { io: 'input' })) };
+  writeVectorFolder(out, [...files, schema]);
+  for (const { name, count } of files) print(`${join(out, name)}: ${digits(count)} vectors`);
 }

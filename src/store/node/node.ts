@@ -6,7 +6,7 @@ import { mapValues, withoutUndefined } from '../../collections.ts';
 import { InputError } from '../../input-error.ts';
 import { replyLengths } from '../../systems/store/machine.ts';
 import type { StoreState } from '../../systems/store/state.ts';
-import type { TraceHeader, TraceLine } from '../../systems/trace-format.ts';
+import { TRACE_FORMAT, type TraceHeader, type TraceLine } from '../../systems/trace-format.ts';
 import { version } from '../../version.ts';
 import { serveHttp } from '../http/server.ts';
 import { openTransport } from '../net/transport.ts';
@@ -174,6 +174,12 @@ export async function runNode(
 function recordTo(path: string, header: TraceHeader, warn: Logs['warn']) {
   try {
     const file = openSync(path, 'a+', 0o600);
+    if (!startsLikeTrace(file)) {
+      closeSync(file);
+      throw new InputError(
+        `${path} is not a trace: --trace needs a new file, or the trace of an earlier start`,
+      );
+    }
     cutTornLine(file);
     const put = (line: object) => void writeSync(file, `${JSON.stringify(line)}\n`);
     if (fstatSync(file).size === 0) put(header);
@@ -191,10 +197,19 @@ function recordTo(path: string, header: TraceHeader, warn: Logs['warn']) {
       close: () => closeSync(file),
     };
   } catch (error) {
+    if (error instanceof InputError) throw error;
     throw new InputError(
       `${path}: cannot be written (${(error as NodeJS.ErrnoException).code}): expected a file for a trace`,
     );
   }
+}
+
+/** Whether a file is empty or begins with the header of a trace, which a killed process may have left incomplete. */
+function startsLikeTrace(file: number): boolean {
+  const expected = `{"format":"${TRACE_FORMAT}"`;
+  const start = Buffer.alloc(Math.min(expected.length, fstatSync(file).size));
+  if (start.length > 0) readSync(file, start, 0, start.length, 0);
+  return expected.startsWith(start.toString('latin1'));
 }
 
 /** Cuts off an incomplete last line of a killed process: its effects have not left the node. */

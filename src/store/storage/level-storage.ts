@@ -14,6 +14,7 @@ import { z } from 'zod';
 import { syncFolder } from '../../sync-folder.ts';
 import { diskError } from '../node/disk-error.ts';
 import { type Change, type NodeId, type Storage, StorageError } from '../node/interfaces.ts';
+import { claimFolder, releaseClaim } from './claim.ts';
 import {
   checkIdentity,
   Identity,
@@ -85,6 +86,7 @@ async function open(place: StoragePlace): Promise<LevelStorage> {
       `${folder} has no data of a node; a node that has lost its data has lost its votes and must not come back under its name (--first-start, if it has never been started)`,
     );
   const made = await mkdir(folder, { recursive: true, mode: 0o700 });
+  if (!known) claimFolder(folder, [...OWN, 'identity.json.new', 'peers.json.new']);
   const db = new ClassicLevel<string, string>(join(folder, 'db'), { createIfMissing: !known });
   await db.open().catch((error: Error & { cause?: Error }) => {
     throw diskError(folder, error.cause ?? error);
@@ -94,7 +96,10 @@ async function open(place: StoragePlace): Promise<LevelStorage> {
   try {
     const head = await headOf(db, place, known !== null);
     journal = new Journal(folder, place.capacity ?? CAPACITY, head.salt, known !== null);
-    if (!known) writeIdentity(folder, head);
+    if (!known) {
+      writeIdentity(folder, head);
+      releaseClaim(folder);
+    }
     marker = new Marker(join(folder, 'last-write'));
     if (!known) syncFolders(folder, made);
     const later = laterThan(head, journal, place);
