@@ -3,6 +3,12 @@ import type { Envelope } from '../system/system.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
 import { RESERVE } from './limits.ts';
 
+/** Why a search cannot use the disk. */
+export type SpillObstacle =
+  | { readonly kind: 'no-room'; readonly neededBytes: number }
+  /** Such a property is decided by random access to all states. */
+  | { readonly kind: 'always-reachable' };
+
 /** Lets a search that outgrows memory continue on disk. */
 export interface Spill {
   readonly disk: Disk;
@@ -10,22 +16,25 @@ export interface Spill {
   readonly memory: number;
   /** Called when it first uses the disk. */
   readonly onStart?: (states: number) => void;
+  /** Called the first time that memory is short and the search cannot use the disk. */
+  readonly onSkip?: (obstacle: SpillObstacle) => void;
 }
 
 /** The part of the memory at which a search spills; sooner if the next growth of the state set would go beyond `FULL`. */
 const NEAR = 0.7;
 const FULL = 1 - RESERVE;
 /** Bytes of a state set that can still grow in the kernel's memory. The disk is faster than a search without the kernel. */
-const MOST = 2.2 * 2 ** 30;
+const MAX_STATE_SET_BYTES = 2.2 * 2 ** 30;
 /** Bytes of recent states at least: each time they are full costs a pass over the disk. */
-const LEAST = 4 * 2 ** 20;
+const MIN_RECENT_BYTES = 4 * 2 ** 20;
 
 /** Decides when a search uses the disk. */
 export class SpillPolicy {
   private readonly spill: Spill;
   private readonly peakMemory: (() => number) | undefined;
   /** Bytes of recent states in memory. */
-  private capacity = LEAST;
+  private capacity = MIN_RECENT_BYTES;
+  private hasSkipped = false;
 
   constructor(spill: Spill, peakMemory?: () => number) {
     this.spill = spill;
@@ -34,7 +43,7 @@ export class SpillPolicy {
 
   /** To be called before a search is given this number of states, and of bytes in memory. */
   expect<S, M extends Envelope, E>(search: BreadthFirstSearch<S, M, E>, states: number, bytes: number): void {
-    const free = Math.min(MOST, this.free(search));
+    const free = Math.min(MAX_STATE_SET_BYTES, this.free(search));
     if (bytes > free) this.start(search, states, free);
   }
 
@@ -43,11 +52,11 @@ export class SpillPolicy {
     const { states, spilled } = search;
     const { bytes } = states;
     if (!spilled) {
-      if (bytes > MOST || this.free(search) < 0) this.start(search, search.size, bytes);
+      if (bytes > MAX_STATE_SET_BYTES || this.free(search) < 0) this.start(search, search.size, bytes);
       return null;
     }
     if (bytes > this.capacity) search.settle();
-    return this.hasRoom(search, states.size) ? null : 'a lack of disk space';
+    return this.spill.disk.room() > bytesOnDisk(search, states.size) ? null : 'a lack of disk space';
   }
 
   private start<S, M extends Envelope, E>(
@@ -55,9 +64,15 @@ export class SpillPolicy {
     states: number,
     bytes: number,
   ): void {
-    // What is always reachable is decided by random access to all states.
-    if (search.checker.goals.size > 0 || !this.hasRoom(search, states)) return;
-    this.capacity = Math.max(LEAST, NEAR * bytes);
+    const obstacle = this.findObstacle(search, states);
+    if (obstacle) {
+      // A large state set alone is no reason to warn, since the search can continue in memory.
+      if (this.hasSkipped || this.free(search) >= 0) return;
+      this.hasSkipped = true;
+      this.spill.onSkip?.(obstacle);
+      return;
+    }
+    this.capacity = Math.max(MIN_RECENT_BYTES, NEAR * bytes);
     this.spill.onStart?.(states);
     search.spillTo(this.spill.disk);
   }
@@ -69,8 +84,17 @@ export class SpillPolicy {
     );
   }
 
-  /** For the key and the record of each state. */
-  private hasRoom({ layout }: { readonly layout: { readonly words: number } }, states: number): boolean {
-    return this.spill.disk.room() > 4 * (2 * layout.words + 1) * states;
+  private findObstacle<S, M extends Envelope, E>(
+    search: BreadthFirstSearch<S, M, E>,
+    states: number,
+  ): SpillObstacle | undefined {
+    if (search.checker.goals.size > 0) return { kind: 'always-reachable' };
+    const neededBytes = bytesOnDisk(search, states);
+    return this.spill.disk.room() > neededBytes ? undefined : { kind: 'no-room', neededBytes };
   }
+}
+
+/** The disk holds a key and a record for each state. */
+function bytesOnDisk({ layout }: { readonly layout: { readonly words: number } }, states: number): number {
+  return 4 * (2 * layout.words + 1) * states;
 }

@@ -15,17 +15,23 @@ import type { CheckRequest } from './request.ts';
 
 const SparkPosition = ClusterPosition.extend({ storage: Storage });
 
-/** @param onKept called once, with the folder of the states that checkpoints refer to */
+export interface SparkEvents {
+  /** Called once, with the folder of the states that checkpoints refer to. */
+  readonly onKept: (folder: string) => void;
+  /** Called with the path of Spark's log when a query has no executor to run on. */
+  readonly onWaiting: (log: string) => void;
+}
+
 export async function checkOnSpark(
   system: AnySystem,
   request: CheckRequest,
   saved: SavedOnSpark | undefined,
   options: ClusterOptions,
-  onKept: (folder: string) => void,
+  { onKept, onWaiting }: SparkEvents,
 ): Promise<Report> {
   const resume = saved && { ...saved, position: parseInput(SparkPosition, saved.position, request.place) };
   const write = checkpointWriter(request);
-  const cluster = new SparkCluster(write !== undefined, resume?.position.storage);
+  const cluster = new SparkCluster(write !== undefined, resume?.position.storage, onWaiting);
   let isFirst = true;
   const save: ClusterOptions['save'] = (checkpoint) => {
     const storage = cluster.storage as Storage;

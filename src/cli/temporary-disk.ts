@@ -23,12 +23,21 @@ export class TemporaryDisk implements Disk {
 
   room(): number {
     try {
-      this.open();
-      const { bavail, bsize } = statfsSync(this.folder);
-      return bavail * bsize - RESERVE;
+      return this.freeBytes() - RESERVE;
     } catch {
       // The search stays in memory, and ends at its limit with a report.
       return 0;
+    }
+  }
+
+  /** Says why `room` is less than a number of bytes. */
+  explainLackOfRoom(neededBytes: number): string {
+    try {
+      const free = Math.floor(this.freeBytes() / 2 ** 20);
+      const needed = Math.ceil((neededBytes + RESERVE) / 2 ** 20);
+      return `${this.folder} has ${free} MiB free, and at least ${needed} MiB are needed (set TMPDIR)`;
+    } catch (error) {
+      return `cannot create a file in ${this.folder}: ${(error as NodeJS.ErrnoException).code} (set TMPDIR)`;
     }
   }
 
@@ -50,6 +59,12 @@ export class TemporaryDisk implements Disk {
   close(): void {
     if (this.file !== undefined) closeSync(this.file);
     this.file = undefined;
+  }
+
+  private freeBytes(): number {
+    this.open();
+    const { bavail, bsize } = statfsSync(this.folder);
+    return bavail * bsize;
   }
 
   private open(): number {

@@ -10,13 +10,16 @@ export type Storage = z.infer<typeof Storage>;
 export class SparkCluster implements Cluster {
   storage: Storage | undefined;
   private readonly isKept: boolean;
+  private readonly onWaiting: (log: string) => void;
   private job: SparkJob | undefined;
 
   /**
    * @param isKept whether the states outlast the run, for a checkpoint
    * @param storage of the run that is resumed
+   * @param onWaiting called with the path of Spark's log when a query has no executor to run on
    */
-  constructor(isKept: boolean, storage: Storage | undefined) {
+  constructor(isKept: boolean, storage: Storage | undefined, onWaiting: (log: string) => void) {
+    this.onWaiting = onWaiting;
     this.isKept = isKept;
     this.storage = storage;
   }
@@ -52,7 +55,7 @@ export class SparkCluster implements Cluster {
   }
 
   private request<T>(method: string, ...args: readonly unknown[]): Promise<T> {
-    this.job ??= new SparkJob();
+    this.job ??= new SparkJob(this.onWaiting);
     return this.job.request(method, ...args);
   }
 }

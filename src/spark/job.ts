@@ -15,12 +15,13 @@ const SCRIPT = fileURLToPath(new URL('../../src/spark/search.py', import.meta.ur
 /** Milliseconds in which the job may delete its states and stop, before it is killed. */
 const GRACE = 60_000;
 /** Characters of Spark's message that are shown. */
-const LONGEST = 300;
+const MAX_CAUSE_LENGTH = 300;
 
 interface Reply {
   readonly rows?: unknown[];
   readonly result?: unknown;
   readonly error?: string;
+  readonly waiting?: 'executors';
 }
 
 /** A run of search.py. Requests go over a socket in a private folder, since spark-submit does not pass on its input. */
@@ -29,6 +30,7 @@ export class SparkJob {
   private readonly log = join(this.folder, 'spark.log');
   private readonly server = createServer();
   private readonly child: ChildProcess;
+  private readonly onWaiting: (log: string) => void;
   /** Resolves when spark-submit has ended. */
   private readonly ended: Promise<void>;
   private readonly connected: Promise<Socket>;
@@ -39,7 +41,9 @@ export class SparkJob {
   private keepsLog = false;
   private isClosed = false;
 
-  constructor() {
+  /** @param onWaiting called with the path of Spark's log when a query has no executor to run on */
+  constructor(onWaiting: (log: string) => void) {
+    this.onWaiting = onWaiting;
     const path = join(this.folder, 'socket');
     this.connected = new Promise((resolve) =>
       this.server.once('connection', (socket) => {
@@ -100,8 +104,9 @@ export class SparkJob {
     if (!this.keepsLog) rmSync(this.folder, { recursive: true, force: true });
   }
 
-  private receive({ rows, result, error }: Reply): void {
-    if (rows) this.rows.push(rows);
+  private receive({ rows, result, error, waiting }: Reply): void {
+    if (waiting) this.onWaiting(this.log);
+    else if (rows) this.rows.push(rows);
     else if (error !== undefined) this.failWith(error);
     else {
       this.waiting.shift()?.resolve(this.rows.length > 0 ? this.rows.flat() : result);
@@ -112,7 +117,7 @@ export class SparkJob {
   private failWith(cause: string): void {
     if (this.isClosed || this.failure) return;
     this.keepsLog = true;
-    const line = cause.trim().split('\n')[0]?.slice(0, LONGEST);
+    const line = summarize(cause).slice(0, MAX_CAUSE_LENGTH);
     this.fail(new InputError(`--engine spark: the job failed (${line}): see ${this.log}`));
   }
 
@@ -124,6 +129,12 @@ export class SparkJob {
   private kill(signal: NodeJS.Signals): void {
     if (this.child.pid !== undefined) killGroup(this.child.pid, signal);
   }
+}
+
+/** One line of an error. If a Python worker has failed, the cause is at the end of its traceback. */
+function summarize(error: string): string {
+  const lines = error.trim().split('\n');
+  return lines.findLast((line) => /^[\w.]*Error: /.test(line)) ?? lines[0] ?? '';
 }
 
 function privateFolder(): string {

@@ -2,6 +2,10 @@
 
 It implements `Cluster` of model-check/distributed/cluster.ts. A request is a line of JSON, [method, arguments...].
 The reply is any number of lines {"rows": ...}, then {"result": ...} or {"error": ...}.
+A line {"waiting": "executors"} may come at any time.
+
+The job deletes nothing but the folder that it has created for its states. Its table is in a catalog in memory, which
+ends with the job, so it never has to drop anything.
 """
 
 import contextlib
@@ -12,15 +16,20 @@ import queue
 import socket
 import sys
 import threading
+import time
 import uuid
 
+from pyspark import SparkContext
 from pyspark.sql import SparkSession
 
 ROWS_PER_LINE = 10_000
+# Synod is told when a query has had no executor for this long.
+EXECUTOR_WAIT_SECONDS = 10
 
 SETTINGS = {
-    # The job leaves nothing in the user's metastore.
+    # The job neither reads nor changes the user's catalogs.
     "spark.sql.catalogImplementation": "in-memory",
+    "spark.sql.defaultCatalog": "spark_catalog",
     # Visited states are joined in their buckets: only successors are shuffled.
     "spark.sql.adaptive.enabled": "false",
     "spark.sql.autoBroadcastJoinThreshold": "-1",
@@ -46,11 +55,11 @@ class Search:
         self.spark = spark
         self.send = send
         self.fields = 0
-        self.is_kept = False
+        # The folder to delete at the end: only one that this job has created, and that no checkpoint refers to.
+        self.temporary_folder = None
 
     def open(self, fields, levels, storage):
         self.fields = fields
-        self.is_kept = storage is not None
         storage = storage or self.new_storage()
         sql = self.spark.sql
         self.spark.conf.set("spark.sql.shuffle.partitions", storage["buckets"])
@@ -95,18 +104,22 @@ class Search:
             order by {self.each('s#')}""").first()
 
     def keep(self):
-        self.is_kept = True
+        self.temporary_folder = None
 
     def close(self):
-        if not self.is_kept:
-            self.spark.sql("drop database if exists synod cascade")
+        if self.temporary_folder is not None:
+            # A Hadoop path is taken literally, and works for every file system that Spark can use.
+            context = self.spark.sparkContext
+            path = context._jvm.org.apache.hadoop.fs.Path(self.temporary_folder)
+            path.getFileSystem(context._jsc.hadoopConfiguration()).delete(path, True)
 
     def new_storage(self):
         context, conf = self.spark.sparkContext, self.spark.conf
         # Spark's default of 200 partitions is meant for a cluster.
         is_small = context.master.startswith("local") and not context.getConf().contains("spark.sql.shuffle.partitions")
+        self.temporary_folder = f"{conf.get('spark.sql.warehouse.dir')}/synod-{uuid.uuid4().hex}"
         return {
-            "folder": f"{conf.get('spark.sql.warehouse.dir')}/synod-{uuid.uuid4().hex}",
+            "folder": self.temporary_folder,
             "buckets": context.defaultParallelism if is_small else int(conf.get("spark.sql.shuffle.partitions")),
         }
 
@@ -150,14 +163,54 @@ def serve(search, requests):
             return
 
 
-def main(path):
-    had_warehouse = os.path.exists("spark-warehouse")
-    builder = SparkSession.builder.appName("synod")
+def report_missing_executors(context, send, finished):
+    """Spark waits for executors forever, and says so only in its log."""
+    tracker = context._jsc.sc().statusTracker()
+    waiting_since = None
+    is_reported = False
+    while not finished.wait(1):
+        # The driver is in the list of executors, too.
+        if len(tracker.getExecutorInfos()) > 1 or len(tracker.getActiveJobIds()) == 0:
+            waiting_since = None
+            is_reported = False
+        elif waiting_since is None:
+            waiting_since = time.monotonic()
+        elif not is_reported and time.monotonic() - waiting_since >= EXECUTOR_WAIT_SECONDS:
+            is_reported = True
+            with contextlib.suppress(OSError):
+                send(json.dumps({"waiting": "executors"}))
+
+
+def start_session():
+    context = SparkContext(appName="synod")
+    builder = SparkSession.builder
     for name, value in SETTINGS.items():
         builder = builder.config(name, value)
-    with builder.getOrCreate() as spark, socket.socket(socket.AF_UNIX) as connection:
+    # Spark's default is a URI, which it then reads as a path: in a folder "a b" it would write to "a%20b".
+    hive_warehouse = context._jsc.hadoopConfiguration().get("hive.metastore.warehouse.dir")
+    if not context.getConf().contains("spark.sql.warehouse.dir") and hive_warehouse is None:
+        builder = builder.config("spark.sql.warehouse.dir", "file:" + os.path.abspath("spark-warehouse"))
+    spark = builder.getOrCreate()
+    # A plugin in place of the built-in catalog would put the table into the user's metastore.
+    spark.conf.unset("spark.sql.catalog.spark_catalog")
+    return spark
+
+
+def main(path):
+    had_warehouse = os.path.lexists("spark-warehouse")
+    with start_session() as spark, socket.socket(socket.AF_UNIX) as connection:
         connection.connect(path)
-        search = Search(spark, lambda line: connection.sendall(f"{line}\n".encode()))
+        sending = threading.Lock()
+
+        def send(line):
+            with sending:
+                connection.sendall(f"{line}\n".encode())
+
+        search = Search(spark, send)
+        finished = threading.Event()
+        if not spark.sparkContext.master.startswith("local"):
+            arguments = (spark.sparkContext, send, finished)
+            threading.Thread(target=report_missing_executors, args=arguments, daemon=True).start()
         requests = queue.Queue()
         server = threading.Thread(target=serve, args=(search, requests))
         server.start()
@@ -165,6 +218,7 @@ def main(path):
             for line in connection.makefile(encoding="utf-8"):
                 requests.put(line)
         # Synod has finished, or was interrupted or killed.
+        finished.set()
         requests.put(None)
         while server.is_alive():
             spark.sparkContext.cancelAllJobs()

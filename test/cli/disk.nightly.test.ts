@@ -8,19 +8,19 @@ const check = (...args: string[]) =>
 
 test('a search on disk is resumed after Ctrl-C, with the report of a search in memory', async () => {
   const system = ['paxos', '--ballots', '2', '--crashes', '1'];
-  const memory = ['--memory', '350MB'];
+  const inMemory = reportIn(await check(...system, '--workers', '1').ended);
+  // A search uses the disk at 70 % of its limit. A fixed limit would stop being near as the checker improves.
+  const memory = ['--memory', `${Math.ceil((1.1 * Number(inMemory.peakMemoryBytes)) / 1e6)}MB`];
   const file = join(temporaryFolder(), 'run.checkpoint');
   const onDisk = expect.stringMatching(/^memory is short at [\d,]+ states: continuing on disk[^\n]*\n$/);
 
   const { child, ended } = check(...system, ...memory, '--checkpoint', file);
-  child.stderr?.once('data', () => setTimeout(() => child.kill('SIGINT'), 300));
+  child.stderr?.once('data', () => child.kill('SIGINT'));
   const first = await ended;
   expect(first).toMatchObject({ status: 3, stderr: onDisk });
   expect(reportIn(first).stopped).toBe('an interrupt');
 
   const rest = await check('--resume', file, ...memory).ended;
-  expect(timeless(reportIn(rest))).toEqual(
-    timeless(reportIn(await check(...system, '--workers', '1').ended)),
-  );
+  expect(timeless(reportIn(rest))).toEqual(timeless(inMemory));
   expect(rest).toMatchObject({ status: 0, stderr: onDisk });
 });

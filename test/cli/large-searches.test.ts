@@ -1,7 +1,7 @@
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { check } from '../../model-check/index.ts';
 import { TemporaryDisk } from '../../src/cli/temporary-disk.ts';
 import { lamport } from '../model-check/kernel/kernels.ts';
@@ -26,6 +26,38 @@ test('a missing folder has no room, and is named by a write', () => {
   const disk = new TemporaryDisk(join(folder, 'missing'));
   expect(disk.room()).toBe(0);
   expect(() => disk.write(Int32Array.of(1))).toThrow(/missing: states cannot be kept there \(ENOENT\)/);
+});
+
+test('a search that cannot use the disk reports that once, and stays in memory', async () => {
+  const disk = new TemporaryDisk(join(folder, 'missing'));
+  const obstacles: object[] = [];
+  const report = await check(lamport(3), {
+    spill: { disk, memory: 0, onSkip: (obstacle) => obstacles.push(obstacle) },
+  });
+  expect(report).toMatchObject({ verdict: 'holds', distinctStates: 185_369 });
+  expect(obstacles).toEqual([{ kind: 'no-room', neededBytes: expect.any(Number) }]);
+  expect(disk.explainLackOfRoom(1)).toMatch(/^cannot create a file in .*missing: ENOENT \(set TMPDIR\)$/);
+});
+
+test('a disk that is nearly full says how much it has, and how much is needed', () => {
+  const disk = new TemporaryDisk(folder);
+  expect(disk.explainLackOfRoom(2 ** 50)).toMatch(/has \d+ MiB free, and at least 1073742336 MiB are needed/);
+  disk.close();
+});
+
+test.each([
+  [['lamport-paxos'], /cannot continue on disk: cannot create a file in .*missing: ENOENT/],
+  [['replicated-log'], /cannot continue on disk: an always-reachable property/],
+])('check %j says why it does not continue on disk when memory is short', async (system, message) => {
+  vi.stubEnv('TMPDIR', join(folder, 'missing'));
+  // Without --memory, the search uses the disk by the memory that the process may have, and has no limit.
+  const constrainedMemory = vi.spyOn(process, 'constrainedMemory').mockReturnValue(1);
+  onTestFinished(() => {
+    constrainedMemory.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  const { stderr } = await synod('check', ...system, '--max-states', '20000');
+  expect(stderr).toMatch(message);
 });
 
 test('a checkpoint of format 1 is resumed', async () => {

@@ -1,5 +1,5 @@
 /** The bundled command line on real Spark, in local mode. It needs spark-submit on the PATH. */
-import { cpSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -23,9 +23,8 @@ import {
 
 const installed = folderForAll();
 
-/** A Spark with its own settings and warehouse. */
-function spark() {
-  const cwd = temporaryFolder();
+/** A Spark with its own settings and warehouse. A setting that is `undefined` keeps Spark's default. */
+function spark(overrides: Readonly<Record<string, string | undefined>> = {}, cwd = temporaryFolder()) {
   const warehouse = join(cwd, "a user's warehouse");
   const settings = {
     master: 'local[2]',
@@ -35,8 +34,11 @@ function spark() {
     // These runs are too short for the optimizing compiler.
     'driver.extraJavaOptions': '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
     'sql.warehouse.dir': warehouse,
+    ...overrides,
   };
-  const lines = Object.entries(settings).map(([name, value]) => `spark.${name} ${value}\n`);
+  const lines = Object.entries(settings)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `spark.${name} ${value}\n`);
   writeFileSync(join(cwd, 'spark-defaults.conf'), lines.join(''));
   const env = [`SPARK_CONF_DIR=${cwd}`, 'SPARK_LOCAL_IP=127.0.0.1'];
   const main = join(installed, 'dist/cli/main.js');
@@ -72,6 +74,25 @@ describe.skipIf(!has('which', 'spark-submit'))('--engine spark', () => {
     expect(run).toMatchObject({ status: 0, stderr: '' });
     expect(timeless(reportIn(run))).toEqual(await expected(...args));
     expect(readdirSync(warehouse)).toEqual([]);
+  });
+
+  test("a run touches neither the user's default catalog nor anything outside its folder", async () => {
+    const parent = temporaryFolder();
+    const cwd = join(parent, 'a b%20c');
+    mkdirSync(cwd);
+    // The first use of this catalog would create its database, with the Derby that Spark ships.
+    const catalog = {
+      'sql.catalog.mine': 'org.apache.spark.sql.execution.datasources.v2.jdbc.JDBCTableCatalog',
+      'sql.catalog.mine.url': `jdbc:derby:${join(parent, 'catalog')};create=true`,
+      'sql.defaultCatalog': 'mine',
+      'sql.catalog.spark_catalog': 'a.plugin.that.must.not.be.Loaded',
+    };
+    const { check } = spark({ ...catalog, 'sql.warehouse.dir': undefined }, cwd);
+    expect(await check('consensus', '--engine', 'spark').ended).toMatchObject({ status: 0, stderr: '' });
+    expect(readdirSync(parent, { recursive: true }).sort()).toEqual([
+      'a b%20c',
+      'a b%20c/spark-defaults.conf',
+    ]);
   });
 
   test('a counterexample is as short as that of the built-in engine, and replays', async () => {
