@@ -51,6 +51,20 @@ describe('a cluster of three that runs', () => {
     expect(refusal(await synod('reconfigure', 'remove', 'n3', ...timeout))).toContain('--timeout: "0"');
   });
 
+  test('takes no fourth with another key', async () => {
+    const config = {
+      ...readConfig(file(3)),
+      key: 'a mistyped key of the tests',
+      data: join(where.folder, 'typo'),
+    };
+    const stranger = await runNode(config, { firstStart: true });
+    const added = await synod('reconfigure', 'add', where.newcomer, '--config', file(0)).finally(
+      stranger.stop,
+    );
+    expect(refusal(added)).toMatch(/^key: n4 has another key than this configuration/);
+    expect(runtime('n1').status().members.since).toBe(0);
+  });
+
   test('accepts changes only from callers with its key, and only single steps from the current members', async () => {
     const { nodes: addresses } = readConfig(file(0));
     const body = JSON.stringify({ voters: ['n1'], nodes: addresses, after: 0 });

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { NodeStatus } from '../../../src/store/http/status.ts';
 import type { StoreReply } from '../../../src/systems/store/reply.ts';
+import { command } from '../../cli/run.ts';
 import type { Place } from './machine.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -25,7 +26,7 @@ export async function until(
 export interface HowToRun {
   /** Whether each node records what it does. */
   readonly trace?: boolean;
-  /** What runs a node, and its arguments before those of `synod node`. */
+  /** What runs a node, and its arguments before those of `synod node`; by default the built command. */
   readonly program?: readonly string[];
 }
 
@@ -57,7 +58,7 @@ export class Processes {
   }
 
   /** @param program in place of that of the others */
-  start(at: number, firstStart = false, program = this.how.program ?? ['src/cli/main.ts']): void {
+  start(at: number, firstStart = false, program = this.how.program ?? command.slice(1)): void {
     const { trace = false } = this.how;
     const [main = '', ...first] = program;
     const loader = main.endsWith('.ts') ? ['--import', `${root}register.mjs`] : [];

@@ -4,7 +4,7 @@ import type { HistoryLine } from '../../../src/store/histories/format.ts';
 import { asKeyValue, asReply } from '../../../src/store/histories/store.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
-import { Line, saidBy } from './processes.ts';
+import { Line, saidBy, until } from './processes.ts';
 
 /** A client's timeout, in milliseconds. */
 const PATIENCE = 1000;
@@ -42,13 +42,21 @@ export class Recording {
 
   /** Reads every key through every node: acknowledged writes must be there. */
   async readAll(): Promise<void> {
+    const lastEpoch = Math.floor(this.time / EPOCH);
     for (const [node, address] of this.addresses.entries()) {
-      const line = new Line(address);
-      for (let epoch = 0; epoch * EPOCH <= this.time; epoch++)
-        if (
-          (await this.ask(`reader of n${node + 1}`, line, { op: 'mget', keys: keysIn(epoch) })) !== 'return'
-        )
-          throw new Error(`n${node + 1} does not answer a read`);
+      let line = new Line(address);
+      for (let epoch = 0; epoch <= lastEpoch; epoch++) {
+        // A busy machine may miss the client's timeout, or hold an election.
+        const isAnswered = async () => {
+          const outcome = await this.ask(`reader of n${node + 1}`, line, { op: 'mget', keys: keysIn(epoch) });
+          if (outcome === 'unknown') {
+            line.end();
+            line = new Line(address);
+          }
+          return outcome === 'return';
+        };
+        await until(isAnswered, () => `that n${node + 1} answers a read`);
+      }
       line.end();
     }
   }

@@ -2,8 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { checkHistory } from '../../../src/store/histories/check.ts';
-import { operationsOf } from '../../../src/store/histories/operations.ts';
 import { command, folderForAll, start, synod } from '../../cli/run.ts';
 import { type Place, place } from './machine.ts';
 import { askOnce, askUntilAnswered, lostWrites, Processes, saidBy, Writer } from './processes.ts';
@@ -83,7 +81,7 @@ describe.runIf(hasHistory)('with released versions', () => {
     for (const writer of writers) writer.stop();
     await Promise.all([recording.end(), ...writers.map(({ done }) => done)]);
     await recording.readAll();
-    expect(checkHistory(operationsOf(recording.history))).toMatchObject({ verdict: 'holds' });
+    expect(world.judgeHistory()).toEqual({ verdict: 'holds', violation: null });
     for (const index of world.all) {
       expect(await lostWrites(clientAddress(where, index), writers)).toEqual([]);
       const left = Number(saidBy(await ask(index, 'PTTL lock')));

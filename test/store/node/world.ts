@@ -117,10 +117,14 @@ export class World {
     return this.all.map((at) => this.processes.traceOf(at));
   }
 
+  judgeHistory() {
+    const { verdict, violation } = checkHistory(operationsOf(this.recording.history));
+    return { verdict, violation };
+  }
+
   /** Judges what has become of it: of clients, every increment once, and an order that explains all answers; of nodes, the specification. */
   async judge() {
-    const { verdict, violation } = checkHistory(operationsOf(this.recording.history));
     const { verdict: trace, refusal, contradictions } = await checkedFiles(this.traces);
-    return { history: { verdict, violation }, trace: { verdict: trace, refusal, contradictions } };
+    return { history: this.judgeHistory(), trace: { verdict: trace, refusal, contradictions } };
   }
 }

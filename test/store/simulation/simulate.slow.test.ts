@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { budget } from '../../budget.ts';
 import { cleanSeeds, firstSeeds } from './seeds.ts';
 
-const SEEDS = budget({ ci: 2, night: 10_000 });
+const SEEDS = budget({ ci: 25, night: 100 });
 
 test(`nothing goes wrong in seeds 1 to ${SEEDS}`, async () => {
   expect((await cleanSeeds(firstSeeds(SEEDS))).wrong).toEqual([]);

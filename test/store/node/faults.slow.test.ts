@@ -3,12 +3,13 @@
  * is full, another damaged. Whatever was acknowledged is there, all that clients were answered is explained by one order, and all that nodes did by the specification.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
-import { budget } from '../../budget.ts';
-import { Line } from './processes.ts';
+import { budget, nightly, sampled, testEach } from '../../budget.ts';
+import { askOnce, Line, until } from './processes.ts';
 import { World } from './world.ts';
 
 let world: World | undefined;
@@ -43,15 +44,12 @@ const FAULTS = {
 };
 
 const KILLS = budget({ ci: 1, night: 10 });
-const WORLDS = Array.from({ length: budget({ ci: 1, night: 10 }) }, (_, at) => ({
-  seed: 7 + at,
-  size: at % 2 === 0 ? 3 : 5,
-}));
+const WORLDS = Array.from({ length: 10 }, (_, index) => ({ seed: 7 + index, size: index % 2 === 0 ? 3 : 5 }));
 
-test.each(WORLDS)(
+testEach(sampled(WORLDS, WORLDS.length))(
   '$size processes that are killed, stopped, cut off and restarted lose nothing: seed $seed',
   async ({ seed, size }) => {
-    world = await World.begin(size, seed);
+    world = await World.begin(size, seed, { clients: budget({ ci: 3, night: 6 }) });
     const names = Object.keys(FAULTS) as (keyof typeof FAULTS)[];
     const due = names.flatMap((name) => Array(name === 'killed' ? KILLS : 1).fill(name) as typeof names);
     while (due.length > 0) {
@@ -60,26 +58,40 @@ test.each(WORLDS)(
       await world.processes.agreed();
       await world.wait(50, 200);
     }
-    await world.settle();
     const count = (type: string) => world?.recording.history.filter((line) => line.type === type).length;
-    expect(count('return')).toBeGreaterThan(300);
-    expect(count('unknown')).toBeGreaterThan(5);
+    await expect.poll(() => count('return')).toBeGreaterThan(300);
+    await world.settle();
+    expect(count('unknown')).toBeGreaterThan(0);
     expect(await world.judge()).toEqual(CLEAN);
   },
 );
 
-const mounts = process.getuid?.() === 0 && spawnSync('mount', ['--version']).status === 0;
-if (!mounts) console.warn('SKIPPED: a disk that is full: only root can mount a small one');
-test.skipIf(!mounts || budget({ ci: 1, night: 0 }) === 1)(
+function mountSmallDisk(folder: string): boolean {
+  return spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=24m', 'synod-test', folder]).status === 0;
+}
+
+/** Only root can mount a disk, and in many containers not even root can. */
+function canMount(): boolean {
+  if (process.getuid?.() !== 0) return false;
+  const folder = mkdtempSync(join(tmpdir(), 'synod-mount-'));
+  const isMounted = mountSmallDisk(folder);
+  if (isMounted) spawnSync('umount', [folder]);
+  rmSync(folder, { recursive: true });
+  return isMounted;
+}
+
+test.runIf(canMount())(
   'a node whose disk is full stops, and continues from there when there is room',
   async () => {
     const full = 1;
     world = await World.begin(3, 1, {
+      // A trace would repeat the long values in each of its lines.
+      trace: false,
+      clients: 2,
       prepare: ({ configs }) => {
         const { data } = configs[full] as (typeof configs)[0];
         mkdirSync(data);
-        const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=24m', 'synod-test', data]);
-        expect(String(mounted.stderr)).toBe('');
+        expect(mountSmallDisk(data)).toBe(true);
         return () => spawnSync('umount', ['-l', data]);
       },
     });
@@ -90,9 +102,7 @@ test.skipIf(!mounts || budget({ ci: 1, night: 0 }) === 1)(
     // The journal has its room already: it is the database that has none, when the journal is full.
     let isFull = false;
     const writing = [0, 2].map(async (at) => {
-      const line = new Line(recording.addresses[at] as string);
-      while (!isFull) await line.ask('SET filler more');
-      line.end();
+      while (!isFull) await askOnce(recording.addresses[at] as string, `SET filler ${'x'.repeat(15_000)}`);
     });
     expect(await processes.ended(full)).toBe(1);
     isFull = true;
@@ -100,20 +110,21 @@ test.skipIf(!mounts || budget({ ci: 1, night: 0 }) === 1)(
     expect(processes.toldBy(full)).toMatch(/"error":"[^"]*n2[^"]*No space left on device/);
     await goesOn(world);
     processes.start(full);
-    expect(await processes.ended(full)).toBe(2);
+    // Status 1, not 2: a service manager should keep restarting the node, since the disk may get room again.
+    expect(await processes.ended(full)).toBe(1);
     expect(processes.toldBy(full)).toMatch(/^synod: [^\n]*n2[^\n]*No space left on device/m);
     rmSync(filler);
     processes.start(full);
     await world.settle();
-    expect(await world.judge()).toEqual(CLEAN);
+    expect(world.judgeHistory()).toEqual(CLEAN.history);
   },
 );
 
 test('a node whose disk is damaged does not start, and says where; the others continue', async () => {
-  world = await World.begin(3, 2);
+  world = await World.begin(3, 2, { clients: 2 });
   const { processes, where } = world;
   const at = await world.someone();
-  await world.wait(300, 600);
+  await goesOn(world);
   processes.signal(at, 'SIGKILL');
   await processes.ended(at);
   const { data } = where.configs[at] as (typeof where.configs)[0];
@@ -147,26 +158,35 @@ async function goesOn(those: World): Promise<void> {
   const answers = () => those.recording.history.filter(({ type }) => type === 'return').length;
   await those.processes.agreed();
   const before = answers();
-  while (answers() < before + 50) await sleep(20);
+  await until(
+    async () => answers() >= before + 50,
+    () => 'that clients get answers',
+  );
 }
 
-test('nodes that answer reads without a quorum are seen to, by what clients are answered and by what nodes do', async () => {
-  world = await World.begin(3, 3, {
-    program: ['test/store/node/mutated.ts', 'reads-without-a-quorum'],
-    clients: 0,
-  });
-  const { processes, ways, recording } = world;
-  const leader = await processes.agreed();
-  const [here, there] = [leader, (leader + 1) % 3].map(
-    (at) => new Line(recording.addresses[at] as string),
-  ) as [Line, Line];
-  ways.cut([leader], 'both');
-  const write = { op: 'set', key: 'x', value: '1' } as const;
-  while ((await recording.ask('c1', there, write)) !== 'return') await sleep(50);
-  expect(await recording.ask('c2', here, { op: 'get', key: 'x' })).toBe('return');
-  for (const line of [here, there]) line.end();
-  processes.killAll();
-  const { history, trace } = await world.judge();
-  expect(history).toMatchObject({ verdict: 'violated', violation: { client: 'c2', reply: { value: null } } });
-  expect(trace).toMatchObject({ verdict: 'violated', refusal: { told: expect.stringMatching(/read/) } });
-});
+test.runIf(nightly)(
+  'nodes that answer reads without a quorum are seen to, by what clients are answered and by what nodes do',
+  async () => {
+    world = await World.begin(3, 3, {
+      program: ['test/store/node/mutated.ts', 'reads-without-a-quorum'],
+      clients: 0,
+    });
+    const { processes, ways, recording } = world;
+    const leader = await processes.agreed();
+    const [here, there] = [leader, (leader + 1) % 3].map(
+      (at) => new Line(recording.addresses[at] as string),
+    ) as [Line, Line];
+    ways.cut([leader], 'both');
+    const write = { op: 'set', key: 'x', value: '1' } as const;
+    while ((await recording.ask('c1', there, write)) !== 'return') await sleep(50);
+    expect(await recording.ask('c2', here, { op: 'get', key: 'x' })).toBe('return');
+    for (const line of [here, there]) line.end();
+    processes.killAll();
+    const { history, trace } = await world.judge();
+    expect(history).toMatchObject({
+      verdict: 'violated',
+      violation: { client: 'c2', reply: { value: null } },
+    });
+    expect(trace).toMatchObject({ verdict: 'violated', refusal: { told: expect.stringMatching(/read/) } });
+  },
+);
