@@ -3,6 +3,9 @@ import { failure } from './reply.ts';
 import type { ParsedRequest } from './request.ts';
 import { NotUpgraded, Refused } from './words.ts';
 
+/** A SCAN of a few bytes reads up to 1,000 keys, and a node does nothing else while it executes a transaction. */
+const MAX_SCANS = 256;
+
 /** The requests of a client since MULTI. EXEC executes all of them, or none. */
 export class Transaction {
   private queue: (() => ParsedRequest)[] = [];
@@ -10,6 +13,7 @@ export class Transaction {
   isAborted = false;
   /** The bytes of the queued requests. */
   bytes = 0;
+  private scans = 0;
 
   /**
    * Queues a request. It is interpreted later, since it may depend on those before it.
@@ -23,6 +27,8 @@ export class Transaction {
       throw new Refused(`ERR a transaction of more than ${LIMITS.request} bytes`);
     if (this.queue.length === LIMITS.arguments)
       throw new Refused(`ERR a transaction of more than ${LIMITS.arguments} commands`);
+    if (words[0]?.toLowerCase() === 'scan' && ++this.scans > MAX_SCANS)
+      throw new Refused(`ERR a transaction of more than ${MAX_SCANS} SCAN commands`);
     this.queue.push(parse);
   }
 

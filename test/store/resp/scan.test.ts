@@ -87,6 +87,16 @@ test.each([
   expect(reply).toHaveLength(1 + expected);
 });
 
+test('a transaction has a bounded number of calls', async () => {
+  const cluster = new Cluster(1);
+  await cluster.startAll();
+  const client = (await serveNode(cluster, 'n1')).connect();
+  const exec = async (length: number) =>
+    (await client.pipeline([['MULTI'], ...Array.from({ length }, () => ['SCAN', '0']), ['EXEC']])).at(-1);
+  expect(await exec(256)).toHaveLength(256);
+  expect(await exec(257)).toMatch(/^-EXECABORT /);
+});
+
 describe('a pattern', () => {
   test.each([
     ['h?llo', ['hello'], ['hllo', 'Hello']],
