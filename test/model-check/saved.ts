@@ -11,7 +11,12 @@ import {
 import type { Envelope, System } from '../../model-check/system/system.ts';
 import { explored as exploredWithin, transitionsOf } from './compare.ts';
 import { Additions, build, extended, Spec } from './random-system.ts';
-import { buildSymmetric, SymmetricSpec } from './symmetry/symmetric-system.ts';
+import {
+  buildSymmetric,
+  extendedSymmetric,
+  SymmetricAdditions,
+  SymmetricSpec,
+} from './symmetry/symmetric-system.ts';
 
 /** Random systems that are explored in a moment, each built again on each call. */
 export const small = Spec.filter((spec) => exploredWithin(build(spec), 400).done).map((spec) => ({
@@ -21,6 +26,19 @@ export const small = Spec.filter((spec) => exploredWithin(build(spec), 400).done
 export const smallSymmetric = SymmetricSpec.filter(
   (spec) => exploredWithin(buildSymmetric(spec), 400).done,
 ).map((spec) => ({ build: () => buildSymmetric(spec), symmetric: true }));
+
+/** The same kinds of systems, with ordered links, actions and several initial states. */
+export const smallExtended = fc
+  .tuple(Spec, Additions)
+  .map(([spec, additions]) => ({ build: () => extended(build(spec), additions), symmetric: false }))
+  .filter((system) => exploredWithin(system.build(), 400).done);
+export const smallSymmetricExtended = fc
+  .tuple(SymmetricSpec, SymmetricAdditions)
+  .map(([spec, additions]) => ({
+    build: () => extendedSymmetric(buildSymmetric(spec), additions),
+    symmetric: true,
+  }))
+  .filter((system) => exploredWithin(system.build(), 400).done);
 
 /** A checkpoint as it would lie in a file. */
 export interface Copy {
@@ -126,6 +144,7 @@ export const fixed = [
     build: () => extended(build() as never, additions),
     symmetric: false,
   })),
+  ...fc.sample(smallSymmetricExtended, { seed: 2026, numRuns: 20 }),
 ] as unknown as { build: () => System; symmetric: boolean }[];
 
 /** A search of a system that has expanded half of its states; none if it has few. */

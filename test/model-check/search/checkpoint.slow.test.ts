@@ -19,17 +19,25 @@ import {
   halfWay,
   savedRun,
   small,
+  smallExtended,
   smallSymmetric,
+  smallSymmetricExtended,
   whole,
 } from '../saved.ts';
 
 describe.each([
   ['random systems', small, budget({ ci: 10, night: 30 })],
   ['random systems by symmetry', smallSymmetric, budget({ ci: 5, night: 15 })],
+  ['random systems with links and actions', smallExtended, budget({ ci: 10, night: 50 })],
+  [
+    'random systems with links and actions, by symmetry',
+    smallSymmetricExtended,
+    budget({ ci: 25, night: 300 }),
+  ],
 ] as const)('%s, saved and resumed', (_name, systems, numRuns) => {
   test('at any moment, end as they do without', () => {
     fc.assert(
-      fc.property(systems, fc.integer({ min: 1, max: 30 }), (system, stop) => {
+      fc.property(systems as typeof small, fc.integer({ min: 1, max: 30 }), (system, stop) => {
         const { stopped, straight } = bothWays<never, never, never>(system as never, 20, (at) => at === stop);
         expect(stopped).toEqual(straight);
       }),
@@ -39,7 +47,7 @@ describe.each([
 
   test('again and again, end as they do without', () => {
     fc.assert(
-      fc.property(systems, (system) => {
+      fc.property(systems as typeof small, (system) => {
         const { stopped, straight } = bothWays<never, never, never>(system as never, 5, () => true);
         expect(stopped).toEqual(straight);
       }),
