@@ -1,117 +1,179 @@
-/** Replays a run of the shipped Raft servers as actions of the proof, which supply the history that servers do not keep. */
+/**
+ * Decides whether one step of the shipped Raft server is a step of the proved model, by evaluating the formulas that
+ * the solver reads.
+ *
+ * The check is local. It assumes only what the server's own state and the received message say (raft-mapping.ts), and
+ * requires an action of the model that establishes all that the new state and the sent messages say. Guards use the
+ * history of other servers only positively, so an action that is enabled here is also enabled in the whole model. By
+ * induction, every run that consists of such steps is a run of the model.
+ */
+import type { LocalStep } from '../../model-check/index.ts';
 import { raft as theory } from '../../spec/proof/raft.ts';
 import type { Action } from '../../spec/proof/theory.ts';
 import { majorities } from '../../spec/quorum.ts';
-import { type Log, lastOf, showLog } from '../../spec/raft/log.ts';
-import type { RaftMessage } from '../../spec/raft/message.ts';
-import type { RaftStep } from '../../spec/raft/properties.ts';
-import { assignments, isTrue, next, parse, relation, type Structure } from './structure.ts';
+import type { Log } from '../../spec/raft/log.ts';
+import type { ServerEvent, ServerState } from '../../spec/raft/states.ts';
+import {
+  claimsOfMessage,
+  claimsOfState,
+  EXACT_RELATIONS,
+  exactFactsOf,
+  type Fact,
+  type GhostMessage,
+  logName,
+  prefixesOf,
+  repliedLog,
+  SOME_QUORUM,
+  termName,
+} from './raft-mapping.ts';
+import { assignments, isTrue, next, parse, relation, type Structure, tuple } from './structure.ts';
 
-const termName = (term: number) => (term === 0 ? 'zero' : `${term}`);
-const logName = (log: Log) => (log.length === 0 ? 'empty' : showLog(log));
-const prefixesOf = (log: Log) => [[], ...log.map((_, at) => log.slice(0, at + 1))];
-const termsBelow = (term: number) => Array.from({ length: term }, (_, each) => termName(each));
+export type GhostStep = LocalStep<ServerState, GhostMessage, ServerEvent>;
 
-/** The initial state, with the terms and logs that occur in a run. */
-export function initialStructure(servers: readonly string[], run: readonly RaftStep[]): Structure {
-  const states = run.map(({ after }) => after.state);
-  const logs = [
-    ...new Map(states.flatMap(({ log }) => prefixesOf(log)).map((log) => [logName(log), log])).values(),
+/** A finite part of the model's universe, in which the state relations consist of the given facts. */
+export function structureOf(
+  servers: readonly string[],
+  maxTerm: number,
+  someLogs: readonly Log[],
+  facts: readonly Fact[],
+): Structure {
+  const logs = [...new Map([[], ...someLogs].flatMap(prefixesOf).map((log) => [logName(log), log])).values()];
+  const terms = Array.from({ length: maxTerm + 1 }, (_, term) => termName(term));
+  const quorums = [
+    ...majorities(servers).phase2.map((members) => ({ name: members.join('+'), members })),
+    { name: SOME_QUORUM, members: servers },
   ];
-  const terms = termsBelow(Math.max(...states.map(({ term }) => term)) + 1);
-  const quorums = majorities(servers).phase2;
-  const before = (each: (log: Log) => Log[]) =>
-    relation(logs.flatMap((m) => each(m).map((l) => [logName(l), logName(m)])));
+  const pairsOfLogs = (related: (log: Log) => Log[]) =>
+    relation(logs.flatMap((right) => related(right).map((left) => [logName(left), logName(right)])));
+  const tuplesOf = (name: string) =>
+    relation(facts.filter(([relation]) => relation === name).map(([, ...members]) => members));
   return {
-    sorts: {
-      Server: servers,
-      Term: terms,
-      Log: logs.map(logName),
-      Quorum: quorums.map((each) => each.join('+')),
-    },
+    sorts: { Server: servers, Term: terms, Log: logs.map(logName), Quorum: quorums.map(({ name }) => name) },
     relations: {
-      ...Object.fromEntries(Object.keys(theory.state).map((name) => [name, relation([])])),
-      below: relation(terms.flatMap((u, at) => termsBelow(at).map((t) => [t, u]))),
-      member: relation(quorums.flatMap((each) => each.map((id) => [id, each.join('+')]))),
-      prefix: before(prefixesOf),
-      shorter: before((m) => logs.filter((l) => l.length < m.length)),
-      ends: relation(logs.map((log) => [logName(log), termName(lastOf(log).lastTerm)])),
-      holds: relation(servers.map((id) => [id, 'empty'])),
-      had: relation([['zero', 'empty']]),
+      ...Object.fromEntries(Object.keys(theory.state).map((name) => [name, tuplesOf(name)])),
+      below: relation(terms.flatMap((later, index) => terms.slice(0, index).map((term) => [term, later]))),
+      member: relation(quorums.flatMap(({ name, members }) => members.map((server) => [server, name]))),
+      prefix: pairsOfLogs(prefixesOf),
+      shorter: pairsOfLogs((right) => logs.filter((left) => left.length < right.length)),
+      ends: relation(logs.map((log) => [logName(log), termName(log.at(-1)?.term ?? 0)])),
     },
   };
 }
 
-/** The parameters that a step determines; any value will do for the others. */
-function parametersOf(
-  { actor, event, before, after }: RaftStep,
-  run: readonly RaftStep[],
-): Record<string, string> {
-  const { term, log, commit } = after.state;
+const receivedIn = ({ event }: GhostStep): GhostMessage[] =>
+  event.type === 'receive' ? [event.message as GhostMessage] : [];
+
+function sentIn({ before, after }: GhostStep): GhostMessage[] {
+  const earlier = new Set(before.sent.map((message) => JSON.stringify(message)));
+  return after.sent.filter((message) => !earlier.has(JSON.stringify(message)));
+}
+
+/** What is known of the model's state before a step. */
+function structureBefore(servers: readonly string[], step: GhostStep): Structure {
+  const { actor, before, after } = step;
+  const messages = [...receivedIn(step), ...sentIn(step)];
+  const logs = [
+    before.state.log,
+    after.state.log,
+    ...messages.map((message) => (message.type === 'reply' ? repliedLog(message) : message.senderLog)),
+  ];
+  const terms = [before.state, after.state, ...before.sent, ...messages, ...logs.flat()].map(
+    ({ term }) => term,
+  );
+  const claims = [...claimsOfState(actor, before.state), ...receivedIn(step).flatMap(claimsOfMessage)];
+  const facts = [...exactFactsOf(actor, before), ...claims.map(({ fact }) => fact)];
+  return structureOf(servers, Math.max(...terms), logs, facts);
+}
+
+/** The parameters of an action that a step determines. All values are tried for the other parameters. */
+function parametersOf(step: GhostStep): Record<string, string> {
+  const { term, log, commit } = step.after.state;
   const own = {
-    S: actor,
+    S: step.actor,
     T: termName(term),
-    L: logName(before.state.log),
+    L: logName(step.before.state.log),
     N: logName(log),
     A: logName(log.slice(0, commit)),
   };
-  if (event.type !== 'receive') return own;
-  const { message } = event;
-  if (message.type !== 'append') return { ...own, C: message.from };
-  const isIt = (each: RaftMessage) => JSON.stringify(each) === JSON.stringify(message);
-  const source = (run.find((step) => step.after.sent.some(isIt)) as RaftStep).after.state.log;
-  const previous = source.slice(0, message.prevIndex);
-  return { ...own, H: logName(source), P: logName(previous), M: logName([...previous, ...message.entries]) };
+  const [message] = receivedIn(step);
+  if (message?.type !== 'append') return { ...own, C: message?.from ?? step.actor };
+  const { senderLog, prevIndex, entries } = message;
+  return {
+    ...own,
+    H: logName(senderLog),
+    P: logName(senderLog.slice(0, prevIndex)),
+    M: logName(senderLog.slice(0, prevIndex + entries.length)),
+  };
 }
 
-function actionsOf({ rule, event, before, after }: RaftStep): string[] {
-  const applies = after.state.commit > before.state.commit;
-  if (event.type === 'crash' || rule === 'learn-term') return ['follow'];
-  if (rule === 'commit') return applies ? ['commit', 'apply'] : [];
-  if (rule === 'append') return applies ? ['append', 'apply'] : ['append'];
-  return theory.actions.map(({ name }) => name).filter((name) => name === rule);
-}
-
-function taken(name: string, before: Structure, given: Record<string, string>): Structure | undefined {
-  const action = theory.actions.find((each) => each.name === name) as Action;
+/** The model's state after an action, or undefined if the action is not enabled. */
+function takeAction(name: string, before: Structure, given: Record<string, string>): Structure | undefined {
+  const action = theory.actions.find((candidate) => candidate.name === name) as Action;
   const free = (parse(`(${action.of})`) as [string, string][]).filter(([variable]) => !(variable in given));
-  const way = assignments(before, free)
-    .map((each) => ({ ...each, ...given }))
-    .find((each) => action.guard.every((formula) => isTrue(before, parse(formula), each)));
-  return way && { ...before, relations: next(theory, action, before, way) };
+  const parameters = assignments(before, free)
+    .map((assignment) => ({ ...assignment, ...given }))
+    .find((assignment) => action.guard.every((formula) => isTrue(before, parse(formula), assignment)));
+  return parameters && { ...before, relations: next(theory, action, before, parameters) };
 }
 
-/** Whether the proof has the same term, log and role for a server, and all that it has applied. */
-function agrees(
-  structure: Structure,
-  { after: { state } }: RaftStep,
-  given: Record<string, string>,
-): boolean {
-  const formula = `(and
-    (holds S N)
-    (or (= A empty) (exists ((t Term) (k Log)) (applied A t k)))
-    (forall ((t Term)) (and
-      (= (left S t) (below t T))
-      (= (stands S t) (and (= t T) ${state.role === 'candidate'}))
-      (= (leads S t) (and (= t T) ${state.role === 'leader'})))))`;
-  return isTrue(structure, parse(formula), given);
+/** Whether a state of the model is what the mapping makes of the server and its messages after the step. */
+function matchesAfter(structure: Structure, step: GhostStep): boolean {
+  const { actor, after } = step;
+  const facts = exactFactsOf(actor, after);
+  const isExact = (name: string): boolean => {
+    const expected = new Set(
+      facts.filter(([relation]) => relation === name).map(([, ...members]) => tuple(...members)),
+    );
+    const actual = [...(structure.relations[name] ?? [])].filter((text) => text.startsWith(tuple(actor, '')));
+    return actual.length === expected.size && actual.every((text) => expected.has(text));
+  };
+  const claims = [...claimsOfState(actor, after.state), ...sentIn(step).flatMap(claimsOfMessage)];
+  return EXACT_RELATIONS.every(isExact) && claims.every(({ formula }) => isTrue(structure, parse(formula)));
 }
 
-/** The actions of a run; undefined if one of its steps is not allowed by the proof. */
-export function replayed(servers: readonly string[], run: readonly RaftStep[]): string[] | undefined {
-  let structure: Structure = initialStructure(servers, run);
-  const actions: string[] = [];
-  for (const step of run) {
-    const given = parametersOf(step, run);
-    for (const wanted of actionsOf(step)) {
-      // A request that the proof refuses must leave the log as it is.
-      const name = wanted === 'append' && !taken(wanted, structure, given) ? 'follow' : wanted;
-      const after = taken(name, structure, given);
-      if (!after) return undefined;
-      structure = after;
-      actions.push(name);
-    }
-    if (!agrees(structure, step, given)) return undefined;
-  }
-  return actions;
+/** One step of a server is no action, one action, or an action followed by `apply`. Names of rules are not trusted. */
+const CANDIDATES: readonly (readonly string[])[] = [
+  [],
+  ...theory.actions.map(({ name }) => [name]),
+  ['append', 'apply'],
+  ['commit', 'apply'],
+];
+
+/**
+ * Returns a function that gives the actions of the model that a step consists of, or undefined if the model does not
+ * allow the step. Many steps differ only in earlier messages that the mapping ignores, so results are cached.
+ */
+export function createStepMatcher(
+  servers: readonly string[],
+): (step: GhostStep) => readonly string[] | undefined {
+  const results = new Map<string, readonly string[] | undefined>();
+  return (step) => {
+    const { actor, event, before, after } = step;
+    const key = JSON.stringify([
+      exactFactsOf(actor, before),
+      actor,
+      event,
+      before.state,
+      after.state,
+      sentIn(step),
+    ]);
+    if (!results.has(key)) results.set(key, actionsOf(servers, step));
+    return results.get(key);
+  };
+}
+
+function actionsOf(servers: readonly string[], step: GhostStep): readonly string[] | undefined {
+  const { log, commit } = step.after.state;
+  // The model never takes back what is applied, and applies only entries that exist. A restart rebuilds the state machine.
+  if (commit > log.length || (commit < step.before.state.commit && step.event.type !== 'crash'))
+    return undefined;
+  const before = structureBefore(servers, step);
+  const given = parametersOf(step);
+  return CANDIDATES.find((actions) => {
+    const after = actions.reduce<Structure | undefined>(
+      (structure, name) => structure && takeAction(name, structure, given),
+      before,
+    );
+    return after !== undefined && matchesAfter(after, step);
+  });
 }

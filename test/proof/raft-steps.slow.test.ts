@@ -1,51 +1,100 @@
-/** The formulas of the proof of Raft, compared with the shipped server on random walks. */
+/** Ties the proof of Raft to the shipped server: each transition that an exhaustive search tabulates is a step of the proved model. */
 import { expect, test } from 'vitest';
-import { recordedWalks } from '../../model-check/internal.ts';
-import { type RaftMutant, type RaftSystem, raft, raftMutants, raftMutated } from '../../spec/index.ts';
+import { check } from '../../model-check/index.ts';
+import { type RaftSystem, raft, raftMutants } from '../../spec/index.ts';
 import { raft as theory } from '../../spec/proof/raft.ts';
-import { atNight, nightly, testEach } from '../budget.ts';
-import { initialStructure, replayed } from './raft-correspondence.ts';
+import { extensionsOf } from '../../spec/raft/configuration.ts';
+import { raftDemonstration, raftRestrictedTo } from '../../spec/raft/mutants/mutant.ts';
+import { server } from '../../spec/raft/server.ts';
+import { atNight, testEach } from '../budget.ts';
+import { createStepMatcher, structureOf } from './raft-correspondence.ts';
+import { claimsOfState, exactFactsOf, withSenderLogs } from './raft-mapping.ts';
 import { isTrue, parse } from './structure.ts';
 
-const bounds = { campaigns: 2, entries: 3, crashes: 1 };
-const serversOf = ({ actors }: RaftSystem) => actors.map(({ name }) => name);
-
-function* runsOf(system: RaftSystem, count: number) {
-  const walked = recordedWalks(system, 3);
-  for (let walk = 0; walk < count; walk++)
-    yield walked(walk, 80)
-      .flat()
-      .map(({ step }) => step);
+/** Explores a system with "is a step of the model" as its only property, so that no other property can take the credit. */
+async function checkAgainstModel(system: RaftSystem) {
+  const actionsOf = createStepMatcher(system.actors.map(({ name }) => name));
+  const actionsSeen = new Set<string>();
+  const { name, covers, actors, readings = [], crashes = { budget: 0 } } = withSenderLogs(system);
+  const report = await check({
+    name,
+    covers,
+    actors,
+    readings,
+    crashes,
+    properties: [
+      {
+        name: 'step-of-the-model',
+        kind: 'requirement',
+        statement: 'Each step of a server is a step of the proved model.',
+        step(step) {
+          const actions = actionsOf(step);
+          for (const action of actions ?? []) actionsSeen.add(action);
+          return actions ? undefined : `the model does not allow this step of ${step.actor}`;
+        },
+      },
+    ],
+  });
+  return { verdict: report.verdict, actionsSeen };
 }
 
-testEach([3, ...atNight(4, 5)])('%i shipped servers take the actions of the proof, and no others', (size) => {
-  const system = raft({ ...bounds, servers: size });
-  const servers = serversOf(system);
-  const seen = new Set<string>();
-  for (const run of runsOf(system, nightly ? 200 : 20)) {
-    const initial = initialStructure(servers, run);
-    for (const [name, axiom] of Object.entries(theory.axioms))
-      expect(isTrue(initial, parse(axiom)), name).toBe(true);
-    if (seen.size === 0) expect(isTrue(initial, parse(theory.initially))).toBe(true);
-    const actions = replayed(servers, run);
-    expect(actions).toBeDefined();
-    for (const action of actions ?? []) seen.add(action);
-  }
-  expect(seen).toEqual(new Set(theory.actions.map(({ name }) => name)));
+testEach([
+  { servers: 2, campaigns: [2, 1], entries: 2, crashes: 1 },
+  { campaigns: [1, 0, 0], entries: 3, crashes: 1 },
+  { campaigns: [2, 1, 0], crashes: 1 },
+  { servers: 4, campaigns: [1, 1, 0, 0] },
+  { servers: 5, campaigns: [1, 1, 0, 0, 0] },
+  ...atNight<object>(
+    { campaigns: [2, 1, 1], crashes: 1 },
+    { campaigns: [2, 2, 0] },
+    { campaigns: [1, 1, 0], entries: 2 },
+  ),
+])('the shipped server takes all actions of the model, and no other steps: %j', async (configuration) => {
+  const { verdict, actionsSeen } = await checkAgainstModel(raft(configuration));
+  expect(verdict).toBe('holds');
+  expect(actionsSeen).toEqual(new Set(theory.actions.map(({ name }) => name)));
 });
 
-const mistakes = [
-  'late-append-truncates',
-  'votes-twice',
-  'votes-for-any-log',
-  'log-not-durable',
-  'old-entry-committed',
-  'entries-not-compared',
-  'applied-when-received',
-];
+test.each([2, 3, 4, 5])(
+  '%i initial servers satisfy the axioms and the initial condition of the model',
+  (size) => {
+    const servers = raft({ servers: size }).actors.map(({ name }) => name);
+    const facts = servers.flatMap((id) => [
+      ...exactFactsOf(id, { state: server.initial, sent: [] }),
+      ...claimsOfState(id, server.initial).map(({ fact }) => fact),
+    ]);
+    const x1 = { command: 'x', term: 1 };
+    const y2 = { command: 'y', term: 2 };
+    const structure = structureOf(
+      servers,
+      2,
+      [[x1, x1], [x1, y2], [y2]],
+      [...facts, ['had', 'zero', 'empty']],
+    );
+    for (const [name, formula] of Object.entries({ ...theory.axioms, initially: theory.initially }))
+      expect(isTrue(structure, parse(formula)), name).toBe(true);
+  },
+);
 
-test.each(mistakes)('%s takes other steps', (name) => {
-  const system = raftMutated(bounds, raftMutants.find((each) => each.name === name) as RaftMutant);
-  for (const run of runsOf(system, 400)) if (!replayed(serversOf(system), run)) return;
-  expect.unreachable('the proof allows every run');
+/** This mutant is safe: it only fails to make progress, which the model says nothing about. */
+const SAFE_MUTANT = 'refusal-ignored';
+const coreMutants = raftMutants.filter(({ smallest }) => extensionsOf(smallest).length === 0);
+
+test('the gallery has at least 19 mutants of Raft without extensions', () => {
+  expect(coreMutants.length).toBeGreaterThanOrEqual(19);
+});
+
+test.each(coreMutants.filter(({ name }) => name !== SAFE_MUTANT))(
+  'the model rejects $name, and accepts the shipped server in the same runs',
+  async (mutant) => {
+    expect((await checkAgainstModel(raftDemonstration(mutant))).verdict).toBe('violated');
+    expect((await checkAgainstModel(raftRestrictedTo(raft(mutant.smallest), mutant.hears))).verdict).toBe(
+      'holds',
+    );
+  },
+);
+
+test(`the model accepts ${SAFE_MUTANT}`, async () => {
+  const [mutant] = coreMutants.filter(({ name }) => name === SAFE_MUTANT);
+  expect(mutant && (await checkAgainstModel(raftDemonstration(mutant))).verdict).toBe('holds');
 });

@@ -43,35 +43,72 @@ export function assignments({ sorts }: Structure, variables: Expression): Assign
   );
 }
 
+/** Evaluates a formula. Quantifiers bind their variables in `scope`, and restore it afterwards. */
+type Evaluator = (structure: Structure, scope: Map<string, string>) => boolean;
+
+const evaluators = new Map<Expression, Evaluator>();
+
+function evaluatorOf(formula: Expression): Evaluator {
+  const evaluator = evaluators.get(formula) ?? compile(formula);
+  evaluators.set(formula, evaluator);
+  return evaluator;
+}
+
 export function isTrue(structure: Structure, formula: Expression, given: Assignment = {}): boolean {
-  if (typeof formula === 'string') return formula === 'true';
+  return evaluatorOf(formula)(structure, new Map(Object.entries(given)));
+}
+
+function compile(formula: Expression): Evaluator {
+  if (typeof formula === 'string') return () => formula === 'true';
   const [operator, ...operands] = formula as [string, ...Expression[]];
-  const holds = (operand: Expression | undefined) => isTrue(structure, operand ?? '', given);
-  const ways = () => assignments(structure, operands[0] ?? []);
-  const body = (way: Assignment) => isTrue(structure, operands[1] ?? '', { ...given, ...way });
-  const member = (term: Expression | undefined) => given[term as string] ?? (term as string);
+  if (operator === 'forall' || operator === 'exists')
+    return (operands[0] as [string, string][]).reduceRight(
+      (body, [variable, sort]) => quantify(operator, variable, sort, body),
+      compile(operands[1] as Expression),
+    );
+  const parts = operands.map(compile);
+  const [first, second, third] = parts as [Evaluator, Evaluator, Evaluator];
+  const names = operands as string[];
+  const valuesIn = (scope: Map<string, string>) => names.map((name) => scope.get(name) ?? name);
   switch (operator) {
-    case 'forall':
-      return ways().every(body);
-    case 'exists':
-      return ways().some(body);
     case 'and':
-      return operands.every(holds);
+      return (structure, scope) => parts.every((part) => part(structure, scope));
     case 'or':
-      return operands.some(holds);
+      return (structure, scope) => parts.some((part) => part(structure, scope));
     case 'not':
-      return !holds(operands[0]);
+      return (structure, scope) => !first(structure, scope);
     case '=>':
-      return !holds(operands[0]) || holds(operands[1]);
+      return (structure, scope) => !first(structure, scope) || second(structure, scope);
     case 'ite':
-      return holds(operands[0]) ? holds(operands[1]) : holds(operands[2]);
+      return (structure, scope) => (first(structure, scope) ? second : third)(structure, scope);
     case '=':
-      return operands.some(Array.isArray)
-        ? holds(operands[0]) === holds(operands[1])
-        : member(operands[0]) === member(operands[1]);
+      if (operands.some(Array.isArray))
+        return (structure, scope) => first(structure, scope) === second(structure, scope);
+      return (_, scope) => {
+        const [left, right] = valuesIn(scope);
+        return left === right;
+      };
     default:
-      return (structure.relations[operator] as ReadonlySet<string>).has(tuple(...operands.map(member)));
+      return ({ relations }, scope) =>
+        (relations[operator] as ReadonlySet<string>).has(tuple(...valuesIn(scope)));
   }
+}
+
+function quantify(
+  quantifier: 'forall' | 'exists',
+  variable: string,
+  sort: string,
+  body: Evaluator,
+): Evaluator {
+  return (structure, scope) => {
+    const outer = scope.get(variable);
+    const members = structure.sorts[sort] ?? [];
+    const holdsFor = (member: string) => body(structure, scope.set(variable, member));
+    const result = quantifier === 'forall' ? members.every(holdsFor) : members.some(holdsFor);
+    if (outer === undefined) scope.delete(variable);
+    else scope.set(variable, outer);
+    return result;
+  };
 }
 
 export const relation = (tuples: string[][]) => new Set(tuples.map((each) => tuple(...each)));
@@ -84,9 +121,20 @@ export function next(
   way: Record<string, string>,
 ): Structure['relations'] {
   const changed = Object.entries(action.next).map(([name, formula]) => {
-    const parameters = assignments(before, parse(`(${theory.state[name]})`));
-    const tuples = parameters.filter((each) => isTrue(before, parse(formula), { ...way, ...each }));
-    return [name, relation(tuples.map((each) => Object.values(each)))];
+    const variables = parse(`(${theory.state[name]})`) as [string, string][];
+    const tuples: string[][] = [];
+    const definition = evaluatorOf(parse(formula));
+    const collect: Evaluator = (_, scope) => {
+      if (definition(before, scope))
+        tuples.push(variables.map(([variable]) => scope.get(variable) as string));
+      return true;
+    };
+    const collectAll = variables.reduceRight(
+      (body, [variable, sort]) => quantify('forall', variable, sort, body),
+      collect,
+    );
+    collectAll(before, new Map(Object.entries(way)));
+    return [name, relation(tuples)];
   });
   return { ...before.relations, ...Object.fromEntries(changed) };
 }
