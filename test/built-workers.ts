@@ -1,6 +1,6 @@
 /**
  * Worker threads that tests start by the hundred come from the bundle of test/before-all.ts: from their sources, each would first load a
- * TypeScript loader and its own modules, which takes longer than most of them work. At night they start from their sources.
+ * TypeScript loader and its own modules, which takes longer than most of them work.
  */
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
