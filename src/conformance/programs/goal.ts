@@ -45,17 +45,17 @@ export function paxosGoal(topology: Topology, crashes: number): Goal {
 export function logGoal(topology: LogTopology): Goal {
   const { chosen } = logFactsOf(topology);
   const { slots, leaders, replicas, decisionRecipients } = topology;
-  const [value] = topology.commands;
+  const hasClients = topology.clients.length > 0;
+  const clientRequest = firstClientRequest(topology);
+  // Where clients only read, nothing need be chosen.
+  const hasCommands = hasClients ? clientRequest !== undefined : topology.commands.length > 0;
   const requested = (leader: string, slot: number) =>
-    topology.clients.length === 0
-      ? { type: 'request' as const, value: topology.asked(leader, slot)[0] as string }
-      : requestOf(topology, value as string);
+    clientRequest ?? { type: 'request' as const, value: topology.asked(leader, slot)[0] as string };
   // A leader may wait for the decision of one slot before it proposes in the next: only if it receives decisions must it continue.
   const isInformed = leaders.every((id) => decisionRecipients.includes(id));
   const due = (world: World) => (isInformed ? slots.slice(0, Math.max(1, lastAccepted(world))) : [1]);
   return {
-    // Where clients only read, nothing need be chosen.
-    proposers: value === undefined ? [] : leaders,
+    proposers: hasCommands ? leaders : [],
     ballot: (leader) => [{ type: 'time-out' }, ...slots.slice(0, 2).map((slot) => requested(leader, slot))],
     unchosen: (world) => {
       const open = due(world).find((slot) => inWorld<readonly unknown[]>(chosen(slot), world).length === 0);
@@ -66,7 +66,7 @@ export function logGoal(topology: LogTopology): Goal {
         const log = world.actors[id]?.state as Replicated;
         return due(world).some((slot) => !isDecided(log, slot) || log.applied < slot);
       }),
-    plans: value === undefined ? [] : logPlans(topology),
+    plans: hasCommands ? logPlans(topology) : [],
   };
 }
 
@@ -79,8 +79,12 @@ function lastAccepted({ actors }: World): number {
   );
 }
 
-/** A client's request for a command. */
-function requestOf({ clients, leaders }: LogTopology, value: string): AnyEvent {
-  const from = clients.find(({ id }) => value.startsWith(`${id}:`))?.id ?? '';
-  return { type: 'receive', message: { type: 'request', from, to: leaders, value } };
+/** The request for the first command that a client sends. A change of the acceptors is a command too, but no client sends it. */
+function firstClientRequest({ clients, commands, leaders }: LogTopology): AnyEvent | undefined {
+  for (const { id } of clients) {
+    const value = commands.find((command) => command.startsWith(`${id}:`));
+    if (value !== undefined)
+      return { type: 'receive', message: { type: 'request', from: id, to: leaders, value } };
+  }
+  return undefined;
 }

@@ -1,6 +1,9 @@
 /** Leaders and replicas of the log that break nothing, and get nowhere. */
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
+import { MultiPaxosConfiguration } from '../../../spec/index.ts';
+import { logSetup } from '../../../src/conformance/programs/setup.ts';
 import { atNight, testEach } from '../../budget.ts';
+import { checked, ours } from './external.ts';
 import { found, mistaken, reportOn } from './represents.ts';
 
 const decisions = { replicas: 1, learning: 'distinguished', acceptors: 1 };
@@ -26,5 +29,18 @@ testEach([...atNight({ slots: 2 }), { slots: 2, ...decisions }])(
   'a leader that does all that makes progress: %o',
   async (bounds) => {
     expect(found(await reportOn('leader', mistaken('none'), bounds))).toBe('holds');
+  },
+);
+
+test.each(['w', 'r'])(
+  'our leader holds with the clients %s and a change of the acceptors',
+  async (clients) => {
+    const bounds = { acceptors: 1, leaders: 1, replicas: 1, slots: 2, window: 1, learning: 'distinguished' };
+    const configuration = MultiPaxosConfiguration.parse({ ...bounds, clients, reconfigure: 'a2' });
+    const report = await checked(logSetup(configuration), {
+      leader: ours('none', 'stateless', configuration),
+    });
+    expect(report.foreign?.flatMap(({ findings }) => findings)).toEqual([]);
+    expect(report.verdict).toBe('holds');
   },
 );
