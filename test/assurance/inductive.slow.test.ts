@@ -7,7 +7,7 @@ import { canonical, inductive, initialState, stepsFrom } from '../../model-check
 import { PaxosConfiguration, paxosRoles, topologyOf } from '../../spec/index.ts';
 import { findMutant } from '../../spec/mutants/index.ts';
 import { conceivable, invariantOf, leadersAndAcceptors } from '../../spec/proof/induction.ts';
-import { atNight, nightly, testEach } from '../budget.ts';
+import { atNight, testEach } from '../budget.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 
 /** One acceptor decides, and another may accept what it has never promised. */
@@ -135,7 +135,7 @@ describe('on random systems', () => {
     for (const each of systems) expect(byEngine(each)).toEqual(each.expected);
   });
 
-  test.runIf(nightly)('a step that is forgotten is noticed', () => {
+  test('a step that is forgotten is noticed', () => {
     const { moves } = Graph.prototype;
     vi.spyOn(Graph.prototype, 'moves').mockImplementation(function (state) {
       return moves.call(this, state).slice(1);

@@ -1,7 +1,6 @@
 /** Processes that are killed at many moments, on larger systems. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { budget } from '../budget.ts';
 import { bothWays, small, smallSymmetric } from '../model-check/saved.ts';
 import { killedAndResumed } from './kill.ts';
 
@@ -11,7 +10,7 @@ describe('a process that is killed again and again comes to the same end', () =>
     ['--mutant most-often-reported-lower --ballots 1,2', 3],
     ['--learners 1 --crashes 1', 4],
   ];
-  test.each(all.slice(-budget({ ci: 1, night: 3 })))('%s', async (asked, kills) => {
+  test.each(all)('%s', async (asked, kills) => {
     await killedAndResumed(asked, { seed: 1, kills });
   });
 });

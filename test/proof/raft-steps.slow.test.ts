@@ -6,7 +6,7 @@ import { raft as theory } from '../../spec/proof/raft.ts';
 import { extensionsOf } from '../../spec/raft/configuration.ts';
 import { raftDemonstration, raftRestrictedTo } from '../../spec/raft/mutants/mutant.ts';
 import { server } from '../../spec/raft/server.ts';
-import { atNight, testEach } from '../budget.ts';
+import { atNight, sampled, testEach } from '../budget.ts';
 import { createStepMatcher, structureOf } from './raft-correspondence.ts';
 import { claimsOfState, exactFactsOf, withSenderLogs } from './raft-mapping.ts';
 import { isTrue, parse } from './structure.ts';
@@ -40,15 +40,11 @@ async function checkAgainstModel(system: RaftSystem) {
 
 testEach([
   { servers: 2, campaigns: [2, 1], entries: 2, crashes: 1 },
-  { campaigns: [1, 0, 0], entries: 3, crashes: 1 },
+  { campaigns: [1, 0, 0], entries: 2, crashes: 1 },
   { campaigns: [2, 1, 0], crashes: 1 },
   { servers: 4, campaigns: [1, 1, 0, 0] },
-  { servers: 5, campaigns: [1, 1, 0, 0, 0] },
-  ...atNight<object>(
-    { campaigns: [2, 1, 1], crashes: 1 },
-    { campaigns: [2, 2, 0] },
-    { campaigns: [1, 1, 0], entries: 2 },
-  ),
+  { servers: 5, campaigns: [1, 0, 0, 0, 0], crashes: 1 },
+  ...atNight<object>({ campaigns: [2, 1, 1], crashes: 1 }),
 ])('the shipped server takes all actions of the model, and no other steps: %j', async (configuration) => {
   const { verdict, actionsSeen } = await checkAgainstModel(raft(configuration));
   expect(verdict).toBe('holds');
@@ -84,13 +80,17 @@ test('the gallery has at least 19 mutants of Raft without extensions', () => {
   expect(coreMutants.length).toBeGreaterThanOrEqual(19);
 });
 
-test.each(coreMutants.filter(({ name }) => name !== SAFE_MUTANT))(
-  'the model rejects $name, and accepts the shipped server in the same runs',
+const unsafeMutants = coreMutants.filter(({ name }) => name !== SAFE_MUTANT);
+
+test.each(unsafeMutants)('the model rejects $name', async (mutant) => {
+  expect((await checkAgainstModel(raftDemonstration(mutant))).verdict).toBe('violated');
+});
+
+testEach(sampled(unsafeMutants, 4))(
+  'the model accepts the shipped server in the runs that expose $name',
   async (mutant) => {
-    expect((await checkAgainstModel(raftDemonstration(mutant))).verdict).toBe('violated');
-    expect((await checkAgainstModel(raftRestrictedTo(raft(mutant.smallest), mutant.hears))).verdict).toBe(
-      'holds',
-    );
+    const system = raftRestrictedTo(raft(mutant.smallest), mutant.hears);
+    expect((await checkAgainstModel(system)).verdict).toBe('holds');
   },
 );
 

@@ -4,7 +4,6 @@ import { check } from '../../model-check/index.ts';
 import type { Entry } from '../../scripts/gallery-entry.ts';
 import { PaxosConfiguration } from '../../spec/index.ts';
 import { mutants, mutated, sizeOf, smallerThan, total } from '../../spec/mutants/index.ts';
-import { budget } from '../budget.ts';
 
 const file = new URL('../../spec/mutants/gallery.json', import.meta.url);
 const entries = (JSON.parse(readFileSync(file, 'utf8')) as { mutants: Entry[] }).mutants;
@@ -46,16 +45,13 @@ describe('configurations of some ten million states', () => {
 
   // At night one of them: the other, and the largest, are for `npm run gallery -- --all`.
   const some = large.filter(({ bounds }) => bounds.acceptors === 3).slice(0, 1);
-  test.skipIf(budget({ ci: 0, night: 1 }) === 0).each(some)(
-    '$name, $bounds',
-    async ({ mutant, bounds, at }) => {
-      const report = await check(mutated(PaxosConfiguration.parse(bounds), mutant), {
-        properties: requirements,
-        symmetry: true,
-      });
-      const recorded = entries.find(({ name }) => name === mutant.name)?.large[at];
-      expect(report.verdict).toBe('holds');
-      expect(report.symmetry?.represented).toBe(recorded?.distinctStates);
-    },
-  );
+  test.each(some)('$name, $bounds', async ({ mutant, bounds, at }) => {
+    const report = await check(mutated(PaxosConfiguration.parse(bounds), mutant), {
+      properties: requirements,
+      symmetry: true,
+    });
+    const recorded = entries.find(({ name }) => name === mutant.name)?.large[at];
+    expect(report.verdict).toBe('holds');
+    expect(report.symmetry?.represented).toBe(recorded?.distinctStates);
+  });
 });

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../../scripts/gallery-entry.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
-import { budget } from '../../budget.ts';
 import { externalMutant, type Kind } from './external.ts';
 
 const gallery = new URL('../../../spec/mutants/gallery.json', import.meta.url);
@@ -15,14 +14,10 @@ const brokenIn = (requirements: readonly { name: string; length?: number | undef
     length === undefined || length > most ? [] : [{ name, length }],
   );
 
-/** How many of the kinds each mutant runs as: in CI they take turns. */
-const KINDS = budget({ ci: 1, night: 2 });
-
 /** The mutants, as programs of one kind. The kinds are in files of their own, so that they run side by side. */
 export function testMutants(kind: Kind): void {
   describe(`as ${kind} programs, the mutants`, () => {
-    const tested = mutants.filter((_, at) => KINDS === 2 || at % 2 === (kind === 'stateful' ? 0 : 1));
-    test.each(tested.map((mutant) => ({ name: mutant.name, mutant })))('$name', async ({ name, mutant }) => {
+    test.each(mutants.map((mutant) => ({ name: mutant.name, mutant })))('$name', async ({ name, mutant }) => {
       const { smallest } = entries.find((entry) => entry.name === name) as Entry;
       const properties = ['validity', 'agreement', 'learned-is-chosen'];
       const report = await externalMutant(mutant, kind, { properties });

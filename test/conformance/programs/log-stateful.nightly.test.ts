@@ -1,7 +1,6 @@
-import { describe } from 'vitest';
+import { describe, test } from 'vitest';
 import { logMutants } from '../../../spec/log/mutants/index.ts';
 import { leading } from '../../../spec/log/mutants/leading.ts';
-import { sampled, testEach } from '../../budget.ts';
 import { byTurns, expectAsInProcess, expectBrokenAlike, plays } from './log.ts';
 
 /** One is about time-outs that a program cannot be asked for; the others have too many states for what this shows. */
@@ -13,7 +12,7 @@ const OTHERS = [
 ];
 
 describe('our roles as other programs are those of Multi-Paxos', () => {
-  testEach(sampled(byTurns(plays, 'stateful'), 3))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
+  test.each(byTurns(plays, 'stateful'))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
     expectAsInProcess(kind, roles, bounds),
   );
 });
@@ -21,7 +20,7 @@ describe('our roles as other programs are those of Multi-Paxos', () => {
 describe('mutants break in as many steps as in process', () => {
   // What those of `leading` break is inside of a leader.
   const tested = logMutants.filter((mutant) => !OTHERS.includes(mutant.name) && !leading.includes(mutant));
-  testEach(sampled(byTurns(tested, 'stateful'), 3))('$kind: $each.name', ({ kind, each }) =>
+  test.each(byTurns(tested, 'stateful'))('$kind: $each.name', ({ kind, each }) =>
     expectBrokenAlike(kind, each),
   );
 });

@@ -251,7 +251,7 @@ describe('what goes wrong', () => {
   });
 });
 
-describe.runIf(nightly)('faults that the comparison notices', () => {
+describe('faults that the comparison notices', () => {
   const systems = smallRandom();
 
   async function isNoticed(): Promise<boolean> {

@@ -5,7 +5,6 @@ import { Tally } from '../../../model-check/properties/tally.ts';
 import { ReceiveOnlyActor } from '../../../model-check/receive-only/receive-only-actor.ts';
 import { ReceiveOnlyFacts } from '../../../model-check/receive-only/receive-only-facts.ts';
 import type * as reduction from '../../../model-check/receive-only/reduction.ts';
-import { nightly } from '../../budget.ts';
 import { byOracleWithin, type Counts } from '../compare.ts';
 import type { RandomSystem } from '../random-system.ts';
 import { buildQuiet, countsApart, lateNews, QuietSpec, unclaimed } from './receive-only-system.ts';
@@ -189,7 +188,7 @@ test.each(Object.entries(faults))('%s', async (_name, plant) => {
   expect.fail('no system shows it');
 });
 
-test.runIf(nightly)('without a fault there is no difference', async () => {
+test('without a fault there is no difference', async () => {
   for (const { system, expected } of systems()) expect(await differs(system, expected)).toBe(false);
   expect([...systems()].length).toBeGreaterThan(60);
 });

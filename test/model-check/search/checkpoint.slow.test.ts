@@ -8,7 +8,7 @@ import { toKey, toState } from '../../../model-check/states/hash.ts';
 import { EntryKind, ReplayLog } from '../../../model-check/system/replay-log.ts';
 import type { Report } from '../../../model-check/system/report.ts';
 import type { Envelope } from '../../../model-check/system/system.ts';
-import { budget, nightly } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { type Counters, counters, countsOf, neverReached } from '../counters.ts';
 import {
   bothWays,
@@ -93,7 +93,7 @@ function records(
 }
 
 describe('what these comparisons would notice', () => {
-  test.runIf(nightly)('nothing, if nothing was changed', () => {
+  test('nothing, if nothing was changed', () => {
     expect(fixed.filter(halfWay).length).toBeGreaterThan(20);
     expect(fixed.some((system) => differs(system, unchanged))).toBe(false);
   });

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration } from '../../../spec/log/configuration.ts';
 import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
-import { budget } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 
 const MORE = [
@@ -13,7 +12,7 @@ const MORE = [
 ] as const;
 
 describe('Multi-Paxos against the reference checker, with more of everything', () => {
-  test.each(MORE.slice(0, budget({ ci: 1, night: MORE.length })))('%o', async (bounds, states) => {
+  test.each(MORE)('%o', async (bounds, states) => {
     const system = multiPaxos(MultiPaxosConfiguration.parse(bounds));
     const counts = await byEngine(system);
     expect(counts).toEqual(byOracle(system));

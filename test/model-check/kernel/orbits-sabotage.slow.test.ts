@@ -65,7 +65,7 @@ describe('what the tests of orbits would notice', () => {
     expect(work.states).toBeGreaterThan(1000);
   });
 
-  test.each(Object.entries(inOrbits))('%s', async (_name, fault) => {
+  testEach(sampled(Object.entries(inOrbits), 4))('%s', async (_name, fault) => {
     withKernel({ ...little, code: await assembled(planted(...fault)) });
     expect(isSeenInOrbits()).toBe(true);
   });

@@ -1,4 +1,5 @@
 /** Random walks of the engine against walks taken by brute force with the same chance. */
+
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { CheckSets } from '../../../model-check/properties/check-sets.ts';
@@ -15,6 +16,7 @@ import { PaxosConfiguration } from '../../../spec/configuration.ts';
 import type { Message } from '../../../spec/message.ts';
 import { demonstration, findMutant, type Mutant } from '../../../spec/mutants/index.ts';
 import { paxos } from '../../../spec/single-decree.ts';
+import { budget } from '../../budget.ts';
 import { byOracleWithin } from '../compare.ts';
 import { build, Spec } from '../random-system.ts';
 import { flaw } from '../shortest.ts';
@@ -59,7 +61,7 @@ describe('walks on random systems', () => {
         const system = build(spec);
         expect(tallied(await simulate(system, options))).toEqual(tallyByReference(system, options));
       }),
-      { numRuns: 60 },
+      { numRuns: budget({ ci: 20, night: 60 }) },
     );
   }, 60_000);
 
@@ -81,7 +83,7 @@ describe('walks on random systems', () => {
         );
         expect(lesser).toEqual([]);
       }),
-      { numRuns: 100 },
+      { numRuns: budget({ ci: 50, night: 100 }) },
     );
     expect(shown).toBeGreaterThan(25);
   }, 60_000);
@@ -98,7 +100,7 @@ describe('walks on random systems', () => {
         }
         for (const { name, walks } of reached) if (walks > 0) expect(known.found).toHaveProperty([name]);
       }),
-      { numRuns: 60 },
+      { numRuns: budget({ ci: 20, night: 60 }) },
     );
   }, 60_000);
 

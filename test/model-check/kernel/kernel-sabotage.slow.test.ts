@@ -1,8 +1,10 @@
 /** Faults in the source of the kernel: the comparisons must notice each. */
+
 import { afterEach, expect, test, vi } from 'vitest';
 import { Pairs } from '../../../model-check/kernel/pairs.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
 import { assembled, kernelSource } from '../../../scripts/assembly.ts';
+import { sampled, testEach } from '../../budget.ts';
 import { counters, reversed } from '../counters.ts';
 import { isMiscounted } from './brute-force.ts';
 import { everything, lamport, little, withKernel, withRounds } from './kernels.ts';
@@ -93,18 +95,18 @@ test('no fault, no difference', async () => {
   expect(explored(1)).toEqual(explored(Infinity));
 });
 
-test.each(Object.entries(faults))('%s', async (_name, fault) => {
+testEach(sampled(Object.entries(faults), 4))('%s', async (_name, fault) => {
   await use(planted(...fault));
   expect(isMiscounted()).toBe(true);
 });
 
-test.each(Object.entries(inSparseTables))('%s', async (_name, fault) => {
+testEach(sampled(Object.entries(inSparseTables), 4))('%s', async (_name, fault) => {
   await use(planted(...fault));
   vi.spyOn(Pairs, 'isDense').mockReturnValue(false);
   expect(isMiscounted()).toBe(true);
 });
 
-test.each(Object.entries(inLargeSystems))('%s', async (_name, fault) => {
+testEach(sampled(Object.entries(inLargeSystems), 4))('%s', async (_name, fault) => {
   await use(planted(...fault));
   expect(differs(explored(Infinity), () => explored(1))).toBe(true);
 });

@@ -3,14 +3,17 @@
  * same diameter and, where a rule is broken, the same shortest violation as our engine finds. CROSS_CHECKS=large also compares the
  * configurations that take a minute.
  */
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import {
   bySpin,
   bySynod,
+  CROSS_CHECKS,
   configurations,
   described,
   missingForSpin,
 } from '../../scripts/cross-check-runs.ts';
+import { sampled, testEach } from '../budget.ts';
 
 const missing = missingForSpin();
 if (missing) process.stdout.write(`\nSKIPPED: the models are not compared with Spin, because ${missing}.\n`);
@@ -21,7 +24,7 @@ const cases = configurations
   .map((configuration) => [described(configuration), configuration] as const);
 
 describe.skipIf(missing !== undefined)('Spin counts what our engine counts', () => {
-  test.each(cases)('%s', async (_name, configuration) => {
+  testEach(sampled(cases, 3))('%s', async (_name, configuration) => {
     expect(await bySpin(configuration)).toEqual(await bySynod(configuration));
   });
 });
@@ -31,4 +34,13 @@ test('the comparison covers broken rules whose violation is found, and one that 
   const lengths = (await Promise.all(broken.map(bySynod))).map(({ shortest }) => shortest);
   expect(lengths).toContain(null);
   expect(new Set(lengths).size).toBeGreaterThanOrEqual(4);
+});
+
+describe('our engine counts what TLC counted', () => {
+  const { rows } = JSON.parse(readFileSync(new URL('counts.json', CROSS_CHECKS), 'utf8'));
+  test.each(cases.filter(([, { tlc }]) => tlc !== undefined))('%s', async (name, configuration) => {
+    const { tlc } = rows.find((row) => row.configuration === name);
+    expect(tlc).toHaveProperty('distinctStates');
+    expect(await bySynod(configuration)).toMatchObject(tlc);
+  });
 });

@@ -1,4 +1,4 @@
-/** Roles of Multi-Paxos that other programs play: log-stateful.slow.test.ts has each of the other kind, and more mutants. */
+/** Roles of Multi-Paxos that other programs play: log-stateful.nightly.test.ts has each of the other kind, and more mutants. */
 import { describe, expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
 import { logSetup } from '../../../src/conformance/programs/setup.ts';
@@ -8,7 +8,7 @@ import { checked, ours } from './external.ts';
 import { byTurns, expectAsInProcess, expectBrokenAlike, logMutant, plays } from './log.ts';
 
 describe('our roles as other programs are those of Multi-Paxos', () => {
-  testEach(sampled(byTurns(plays, 'stateless'), 2))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
+  testEach(sampled(byTurns(plays, 'stateless'), 4))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
     expectAsInProcess(kind, roles, bounds),
   );
 });
@@ -19,7 +19,7 @@ describe('mutants break in as many steps as in process', () => {
   const ofLeaders = ['hole-filled-with-nothing', 'phase-1-skipped', 'phase-1-for-one-slot'];
   const ofReplicas = ['gap-applied', 'sessions-not-durable', 'answered-before-applied'];
 
-  testEach(sampled(byTurns([...ofAcceptors, ...ofLeaders, ...ofReplicas], 'stateless'), 2))(
+  testEach(sampled(byTurns([...ofAcceptors, ...ofLeaders, ...ofReplicas], 'stateless'), 4))(
     '$kind: $each',
     ({ kind, each }) => expectBrokenAlike(kind, logMutant(each)),
   );
@@ -57,10 +57,10 @@ test('on the command line, roles of multi-paxos and none that it does not have',
   expect(stdout).toContain('p1 may receive any command at any time');
   const refused = async (...args: string[]) => refusal(await synod('check', ...bounds, ...args));
   expect(await refused('--learner', program)).toMatch(
-    /^--learner: .*: other programs play learners of paxos: expected no "multi-paxos"/,
+    /^--learner: .*: expected the system paxos, not "multi-paxos"/,
   );
   expect(await refused('--acceptor', program, '--proposer', program)).toMatch(
-    /^--proposer: .*: other programs play proposers of paxos: expected no "multi-paxos"/,
+    /^--proposer: .*: expected the system paxos, not "multi-paxos"/,
   );
   expect(await refused('--leader', program, '--election', 'timely', '--leaders', '2')).toMatch(
     /^--leader: .*: a time-out of p1 depends on who leads, .*: expected no election "timely" with it/,
@@ -69,6 +69,6 @@ test('on the command line, roles of multi-paxos and none that it does not have',
     /^--replica: .*: there is no replica in this configuration: expected --replicas 1 or more/,
   );
   expect(refusal(await synod('check', 'paxos', '--leader', program))).toMatch(
-    /^--leader: .*: other programs play leaders of multi-paxos: expected no "paxos"/,
+    /^--leader: .*: expected the system multi-paxos, not "paxos"/,
   );
 });
