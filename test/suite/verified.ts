@@ -1,0 +1,34 @@
+/** Reads the rows of docs/verified.md: a claim, the tests that back it, and the command that runs them. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../cli/run.ts';
+
+export interface ClaimRow {
+  readonly claim: string;
+  /** Paths from the root of the checkout. */
+  readonly testFiles: readonly string[];
+  readonly command: string;
+}
+
+export function parseClaimRows(page: string): ClaimRow[] {
+  return page
+    .split('\n')
+    .filter((line) => line.startsWith('|') && !/^\| (claim|---) \|/.test(line))
+    .map((line) => {
+      const [claim = '', tests = '', command = ''] = line
+        .split('|')
+        .slice(1)
+        .map((cell) => cell.trim());
+      const testFiles = [...tests.matchAll(/`([^`]+)`/g)].map(([, path]) => `test/${path}`);
+      return { claim, testFiles, command: command.replaceAll('`', '') };
+    });
+}
+
+export const claimRows: readonly ClaimRow[] = parseClaimRows(
+  readFileSync(join(root, 'docs/verified.md'), 'utf8'),
+);
+
+/** The `synod` commands that a claim quotes. */
+export function quotedCommands({ claim }: ClaimRow): string[] {
+  return [...claim.matchAll(/`(synod [^`]+)`/g)].map(([, command]) => command as string);
+}
