@@ -39,7 +39,7 @@ test('the comparison covers broken rules whose violation is found, and one that 
 describe('our engine counts what TLC counted', () => {
   const { rows } = JSON.parse(readFileSync(new URL('counts.json', CROSS_CHECKS), 'utf8'));
   test.each(cases.filter(([, { tlc }]) => tlc !== undefined))('%s', async (name, configuration) => {
-    const { tlc } = rows.find((row) => row.configuration === name);
+    const { tlc } = rows.find((row: { configuration: string }) => row.configuration === name);
     expect(tlc).toHaveProperty('distinctStates');
     expect(await bySynod(configuration)).toMatchObject(tlc);
   });

@@ -19,7 +19,8 @@ function hidesTests(node: ts.Node): boolean {
     return DEPENDS_ON_SUITE.test(node.expression.getText()) && registersTests(node);
   if (!ts.isCallExpression(node) || !/^(test|describe)\b.*\.each$/s.test(node.expression.getText()))
     return false;
-  const [table] = node.arguments;
+  const [argument] = node.arguments;
+  const table = argument && ts.isAsExpression(argument) ? argument.expression : argument;
   // A row may take a size from the budget, as long as the number of rows is fixed.
   if (table && ts.isArrayLiteralExpression(table))
     return table.elements.filter(ts.isSpreadElement).some(isSuiteDependent);

@@ -15,7 +15,7 @@ beforeAll(async () => {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   for (const [command, script] of Object.entries(SCRIPTS_OF_CI)) {
     const [, , ...options] = scripts[script].split(' ');
-    const list = [
+    const list: [string, ...string[]] = [
       process.execPath,
       'node_modules/vitest/vitest.mjs',
       'list',

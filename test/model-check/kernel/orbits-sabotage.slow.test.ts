@@ -1,4 +1,5 @@
 /** What the tests of the kernel would notice where it works with symmetries: each fault must be seen. */
+
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Kernel } from '../../../model-check/kernel/kernel.ts';
@@ -7,6 +8,7 @@ import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-se
 import { Symmetry } from '../../../model-check/symmetry/symmetry.ts';
 import type { Envelope } from '../../../model-check/system/system.ts';
 import { assembled, kernelSource } from '../../../scripts/assembly.ts';
+import { sampled, testEach } from '../../budget.ts';
 import { buildSymmetric, SymmetricSpec, type SymmetricSystem } from '../symmetry/symmetric-system.ts';
 import { again, everything, kernelWork, little, withKernel, withRounds } from './kernels.ts';
 import { differs, type Fault, planted } from './planted.ts';
