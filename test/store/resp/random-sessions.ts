@@ -43,6 +43,10 @@ const scanOption = fc.oneof(
   words('TYPE', one('string', 'STRING', 'hash')),
 );
 
+/** Redis 8.8 accepts NX or XX after a comparison. The store refuses two conditions in any order. */
+const isComparisonAlone = (options: Request): boolean =>
+  !/\bIF(EQ|NE)\b.*\b(NX|XX)\b/s.test(options.join(' '));
+
 /** `hasComparisons`: whether the server has DELEX, and IFEQ and IFNE for SET, which came with Redis 8.4. */
 function requests(hasComparisons: boolean): fc.Arbitrary<Request> {
   const comparison = words(one('IFEQ', 'IFNE'), value);
@@ -61,7 +65,10 @@ function requests(hasComparisons: boolean): fc.Arbitrary<Request> {
     words('EVALSHA', one(sha1(RELEASE), sha1(RENEW).toUpperCase(), '0'.repeat(40))),
   );
   const valid = fc.oneof(
-    { weight: 3, arbitrary: words(one('SET', 'set'), key, value, repeat(setOption, 0, 3)) },
+    {
+      weight: 3,
+      arbitrary: words(one('SET', 'set'), key, value, repeat(setOption, 0, 3).filter(isComparisonAlone)),
+    },
     words(one('GET', 'INCR', 'DECR', 'PERSIST'), key),
     words(one('TTL', 'PTTL'), key),
     words(one('MGET', 'EXISTS', 'DEL', 'UNLINK'), repeat(key, 1, 3)),
