@@ -262,7 +262,7 @@ export class Gateway {
 function sizeOf(command: StoreCommand): number {
   const sum = (texts: readonly string[]) => texts.reduce((total, { length }) => total + length, 0);
   if ('keys' in command) return sum(command.keys);
-  if ('leases' in command) return sum(command.leases.map(({ key }) => key));
+  if (command.op === 'end-leases') return sum(command.leases.map(({ key }) => key));
   if ('pairs' in command) return sum(command.pairs.flat());
   const compared = 'if' in command && typeof command.if === 'object' ? sum(Object.values(command.if)) : 0;
   const value = 'value' in command ? command.value.length : 0;

@@ -108,7 +108,7 @@ export class Leases {
     this.queue.runTo(this.now());
   }
 
-  /** The expired leases that fit into a command of `maxBytes`; at least one, if any has expired. */
+  /** The expired leases whose keys fit into `maxBytes`; at least one, if any has expired. */
   due(maxBytes: number): LeaseEnd[] {
     this.tick();
     const ends: LeaseEnd[] = [];
@@ -122,7 +122,7 @@ export class Leases {
         this.enqueue(key, lease);
         continue;
       }
-      // In the log, a control character takes six bytes.
+      // The journal has each removed key as JSON, in which a control character takes six bytes.
       bytes += JSON.stringify(key).length + END_OVERHEAD_BYTES;
       if (ends.length === MAX_ENDS_PER_COMMAND || (ends.length > 0 && bytes > maxBytes)) break;
       ends.push({ key, number: lease.number, passed });

@@ -1,5 +1,6 @@
 /** The leader's duties for leases: to take over the lease clock, to checkpoint it, and to end expired leases. */
 import type { StoreCommand } from '../../systems/store/commands.ts';
+import { hash } from '../../systems/store/map.ts';
 import { LEASE_CLOCK_PROTOCOL } from '../../systems/store/protocol.ts';
 import type { StoreReply } from '../../systems/store/reply.ts';
 import { leaseClockOf, recordedProtocolOf, type StoreState } from '../../systems/store/state.ts';
@@ -79,7 +80,13 @@ export class Timekeeper {
     const ends = leases.due(settings.batchBytes);
     if (ends.length === 0) return;
     const command: StoreCommand =
-      epoch === 0 ? { op: 'end-leases', leases: ends } : { op: 'expire', epoch, leases: ends };
+      epoch === 0
+        ? { op: 'end-leases', leases: ends }
+        : {
+            op: 'expire',
+            epoch,
+            leases: ends.map(({ key, number, passed }) => ({ keyHash: hash(key), number, passed })),
+          };
     this.propose(command, (ended) => {
       // A backlog need not wait for the next tick.
       if (ended !== 0) this.endLeases();

@@ -9,6 +9,8 @@ import { mapRules, replacingRules } from '../../../spec/mutant.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import { decode, encodeCommands } from '../../systems/store/encoding.ts';
 import { store } from '../../systems/store/machine.ts';
+import { entriesNear, hash } from '../../systems/store/map.ts';
+import { valuesOf } from '../../systems/store/state.ts';
 import { type NodeRoles, nodeRoles } from '../node/roles.ts';
 import type { Syncing } from './host.ts';
 import { RUNTIME_MUTANTS, type RuntimeMutantName } from './mutant-names.ts';
@@ -86,10 +88,15 @@ const withoutChanges =
 const endsAnyLease: typeof store = {
   ...store,
   apply(state, operation) {
-    const commands = decode(operation).map(
-      (command): StoreCommand =>
-        'leases' in command ? { op: 'del', keys: command.leases.map(({ key }) => key) } : command,
-    );
+    const keysWithHash = (keyHash: number) =>
+      entriesNear(valuesOf(state), keyHash)
+        .map(([key]) => key)
+        .filter((key) => hash(key) === keyHash);
+    const commands = decode(operation).map((command): StoreCommand => {
+      if (command.op === 'end-leases') return { op: 'del', keys: command.leases.map(({ key }) => key) };
+      if (command.op !== 'expire') return command;
+      return { op: 'del', keys: command.leases.flatMap(({ keyHash }) => keysWithHash(keyHash)) };
+    });
     return store.apply(state, encodeCommands(commands));
   },
 };

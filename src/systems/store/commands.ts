@@ -6,6 +6,7 @@ import { isLong, longOf } from './long.ts';
 import { lookUp, scanKeys, sizeOf } from './map.ts';
 import type { StoreReply } from './reply.ts';
 import {
+  findLeasedKey,
   isWatched,
   leaseClockOf,
   leaseOf,
@@ -60,6 +61,8 @@ export type Condition = z.infer<typeof Condition>;
 
 /** Milliseconds for which a key exists; 0 removes it. */
 const lasts = z.int().min(0);
+
+const HashedLeaseEnd = LeaseEnd.omit({ key: true }).extend({ keyHash: z.int().min(0) });
 
 export const commands = {
   get: define({
@@ -238,11 +241,20 @@ export const commands = {
     fields: { leases: z.array(LeaseEnd).readonly() },
     perform: (state, { leases }) => endLeases(state, 0, leases),
   }),
-  /** Ends leases. Proposed by the timekeeper of an epoch (spec/log/lease-clock/rules.ts). */
+  /**
+   * Ends leases. Proposed by the timekeeper of an epoch (spec/log/lease-clock/rules.ts). Keys may be long, so the
+   * command has only their hashes; the number of a lease distinguishes keys with the same hash.
+   */
   expire: define({
     since: 4,
-    fields: { epoch: z.int().min(1), leases: z.array(LeaseEnd).readonly() },
-    perform: (state, { epoch, leases }) => endLeases(state, epoch, leases),
+    fields: { epoch: z.int().min(1), leases: z.array(HashedLeaseEnd).readonly() },
+    perform: (state, { epoch, leases }) => {
+      const found = leases.flatMap(({ keyHash, number, passed }) => {
+        const key = findLeasedKey(state, keyHash, number);
+        return key === undefined ? [] : [{ key, number, passed }];
+      });
+      return endLeases(state, epoch, found);
+    },
   }),
   /** Makes the proposer the timekeeper. The reply is the new epoch. */
   'start-epoch': define({

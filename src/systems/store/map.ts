@@ -20,7 +20,7 @@ const DIGITS = 8;
 const SHORT = 16;
 
 /** FNV-1a of the code units of a string. */
-function hash(key: string): number {
+export function hash(key: string): number {
   let sum = 0x811c9dc5;
   for (let at = 0; at < key.length; at++) sum = Math.imul(sum ^ key.charCodeAt(at), 0x01000193);
   // Spread the better lower bits over all.
@@ -62,6 +62,14 @@ export function lookUp(map: StringMap, key: string, from = 0): string | null {
       at = at.children[digitOf(code, depth)] ?? null;
   }
   return at?.entries.find(([known]) => known === key)?.[1] ?? null;
+}
+
+/** A short list of entries that includes all whose keys have a given hash. */
+export function entriesNear(map: StringMap, code: number): readonly Entry[] {
+  let node = map;
+  for (let depth = 0; node !== null && !isList(node); depth++)
+    node = node.children[digitOf(code, depth)] ?? null;
+  return node?.entries ?? [];
 }
 
 /** The map with a new value for a key; without the key, if the value is null. */

@@ -4,7 +4,16 @@
  */
 import type { Lease } from '../../../spec/log/expiry.ts';
 import { INITIAL_LEASE_CLOCK, LeaseClock, leaseClockRules } from '../../../spec/log/lease-clock/rules.ts';
-import { bytesOf, differences, isMap, lookUp, type StringMap, sizeOf, withValue } from './map.ts';
+import {
+  bytesOf,
+  differences,
+  entriesNear,
+  isMap,
+  lookUp,
+  type StringMap,
+  sizeOf,
+  withValue,
+} from './map.ts';
 import { checkProtocol, FIRST_PROTOCOL, LEASE_PROTOCOL, UnsupportedVersion } from './protocol.ts';
 
 interface Parts {
@@ -70,6 +79,11 @@ function formatLease(number: number, lasts: number, clock: LeaseClock): string {
 export function leaseOf(state: StoreState, key: string): StoredLease | undefined {
   const text = lookUp(leasesOf(state), key);
   return text === null ? undefined : parseLease(text);
+}
+
+/** The key that has a lease, given the hash of the key and the number of the lease; undefined if none has it. */
+export function findLeasedKey(state: StoreState, keyHash: number, number: number): string | undefined {
+  return entriesNear(leasesOf(state), keyHash).find(([, text]) => text.startsWith(`${number}:`))?.[0];
 }
 
 export function leaseClockOf(state: StoreState): LeaseClock {

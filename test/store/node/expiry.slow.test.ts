@@ -6,6 +6,7 @@ import { nodeRoles } from '../../../src/store/node/roles.ts';
 import { Settings } from '../../../src/store/node/settings.ts';
 import { backupOf } from '../../../src/store/storage/backup.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
+import { hash } from '../../../src/systems/store/map.ts';
 import { leaseClockOf, type StoreState } from '../../../src/systems/store/state.ts';
 import { Cluster, get, set } from './cluster.ts';
 
@@ -240,10 +241,24 @@ test.each([
   const keys = Array.from({ length: count }, (_, index) => `${index}${suffix}`);
   cluster.ask('n1', ...keys.map((key) => lease(key, 1000)));
   cluster.until(() => cluster.node('n1').status().keys === 0);
-  const commands = cluster
+  const batches = cluster
     .node('n1')
     .states()
-    .replica.decided.filter(({ value }) => value.includes('"op":"expire"'));
-  expect(commands.length).toBeGreaterThan(2);
-  expect(Math.max(...commands.map(({ value }) => value.length))).toBeLessThanOrEqual(BATCH_BYTES);
+    .replica.decided.filter(({ value }) => value.includes('"op":"expire"'))
+    .map(({ value }) => ({ keys: value.split('"keyHash"').length - 1, bytes: value.length }));
+  expect(batches.length).toBeGreaterThan(2);
+  for (const batch of batches) {
+    expect(batch.keys * JSON.stringify(suffix).length).toBeLessThanOrEqual(BATCH_BYTES);
+    // The log does not repeat the keys.
+    expect(batch.bytes).toBeLessThan(300 + 70 * batch.keys);
+  }
+});
+
+test('of two keys with the same hash, only the one whose lease is over expires', async () => {
+  const [first, second] = ['costarring', 'liquid'] as const;
+  expect(hash(first)).toBe(hash(second));
+  const cluster = await startCluster();
+  cluster.ask('n1', lease(first, 60_000), lease(second, 100));
+  cluster.until(() => cluster.node('n1').status().keys === 1);
+  expect(cluster.ask('n1', get(first), get(second))).toEqual(['v', null]);
 });

@@ -12,7 +12,7 @@ const CAUGHT_WITHIN: Readonly<Record<string, number>> = {
   'forget-sessions': 10,
   'discard-at-once': 10,
   'forget-changes': 10,
-  'end-any-lease': 60,
+  'end-any-lease': 180,
 };
 
 /** Seeds that have caught a mutant. They are tried first, which only saves time. */
@@ -21,7 +21,7 @@ const LIKELY: Readonly<Record<string, number>> = {
   'reads-without-a-quorum': 28,
   'forget-sessions': 4,
   'discard-at-once': 3,
-  'end-any-lease': 36,
+  'end-any-lease': 66,
 };
 
 /** The seeds from 1 to `count`. */
