@@ -214,11 +214,12 @@ function numbered(edits: readonly Edit[]): Edit[] {
   });
 }
 
-/** An expression that takes the place of another keeps to itself. */
-const bracketed = (replaced: ts.Node, text: string) =>
-  ts.isBinaryExpression(replaced) || ts.isConditionalExpression(replaced) || ts.isCallExpression(replaced)
-    ? `(${text})`
-    : text;
+/** Parentheses keep the precedence of a replaced expression. A spread in parentheses would be a syntax error. */
+function bracketed(replaced: ts.Node, text: string): string {
+  const isCompound =
+    ts.isBinaryExpression(replaced) || ts.isConditionalExpression(replaced) || ts.isCallExpression(replaced);
+  return isCompound && !text.startsWith('...') ? `(${text})` : text;
+}
 
 function nameOf(node: ts.Node): string {
   const declared = ts.isVariableStatement(node) ? node.declarationList.declarations[0] : node;

@@ -3,6 +3,7 @@
  * checked in the configurations below, which are larger than those of the suite.
  */
 import type { SuiteEntry } from '../../src/systems/suite/entries.ts';
+import { raftAndLockReasons } from './harmless-raft-locks.ts';
 
 const holds = (system: string, configuration: Record<string, unknown>): SuiteEntry => ({
   system,
@@ -244,7 +245,7 @@ const reasons: Readonly<Record<string, readonly string[]>> = {
 };
 
 const byEdit = new Map(
-  Object.entries(reasons).flatMap(([because, edits]) => edits.map((edit) => [edit, because] as const)),
+  Object.entries({ ...reasons, ...raftAndLockReasons }).flatMap(([because, edits]) => edits.map((edit) => [edit, because] as const)),
 );
 
 /** Why an edit is harmless, if it is known to be. */

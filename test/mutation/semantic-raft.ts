@@ -49,7 +49,7 @@ export const raftEdits: readonly RuleEdit[] = [
         '.length + (members.length > 2 && servers[0] !== members[0] ? 1 : 0) > members.length',
       ],
     ],
-    outcome: { breaks: 'campaign-follows-pre-votes' },
+    outcome: { breaks: 'commit-has-quorum' },
   },
   {
     name: 'candidate-yields-to-lower-name',
@@ -173,7 +173,7 @@ export const raftEdits: readonly RuleEdit[] = [
       ['{ log }: ServerState, supporters', '{ log, snapshot }: ServerState, supporters'],
       ['isMajorityOf(membersOf(context, log),', 'isMajorityOf(membersOf(context, log.slice(snapshot)),'],
     ],
-    outcome: { breaks: 'commit-has-quorum' },
+    outcome: { breaks: 'leader-commits' },
   },
   {
     name: 'only-last-entry-can-be-a-change',
@@ -287,5 +287,44 @@ export const raftEdits: readonly RuleEdit[] = [
     file: 'spec/raft/extensions/snapshots.ts',
     changes: [['applied: log.slice(0, snapshot)', 'applied: log.slice(0, state.commit)']],
     outcome: { harmless: 'Every committed prefix is a valid snapshot.' },
+  },
+];
+
+/** Harmful edits of Raft and of the locks that configurations of the whole system have failed to catch. */
+export const onceEscapedEdits: readonly RuleEdit[] = [
+  {
+    name: 'supporters-not-filtered',
+    wanted: 'a count without a search, since only members seem to respond',
+    file: 'spec/raft/states.ts',
+    changes: [['members.filter((member) => servers.includes(member)).length', 'servers.length']],
+    outcome: { breaks: 'campaign-follows-pre-votes' },
+  },
+  {
+    name: 'half-suffices',
+    wanted: 'a shorter formula, which is right for odd clusters',
+    file: 'spec/raft/states.ts',
+    changes: [['.length > members.length', '.length >= members.length']],
+    outcome: { breaks: 'campaign-follows-pre-votes' },
+  },
+  {
+    name: 'match-survives-stepping-down',
+    wanted: 'a leader that knows its followers when it is elected again',
+    file: 'spec/raft/states.ts',
+    changes: [['votes: [], match: {} };', 'votes: [] };']],
+    outcome: { breaks: 'commit-has-quorum' },
+  },
+  {
+    name: 'vote-freed-by-pre-vote',
+    wanted: 'a clean state at the start of each election',
+    file: 'spec/raft/extensions/pre-vote.ts',
+    changes: [['preVotes: [] }', 'preVotes: [], vote: null }']],
+    outcome: { breaks: 'one-vote-per-term' },
+  },
+  {
+    name: 'margin-of-one-tick',
+    wanted: 'a simpler safety margin, which is right for a lease of 3 ticks',
+    file: 'spec/log/locks/roles.ts',
+    changes: [['Math.floor((lasts * RATES.slow) / RATES.fast)', 'lasts - 1']],
+    outcome: { breaks: 'belief-is-within-lease' },
   },
 ];

@@ -1,7 +1,7 @@
 /** What TypeScript refuses: an edit that does not compile is no mistake that anybody could make unnoticed. */
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
-import { type Edit, edited } from './edits.ts';
+import { type Edit, edited, nameOfEdit } from './edits.ts';
 import { compilerOptions } from './program.ts';
 
 /** Who edits a rule and leaves a name unused, or code unreached, deletes that, too. */
@@ -21,7 +21,11 @@ export function compiling(edits: readonly Edit[]): Edit[] {
       : getSourceFile(file, ...rest);
   };
   const program = ts.createProgram([...copies.keys()], options, host);
-  return [...copies].flatMap(([file, edit]) =>
-    program.getSemanticDiagnostics(program.getSourceFile(file)).length > 0 ? [] : [edit],
-  );
+  return [...copies].flatMap(([file, edit]) => {
+    const source = program.getSourceFile(file);
+    // Such an edit would fail to load, and count as caught although no check has seen the edit.
+    if (program.getSyntacticDiagnostics(source).length > 0)
+      throw new Error(`${nameOfEdit(edit)}: the edit is a syntax error`);
+    return program.getSemanticDiagnostics(source).length > 0 ? [] : [edit];
+  });
 }

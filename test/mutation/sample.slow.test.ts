@@ -1,0 +1,105 @@
+/** A small sample of `npm run mutate`: some edits of one file in each area of the rules. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { beforeAll, describe, expect, test } from 'vitest';
+import type { SuiteEntry } from '../../src/systems/suite/entries.ts';
+import { type Edit, editsOf, nameOfEdit } from './edits.ts';
+import { reasonFor, unused } from './harmless.ts';
+import { judge, record } from './judge.ts';
+import { areaOf, ruleAreas, ruleFiles } from './rules.ts';
+import { compiling } from './types.ts';
+
+const holds = (system: string, configuration: Record<string, unknown>): SuiteEntry => ({
+  system,
+  configuration,
+  mutant: null,
+  expected: 'holds',
+});
+
+/** The configurations are small ones, since recording all configurations of the suite takes a minute. */
+const samples = [
+  {
+    file: 'spec/acceptor.ts',
+    entries: [
+      holds('paxos', { acceptors: 1, proposers: 2, learners: 1, ballots: 1, crashes: 1, nacks: true }),
+      holds('paxos', {
+        acceptors: 1,
+        proposers: 2,
+        learners: 1,
+        ballots: [2, 1],
+        nacks: true,
+        distinguishedProposer: true,
+      }),
+      holds('paxos', { acceptors: 3, proposers: 2, ballots: 1 }),
+    ],
+  },
+  {
+    file: 'spec/log/acceptor.ts',
+    entries: [
+      holds('multi-paxos', { acceptors: 1, leaders: 2, slots: 2, ballots: [2, 1] }),
+      holds('multi-paxos', { acceptors: 1, replicas: 1, slots: 1, crashes: 1, nacks: true, snapshots: true }),
+    ],
+  },
+  { file: 'spec/raft/election.ts', entries: [] },
+  { file: 'spec/log/locks/machine.ts', entries: [] },
+];
+
+const EDITS_PER_FILE = 8;
+
+let allEdits: Edit[];
+beforeAll(() => {
+  allEdits = editsOf(ruleFiles);
+});
+
+/** Edits that are spread evenly over a file, and are not known to be harmless. */
+function drawEdits(file: string): Edit[] {
+  const edits = allEdits.filter((edit) => edit.file === file && reasonFor(nameOfEdit(edit)) === undefined);
+  const stride = Math.ceil(edits.length / EDITS_PER_FILE);
+  return edits.filter((_, index) => index % stride === 0);
+}
+
+test('each area has a sample', () => {
+  expect(samples.map(({ file }) => areaOf(file))).toEqual(ruleAreas);
+});
+
+test('each file with a rule of Raft is edited', () => {
+  const sources = ['spec/raft', 'spec/raft/extensions'].flatMap((folder) =>
+    readdirSync(folder)
+      .filter((name) => name.endsWith('.ts'))
+      .map((name) => `${folder}/${name}`),
+  );
+  const withRules = sources.filter((file) => /: ServerRule =/.test(readFileSync(file, 'utf8')));
+  expect(withRules.length).toBeGreaterThan(5);
+  expect(ruleFiles).toEqual(expect.arrayContaining(withRules));
+});
+
+test('each edit that is listed as harmless exists', () => {
+  expect(unused(allEdits.map(nameOfEdit))).toEqual([]);
+});
+
+describe('the edits that compile', () => {
+  let compiled: Edit[];
+  beforeAll(() => {
+    compiled = compiling(samples.flatMap(({ file }) => drawEdits(file)));
+  });
+
+  test.each(samples)('are caught in $file', async ({ file, entries }) => {
+    const sounds = [];
+    for (const entry of entries) sounds.push(await record(entry));
+    const edits = compiled.filter((edit) => edit.file === file);
+    expect(edits.length).toBeGreaterThanOrEqual(3);
+    const missed: string[] = [];
+    for (const edit of edits) {
+      const { wrong } = await judge(edit, sounds);
+      // A broken harness would report an error for every edit, so an error does not count here.
+      if (wrong === undefined || wrong.startsWith('error: ')) missed.push(`${nameOfEdit(edit)}: ${wrong}`);
+    }
+    expect(missed).toEqual([]);
+  });
+});
+
+test('an edit that changes nothing is not caught', async () => {
+  const file = 'spec/log/locks/machine.ts';
+  const edit = { file, within: '', start: 0, end: 0, text: '\n', change: 'an empty line' };
+  const sound = await record(holds('locks', { lease: 2, time: 1 }));
+  expect(await judge(edit, [sound])).toEqual({ different: 0 });
+});

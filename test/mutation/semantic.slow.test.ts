@@ -1,0 +1,67 @@
+/** Edits that a good engineer might make: each harmful edit breaks the lemma that is recorded with it. */
+import { describe, expect, test } from 'vitest';
+import type * as LogDomains from '../../spec/log/proof/domains.ts';
+import { atNight, sampled, testEach } from '../budget.ts';
+import { findBrokenLemma } from './lemmas.ts';
+import { editedModule } from './load.ts';
+import { editOf, semanticEdits } from './semantic.ts';
+import { applyChanges, type LogRole, type RuleEdit, type SemanticEdit } from './semantic-edit.ts';
+import { lockEdits } from './semantic-locks.ts';
+import { onceEscapedEdits, raftEdits } from './semantic-raft.ts';
+
+const isHarmful = ({ outcome }: RuleEdit) => 'breaks' in outcome;
+const isHarmless = (edit: RuleEdit) => !isHarmful(edit);
+const recordedLemmas = ({ outcome }: RuleEdit) => ('breaks' in outcome ? [outcome.breaks] : []);
+
+/** The first lemma that each of these roles breaks after an edit of the log. */
+function findBrokenLogLemmas(edit: SemanticEdit, roles: readonly LogRole[]): string[] {
+  const proof = editedModule('spec/log/proof/domains.ts', editOf(edit)) as typeof LogDomains;
+  const decideRole = {
+    acceptor: () => proof.decide(proof.openAcceptors()),
+    leader: () => proof.decide(proof.openLeaders()),
+    replica: () => proof.decide(proof.openReplicas()),
+  };
+  return roles.flatMap((role) => decideRole[role]().broken?.lemma ?? []);
+}
+
+function findBrokenLemmas({ name, file, changes }: RuleEdit): string[] {
+  const broken = findBrokenLemma(applyChanges(name, file, changes));
+  return broken ? [broken.lemma] : [];
+}
+
+test('every edit still applies to the sources, and changes them', () => {
+  const ruleEdits = [...onceEscapedEdits, ...raftEdits, ...lockEdits];
+  const edits = [
+    ...semanticEdits.map(editOf),
+    ...ruleEdits.map(({ name, file, changes }) => applyChanges(name, file, changes)),
+  ];
+  const unchanged = edits.filter(({ file, text }) => text === applyChanges('nothing', file, []).text);
+  expect(unchanged).toEqual([]);
+  expect(ruleEdits.filter(isHarmful).length).toBeGreaterThanOrEqual(25);
+});
+
+describe('an edit of the log', () => {
+  testEach(sampled(semanticEdits.filter(isHarmful), 14))('$name breaks $outcome.breaks', (edit) => {
+    expect(findBrokenLogLemmas(edit, [edit.role])).toEqual(recordedLemmas(edit));
+  });
+
+  testEach(atNight(...semanticEdits.filter(isHarmless)))('$name breaks nothing', (edit) => {
+    expect(findBrokenLogLemmas(edit, ['acceptor', 'leader', 'replica'])).toEqual([]);
+  });
+});
+
+describe('an edit of Raft or of the locks', () => {
+  const harmful = [
+    ...onceEscapedEdits,
+    ...sampled(raftEdits.filter(isHarmful), 5),
+    ...sampled(lockEdits.filter(isHarmful), 2),
+  ];
+  testEach(harmful)('$name breaks $outcome.breaks', (edit) => {
+    expect(findBrokenLemmas(edit)).toEqual(recordedLemmas(edit));
+  });
+
+  const harmless = [...lockEdits.filter(isHarmless), ...atNight(...raftEdits.filter(isHarmless))];
+  testEach(harmless)('$name breaks nothing', (edit) => {
+    expect(findBrokenLemmas(edit)).toEqual([]);
+  });
+});
