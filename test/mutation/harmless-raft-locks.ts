@@ -15,11 +15,12 @@ export const raftAndLockReasons: Readonly<Record<string, readonly string[]>> = {
   'A term has one leader, so a leader receives no append request of its own term.': [
     "spec/raft/replication.ts append: term < state.term || current.role === 'leader' -> term < state.term",
   ],
-  'The specification keeps compacted entries in `log`. They are committed, so comparing them finds no conflict.': [
-    'spec/raft/replication.ts append: Math.max(0, (state.snapshot ?? 0) - prevIndex) -> 0',
-    'spec/raft/replication.ts append: state.snapshot ?? 0 -> 0',
-    'spec/raft/replication.ts append: compacted === 0 && termAt(state.log, prevIndex) !== prevTerm -> termAt(state.log, prevIndex) !== prevTerm',
-  ],
+  'The specification keeps compacted entries in `log`. They are committed, so comparing them finds no conflict.':
+    [
+      'spec/raft/replication.ts append: Math.max(0, (state.snapshot ?? 0) - prevIndex) -> 0',
+      'spec/raft/replication.ts append: state.snapshot ?? 0 -> 0',
+      'spec/raft/replication.ts append: compacted === 0 && termAt(state.log, prevIndex) !== prevTerm -> termAt(state.log, prevIndex) !== prevTerm',
+    ],
   'The dropped condition follows from a condition that remains.': [
     'spec/raft/replication.ts catchUp: !answer || !next -> !next',
     "spec/log/locks/system.ts client: phase !== (event.type === 'ask' ? 'idle' : 'holds') -> false",
@@ -44,9 +45,10 @@ export const raftAndLockReasons: Readonly<Record<string, readonly string[]>> = {
   'A candidate that asks for pre-votes may still win its current election, with the votes of that term.': [
     'spec/raft/extensions/pre-vote.ts askPreVotes: asFollower(state) -> state',
   ],
-  'A new query replaces the pending query, and collects its own confirmations. The earlier query is not answered.': [
-    "spec/raft/extensions/reads.ts query: event.type !== 'query' || state.role !== 'leader' || state.read -> event.type !== 'query' || state.role !== 'leader'",
-  ],
+  'A new query replaces the pending query, and collects its own confirmations. The earlier query is not answered.':
+    [
+      "spec/raft/extensions/reads.ts query: event.type !== 'query' || state.role !== 'leader' || state.read -> event.type !== 'query' || state.role !== 'leader'",
+    ],
   'The clocks may drift further apart, and the margin of the client grows accordingly.': [
     'spec/log/locks/roles.ts RATES: fast: 3 -> fast: (3) + 1',
   ],

@@ -245,7 +245,9 @@ const reasons: Readonly<Record<string, readonly string[]>> = {
 };
 
 const byEdit = new Map(
-  Object.entries({ ...reasons, ...raftAndLockReasons }).flatMap(([because, edits]) => edits.map((edit) => [edit, because] as const)),
+  Object.entries({ ...reasons, ...raftAndLockReasons }).flatMap(([because, edits]) =>
+    edits.map((edit) => [edit, because] as const),
+  ),
 );
 
 /** Why an edit is harmless, if it is known to be. */

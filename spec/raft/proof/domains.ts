@@ -31,8 +31,13 @@ export const serverDomains: readonly Domain[] = [
   // Logs of three terms that conflict.
   { servers: 2, terms: 3, entries: 3 },
   // Changes that follow each other, are overwritten, or replace a server.
-  { servers: 3, terms: 1, entries: 4, memberships: parseMemberships('s1,s2/s1,s2,s3') },
-  { servers: 4, terms: 2, entries: 2, memberships: parseMemberships('s1,s2,s3/s1,s3/s1,s2,s3,s4/s1,s2,s4/s1,s4') },
+  { servers: 3, terms: 1, entries: 4, memberships: parseMemberships('s1,s2,s3/s1,s3') },
+  {
+    servers: 4,
+    terms: 2,
+    entries: 2,
+    memberships: parseMemberships('s1,s2,s3/s1,s3/s1,s2,s3,s4/s1,s2,s4/s1,s4'),
+  },
   {
     servers: 3,
     terms: 1,
