@@ -215,7 +215,7 @@ export const raftEdits: readonly RuleEdit[] = [
     wanted: 'no installation for a follower whose log is long enough',
     file: 'spec/raft/extensions/snapshots.ts',
     changes: [['if (index <= state.commit)', 'if (index <= state.log.length)']],
-    outcome: { breaks: 'acknowledgement-is-true' },
+    outcome: { breaks: 'follower-responds' },
   },
   {
     name: 'whole-log-sent-as-snapshot',
