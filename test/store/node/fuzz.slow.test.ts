@@ -208,11 +208,13 @@ describe('what is no message', () => {
   }
 
   test(`from one who knows the key is answered by the end, ${TIMES} times`, async () => {
-    const growth = await growthOf(TIMES, (round) => {
-      const protocol = round % 2 === 0 ? PROTOCOL : FIRST_PROTOCOL;
-      return asPeer(protocol, (seal) => noFrame(protocol, seal, new Chance(2, round)));
-    });
-    expect(growth).toBeLessThan(GROWTH);
+    // The first protocol comes first: once all members have spoken the current one, it is refused.
+    for (const protocol of [FIRST_PROTOCOL, PROTOCOL]) {
+      const growth = await growthOf(TIMES / 2, (round) =>
+        asPeer(protocol, (seal) => noFrame(protocol, seal, new Chance(1 + protocol, round))),
+      );
+      expect(growth).toBeLessThan(GROWTH);
+    }
     await stillServes();
   });
 });
