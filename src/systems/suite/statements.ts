@@ -55,6 +55,7 @@ export interface Statement {
 /** Describes a configuration: `acceptors 3, ballots [2,1], nacks`. */
 export function showBounds(configuration: object): string {
   return Object.entries(configuration)
+    .filter(([, value]) => value !== false)
     .map(([name, value]) => {
       if (value === true) return name;
       return `${name} ${typeof value === 'object' ? JSON.stringify(value).replaceAll('"', '') : value}`;
