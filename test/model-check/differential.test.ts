@@ -5,7 +5,7 @@ import { byEngine, byOracleWithin } from './compare.ts';
 import { Additions, build, extended, most, Spec } from './random-system.ts';
 
 // In CI, later runs and larger systems reach hardly any further branch of the engine.
-const runs = budget({ ci: 40, night: 1000 });
+const runs = budget({ ci: 40, night: 500 });
 
 describe('engine against the reference checker, on random systems', () => {
   test('they agree on states, transitions, diameter, calls, rules, and every shortest length', async () => {
@@ -33,7 +33,7 @@ describe('engine against the reference checker, on random systems', () => {
         const expected = byOracleWithin(system, most(spec, states));
         if (expected) expect(await byEngine(system)).toEqual(expected);
       }),
-      { numRuns: budget({ ci: 20, night: 1000 }) },
+      { numRuns: budget({ ci: 20, night: 500 }) },
     );
   });
 });

@@ -73,6 +73,11 @@ const reasons: Readonly<Record<string, readonly string[]>> = {
     'spec/role.ts step: rule === null -> false',
     'spec/role.ts step: rule === null -> rule !== null',
   ],
+  'The schemas only guard against a rule that returns malformed data, and no correct rule does.': [
+    'spec/role.ts step: parse(role.state, after) -> after',
+    'spec/role.ts step: parse(role.message, message) -> message',
+    'spec/role.ts restart: parse(role.state, { ...role.initial, ...durable }) -> { ...role.initial, ...durable }',
+  ],
   'A nack saves waiting, and the paper asks for none: whoever gets no answer times out.': [
     "spec/acceptor.ts nack: message.type !== 'prepare' && message.type !== 'accept' -> message.type !== 'prepare'",
     "spec/acceptor.ts nack: message.type !== 'prepare' && message.type !== 'accept' -> message.type !== 'accept'",

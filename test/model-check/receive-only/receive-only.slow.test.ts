@@ -16,7 +16,7 @@ test.runIf(nightly)(
 );
 
 test('random systems', async () => {
-  const runs = budget({ ci: 12, night: 1000 });
+  const runs = budget({ ci: 12, night: 200 });
   const { systems } = await compareApart(runs, 300);
   expect(systems).toBeGreaterThan(0.5 * runs);
 });

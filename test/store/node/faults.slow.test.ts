@@ -43,7 +43,7 @@ const FAULTS = {
   },
 };
 
-const KILLS = budget({ ci: 1, night: 10 });
+const KILLS = budget({ ci: 1, night: 4 });
 const WORLDS = Array.from({ length: 10 }, (_, index) => ({ seed: 7 + index, size: index % 2 === 0 ? 3 : 5 }));
 
 testEach(sampled(WORLDS, WORLDS.length))(

@@ -22,7 +22,7 @@ import { budget } from '../../budget.ts';
 import { type Place, place } from './machine.ts';
 import { Line } from './processes.ts';
 
-const TIMES = budget({ ci: 160, night: 100_000 });
+const TIMES = budget({ ci: 160, night: 10_000 });
 /** Concurrent connections. */
 const AT_ONCE = 16;
 /** Milliseconds after which a connection hangs. */

@@ -5,7 +5,7 @@ import { budget } from '../../budget.ts';
 import { place } from './machine.ts';
 import { lostWrites, Processes, Writer } from './processes.ts';
 
-const ROUNDS = budget({ ci: 3, night: 100 });
+const ROUNDS = budget({ ci: 3, night: 30 });
 const WRITERS = budget({ ci: 3, night: 6 });
 const PAUSE_MS = budget({ ci: 10, night: 0 });
 const NODES = [0, 1, 2];

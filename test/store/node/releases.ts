@@ -7,12 +7,9 @@ import { root } from '../../cli/run.ts';
 /** The released commits, by the node protocol that they speak. */
 export const RELEASES = { protocol2: '0c6d19c', protocol3: '53038f0' } as const;
 
-/** `.ci/run` tests a copy of the checkout without its history, so it passes the checkout in SYNOD_REPOSITORY. */
-const repository = process.env['SYNOD_REPOSITORY'] ?? root;
-
 /** False in a shallow clone or an unpacked archive. */
 export const hasHistory: boolean = Object.values(RELEASES).every(
-  (commit) => spawnSync('git', ['-C', repository, 'cat-file', '-e', `${commit}^{commit}`]).status === 0,
+  (commit) => spawnSync('git', ['-C', root, 'cat-file', '-e', `${commit}^{commit}`]).status === 0,
 );
 
 /** Bundles the command line of a commit below `parent`, with today's dependencies. Returns its main file. */
@@ -21,7 +18,7 @@ export function buildRelease(commit: string, parent: string): string {
   mkdirSync(folder);
   const archive = join(parent, `${commit}.tar`);
   const paths = ['src', 'spec', 'model-check', 'scripts', 'package.json', 'register.mjs', 'tsconfig.json'];
-  execFileSync('git', ['-C', repository, 'archive', '--output', archive, commit, ...paths]);
+  execFileSync('git', ['-C', root, 'archive', '--output', archive, commit, ...paths]);
   execFileSync('tar', ['-xf', archive, '-C', folder]);
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
   const script = "await (await import('./scripts/bundle.ts')).bundle('dist/cli')";

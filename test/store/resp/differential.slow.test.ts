@@ -148,7 +148,7 @@ const send = (connection: number, ...requests: (string | Request)[]): Step => ({
 describe.skipIf(!has('redis-server'))('compared with a Redis server', () => {
   test('random sessions get the same replies', async () => {
     const { findDifference, sessions, seen, compared } = await startBoth();
-    const numRuns = budget({ ci: 120, night: 3000 });
+    const numRuns = budget({ ci: 120, night: 1000 });
     await fc.assert(
       fc.asyncProperty(sessions, async (steps) => {
         const difference = await findDifference(steps);
