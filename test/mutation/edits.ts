@@ -159,8 +159,9 @@ const OPERATORS: readonly Operator[] = [
   ...[field, element, role, call],
 ];
 
-/** Functions that show, encode, validate a configuration, or serve properties: they have tests of their own. */
-const NO_RULES = /^(show.*|encode.*|decode.*|changesIn|quorumProblem|distinct|disjointPair|votesOfQuorum)$/;
+/** Functions that show, encode, validate a configuration, or serve properties and environments: they have tests of their own. */
+const NO_RULES =
+  /^(show.*|encode.*|decode.*|changesIn|quorumProblem|distinct|disjointPair|powerSet|votesOfQuorum)$/;
 
 /** What is no rule, and schemas, which only refuse. */
 const isLeftOut = (node: ts.Node) =>
@@ -169,7 +170,8 @@ const isLeftOut = (node: ts.Node) =>
   ts.isInterfaceDeclaration(node) ||
   ts.isTypeAliasDeclaration(node) ||
   (ts.isCallExpression(node) && /^z\b/.test(node.expression.getText())) ||
-  (ts.isFunctionDeclaration(node) && NO_RULES.test(node.name?.text ?? ''));
+  ((ts.isFunctionDeclaration(node) || ts.isVariableDeclaration(node)) &&
+    NO_RULES.test(node.name?.getText() ?? ''));
 
 /** All small edits of the rules in some files, in the order of the sources. */
 export function editsOf(files: readonly string[]): Edit[] {
