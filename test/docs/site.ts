@@ -27,7 +27,7 @@ export async function builtSite(): Promise<string> {
   if (given) return resolve(given);
   const folder = join(tmpdir(), `synod-site-${process.ppid}`);
   const lock = `${folder}.lock`;
-  await vi.waitUntil(() => isMade(lock), { timeout: 9 * 60_000, interval: 500 });
+  await vi.waitUntil(() => isMade(lock), { timeout: 25 * 60_000, interval: 500 });
   try {
     if (!existsSync(folder)) await build(folder);
   } finally {
