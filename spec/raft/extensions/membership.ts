@@ -20,6 +20,8 @@ export const hasCommittedInTerm = ({ log, commit, term }: ServerState) => termAt
 /** The leader "appends the new configuration [...] as an entry in its log and replicates that entry using the normal Raft mechanism" (section 4.1). */
 export const change: ServerRule = (context, state, event) => {
   if (event.type !== 'change' || state.role !== 'leader') return undefined;
+  // A server that is listed twice would count twice towards a majority.
+  if (new Set(event.members).size !== event.members.length) return undefined;
   if (!differByOne(membersOf(context, state.log), event.members)) return undefined;
   if (isChanging(state) || !hasCommittedInTerm(state)) return undefined;
   return proposed(context, state, { command: 'change', members: event.members });

@@ -27,6 +27,8 @@ function isEstablishedLeader({ role, term, log, commit }: ServerState): boolean 
 /** Says why a leader must not change to these members now, if there is a reason. */
 function findObstacle(cluster: Cluster, state: ServerState, members: readonly ActorId[]): string | undefined {
   const current = currentMembers(cluster, state.log);
+  if (members.some((member, position) => members.indexOf(member) < position))
+    return 'a server is listed twice';
   if (!isSingleChange(current, members)) return `they do not differ from {${current}} by one server`;
   if (lastChangeIndex(state.log) > state.commit) return 'the previous change is not committed';
   return isEstablishedLeader(state) ? undefined : 'it has not committed an entry of its term';
@@ -38,7 +40,7 @@ export function membershipLemmas(cluster: Cluster): ServerLemma[] {
     {
       name: 'change-is-single',
       statement:
-        'A leader appends a membership change exactly when it adds or removes one server, the previous change is committed, and the leader has committed an entry of its term.',
+        'A leader appends a membership change exactly when it adds or removes one server and lists no server twice, the previous change is committed, and the leader has committed an entry of its term.',
       wrong({ event, before, after }) {
         if (event.type !== 'change' || before.state.role !== 'leader') return undefined;
         const obstacle = findObstacle(cluster, before.state, event.members);

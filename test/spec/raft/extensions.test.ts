@@ -29,6 +29,14 @@ describe('membership changes', () => {
     expect(leader.takes(change('s1,s2,s4')).rule).toBe('change');
   });
 
+  test('are ignored if they list a server twice', () => {
+    const leader = s1(leading, three);
+    leader.ignores(change('s1,s1,s1,s2,s3,s4'));
+    leader.ignores(change('s1,s2,s3,s3'));
+    leader.ignores(change('s1,s2,s2'));
+    expect(leader.takes(change('s1,s2')).rule).toBe('change');
+  });
+
   test('a removed leader does not count itself, and steps down after the commit', () => {
     const leader = s1(leading, three);
     leader.takes(change('s2,s3'));
