@@ -94,6 +94,36 @@ export const lockEdits: readonly RuleEdit[] = [
     outcome: { breaks: 'end-is-timely' },
   },
   {
+    name: 'ends-share-one-name',
+    wanted: 'a constant name for the proposals of a node',
+    file: 'spec/log/locks/system.ts',
+    changes: [['{number}`, { op', '{name}`, { op']],
+    outcome: { breaks: 'end-name-is-fresh' },
+  },
+  {
+    name: 'long-leases-rounded-down',
+    wanted: 'coarse timers for long leases',
+    file: 'spec/log/locks/machine.ts',
+    changes: [
+      ['lease: { number, lasts }', 'lease: { number, lasts: lasts < 10 ? lasts : lasts - (lasts % 3) }'],
+    ],
+    outcome: { breaks: 'lease-expires' },
+  },
+  {
+    name: 'eight-values-rotate',
+    wanted: 'values of one digit',
+    file: 'spec/log/locks/roles.ts',
+    changes: [['{request}`', '{request % 8}`']],
+    outcome: { breaks: 'value-is-fresh' },
+  },
+  {
+    name: 'reply-matched-by-prefix',
+    wanted: 'request names that may have a suffix',
+    file: 'spec/log/locks/system.ts',
+    changes: [['reply.name === last', 'last.startsWith(reply.name)']],
+    outcome: { breaks: 'belief-is-within-lease' },
+  },
+  {
     name: 'larger-margin',
     wanted: 'more room for clocks that drift',
     file: 'spec/log/locks/roles.ts',

@@ -2,12 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import type * as LogDomains from '../../spec/log/proof/domains.ts';
 import { atNight, sampled, testEach } from '../budget.ts';
-import { findBrokenLemma } from './lemmas.ts';
+import { findBrokenLemma, findBrokenLemmaInRaftScripts } from './lemmas.ts';
 import { editedModule } from './load.ts';
 import { editOf, semanticEdits } from './semantic.ts';
 import { applyChanges, type LogRole, type RuleEdit, type SemanticEdit } from './semantic-edit.ts';
 import { lockEdits } from './semantic-locks.ts';
 import { onceEscapedEdits, raftEdits } from './semantic-raft.ts';
+import { largeRaftEdits } from './semantic-raft-large.ts';
 
 const isHarmful = ({ outcome }: RuleEdit) => 'breaks' in outcome;
 const isHarmless = (edit: RuleEdit) => !isHarmful(edit);
@@ -30,7 +31,7 @@ function findBrokenLemmas({ name, file, changes }: RuleEdit): string[] {
 }
 
 test('every edit still applies to the sources, and changes them', () => {
-  const ruleEdits = [...onceEscapedEdits, ...raftEdits, ...lockEdits];
+  const ruleEdits = [...onceEscapedEdits, ...raftEdits, ...largeRaftEdits, ...lockEdits];
   const edits = [
     ...semanticEdits.map(editOf),
     ...ruleEdits.map(({ name, file, changes }) => applyChanges(name, file, changes)),
@@ -58,6 +59,11 @@ describe('an edit of Raft or of the locks', () => {
   ];
   testEach(harmful)('$name breaks $outcome.breaks', (edit) => {
     expect(findBrokenLemmas(edit)).toEqual(recordedLemmas(edit));
+  });
+
+  testEach(sampled(largeRaftEdits, 3))('$name breaks $outcome.breaks in a scripted run', (edit) => {
+    const broken = findBrokenLemmaInRaftScripts(applyChanges(edit.name, edit.file, edit.changes));
+    expect([broken?.lemma]).toEqual(recordedLemmas(edit));
   });
 
   const harmless = [...lockEdits.filter(isHarmless), ...atNight(...raftEdits.filter(isHarmless))];

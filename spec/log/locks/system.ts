@@ -269,7 +269,11 @@ function tell({ actor, event, after }: LocalStep<State, Message, Event>): string
 }
 
 export function locks(given: z.input<typeof LocksConfiguration>, rules: LockRules = lockRules): LocksSystem {
-  const configuration = LocksConfiguration.parse(given);
+  return buildLocks(LocksConfiguration.parse(given), rules);
+}
+
+/** Builds the system without checking the bounds. The lemmas run a client for more attempts than a search could. */
+export function buildLocks(configuration: LocksConfiguration, rules: LockRules): LocksSystem {
   const { lease, time: most } = configuration;
   const attempts = [configuration.attempts].flat();
   const clients = names('c', attempts.length);

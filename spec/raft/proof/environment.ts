@@ -59,7 +59,7 @@ export function range(first: number, last: number): number[] {
   return numbers;
 }
 
-const deliver = (message: RaftMessage): OpenEvent => ({ type: 'receive', message });
+export const deliver = (message: RaftMessage): OpenEvent => ({ type: 'receive', message });
 
 /** Commands differ between indices and are equal between terms. A walk also repeats one command. */
 function chooseCommand({ choose }: Setting, index: number): readonly string[] {

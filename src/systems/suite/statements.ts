@@ -16,7 +16,14 @@ import {
   topologyOf,
   voting,
 } from '../../../spec/index.ts';
-import { CLIENT_BOUNDS, NODE_BOUNDS, openClients, openNodes } from '../../../spec/log/locks/proof/domains.ts';
+import {
+  CLIENT_BOUNDS,
+  LONG_RUN_BOUNDS,
+  NODE_BOUNDS,
+  openClients,
+  openNodes,
+  runManyLeases,
+} from '../../../spec/log/locks/proof/domains.ts';
 import {
   acceptorDomain,
   leaderDomains,
@@ -36,6 +43,12 @@ import {
 import { applied } from '../../../spec/proof/termination.ts';
 import { raftAsPaxos } from '../../../spec/raft/as-paxos.ts';
 import { openServers, serverDomains, showDomain } from '../../../spec/raft/proof/domains.ts';
+import {
+  CHANGE_BOUNDS,
+  LONG_LOG_BOUNDS,
+  offerEveryChange,
+  runLongLogs,
+} from '../../../spec/raft/proof/scripts.ts';
 import { WALK_BOUNDS, walkServers } from '../../../spec/raft/proof/walks.ts';
 
 export interface Decided {
@@ -161,6 +174,16 @@ export const statements: readonly Statement[] = [
     decide: () => locally(walkServers()),
   },
   {
+    name: 'a Raft leader accepts only changes of one member, whichever change it is asked for',
+    bounds: [CHANGE_BOUNDS],
+    decide: () => locally(offerEveryChange()),
+  },
+  {
+    name: 'a Raft server keeps its lemmas in scripted runs with long logs and high terms',
+    bounds: [LONG_LOG_BOUNDS],
+    decide: () => locally(runLongLogs()),
+  },
+  {
     name: 'a node grants the lock to one client at a time, and ends no lease early',
     bounds: [NODE_BOUNDS],
     decide: () => locally(decide(openNodes())),
@@ -169,5 +192,10 @@ export const statements: readonly Statement[] = [
     name: 'a client relies on the lock only while its lease cannot have ended',
     bounds: [CLIENT_BOUNDS],
     decide: () => locally(decide(openClients())),
+  },
+  {
+    name: 'a node and a client keep their lemmas in scripted runs with many leases',
+    bounds: [LONG_RUN_BOUNDS],
+    decide: () => locally(runManyLeases()),
   },
 ];

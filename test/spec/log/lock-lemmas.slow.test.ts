@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { lockMutants } from '../../../spec/log/locks/mutants.ts';
 import { openClient } from '../../../spec/log/locks/proof/client.ts';
-import { openClients, openNodes } from '../../../spec/log/locks/proof/domains.ts';
+import { openClients, openNodes, runManyLeases } from '../../../spec/log/locks/proof/domains.ts';
 import type { LocksMessage } from '../../../spec/log/locks/proof/harness.ts';
 import { openNode } from '../../../spec/log/locks/proof/node.ts';
-import { holds } from '../../../spec/log/locks/roles.ts';
+import { holds, lockRules } from '../../../spec/log/locks/roles.ts';
 import { type LocksSystem, locks } from '../../../spec/log/locks/system.ts';
 import { decide } from '../../../spec/open-actor.ts';
 
@@ -48,6 +48,9 @@ const nodeFaults = {
   'node-replies': node(inReplies(() => ({ token: null }))),
   'end-is-timely': node(inCommands({ passed: 50 })),
   'lease-expires': node(inCommands({ passed: 1 })),
+  'end-name-is-fresh': node((message) => [
+    message.type === 'request' ? { ...message, name: 'end' } : message,
+  ]),
 };
 
 const clientFaults = {
@@ -81,6 +84,12 @@ describe('a client', () => {
   test.each(Object.entries(clientFaults))('with a fault breaks %s', (name, actor) => {
     expect(decide([actor]).broken?.lemma).toBe(name);
   });
+});
+
+test('the long runs accept the correct rules, and notice a value that returns after 256 requests', () => {
+  expect(runManyLeases().broken).toBeUndefined();
+  const valueFor = (name: string, request: number): string => `${name}.${request % 256}`;
+  expect(runManyLeases({ ...lockRules, valueFor }).broken?.lemma).toBe('value-is-fresh');
 });
 
 test.each(lockMutants)('the mutant $name breaks a lemma', ({ rules }) => {

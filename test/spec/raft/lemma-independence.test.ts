@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
 /** These files hand the rules to the search. They state no lemma. */
-const WIRING = ['domains.ts', 'open-server.ts', 'walks.ts'];
+const WIRING = ['domains.ts', 'open-server.ts', 'scripts.ts', 'walks.ts'];
 
 /** The names that a source imports from outside its folder, except types and functions that only print. */
 function importedValues(source: string): string[] {

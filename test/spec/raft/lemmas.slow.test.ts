@@ -5,6 +5,7 @@ import { raftMutants } from '../../../spec/raft/mutants/index.ts';
 import { openServers } from '../../../spec/raft/proof/domains.ts';
 import type { ServerStep } from '../../../spec/raft/proof/history.ts';
 import { openServer } from '../../../spec/raft/proof/open-server.ts';
+import { offerEveryChange, runLongLogs } from '../../../spec/raft/proof/scripts.ts';
 import { walkServers } from '../../../spec/raft/proof/walks.ts';
 import { server } from '../../../spec/raft/server.ts';
 import type { ServerRole, ServerRule } from '../../../spec/raft/states.ts';
@@ -90,6 +91,25 @@ test('the search gives no verdict on a server whose states grow forever', () => 
   const actor = openServer(counting, { servers: 2, terms: 1, entries: 0 });
   const pinged = { ...actor, events: () => [{ type: 'receive' as const, message: ping }] };
   expect(() => decide([pinged])).toThrow('the server has more than 200000 local states');
+});
+
+describe('the scripted runs', () => {
+  test('accept the correct server', () => {
+    expect(offerEveryChange().broken).toBeUndefined();
+    expect(runLongLogs().broken).toBeUndefined();
+  });
+
+  test('notice a fault that needs nine members', () => {
+    const faulty = withFault('change', ({ state, send }) => ({
+      send: state.log.at(-1)?.members?.length === 9 ? [] : send,
+    }));
+    expect(offerEveryChange(faulty).broken?.lemma).toBe('leader-replicates');
+  });
+
+  test('notice a fault that needs a commit index above 800', () => {
+    const faulty = withFault('commit', ({ state, send }) => ({ send: state.commit > 800 ? [] : send }));
+    expect(runLongLogs(faulty).broken?.lemma).toBe('leader-commits');
+  });
 });
 
 test('the random walks fire every rule, and commit beyond the bounds of the exhaustive search', () => {

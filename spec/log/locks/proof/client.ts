@@ -39,23 +39,25 @@ interface SentRequest {
   readonly sentAt: number;
 }
 
-interface History {
+export interface ClientHistory {
   readonly now: number;
   /** The requests for a lease, oldest first. */
   readonly requests: readonly SentRequest[];
+  /** The names of the requests to release the lock. */
+  readonly releaseNames: readonly string[];
   /** Whether the last request has yet to be answered. */
   readonly isWaiting: boolean;
   /** The last request that was granted, unless the client has released the lock or was refused since. */
   readonly lease: (SentRequest & { readonly token: number }) | null;
 }
 
-type ClientEvent =
+export type ClientEvent =
   | { readonly type: 'ask' | 'renew' | 'release'; readonly now: number }
   | { readonly type: 'reply'; readonly name: string; readonly token: number | null; readonly now: number };
 
-type ClientLemma = Lemma<LocksState, History, ClientEvent, LocksMessage>;
+type ClientLemma = Lemma<LocksState, ClientHistory, ClientEvent, LocksMessage>;
 
-function possibleEvents(domain: ClientDomain, history: History): ClientEvent[] {
+function possibleEvents(domain: ClientDomain, history: ClientHistory): ClientEvent[] {
   const { requests } = history;
   const types =
     requests.length < domain.requests ? (['ask', 'renew', 'release'] as const) : (['release'] as const);
@@ -70,10 +72,10 @@ function possibleEvents(domain: ClientDomain, history: History): ClientEvent[] {
 }
 
 function remember(
-  { history }: OpenState<LocksState, History>,
+  { history }: OpenState<LocksState, ClientHistory>,
   event: ClientEvent | Crash,
   { send }: LocksOutcome,
-): History {
+): ClientHistory {
   if (event.type === 'crash') return history;
   const { now } = event;
   const last = history.requests.at(-1);
@@ -85,7 +87,8 @@ function remember(
   for (const message of send) {
     if (message.type !== 'request' || message.command.op === 'end') continue;
     const { name, command } = message;
-    if (command.op === 'release') next = { ...next, now, isWaiting: false, lease: null };
+    if (command.op === 'release')
+      next = { ...next, now, isWaiting: false, lease: null, releaseNames: [...next.releaseNames, name] };
     else {
       const request = { name, value: command.by, lasts: command.lasts, sentAt: now };
       next = { ...next, now, isWaiting: true, requests: [...next.requests, request] };
@@ -155,9 +158,13 @@ function requestLemmas(domain: ClientDomain, valuesOfOthers: readonly string[]):
     {
       name: 'request-name-is-fresh',
       statement:
-        'Each request has a new name, so that no reply to an earlier request can be taken for its reply.',
+        'Each request has a new name, so that the log does not drop it as a repetition, and no reply to an earlier request can be taken for its reply.',
       wrong({ sent, before: { history } }) {
-        const reused = sent.find((message) => history.requests.some(({ name }) => name === message.name));
+        const reused = sent.find(
+          (message) =>
+            history.releaseNames.includes(message.name) ||
+            history.requests.some(({ name }) => name === message.name),
+        );
         return reused && `the client uses the name ${reused.name} for a second request`;
       },
     },
@@ -201,13 +208,16 @@ export function openClient(
   system: LocksSystem,
   believes: Belief,
   domain: ClientDomain,
-): OpenActor<LocksState, History, ClientEvent, LocksMessage> {
+): OpenActor<LocksState, ClientHistory, ClientEvent, LocksMessage> {
   const actor = findActor(system, 'c1');
   return {
     name: actor.name,
     role: 'client',
     // The first step comes one tick later, at time 0.
-    initial: { state: actor.initial, history: { now: -1, requests: [], isWaiting: false, lease: null } },
+    initial: {
+      state: actor.initial,
+      history: { now: -1, requests: [], releaseNames: [], isWaiting: false, lease: null },
+    },
     events: ({ history }) => possibleEvents(domain, history),
     transition(state, event) {
       if (event.type === 'crash') throw new Error('the clients of the system locks do not crash');

@@ -5,38 +5,72 @@
  * its request. The lock stays with that client's value until the client releases the lock, or until the whole
  * duration has passed on the clock of a node. The client has stopped relying on the lock before either happens.
  */
+import type { Decision } from '../../../open-actor.ts';
+import { decideRuns, ScriptedRun } from '../../../scripted-run.ts';
 import { holds, type LockRules, lockRules } from '../roles.ts';
-import { locks } from '../system.ts';
+import { buildLocks, LocksConfiguration, locks } from '../system.ts';
 import { type ClientDomain, openClient } from './client.ts';
+import { CLIENT_PATTERNS, playLeases, playRequests } from './long-runs.ts';
 import { type NodeDomain, openNode } from './node.ts';
 
 /** The longest lease that the system `locks` accepts, in ticks. */
 const MAX_LEASE_TICKS = 99;
 
-const nodeDomains: readonly NodeDomain[] = [
+const EVERY_LEASE = Array.from({ length: MAX_LEASE_TICKS }, (_, index) => index + 1);
+
+/** The number of leases of a node, and of requests of a client, in a long run. */
+const LONG_RUN_LEASES = 260;
+
+const mixedNodeDomains: readonly NodeDomain[] = [
   { entries: 4, leases: [3, 8] },
   { entries: 3, leases: [1, MAX_LEASE_TICKS] },
 ];
 
-const clientDomains: readonly ClientDomain[] = [
-  { lease: 6, requests: 4 },
-  ...Array.from({ length: MAX_LEASE_TICKS }, (_, index) => ({ lease: index + 1, requests: 2 })),
+const nodeDomains: readonly NodeDomain[] = [
+  ...mixedNodeDomains,
+  ...EVERY_LEASE.map((lease) => ({ entries: 2, leases: [lease], values: ['c1.1'] })),
 ];
 
-export const NODE_BOUNDS = nodeDomains
+const clientDomains: readonly ClientDomain[] = [
+  { lease: 6, requests: 4 },
+  ...EVERY_LEASE.map((lease) => ({ lease, requests: 2 })),
+];
+
+export const NODE_BOUNDS = mixedNodeDomains
   .map(({ entries, leases }) => `logs of ${entries} commands with leases of ${leases.join(' and ')} ticks`)
+  .concat(`logs of 2 commands of one client with each lease from 1 to ${MAX_LEASE_TICKS} ticks`)
   .join('; ');
 
 export const CLIENT_BOUNDS = `2 requests with each lease from 1 to ${MAX_LEASE_TICKS} ticks; 4 requests with a lease of 6 ticks`;
+
+export const LONG_RUN_BOUNDS = `${LONG_RUN_LEASES} leases of a node; ${LONG_RUN_LEASES} requests of a client, all released, all renewed or all refused`;
 
 export function openNodes(rules: LockRules = lockRules): ReturnType<typeof openNode>[] {
   return nodeDomains.map((domain) => openNode(locks({}, rules), domain));
 }
 
+function openClientIn(domain: ClientDomain, rules: LockRules): ReturnType<typeof openClient> {
+  const { lease, requests } = domain;
+  const system = buildLocks(
+    { ...LocksConfiguration.parse({ lease }), attempts: [requests, requests] },
+    rules,
+  );
+  return openClient(system, (state, now) => holds(state, now, rules.holdFor(lease)), domain);
+}
+
 export function openClients(rules: LockRules = lockRules): ReturnType<typeof openClient>[] {
-  return clientDomains.map((domain) => {
-    const { lease, requests } = domain;
-    const system = locks({ lease, attempts: [requests, requests] }, rules);
-    return openClient(system, (state, now) => holds(state, now, rules.holdFor(lease)), domain);
-  });
+  return clientDomains.map((domain) => openClientIn(domain, rules));
+}
+
+/** Takes a node through one long run, and a client through one long run for each pattern. */
+export function runManyLeases(rules: LockRules = lockRules): Decision {
+  // The script chooses the entries and the leases, so the domain of the node has none.
+  const node = openNode(locks({}, rules), { entries: 0, leases: [] });
+  const domain: ClientDomain = { lease: 6, requests: LONG_RUN_LEASES };
+  const client = openClientIn(domain, rules);
+  return decideRuns(['node', ...CLIENT_PATTERNS] as const, (script) =>
+    script === 'node'
+      ? playLeases(new ScriptedRun(node), LONG_RUN_LEASES, MAX_LEASE_TICKS)
+      : playRequests(new ScriptedRun(client), domain, script),
+  );
 }

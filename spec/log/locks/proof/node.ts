@@ -6,13 +6,22 @@ import type { Crash } from '../../../../model-check/index.ts';
 import type { Lemma, OpenActor, OpenState } from '../../../open-actor.ts';
 import type { LockCommand } from '../machine.ts';
 import type { LocksSystem } from '../system.ts';
-import { findActor, type LocksMessage, type LocksState, MESSAGE_IS_KNOWN, takeJointStep } from './harness.ts';
+import {
+  findActor,
+  type LocksMessage,
+  type LocksOutcome,
+  type LocksState,
+  MESSAGE_IS_KNOWN,
+  takeJointStep,
+} from './harness.ts';
 
 export interface NodeDomain {
   /** The length of the log. */
   readonly entries: number;
   /** The durations for which clients ask, in ticks. */
   readonly leases: readonly number[];
+  /** The values that clients write into the lock, if not the default values. */
+  readonly values?: readonly string[];
 }
 
 interface GrantedLease {
@@ -23,26 +32,30 @@ interface GrantedLease {
   readonly grantedAt: number;
 }
 
-/** The lock that the applied entries define. */
-interface History {
+/** The lock that the applied entries define, and the names that the node has used. */
+export interface NodeHistory {
   readonly applied: number;
   readonly now: number;
   readonly lastToken: number;
   readonly lease: GrantedLease | null;
+  /** The names of the node's proposals, each with the token of the lease that it was to end. */
+  readonly endNames: readonly { readonly name: string; readonly token: number }[];
 }
 
-type NodeEvent =
+export type NodeEvent =
   | { readonly type: 'apply'; readonly command: LockCommand; readonly applied: number; readonly now: number }
   | { readonly type: 'look-at-clock'; readonly now: number };
 
-type NodeLemma = Lemma<LocksState, History, NodeEvent, LocksMessage>;
+type NodeLemma = Lemma<LocksState, NodeHistory, NodeEvent, LocksMessage>;
 
 /** The values that clients write into the lock. One is a prefix of another, and two belong to one client. */
 const VALUES = ['c1.1', 'c1.10', 'c2.1'];
 
+const CLIENT_REQUEST_NAME = /^c\d+:/;
+
 const requestName = (applied: number) => `c1:${applied}`;
 
-function possibleEvents({ entries, leases }: NodeDomain, history: History): NodeEvent[] {
+function possibleEvents({ entries, leases, values = VALUES }: NodeDomain, history: NodeHistory): NodeEvent[] {
   const { applied, now, lastToken, lease } = history;
   const deadline = lease ? lease.grantedAt + lease.lasts : now;
   const times = [now, deadline - 1, deadline, deadline + 1].filter((time) => time >= now);
@@ -50,7 +63,7 @@ function possibleEvents({ entries, leases }: NodeDomain, history: History): Node
   if (applied === entries) return looks;
   const durations = leases.flatMap((lasts) => [lasts - 1, lasts, lasts + 1]).filter((passed) => passed > 0);
   const commands = [
-    ...VALUES.flatMap((by): LockCommand[] => [
+    ...values.flatMap((by): LockCommand[] => [
       ...leases.map((lasts) => ({ op: 'acquire' as const, by, lasts })),
       ...leases.map((lasts) => ({ op: 'renew' as const, by, lasts })),
       { op: 'release', by },
@@ -69,8 +82,20 @@ function possibleEvents({ entries, leases }: NodeDomain, history: History): Node
   ];
 }
 
+function remember(
+  { history }: OpenState<LocksState, NodeHistory>,
+  event: NodeEvent | Crash,
+  { send }: LocksOutcome,
+): NodeHistory {
+  let next = applyToLock(history, event);
+  for (const { type, name } of send)
+    if (type === 'request' && !next.endNames.some((used) => used.name === name))
+      next = { ...next, endNames: [...next.endNames, { name, token: next.lastToken }] };
+  return next;
+}
+
 /** The specification of a lock. */
-function remember({ history }: OpenState<LocksState, History>, event: NodeEvent | Crash): History {
+function applyToLock(history: NodeHistory, event: NodeEvent | Crash): NodeHistory {
   if (event.type !== 'apply') return history;
   const { command, now } = event;
   const { lease, lastToken } = history;
@@ -169,18 +194,39 @@ const NODE_LEMMAS: readonly NodeLemma[] = [
       return isProposed ? undefined : `the node proposes no effective end ${when}`;
     },
   },
+  {
+    name: 'end-name-is-fresh',
+    statement:
+      'The proposal to end a lease shares its name with no proposal for another lease and no request of a client, because the log drops a request whose name it has seen.',
+    wrong({ sent, after: { history } }) {
+      for (const { type, name } of sent) {
+        if (type !== 'request') continue;
+        if (CLIENT_REQUEST_NAME.test(name))
+          return `the node uses the name ${name}, which belongs to a client`;
+        const earlier = history.endNames.find(
+          (used) => used.name === name && used.token !== history.lastToken,
+        );
+        if (earlier)
+          return `the node uses the name ${name} for the ends of the leases ${earlier.token} and ${history.lastToken}`;
+      }
+      return undefined;
+    },
+  },
 ];
 
 export function openNode(
   system: LocksSystem,
   domain: NodeDomain,
-): OpenActor<LocksState, History, NodeEvent, LocksMessage> {
+): OpenActor<LocksState, NodeHistory, NodeEvent, LocksMessage> {
   const actor = findActor(system, 'n1');
   return {
     name: actor.name,
     role: 'node',
     // The first entry is applied one tick later, at time 0.
-    initial: { state: actor.initial, history: { applied: 0, now: -1, lastToken: 0, lease: null } },
+    initial: {
+      state: actor.initial,
+      history: { applied: 0, now: -1, lastToken: 0, lease: null, endNames: [] },
+    },
     events: ({ history }) => possibleEvents(domain, history),
     transition(state, event) {
       if (event.type === 'crash') throw new Error('the nodes of the system locks do not crash');

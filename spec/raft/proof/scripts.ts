@@ -1,0 +1,49 @@
+/** The cases in which a server follows a script, because an exhaustive search cannot reach them. */
+import { names } from '../../configuration.ts';
+import type { Decision } from '../../open-actor.ts';
+import { decideRuns, ScriptedRun } from '../../scripted-run.ts';
+import { server } from '../server.ts';
+import type { ServerRole } from '../states.ts';
+import { playChanges } from './change-script.ts';
+import { type Domain, range } from './environment.ts';
+import { INITIAL_MEMBERS, playLongLog } from './long-log-script.ts';
+import { clusterOf, openServer } from './open-server.ts';
+
+const MAX_SERVERS = 9;
+
+const LONG_LOGS = [
+  { batchLength: 20, firstTerm: 1 },
+  { batchLength: 70, firstTerm: 253 },
+  { batchLength: 300, firstTerm: 65_533 },
+];
+
+export const CHANGE_BOUNDS = `3 to ${MAX_SERVERS} servers, each number of members, a change to each set of servers`;
+export const LONG_LOG_BOUNDS = `5 servers, batches of ${LONG_LOGS.map(({ batchLength }) => batchLength).join(', ')} entries, logs of 3 batches`;
+
+/** A script chooses its own events, so it uses only the cluster of a domain and not the bounds. */
+const NO_BOUNDS = { terms: 0, entries: 0 };
+
+/** The leader is s1. Any other set of members that includes the leader results from renaming followers. */
+export function offerEveryChange(role: ServerRole = server): Decision {
+  const domains = range(3, MAX_SERVERS).flatMap((servers) =>
+    range(2, servers).map((size): Domain => ({ ...NO_BOUNDS, servers, memberships: [names('s', size)] })),
+  );
+  return decideRuns(domains, (domain) => {
+    const cluster = clusterOf(domain, 's1');
+    return playChanges(new ScriptedRun(openServer(role, domain, cluster)), cluster);
+  });
+}
+
+/** Each size is played twice: without snapshots and pre-votes, and with both. */
+export function runLongLogs(role: ServerRole = server): Decision {
+  const cases = LONG_LOGS.flatMap((sizes) => [false, true].map((compacts) => ({ ...sizes, compacts })));
+  return decideRuns(cases, (each) => {
+    const domain: Domain = {
+      ...NO_BOUNDS,
+      servers: 5,
+      memberships: [INITIAL_MEMBERS],
+      preVote: each.compacts,
+    };
+    return playLongLog(new ScriptedRun(openServer(role, domain)), clusterOf(domain), each);
+  });
+}
