@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { runNode } from '../../src/store/node/node.ts';
 import { claimFolder } from '../../src/store/storage/claim.ts';
@@ -137,6 +138,59 @@ test('a backup replaces neither a pipe nor a file next to it', async () => {
   const neighbour = plant(`${file}.${process.pid}.part`);
   expect((await backup(file)).status).toBe(0);
   expect(read(neighbour)).toBe(CONTENT);
+});
+
+test('a backup replaces only an earlier backup or an empty file', async () => {
+  const cluster = await nodes(1);
+  await cluster.start('n1', true);
+  await cluster.agree('n1');
+  const file = join(cluster.where.folder, 'backup');
+  const backupOver = (content: string | Buffer) => {
+    writeFileSync(file, content);
+    return synod('backup', file, '--config', cluster.where.files[0] as string);
+  };
+  expect((await backupOver('')).status).toBe(0);
+  const earlier = read(file);
+  for (const content of [earlier, gzipSync(earlier)]) expect((await backupOver(content)).status).toBe(0);
+  for (const content of [Buffer.from(CONTENT), gzipSync(CONTENT), Buffer.from([0x1f, 0x8b, 0, 0])]) {
+    expect(refusal(await backupOver(content))).toContain('is not a Synod backup');
+    expect(readFileSync(file)).toEqual(content);
+  }
+});
+
+const HISTORY = join(root, 'docs/examples/history.jsonl');
+
+test('the page of a history replaces only an earlier page', async () => {
+  const page = join(temporaryFolder(), 'page.html');
+  for (const _run of [1, 2]) expect((await synod('history', 'check', HISTORY, '--html', page)).status).toBe(1);
+  plant(page);
+  for (const command of [['history', 'check', HISTORY], ['simulate']])
+    expect(refusal(await synod(...command, '--html', page))).toContain('is not a page of a history');
+  expect(read(page)).toBe(CONTENT);
+});
+
+test("no output replaces a file of a node's data, also through a link", async () => {
+  const cluster = await nodes(1);
+  await cluster.start('n1', true);
+  await cluster.stop('n1');
+  const { data } = cluster.configOf('n1');
+  const config = ['--config', cluster.where.files[0] as string];
+  const link = join(cluster.where.folder, 'link');
+  symlinkSync(join(data, 'journal-0'), link);
+  const names = readdirSync(data, { recursive: true, encoding: 'utf8' }).filter((name) => name !== 'db');
+  expect(names).toContain('identity.json');
+  for (const path of [link, ...names.map((name) => join(data, name))])
+    for (const command of [
+      ['backup', ...config],
+      ['node', ...config, '--trace'],
+      ['history', 'check', HISTORY, '--html'],
+      ['simulate', '--history'],
+      ['suite', '--junit'],
+      ['check', 'voting', '--junit'],
+      ['check', 'voting', '--summary'],
+      ['trace', 'record', '--itf'],
+    ])
+      expect(refusal(await synod(...command, path))).toContain('belongs to the data of a node');
 });
 
 test('the Spark job has no statement that drops or overwrites', () => {

@@ -7,6 +7,7 @@ import { readConfig } from '../../store/node/config.ts';
 import { StorageError, StorageUnavailable } from '../../store/node/interfaces.ts';
 import { runNode } from '../../store/node/node.ts';
 import { isReadByAll } from '../../store/storage/private.ts';
+import { refuseNodeData } from '../files.ts';
 import { printError } from '../report/terminal.ts';
 
 /** Fields that the log redacts, in case it is given a configuration. */
@@ -25,6 +26,7 @@ interface Options {
  */
 export async function runNodeCommand({ config: file, firstStart = false, trace }: Options): Promise<number> {
   const config = readConfig(file);
+  if (trace !== undefined) refuseNodeData(trace);
   const options = { base: { node: config.node }, redact: SECRET, timestamp: pino.stdTimeFunctions.isoTime };
   const log = pino(options, { write: writeLine });
   // The node outlives its terminal. Node.js restores the effect of this signal even under nohup.

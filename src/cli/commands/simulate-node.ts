@@ -16,7 +16,7 @@ import { parseInteger } from '../quantities.ts';
 import { bad, good, open } from '../report/print.ts';
 import { interruptibly, type OutputOptions } from '../report/progress.ts';
 import { print, printJson } from '../report/terminal.ts';
-import { writePage } from './history.ts';
+import { refuseUnwritablePage, writePage } from './history.ts';
 
 const STATUS = { clean: 0, violated: 1, incomplete: 3 } as const;
 
@@ -35,7 +35,7 @@ interface SimulateOptions extends OutputOptions {
 export async function runSimulate(options: SimulateOptions): Promise<number> {
   const { json, history, html } = options;
   if (history !== undefined) refuseUnwritable(history);
-  if (html !== undefined) refuseUnwritable(html, history === undefined ? [] : [history]);
+  if (html !== undefined) refuseUnwritablePage(html, history === undefined ? [] : [history]);
   const request = requestOf(options);
   const { report, failed } = await interruptibly(options, (signal, progress) =>
     simulateSeeds(request, signal, progress.note),

@@ -58,13 +58,14 @@ export interface NodeStart {
  *
  * @throws StorageError if its data cannot be trusted
  * @throws AddressError if an address is in use
- * @throws InputError if a file cannot be read
+ * @throws InputError if a file cannot be read, or the heap is too small
  */
 export async function runNode(
   config: NodeConfig,
   { firstStart, log = pino({ level: 'silent' }), trace, roles }: NodeStart,
 ): Promise<RunningNode> {
   const { cluster, node: self, key, nodes, settings, password } = config;
+  const room = roomForStore();
   const own = { ...nodes[self], ...config.listen } as NodeConfig['nodes'][string];
   const peerTls = config.tls.peers && readCertificates(config.tls.peers);
   const clientTls = config.tls.clients && readCertificates(config.tls.clients);
@@ -123,7 +124,7 @@ export async function runNode(
       others: all,
       settings,
       failed,
-      room: roomForStore(),
+      room,
       protocolOf,
     };
     const runtime: Runtime = await startNode(

@@ -1,16 +1,50 @@
 /** The size limit of the store. Every node has all of it in memory, and one that returns has to load it from others. */
 import { getHeapStatistics } from 'node:v8';
+import { InputError } from '../../input-error.ts';
 import type { StoreReply } from '../../systems/store/reply.ts';
 
-/**
- * The store's share of the heap. The log, the checksums of rows on disk and a received snapshot need the remainder; with
- * short values they take more than the store.
- */
-const SHARE = 0.25;
+const MIB = 2 ** 20;
 
-/** The limit of the store in bytes, by the memory limit of this process. */
-export function roomForStore(): number {
-  return SHARE * getHeapStatistics().heap_size_limit;
+/**
+ * The heap that a node needs whatever the size of its store: its code, up to 32 MiB of log in several copies,
+ * 32 MiB of queued commands, and the batches and pieces of snapshots in transfer.
+ */
+const RESERVED_HEAP_BYTES = 192 * MIB;
+const MIN_HEAP_BYTES = 256 * MIB;
+
+/**
+ * The store's share of the heap that is not reserved. The checksums of rows on disk, a received snapshot and the
+ * garbage collector need the remainder; with short values they take more than the store.
+ */
+const STORE_SHARE = 0.25;
+
+/**
+ * The heap that can hold long-lived data. V8's limit also counts the young generation, which keeps its size when
+ * `--max-old-space-size` lowers the rest. Without that option the young generation is a few percent of the limit.
+ *
+ * @param nodeOptions the options of Node.js; a later option overrides an earlier one
+ */
+export function usableHeapBytes(
+  limitBytes: number = getHeapStatistics().heap_size_limit,
+  nodeOptions: string = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' '),
+): number {
+  const oldSpaceMib = Number([...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  return oldSpaceMib > 0 ? Math.min(limitBytes, oldSpaceMib * MIB) : limitBytes;
+}
+
+/**
+ * The limit of the store in bytes. It applies only to writes: a store that is already larger opens whole.
+ *
+ * @throws InputError if the heap is too small for a node
+ */
+export function roomForStore(heapBytes: number = usableHeapBytes()): number {
+  if (heapBytes < MIN_HEAP_BYTES) {
+    const minMib = MIN_HEAP_BYTES / MIB;
+    throw new InputError(
+      `the JavaScript heap is limited to ${Math.floor(heapBytes / MIB)} MiB, and a node needs at least ${minMib} MiB: set NODE_OPTIONS=--max-old-space-size=${minMib} or more`,
+    );
+  }
+  return STORE_SHARE * (heapBytes - RESERVED_HEAP_BYTES);
 }
 
 /** The reply to a command when the store is full. */

@@ -1,0 +1,49 @@
+import { existsSync } from 'node:fs';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { roomForStore, usableHeapBytes } from '../../../src/store/node/room.ts';
+import { nodes } from './running.ts';
+
+const MIB = 2 ** 20;
+
+function limitHeap(mib: number): void {
+  vi.stubEnv('NODE_OPTIONS', `--max-old-space-size=${mib}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+test.each([
+  ['', 304],
+  ['--max-old-space-size=256', 256],
+  ['--max-old-space-size=64 --no-warnings --max_old_space_size=256', 256],
+  ['--max-old-space-size=0', 304],
+  ['--max-old-space-size=8000', 304],
+])('with the options "%s", %i MiB of a heap of 304 MiB are usable', (options, mib) => {
+  expect(usableHeapBytes(304 * MIB, options)).toBe(mib * MIB);
+});
+
+test('the store gets a quarter of the heap beyond the reserve', () => {
+  expect([256, 1024, 4096].map((mib) => roomForStore(mib * MIB) / MIB)).toEqual([16, 208, 976]);
+});
+
+test('a node with too small a heap refuses to start before it creates any data', async () => {
+  const { start, configOf } = await nodes(1);
+  limitHeap(128);
+  await expect(start('n1', true)).rejects.toThrow(/limited to 128 MiB, and a node needs at least 256 MiB/);
+  expect(existsSync(configOf('n1').data)).toBe(false);
+});
+
+test('a store that exceeds its room opens whole, and refuses only to grow', async () => {
+  const { start, stop, agree, ask } = await nodes(1);
+  const value = 'x'.repeat(MIB);
+  const keys = Array.from({ length: 18 }, (_, index) => `k${index}`);
+  await start('n1', true);
+  await agree('n1');
+  for (const key of keys) expect(await ask('n1', 'SET', key, value)).toBe('OK');
+  await stop('n1');
+  limitHeap(256);
+  await start('n1');
+  await agree('n1');
+  expect(await ask('n1', 'EXISTS', ...keys)).toBe(keys.length);
+  expect(await ask('n1', 'SET', 'more', '1')).toMatch(/^OOM /);
+  expect(await ask('n1', 'DEL', ...keys)).toBe(keys.length);
+  expect(await ask('n1', 'SET', 'more', '1')).toBe('OK');
+}, 60_000);
