@@ -92,6 +92,21 @@ describe('a verdict', () => {
     });
   });
 
+  test('of one whose times run backwards: it names the lines if a key expires', async () => {
+    const check = (expiry: { ttl?: number }) => {
+      const lines = [
+        { ...invoke('ann', { op: 'set', key: 'x', value: '1', ...expiry }), time: 9000 },
+        { ...answer('ann', '1'), time: 10 },
+      ];
+      return synod('history', 'check', temporaryFile('history.jsonl', jsonLines(lines)));
+    };
+    expect(await check({})).toMatchObject({ status: 0, stderr: '' });
+    expect(await check({ ttl: 1000 })).toMatchObject({
+      status: 3,
+      stderr: expect.stringContaining('the times of lines 1 and 2 run backwards'),
+    });
+  });
+
   test('of one that is not looked at to the end', async () => {
     const file = temporaryFile('history.jsonl', jsonLines(stale.slice(0, -2)));
     const told = await synod('history', 'check', file, '--max-configurations', '0.001k');

@@ -44,19 +44,19 @@ export function withExpiries(
   return [...named, ...expiries].sort((a, b) => a.invoked - b.invoked);
 }
 
-/** The lines without a readable time. Times matter only to expiry, so a history without a `ttl` has none. */
+/** The lines without a usable time. Times matter only to expiry, so a history without a `ttl` has none. */
 export function untimedLinesOf(operations: readonly Operation[]): TimedLine[] {
   if (!operations.some(hasTtl)) return [];
   return timedLinesOf(operations).filter(({ milliseconds }) => milliseconds === undefined);
 }
 
-/** The first line whose time is needed but unknown: the time cannot be read, or a write with a `ttl` has none. */
+/** The first line whose time is needed but unknown: the time is unreadable or out of order, or a write with a `ttl` has none. */
 export function findUnusableTime(operations: readonly Operation[]): TimedLine | undefined {
   const leaseLines = new Set(operations.filter(hasTtl).map(({ invoked }) => invoked));
   return untimedLinesOf(operations).find(({ line, given }) => given !== undefined || leaseLines.has(line));
 }
 
-/** Returns a function that finds the first line with at least a given time. The times of a history need not increase. */
+/** Returns a function that finds the first line with at least a given time. */
 function lineFinder(
   lines: readonly TimedLine[],
   missingTimes: MissingTimes,
@@ -66,10 +66,7 @@ function lineFinder(
   let gapStart: number | undefined;
   for (const { line, milliseconds } of lines) {
     if (milliseconds !== undefined) {
-      latest.push({
-        line: gapStart ?? line,
-        time: Math.max(milliseconds, latest.at(-1)?.time ?? milliseconds),
-      });
+      latest.push({ line: gapStart ?? line, time: milliseconds });
       gapStart = undefined;
     } else if (missingTimes === 'lenient') gapStart ??= line;
   }

@@ -33,16 +33,35 @@ export interface TimedLine {
   readonly line: number;
   /** The `time` as the line has it. */
   readonly given: unknown;
-  /** Undefined if the time is missing or cannot be read. */
+  /** Undefined if the time is missing, cannot be read, or contradicts the order of the lines. */
   readonly milliseconds: number | undefined;
+  /** A later line with an earlier time, or an earlier line with a later time. */
+  readonly contradicts?: number;
 }
 
 /** The invocations and responses in order. A number cannot be compared with a date, so only the first kind is read. */
 export function timedLinesOf(operations: readonly Operation[]): TimedLine[] {
   let kind: Timestamp['kind'] | undefined;
-  return endpointsOf(operations).map(({ line, time }) => {
+  const lines = endpointsOf(operations).map(({ line, time }) => {
     const parsed = parseTime(time);
     kind ??= parsed?.kind;
     return { line, given: time, milliseconds: parsed?.kind === kind ? parsed?.milliseconds : undefined };
   });
+  const contradictions = new Map([...findReversals(lines, 1), ...findReversals(lines.toReversed(), -1)]);
+  return lines.map((timed) => {
+    const contradicts = contradictions.get(timed.line);
+    // Either line of such a pair may be the wrong one, so neither time is used.
+    return contradicts === undefined ? timed : { ...timed, milliseconds: undefined, contradicts };
+  });
+}
+
+/** Pairs each line whose time moves against `direction` with the preceding line whose time has gone furthest. */
+function* findReversals(lines: readonly TimedLine[], direction: 1 | -1): Generator<[number, number]> {
+  let furthest = { line: 0, time: Number.NEGATIVE_INFINITY };
+  for (const { line, milliseconds } of lines) {
+    if (milliseconds === undefined) continue;
+    const time = direction * milliseconds;
+    if (time < furthest.time) yield [line, furthest.line];
+    else furthest = { line, time };
+  }
 }

@@ -43,6 +43,22 @@ test.each([
     expect(verdictFor((IN_TIME as unknown[]).with(index, time))).toBe('incomplete');
 });
 
+test.each([[[0, 9000, 10, 11]], [[5000, 5001, 9000, 2]], [[9000, 5, 3500, 3505]], [[0, 5, 3500, 3499]]])(
+  'the times %j run backwards, and leave the verdict open',
+  (times) => {
+    expect(verdictFor(times)).toBe('incomplete');
+    expect(verdictFor(times.map(iso))).toBe('incomplete');
+  },
+);
+
+test('equal times are in order', () => {
+  expect(verdictFor([0, 0, 3000, 3000])).toBe('holds');
+});
+
+test('a violation that does not depend on the times that run backwards is reported', () => {
+  expect(verdictFor([0, 1501, 1500, 1505])).toBe('violated');
+});
+
 test('numbers and dates are not compared with each other', () => {
   expect(verdictFor([0, 5, iso(1500), iso(1505)])).toBe('incomplete');
 });
