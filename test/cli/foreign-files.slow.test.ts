@@ -162,7 +162,8 @@ const HISTORY = join(root, 'docs/examples/history.jsonl');
 
 test('the page of a history replaces only an earlier page', async () => {
   const page = join(temporaryFolder(), 'page.html');
-  for (const _run of [1, 2]) expect((await synod('history', 'check', HISTORY, '--html', page)).status).toBe(1);
+  for (const _run of [1, 2])
+    expect((await synod('history', 'check', HISTORY, '--html', page)).status).toBe(1);
   plant(page);
   for (const command of [['history', 'check', HISTORY], ['simulate']])
     expect(refusal(await synod(...command, '--html', page))).toContain('is not a page of a history');
@@ -187,7 +188,8 @@ test("no output replaces a file of a node's data, also through a link", async ()
       ['simulate', '--history'],
       ['suite', '--junit'],
       ['check', 'voting', '--junit'],
-      ['check', 'voting', '--summary'],
+      ['check', 'voting', '--checkpoint'],
+      ['check', 'voting', '--markdown'],
       ['trace', 'record', '--itf'],
     ])
       expect(refusal(await synod(...command, path))).toContain('belongs to the data of a node');

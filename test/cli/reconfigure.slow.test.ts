@@ -65,6 +65,22 @@ describe('a cluster of three that runs', () => {
     expect(runtime('n1').status().members.since).toBe(0);
   });
 
+  test('takes no fourth with other initial nodes or another changesAfter', async () => {
+    const config = readConfig(file(3));
+    for (const [field, mistake] of [
+      ['first', { first: undefined }],
+      ['changesAfter', { settings: { ...config.settings, changesAfter: 100 } }],
+    ] as const) {
+      const data = join(where.folder, field);
+      const stranger = await runNode({ ...config, ...mistake, data }, { firstStart: true });
+      const added = await synod('reconfigure', 'add', where.newcomer, '--config', file(0)).finally(
+        stranger.stop,
+      );
+      expect(refusal(added)).toContain(`n4 cannot join: its "${field}" is `);
+    }
+    expect(runtime('n1').status().members.since).toBe(0);
+  });
+
   test('accepts changes only from callers with its key, and only single steps from the current members', async () => {
     const { nodes: addresses } = readConfig(file(0));
     const body = JSON.stringify({ voters: ['n1'], nodes: addresses, after: 0 });
@@ -95,6 +111,10 @@ describe('a cluster of three that runs', () => {
     expect(runtime('n4').status()).toMatchObject({ part: 'votes', keys: 25 });
     const again = await synod('reconfigure', 'add', where.newcomer, '--config', file(0));
     expect(again.stdout).toBe('✓ n4 votes already; voters: n1, n2, n3, n4\n');
+    const moved = where.newcomer.replace(/=[^,]+/, '=127.0.0.1:1');
+    expect(refusal(await synod('reconfigure', 'add', moved, '--config', file(0)))).toMatch(
+      /^n4 is already a member with the peer address .*, not 127.0.0.1:1:/,
+    );
     const leader = runtime('n4').status().leader as string;
     const gone = leader === 'n4' ? 'n1' : leader;
     const stays = ['n1', 'n2', 'n3', 'n4'].filter((id) => id !== gone);

@@ -141,6 +141,7 @@ export async function runNode(
       version: version(),
       info: () => infoOf(runtime, config),
       level,
+      outdatedMembers: () => runtime.version.outdatedMembers,
       left: (key) => runtime.leases.left(key),
       execute: (commands, done) => runtime.execute(commands, done),
       replyLengths: (commands) => replyLengths(runtime.states().replica.machine as StoreState, commands),

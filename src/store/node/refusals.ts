@@ -1,4 +1,5 @@
 /** Why a node that has a leader and a majority still refuses some commands. */
+import { FIRST_PROTOCOL } from '../../systems/store/protocol.ts';
 import type { OutdatedMember } from './cluster-version.ts';
 
 export type Refusal =
@@ -15,6 +16,14 @@ export function describeRefusal(refusal: Refusal): string {
     case 'catching-up':
       return 'all commands are refused until the node has received a snapshot';
   }
+}
+
+/** Names the members that are not known to speak a protocol; empty if there are none. */
+export function describeMembers(members: readonly OutdatedMember[], neededProtocol: number): string {
+  return members
+    .filter(({ protocol }) => (protocol ?? FIRST_PROTOCOL) < neededProtocol)
+    .map(describeMember)
+    .join(', ');
 }
 
 function describeMember({ id, protocol }: OutdatedMember): string {

@@ -1,6 +1,9 @@
 /** The state of a client's connection, and the commands about connections and the server, not about keys. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { type StoreCommand, sinceOf } from '../../systems/store/commands.ts';
+import { longOf } from '../../systems/store/long.ts';
+import type { OutdatedMember } from '../node/cluster-version.ts';
+import { describeMembers } from '../node/refusals.ts';
 import { describeCommands } from './command-info.ts';
 import { encodeReply, fits, type KeyCommand, keyCommands } from './commands.ts';
 import {
@@ -37,6 +40,8 @@ export interface Server {
   readonly info: () => string;
   /** The peer protocol version that all nodes are known to have, which determines the commands that they can execute. */
   readonly level: () => number;
+  /** The members that keep `level` below the latest protocol. */
+  readonly outdatedMembers?: () => readonly OutdatedMember[];
   readonly left: ReplyContext['left'];
 }
 
@@ -100,6 +105,7 @@ export class Session {
       if (name === 'exec') return { atOnce: true, parse: () => this.abortMalformedExec() };
       throw wrongArity(name);
     }
+    own?.validate?.(rest);
     if (own) return { atOnce: own.atOnce, parse: () => own.run(this, rest) };
     return { parse: this.parseKeyCommand(name, onKeys!, rest) };
   }
@@ -120,8 +126,11 @@ export class Session {
 
   /** Refuses a command that some nodes may not know. */
   private refuseUntilUpgraded(name: string, command: StoreCommand): void {
-    if (sinceOf(command) > this.server.level())
-      throw new NotUpgraded(`TRYAGAIN '${name}' waits until all nodes are known to be upgraded`);
+    if (sinceOf(command) <= this.server.level()) return;
+    const cause = describeMembers(this.server.outdatedMembers?.() ?? [], sinceOf(command));
+    throw new NotUpgraded(
+      `TRYAGAIN '${name}' waits until all nodes are known to be upgraded${cause && `: ${cause}`}`,
+    );
   }
 
   private forStore({ command, encode = encodeReply }: Translation): ParsedRequest {
@@ -241,6 +250,8 @@ export class Session {
   /** HELLO: a version of the protocol, a password and a name, all at once. */
   hello(words: readonly string[]): ParsedRequest {
     const [version, ...options] = words;
+    if (version !== undefined && longOf(version) === null)
+      throw new Refused('ERR Protocol version is not an integer or out of range');
     if (version !== undefined && version !== '2' && version !== '3')
       throw new Refused('NOPROTO unsupported protocol version');
     let name = this.name;
@@ -313,6 +324,8 @@ interface ConnectionCommand {
   readonly noAuth?: true;
   /** Not queued in a transaction. */
   readonly atOnce?: true;
+  /** Refuses arguments before the command is queued, which aborts a transaction. */
+  readonly validate?: (words: readonly string[]) => void;
   readonly run: (session: Session, words: readonly string[]) => ParsedRequest;
 }
 
@@ -350,10 +363,11 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
   },
   select: {
     arity: 2,
-    run: (_session, [database]) => {
+    // If only EXEC refused another database, the writes after the SELECT would go to database 0.
+    validate: ([database]) => {
       if (database !== '0') throw new Refused('ERR DB index is out of range: there is one, 0');
-      return { reply: ok };
     },
+    run: () => ({ reply: ok }),
   },
   watch: { arity: -2, atOnce: true, run: (session, keys) => session.watch(keys) },
   unwatch: { arity: 1, run: (session) => session.unwatching(ok) },

@@ -35,7 +35,7 @@ test('a majority serves all commands, also after a restart', async () => {
   await start('n2', true);
   await agree('n1', 'n2');
   expect(await ask('n1', 'DECR', 'seats')).toBe(
-    "TRYAGAIN 'decr' waits until all nodes are known to be upgraded",
+    "TRYAGAIN 'decr' waits until all nodes are known to be upgraded: n3 has never connected",
   );
   expect(await ask('n1', 'SET', 'seats', '0')).toBe('OK');
   await start('n3', true);

@@ -1,7 +1,10 @@
 /** The commands of docs/recovery.md: two of three nodes have lost their data. */
 import { rmSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { backupOf } from '../../../src/store/storage/backup.ts';
+import { withKey } from '../../../src/systems/store/state.ts';
 import { synod } from '../../cli/run.ts';
 import { nodes } from './running.ts';
 
@@ -47,3 +50,20 @@ test('the store of the survivor is restored into a new cluster', async () => {
   expect(await ask('n3', 'GET', 'k19')).toBe('19');
   expect(Number(await ask('n3', 'PTTL', 'lock'))).toBeGreaterThan(500_000);
 });
+
+test('a restore of keys that expire names an initial node that has never connected', async () => {
+  const { where, start, agree } = await nodes(3);
+  for (const id of ['n1', 'n2']) await start(id, true);
+  await agree('n1', 'n2');
+  const backup = join(where.folder, 'store.backup');
+  const machine = withKey(null, 'lock', 'ann', 600_000) as never;
+  await writeFile(backup, backupOf('old', { applied: 1, machine }));
+  const restore = () => synod('restore', backup, '--config', where.files[0] as string);
+  expect(await restore()).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('because n3 has never connected'),
+  });
+  await start('n3', true);
+  await agree('n3');
+  expect((await restore()).status).toBe(0);
+}, 30_000);

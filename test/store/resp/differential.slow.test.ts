@@ -24,6 +24,7 @@ const INTENDED_DIFFERENCES: readonly (readonly [string, readonly string[], RegEx
   ['other commands', ['LPUSH list x'], /^-ERR unknown command/],
   ['other scripts', ['EVAL return(1) 0'], /^-ERR this script is not supported/],
   ['other databases', ['SELECT 1'], /^-ERR DB index/],
+  ['other databases in a transaction', ['MULTI', 'SELECT 1', 'SET a 1', 'EXEC'], /^-EXECABORT/],
   ['GT and LT of EXPIRE', ['EXPIRE a 10 GT'], /^-ERR the option GT/],
   ['long keys', [`GET ${'k'.repeat(16_385)}`], /^-ERR a key of/],
   ['long patterns', [`SCAN 0 MATCH ${'k'.repeat(1025)}`], /^-ERR a pattern of/],

@@ -230,10 +230,21 @@ describe('a session', () => {
     expect(reply(session(undefined, 1), 'INCR', 'k')).toEqual({ op: 'incr', key: 'k' });
   });
 
+  test.each(['1', '-1', 'x'])('aborts a transaction that selects database %s', (database) => {
+    const own = session();
+    reply(own, 'MULTI');
+    expect(reply(own, 'SELECT', '0')).toBe('+QUEUED\r\n');
+    expect(reply(own, 'SELECT', database)).toMatch(/^ERR DB index/);
+    reply(own, 'SET', 'j', '2');
+    expect(reply(own, 'EXEC')).toMatch(/^-EXECABORT/);
+  });
+
   test('speaks version 2 until it is asked for version 3', () => {
     const own = session();
     expect(reply(own, 'HELLO')).toMatch(/^\*14\r\n/);
     expect(reply(own, 'HELLO', '4')).toMatch(/^NOPROTO/);
+    for (const version of ['x', '', '2.0', '03'])
+      expect(reply(own, 'HELLO', version)).toBe('ERR Protocol version is not an integer or out of range');
     expect(own.protocol).toBe(2);
     reply(own, 'HELLO', '3');
     expect(own.protocol).toBe(3);

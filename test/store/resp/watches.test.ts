@@ -42,3 +42,12 @@ test('a second WATCH notices a change of its first key, and only a change', asyn
   ];
   expect((await client.pipeline([...twice, ...COMMIT])).at(-1)).toEqual(['+OK']);
 });
+
+test('a SET with an expiry in the past changes a watched key only if the key exists', async () => {
+  const cluster = new Cluster(1);
+  await cluster.startAll();
+  const client = (await serveNode(cluster, 'n1')).connect();
+  const requests = [['WATCH', 'balance'], ['SET', 'balance', '1', 'PXAT', '1'], ...COMMIT];
+  expect((await client.pipeline(requests)).at(-1)).toEqual(['+OK']);
+  expect((await client.pipeline(requests)).at(-1)).toBe('nil*');
+});
