@@ -1,6 +1,5 @@
 /** The size limit of the store. Every node has all of it in memory, and one that returns has to load it from others. */
 import { getHeapStatistics } from 'node:v8';
-import { InputError } from '../../input-error.ts';
 import type { StoreReply } from '../../systems/store/reply.ts';
 
 const MIB = 2 ** 20;
@@ -10,7 +9,9 @@ const MIB = 2 ** 20;
  * 32 MiB of queued commands, and the batches and pieces of snapshots in transfer.
  */
 const RESERVED_HEAP_BYTES = 192 * MIB;
-const MIN_HEAP_BYTES = 256 * MIB;
+
+/** A heap below 256 MiB has no room for the whole reserve, but can still hold a small store under a light load. */
+const MIN_STORE_SHARE = 1 / 16;
 
 /**
  * The store's share of the heap that is not reserved. The checksums of rows on disk, a received snapshot and the
@@ -32,19 +33,9 @@ export function usableHeapBytes(
   return oldSpaceMib > 0 ? Math.min(limitBytes, oldSpaceMib * MIB) : limitBytes;
 }
 
-/**
- * The limit of the store in bytes. It applies only to writes: a store that is already larger opens whole.
- *
- * @throws InputError if the heap is too small for a node
- */
+/** The limit of the store in bytes. It applies only to writes: a store that is already larger opens whole. */
 export function roomForStore(heapBytes: number = usableHeapBytes()): number {
-  if (heapBytes < MIN_HEAP_BYTES) {
-    const minMib = MIN_HEAP_BYTES / MIB;
-    throw new InputError(
-      `the JavaScript heap is limited to ${Math.floor(heapBytes / MIB)} MiB, and a node needs at least ${minMib} MiB: set NODE_OPTIONS=--max-old-space-size=${minMib} or more`,
-    );
-  }
-  return STORE_SHARE * (heapBytes - RESERVED_HEAP_BYTES);
+  return Math.max(STORE_SHARE * (heapBytes - RESERVED_HEAP_BYTES), MIN_STORE_SHARE * heapBytes);
 }
 
 /** The reply to a command when the store is full. */

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { roomForStore, usableHeapBytes } from '../../../src/store/node/room.ts';
 import { nodes } from './running.ts';
@@ -24,11 +23,8 @@ test('the store gets a quarter of the heap beyond the reserve', () => {
   expect([256, 1024, 4096].map((mib) => roomForStore(mib * MIB) / MIB)).toEqual([16, 208, 976]);
 });
 
-test('a node with too small a heap refuses to start before it creates any data', async () => {
-  const { start, configOf } = await nodes(1);
-  limitHeap(128);
-  await expect(start('n1', true)).rejects.toThrow(/limited to 128 MiB, and a node needs at least 256 MiB/);
-  expect(existsSync(configOf('n1').data)).toBe(false);
+test('the store gets a sixteenth of a heap that is too small for the reserve', () => {
+  expect([64, 128, 200].map((mib) => roomForStore(mib * MIB) / MIB)).toEqual([4, 8, 12.5]);
 });
 
 test('a store that exceeds its room opens whole, and refuses only to grow', async () => {
