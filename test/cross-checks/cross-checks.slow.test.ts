@@ -40,7 +40,8 @@ describe('our engine counts what TLC counted', () => {
   const { rows } = JSON.parse(readFileSync(new URL('counts.json', CROSS_CHECKS), 'utf8'));
   test.each(cases.filter(([, { tlc }]) => tlc !== undefined))('%s', async (name, configuration) => {
     const { tlc } = rows.find((row: { configuration: string }) => row.configuration === name);
-    expect(tlc).toHaveProperty('distinctStates');
+    // TLC stops at a violation, so for a broken rule it has recorded only the length.
+    expect(tlc).toHaveProperty('mutant' in configuration ? 'shortest' : 'distinctStates');
     expect(await bySynod(configuration)).toMatchObject(tlc);
   });
 });

@@ -107,12 +107,13 @@ test.runIf(canMount())(
     expect(await processes.ended(full)).toBe(1);
     isFull = true;
     await Promise.all(writing);
-    expect(processes.toldBy(full)).toMatch(/"error":"[^"]*n2[^"]*No space left on device/);
+    // LevelDB or Node.js may meet the full disk first, and only LevelDB capitalizes the message.
+    expect(processes.toldBy(full)).toMatch(/"error":"[^"]*n2[^"]*no space left on device/i);
     await goesOn(world);
     processes.start(full);
     // Status 1, not 2: a service manager should keep restarting the node, since the disk may get room again.
     expect(await processes.ended(full)).toBe(1);
-    expect(processes.toldBy(full)).toMatch(/^synod: [^\n]*n2[^\n]*No space left on device/m);
+    expect(processes.toldBy(full)).toMatch(/^synod: [^\n]*n2[^\n]*no space left on device/im);
     rmSync(filler);
     processes.start(full);
     await world.settle();
