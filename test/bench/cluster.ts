@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { place } from '../store/node/machine.ts';
-import { Line, Processes, Writer } from '../store/node/processes.ts';
+import { FROM_SOURCES, Line, Processes, Writer } from '../store/node/processes.ts';
 import { Etcd } from './etcd.ts';
 import { type Client, latencies, quantile, VALUE } from './load.ts';
 import { returning } from './returning.ts';
@@ -43,7 +43,7 @@ async function withSynod<T>(
   use: (processes: Processes, addresses: readonly string[]) => Promise<T>,
 ): Promise<T> {
   const where = await place(3);
-  const processes = new Processes(where);
+  const processes = new Processes(where, FROM_SOURCES);
   try {
     for (const at of [0, 1, 2]) processes.start(at, true);
     await processes.agreed();

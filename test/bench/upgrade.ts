@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { place } from '../store/node/machine.ts';
-import { Processes } from '../store/node/processes.ts';
+import { FROM_SOURCES, Processes } from '../store/node/processes.ts';
 import { Recording } from '../store/node/recording.ts';
 
 const { values, positionals } = parseArgs({
@@ -21,7 +21,7 @@ const versions = { other: [other], this: ['src/cli/main.ts'] };
 
 // A short log, so that who comes back takes over a snapshot.
 const where = await place(NODES.length, { settings: { keptSlots: 20 } });
-const processes = new Processes(where);
+const processes = new Processes(where, FROM_SOURCES);
 const addresses = Object.values(where.configs[0]?.nodes ?? {}).map(({ client }) => client);
 const recording = new Recording(addresses, Number(values.seed));
 let replaced = 0;

@@ -30,6 +30,9 @@ export interface HowToRun {
   readonly program?: readonly string[];
 }
 
+/** For benchmarks: the built command exists only in a run of vitest. */
+export const FROM_SOURCES: HowToRun = { program: ['src/cli/main.ts'] };
+
 export class Processes {
   private readonly where: Place;
   private readonly how: HowToRun;
