@@ -5,8 +5,7 @@ import { root, start, temporaryFolder } from '../cli/run.ts';
 test('npm run bench:cluster starts a cluster and reports a failover', async () => {
   const options = ['--failover', '--kills', '1'];
   // Another temporary folder hides the command that vitest has built.
-  const env = { TMPDIR: temporaryFolder() };
-  const ended = await start(['npm', 'run', '-s', 'bench:cluster', '--', ...options], { cwd: root, env })
-    .ended;
+  const command = ['env', `TMPDIR=${temporaryFolder()}`, 'npm', 'run', '-s', 'bench:cluster'] as const;
+  const ended = await start([...command, '--', ...options], { cwd: root }).ended;
   expect(ended).toMatchObject({ status: 0, stdout: expect.stringContaining('The leader was killed') });
 });
