@@ -90,10 +90,10 @@ def append_to(server, to):
 
 def answer_leader(server, message):
     log, index, entries = server["log"], message["prevIndex"], message["entries"]
-    if message["term"] < server["term"] and MISTAKE != "accepts-old-terms":
-        # A refusal would name the new term, and its leader could take it for an answer to its own call.
-        return server, []
     answer = {"to": message["from"], "type": "appended", "term": server["term"]}
+    if message["term"] < server["term"] and MISTAKE != "accepts-old-terms":
+        # The refusal only tells the term. Index 0 keeps a leader of that term from taking it for a mismatch.
+        return server, [{**answer, "success": False, "index": 0}]
     server = follower(server["term"], server["vote"], log, server["commit"])
     if len(log) < index or term_at(log, index) != message["prevTerm"]:
         return server, [{**answer, "success": False, "index": index}]
@@ -114,7 +114,7 @@ def count_copy(server, message, majority):
         return server, []
     name, index = message["from"], message["index"]
     if not message["success"]:
-        if index != server["next"][name] - 1:
+        if index == 0 or index != server["next"][name] - 1:
             return server, []
         server["next"][name] = index
         return server, [append_to(server, name)]

@@ -25,7 +25,7 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   'multi-paxos': ['multi-paxos --acceptors 1 --leaders 2 --slots 2 --commands 2'],
   'replicated-log': ['replicated-log --decider single-server --slots 2'],
   locks: ['locks --attempts 1,1'],
-  raft: ['raft --campaigns 1,1,0 --entries 1', 'raft --server "python3 my_raft.py" --campaigns 1,1,0'],
+  raft: ['raft --campaigns 1,1,0 --entries 1', 'raft --server "python3 my_raft.py" --quick'],
   'lamport-paxos': ['lamport-paxos --acceptors 3 --values 2 --ballots 3 --json'],
   voting: ['voting --acceptors 3 --values 2 --ballots 2'],
   consensus: ['consensus --values 2'],
@@ -129,6 +129,11 @@ function appliesTo(name: string, subject: NamedSystem | 'module'): boolean {
     case 'maxDeliveries':
       // A module can declare external programs itself.
       return subject === 'module' || roles.length > 0;
+    case 'quick':
+    case 'timers':
+    case 'failedCalls':
+    case 'compactions':
+      return systemName === 'raft';
     case 'lock':
       return roles.length > 0;
     case 'vector':

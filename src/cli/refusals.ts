@@ -43,6 +43,7 @@ export function detectCheckModes(run: RunOptions, isModule: boolean): ModeStates
   const externalRole = EXTERNAL_PROGRAM_ROLES.find((role) => run[role] !== undefined);
   return {
     randomWalks: { enabledBy: flagIfSet('randomWalks'), howToEnable: '--random-walks' },
+    raftServer: { enabledBy: flagIfSet('server'), howToEnable: '--server' },
     checkpoint: { enabledBy: flagIfSet('checkpoint') ?? flagIfSet('resume'), howToEnable: '--checkpoint' },
     deriveReceiveOnly: {
       enabledBy: flagIfSet('deriveReceiveOnly', '--derive-receive-only on'),
@@ -79,6 +80,9 @@ export function assertNoOptionConflicts(
     // conflict.
     const isOneThread = name === 'workers' && value === 1 && run.engine !== 'spark';
     if (!isSet(value) || isOneThread || (name === 'engine' && value === 'built-in')) continue;
+
+    // Raft servers are the only external programs that take random walks.
+    if (name === 'randomWalks' && run.server) continue;
 
     const refuse = (problem: string): never => {
       throw new InputError(`${place([name])}: ${previewValue(rawOptions[name])}: ${problem}`);

@@ -8,7 +8,13 @@ import { MAX_SHARDS, type Shard } from '../../model-check/internal.ts';
 import { parseByteSize } from './quantities.ts';
 
 /** A mode of a check that some options turn on, and that other options require or conflict with. */
-export type CheckMode = 'randomWalks' | 'externalProgram' | 'checkpoint' | 'deriveReceiveOnly' | 'spark';
+export type CheckMode =
+  | 'randomWalks'
+  | 'externalProgram'
+  | 'raftServer'
+  | 'checkpoint'
+  | 'deriveReceiveOnly'
+  | 'spark';
 
 export interface RunOption {
   /** The heading under which the help lists the option. */
@@ -85,6 +91,18 @@ const programOption = <R extends string>(role: R, exampleActor: string) => ({
     z.array(commandLine).min(1, { error: 'expected a command line' }).optional(),
   ),
 });
+
+const RAFT_SERVERS_GROUP = 'External Raft servers (docs/your-own-raft.md):';
+
+/** Creates the option that bounds an optional capability of external Raft servers. */
+const capabilityBound = (help: string) =>
+  ({
+    group: RAFT_SERVERS_GROUP,
+    value: 'n',
+    help,
+    schema: integer('a whole number').min(0, { error: 'expected 0 or more' }).optional(),
+    requires: 'raftServer',
+  }) as const;
 
 const outputFileOption = (help: string) =>
   ({ group: 'Output:', value: 'file', help, schema: optionalPath(), resumes: true }) as const;
@@ -213,7 +231,9 @@ export const runOptions = {
     help: 'take random walks instead of exploring every interleaving: finds violations, never says "holds"',
     schema: booleanFlag(),
     alias: 'simulate',
-    conflicts: { externalProgram: 'external programs are always checked in every interleaving' },
+    conflicts: {
+      externalProgram: 'external programs other than Raft servers are always checked in every interleaving',
+    },
   },
   seed: {
     group: 'Random walks:',
@@ -249,6 +269,16 @@ export const runOptions = {
   leader: programOption('leader', 'p1'),
   replica: programOption('replica', 'r1'),
   server: programOption('Raft server', 's1'),
+  quick: {
+    group: RAFT_SERVERS_GROUP,
+    help: 'check only the cheapest of the default configurations',
+    schema: booleanFlag(),
+    requires: 'raftServer',
+    conflicts: { randomWalks: 'random walks take one configuration' },
+  },
+  timers: capabilityBound('firings of timers that change the state of a server (default: up to 3)'),
+  failedCalls: capabilityBound('failed calls that change the state of a server (default: up to 1)'),
+  compactions: capabilityBound('compactions of the log of a server (default: up to 1)'),
   timeout: {
     group: 'External programs (docs/your-own-implementation.md):',
     value: 'time',
@@ -272,6 +302,7 @@ export const runOptions = {
     help: 'keep the responses of external programs and the verdict in this file, and explore again only if a response changes',
     schema: optionalPath(),
     requires: 'externalProgram',
+    conflicts: { randomWalks: 'a lock file keeps only the verdict "holds"' },
   },
   diagram: outputFileOption('write the counterexample as a Mermaid sequence diagram'),
   itf: {

@@ -91,6 +91,9 @@ func (s *Server) Receive(m Message) {
 		if isCurrent || mistake("accepts-old-terms") {
 			s.follow(s.Term)
 			s.append(m)
+		} else {
+			// The refusal only tells the term. Index 0 keeps a leader of that term from taking it for a mismatch.
+			s.send(m.From, "appended", fields{"success": false, "index": 0})
 		}
 	case "appended":
 		if s.Role == "leader" && isCurrent {
@@ -145,7 +148,7 @@ func (s *Server) append(m Message) {
 // count commits what a majority has, if it is of the leader's own term (section 5.4.2).
 func (s *Server) count(m Message) {
 	if !m.Success {
-		if m.Index == s.Next[m.From]-1 {
+		if m.Index > 0 && m.Index == s.Next[m.From]-1 {
 			s.Next[m.From] = m.Index
 			s.sendEntries(m.From)
 		}

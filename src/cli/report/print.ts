@@ -362,6 +362,16 @@ function formatGrowingFields({ growing = [] }: Report): string[] {
   return [`  Possibly unbounded: ${fields.join(', ')}`];
 }
 
+/** Says so if external Raft servers violate no requirement, because an unusual server may still be safe. */
+function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
+  const isExternalRaft = system === 'raft' && properties.some(({ name }) => name === 'well-behaved');
+  const violated = properties.filter(({ verdict }) => verdict === 'violated');
+  if (!isExternalRaft || violated.some(({ kind }) => kind === 'requirement')) return [];
+  return [
+    '  Only a lemma is violated. To search for a run that commits conflicting entries, add --property state-machine-safety.',
+  ];
+}
+
 /** Lists what the check covered, such as the bounds and the faults, as bullet points. */
 const formatScope = ({ covers }: AnyReport) => covers.map((line) => `  - ${line}`);
 
@@ -377,6 +387,7 @@ function formatSearchConclusion(report: Report): string[] {
       formatViolatedVerdict(report),
       ...(hasUndecided ? [`  The search stopped there; properties marked ? are undecided.`] : []),
       ...(report.counterexample ? [] : ['  The search for a counterexample was interrupted.']),
+      ...formatLemmaOnlyNote(report),
     ];
   }
   if (verdict === 'incomplete') {
@@ -409,6 +420,7 @@ function formatWalkConclusion(report: SimulationReport): string[] {
       ...(properties.some(({ first }) => !first)
         ? ['  Properties marked ? were not violated in these walks, and may be in others.']
         : []),
+      ...formatLemmaOnlyNote(report),
     ];
   }
   return [

@@ -6,6 +6,7 @@
  * `self` identifies the actor that the program plays in a call. A result of the kind `answer` is a valid
  * response.
  */
+import { groupBy } from '../../collections.ts';
 import {
   type ExternalResponse,
   type Input,
@@ -87,4 +88,25 @@ export function buildTransitionCalls(
 /** Returns a call without actor and state, since a stateful program remembers both. */
 function buildStatefulCall(input: Input): Call {
   return input === 'restart' ? { type: 'restart' } : { type: 'step', event: input };
+}
+
+/** Groups transitions that have the same `path` object, and therefore start in the same local state. */
+export const groupByPath = (transitions: readonly TransitionWithPath[]): TransitionWithPath[][] => [
+  ...groupBy(transitions, ({ path }) => path).values(),
+];
+
+/**
+ * Orders transitions that share a path so that few replays are needed. Most transitions leave the state as it
+ * is, such as the receipt of a duplicate. They come first, and each continues where the previous one ended.
+ */
+export function chainTransitions(group: readonly TransitionWithPath[]): TransitionWithPath[] {
+  const isLoop = ({ localState, transition: { result } }: TransitionWithPath) =>
+    result.kind === 'answer' && result.to === localState;
+  const loops = group.filter(isLoop);
+  const loopInputs = loops.map(({ transition }) => transition.input);
+  return [...loops, ...group.filter((item) => !isLoop(item))].map((item, index) =>
+    index === 0 || index > loops.length
+      ? item
+      : { ...item, path: [...item.path, ...loopInputs.slice(0, index)], continuesPrevious: true },
+  );
 }

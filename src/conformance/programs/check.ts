@@ -21,7 +21,8 @@ import {
   type StopReason,
   yieldToEventLoop,
 } from '../../../model-check/internal.ts';
-import type { OpaqueSystem, TransitionWithPath } from './local-state.ts';
+import { chainTransitions, groupByPath } from './calls.ts';
+import type { OpaqueSystem, Transition, TransitionWithPath } from './local-state.ts';
 import type { CallOptions, ExternalRole } from './role.ts';
 import type { ConformanceDraft } from './stop-reason.ts';
 import { WELL_BEHAVED_PROPERTY } from './system.ts';
@@ -54,7 +55,7 @@ export interface ProgramsUnderTest<Commands> {
  * Tracks the time limit and interrupts of a whole check: starting the programs, the search, and the
  * repetition.
  */
-interface CheckLimits {
+export interface CheckLimits {
   readonly elapsedSeconds: () => number;
   /** Returns the reason why the check must stop, or null if it may continue. */
   readonly getStopReason: () => StopReason | null;
@@ -77,22 +78,9 @@ export async function checkPrograms(
 ): Promise<ConformanceDraft> {
   const { maxAlternativePaths = DEFAULT_MAX_ALTERNATIVE_PATHS, properties } = options;
   const limits = createCheckLimits(options);
-  const searchAbort = new AbortController();
-  for (const role of roles) {
-    // If a program's state grows without bound, the search would never finish.
-    role.onGrowth = () => searchAbort.abort();
-    role.shouldStop = () => {
-      const mustStop = limits.getStopReason() !== null;
-      // The role is about to leave a transition unexplored, so the search must not finish as if it were
-      // complete.
-      if (mustStop) searchAbort.abort();
-      return mustStop;
-    };
-  }
+  const searchSignal = watchPrograms(roles, limits);
 
-  let report = await runSearch((system) =>
-    exploreWithinLimits(system, options, limits, [searchAbort.signal]),
-  );
+  let report = await runSearch((system) => exploreWithinLimits(system, options, limits, [searchSignal]));
 
   const repetitions = new Map<ExternalRole, RepetitionResult>();
   for (const role of roles) {
@@ -110,6 +98,23 @@ export async function checkPrograms(
     ended: limits.getStopReason(),
   });
   return withTotalTime(finalReport, limits);
+}
+
+/** Returns a signal that ends the search when a program can no longer be explored completely. */
+export function watchPrograms(roles: readonly ExternalRole[], limits: CheckLimits): AbortSignal {
+  const searchAbort = new AbortController();
+  for (const role of roles) {
+    // If a program's state grows without bound, the search would never finish.
+    role.onGrowth = () => searchAbort.abort();
+    role.shouldStop = () => {
+      const mustStop = limits.getStopReason() !== null;
+      // The role is about to leave a transition unexplored, so the search must not finish as if it were
+      // complete.
+      if (mustStop) searchAbort.abort();
+      return mustStop;
+    };
+  }
+  return searchAbort.signal;
 }
 
 export function createCheckLimits({
@@ -131,7 +136,7 @@ export function createCheckLimits({
  * Runs the search for the time that is left. The property `well-behaved`, which says that no program has a
  * finding, is checked even if it is not selected.
  */
-async function exploreWithinLimits(
+export async function exploreWithinLimits(
   system: OpaqueSystem,
   {
     signal,
@@ -192,25 +197,39 @@ async function repeatInNewProcess(
  * Repeats recorded transitions in reverse order. For a stateful program that reports its state, transitions
  * are also repeated after alternative paths to their local states, which exposes memory that the reported
  * state leaves out.
+ *
+ * @param alreadyRepeated the transitions to skip, because an earlier repetition has covered them
  */
 export async function repeatBackwards(
   role: ExternalRole,
   transitions: readonly TransitionWithPath[],
   getStopReason: CheckLimits['getStopReason'],
   maxAlternativePaths = DEFAULT_MAX_ALTERNATIVE_PATHS,
+  alreadyRepeated: ReadonlySet<Transition> = new Set(),
 ): Promise<RepetitionResult> {
-  const calls = await repeatInBatches(role, [...transitions].reverse(), getStopReason);
-  const isComplete = calls === transitions.length;
+  const isNew = ({ transition }: TransitionWithPath) => !alreadyRepeated.has(transition);
+  // The paths of Raft servers are long, so their transitions share the replay of a path.
+  const sharesPaths = role.name === 'server' && role.kind === 'stateful';
+  const backwards = transitions.filter(isNew).reverse();
+  const calls = await repeatInBatches(
+    role,
+    sharesPaths ? groupByPath(backwards).flatMap(chainTransitions) : backwards,
+    getStopReason,
+  );
+  const isComplete = calls === backwards.length;
   if (role.kind !== 'stateful') return { calls, isComplete };
 
-  const alternatives = listAlternativePaths(transitions);
+  const alternatives = listAlternativePaths(transitions).filter(isNew);
   // `hello` has the program's declared capabilities. With `freshProcess`, each path costs a new process.
   const maxSampleSize = role.hello.freshProcess
     ? Math.min(maxAlternativePaths, MAX_FRESH_PROCESS_PATHS)
     : maxAlternativePaths;
   // Take an evenly spaced sample of at most `maxSampleSize` paths.
   const stride = Math.ceil(alternatives.length / maxSampleSize);
-  const sample = alternatives.filter((_, index) => index % stride === 0);
+  const isSampled = (_: unknown, index: number) => index % stride === 0;
+  const sample = sharesPaths
+    ? groupByPath(alternatives).filter(isSampled).flatMap(chainTransitions)
+    : alternatives.filter(isSampled);
   const repeatedCount = await repeatInBatches(role, sample, getStopReason);
   return {
     calls,
@@ -254,8 +273,9 @@ function listAlternativePaths(transitions: readonly TransitionWithPath[]): Trans
     const { to } = result;
     const isFirstPath = to.from?.localState === localState && canonical(to.from.input) === canonical(input);
     if (isFirstPath) return [];
+    const alternativePath = [...path, input];
     return [...to.transitions.values()]
       .filter((transition) => transition.result.kind === 'answer')
-      .map((transition) => ({ localState: to, transition, path: [...path, input] }));
+      .map((transition) => ({ localState: to, transition, path: alternativePath }));
   });
 }

@@ -109,6 +109,14 @@ export function pathTo(localState: LocalState): Input[] {
   return path.reverse();
 }
 
+/** Returns how many steps lead from `start` to `end` on the first path to `end`, if `start` is on that path. */
+export function countStepsBetween(start: LocalState | undefined, end: LocalState): number | undefined {
+  let steps = 0;
+  for (let current: LocalState | undefined = end; current; current = current.from?.localState, steps++)
+    if (current === start) return steps;
+  return undefined;
+}
+
 /** A transition, with all that is needed to repeat it. */
 export interface TransitionWithPath {
   /** The local state in which the transition starts. */
@@ -116,6 +124,8 @@ export interface TransitionWithPath {
   readonly transition: Transition;
   /** Inputs that lead from the initial state to `localState`. */
   readonly path: readonly Input[];
+  /** Whether the previous transition of a list has just taken the program along `path`. */
+  readonly continuesPrevious?: boolean;
 }
 
 /** Returns the transitions out of `localStates` that got a valid response, each with its first path. */

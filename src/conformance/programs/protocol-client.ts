@@ -107,6 +107,11 @@ export class ProtocolClient {
         'differs',
         `responds to hello with ${line.text} in a new process: expected the same response as before`,
       );
+    if (this.role !== 'server' && (hello.timers || hello.failingCalls || hello.snapshots))
+      throw new ProgramError(
+        'malformed',
+        'announces timers, failingCalls or snapshots, but is no Raft server',
+      );
     this.helloResponse = hello;
     this.isOpen = true;
     this.isProcessUsed = false;
@@ -188,7 +193,7 @@ export class ProtocolClient {
   }
 
   private parseResponse({ call, self }: ActorCall, line: JsonLine, callIndex: number): ParsedResponse {
-    this.schemas ??= createResponseSchemas(this.role, this.hello.kind);
+    this.schemas ??= createResponseSchemas(this.role, this.hello);
     // The schema `start` is for `init`, `reset` and `restart`, whose responses have no messages.
     const response = validateLine(
       call.type === 'step' ? this.schemas.step : this.schemas.start,

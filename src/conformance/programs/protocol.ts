@@ -39,6 +39,7 @@ import {
 import { Replicated } from '../../../spec/log/state-machine.ts';
 import { Beat, CatchUp, Request, Resend, TimeOut, Truncate } from '../../../spec/log/states.ts';
 import type { AnyMessage } from './local-state.ts';
+import { createServerStateSchema } from './server-state.ts';
 
 /** The version of the protocol. Increase it with any change that breaks existing programs. */
 export const PROTOCOL_VERSION = 1;
@@ -210,6 +211,12 @@ export const HelloResponse = z.strictObject({
   writeBehind: z.boolean().default(false),
   /** Whether each `reset` needs a new process, since the program cannot reset itself. */
   freshProcess: z.boolean().default(false),
+  /** Whether a Raft server lists the `timers` that may fire in its state, and handles the event `timer`. */
+  timers: z.boolean().optional(),
+  /** Whether a Raft server lists its pending `calls` in its state, and handles the event `fail`. */
+  failingCalls: z.boolean().optional(),
+  /** Whether a Raft server reports its `snapshot` in its state, and handles the event `compact`. */
+  snapshots: z.boolean().optional(),
 });
 export type HelloResponse = z.infer<typeof HelloResponse>;
 
@@ -242,24 +249,12 @@ const sentMessages = {
 const log = Replicated.extend({ machine: z.string() });
 
 /**
- * The state of a Raft server: the fields that properties read, and any others that its responses depend on.
- */
-export const RaftServerState = z.looseObject({
-  role: z.enum(['follower', 'candidate', 'leader'], { error: 'expected follower, candidate or leader' }),
-  term: z.int().min(0),
-  log: z.array(z.looseObject({ term: z.int().min(0), command: AnyJson })).readonly(),
-  /** The number of entries known to be committed. */
-  commit: z.int().min(0),
-});
-export type RaftServerState = z.infer<typeof RaftServerState>;
-
-/**
  * Returns the schemas of a program's responses: `start` for `init`, `reset` and `restart`, and `step` for
  * `step`.
  */
-export function createResponseSchemas(role: ExternalRoleName, kind: HelloResponse['kind']) {
-  const opaqueState = kind === 'stateless' ? AnyJson : AnyJson.optional();
-  const state = role === 'server' ? RaftServerState : opaqueState;
+export function createResponseSchemas(role: ExternalRoleName, hello: HelloResponse) {
+  const opaqueState = hello.kind === 'stateless' ? AnyJson : AnyJson.optional();
+  const state = role === 'server' ? createServerStateSchema(hello) : opaqueState;
   const start = z.strictObject({ id, state, ...(role === 'replica' && { log }) });
   return { start, step: start.extend({ send: z.array(sentMessages[role]).default([]) }) };
 }

@@ -7,6 +7,7 @@ import { ChildProgram } from './child.ts';
 import { FastForwardTransport } from './fast-forward.ts';
 import { detectUnboundedGrowth, listRepeatableInputs } from './growth.ts';
 import {
+  countStepsBetween,
   createLocalState,
   type ExternalResponse,
   type ExternalState,
@@ -21,7 +22,7 @@ import {
 } from './local-state.ts';
 import { type ExternalRoleName, type HelloResponse, type Self, usesBuiltInMessages } from './protocol.ts';
 import { type LineTransport, type ParsedResponse, ProgramError, ProtocolClient } from './protocol-client.ts';
-import { showResponse, showRoleInput } from './show.ts';
+import { describeChangedResponse, showRoleInput } from './show.ts';
 
 /** The limits that apply to the calls of all programs. */
 export interface CallOptions {
@@ -121,7 +122,7 @@ export class ExternalRole {
   /**
    * The capabilities that the program declared in its response to `hello`, the first call to each process.
    */
-  get hello(): Pick<HelloResponse, 'restart' | 'writeBehind' | 'freshProcess'> {
+  get hello(): HelloResponse {
     return this.client.hello;
   }
 
@@ -251,7 +252,8 @@ export class ExternalRole {
     this.currentState = undefined;
     const pending: (CheckedCall & { readonly origin: TransitionWithPath })[] = [];
     for (const [index, origin] of transitions.entries()) {
-      pending.push(...this.transitionCallsFor(origin).map((call) => ({ ...call, origin })));
+      const calls = this.transitionCallsFor(origin).slice(origin.continuesPrevious && index > 0 ? -1 : 0);
+      pending.push(...calls.map((call) => ({ ...call, origin })));
       if (pending.length < CALLS_PER_BATCH && index < transitions.length - 1) continue;
 
       const batch = pending.splice(0);
@@ -304,15 +306,18 @@ export class ExternalRole {
   }
 
   /**
-   * Calls the program for a new transition. The path is not replayed if the program is in `localState`
-   * already.
+   * Calls the program for a new transition. If the program is in a state on the path to `localState`, only the
+   * rest of the path is replayed.
    */
   private callProgram(localState: LocalState, input: Input): TransitionResult {
     const path = pathTo(localState);
     const calls = this.transitionCallsFor({ localState, path, transition: { input } });
-    const isAlreadyInState = this.currentState === localState && this.client.isOpen;
+    const distance = this.client.isOpen ? countStepsBetween(this.currentState, localState) : undefined;
     const response = this.catchProgramError(
-      () => this.callAndVerify(isAlreadyInState ? calls.slice(-1) : calls).at(-1) as ExternalResponse,
+      () =>
+        this.callAndVerify(distance === undefined ? calls : calls.slice(-1 - distance)).at(
+          -1,
+        ) as ExternalResponse,
     );
     if (response instanceof ProgramError)
       return { kind: 'finding', finding: this.recordFinding(localState, input, path, response) };
@@ -357,13 +362,8 @@ export class ExternalRole {
       }
 
       const response = { state: this.toExternalState(parsed, history), send };
-      if (expected && canonical(response) !== canonical(expected)) {
-        throw new ProgramError(
-          'differs',
-          `responds with ${showResponse(response, this.name)}: expected ${showResponse(expected, this.name)}, as in the earlier call`,
-          index,
-        );
-      }
+      if (expected && canonical(response) !== canonical(expected))
+        throw new ProgramError('differs', describeChangedResponse(response, expected, this.name), index);
       return response;
     });
   }

@@ -1,4 +1,5 @@
 /** Formats the inputs, messages and responses of external programs as short texts for reports and errors. */
+import { canonical } from '../../../model-check/internal.ts';
 import type { LogMessage, Message } from '../../../spec/index.ts';
 import { showLogMessage } from '../../../spec/log/show.ts';
 import { showValue } from '../../../spec/proposal.ts';
@@ -51,4 +52,50 @@ export function showResponse({ state, send }: ExternalResponse, role: ExternalRo
     : '';
   const messages = send.map(usesBuiltInMessages(role) ? showAnyMessage : previewValue);
   return `${stateText}${logText}${messages.join(', ') || 'nothing sent'}`;
+}
+
+/**
+ * Says how a response differs from the response to the same call earlier. States are shown cut short, so the
+ * text names the first field that differs, with both values.
+ */
+export function describeChangedResponse(
+  response: ExternalResponse,
+  expected: ExternalResponse,
+  role: ExternalRoleName,
+): string {
+  const [actualText, expectedText] = [response, expected].map((shown) => showResponse(shown, role));
+  if (usesBuiltInMessages(role) && actualText !== expectedText)
+    return `responds with ${actualText}: expected ${expectedText}, as in the earlier call`;
+  const difference = describeDifference(
+    { ...response.state, send: response.send },
+    { ...expected.state, send: expected.send },
+  );
+  return `responds with ${difference}, as in the earlier call`;
+}
+
+/** How many equal characters are shown before the place where two long strings differ. */
+const CONTEXT_CHARS = 20;
+
+/** Describes the first difference between two JSON values as `path actual: expected other`. */
+function describeDifference(actual: unknown, expected: unknown, path = ''): string {
+  if (Object(actual) === actual && Object(expected) === expected) {
+    const actualFields = new Map(Object.entries(actual as object));
+    const expectedFields = new Map(Object.entries(expected as object));
+    const textOf = (value: unknown) => (value === undefined ? undefined : canonical(value));
+    for (const key of new Set([...actualFields.keys(), ...expectedFields.keys()])) {
+      const [actualField, expectedField] = [actualFields.get(key), expectedFields.get(key)];
+      if (textOf(actualField) !== textOf(expectedField))
+        return describeDifference(actualField, expectedField, path === '' ? key : `${path}.${key}`);
+    }
+  }
+  let equalChars = 0;
+  if (typeof actual === 'string' && typeof expected === 'string')
+    while (equalChars < actual.length && actual[equalChars] === expected[equalChars]) equalChars++;
+  const show = (value: unknown) => {
+    if (value === undefined) return 'absent';
+    return previewValue(
+      equalChars > CONTEXT_CHARS ? `...${String(value).slice(equalChars - CONTEXT_CHARS)}` : value,
+    );
+  };
+  return `${path} ${show(actual)}: expected ${show(expected)}`;
 }

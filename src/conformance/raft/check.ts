@@ -1,151 +1,126 @@
 /**
  * The check behind `synod check raft --server`. It starts the user's Raft servers as external programs, and
- * model-checks them in one configuration after another. See docs/your-own-raft.md.
+ * model-checks them in one scenario after another. See docs/your-own-raft.md.
+ *
+ * Most bugs show in a cheap scenario, so the searches come first, and the calls are repeated afterwards (see
+ * ../programs/check.ts): once after the cheap scenarios, and once at the end.
  */
-
-import { findCoverageGaps, type Report } from '../../../model-check/internal.ts';
-import { type RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
-import { InputError, previewValue } from '../../input-error.ts';
-import { assignActors } from '../../systems/assignment.ts';
-import type { AnySystem } from '../../systems/registry.ts';
-import type { ExternalCheckOptions, ProgramsUnderTest } from '../programs/check.ts';
-import { checkWithStartedRoles } from '../programs/own-system.ts';
-import type { ConformanceResult, ConformanceResultDraft } from '../programs/result.ts';
-import { ExternalRole } from '../programs/role.ts';
-import { checkScenarios, describeAlsoCovered } from '../programs/scenario-loop.ts';
-import { startProgram, startUseAndStop } from '../programs/startup.ts';
-import { type ConformanceDraft, finishConformanceReport } from '../programs/stop-reason.ts';
-import { describeServerCoverage } from './coverage.ts';
+import type { Report } from '../../../model-check/index.ts';
+import { formatInteger } from '../../words.ts';
+import {
+  type CheckLimits,
+  createCheckLimits,
+  type ExternalCheckOptions,
+  exploreWithinLimits,
+  watchPrograms,
+  withTotalTime,
+} from '../programs/check.ts';
+import type { ConformanceResult } from '../programs/result.ts';
+import type { ExternalRole } from '../programs/role.ts';
+import { finishConformanceReport } from '../programs/stop-reason.ts';
+import { withVerdict } from '../programs/verdict.ts';
+import { createCluster } from './cluster.ts';
+import { describeBounds } from './coverage.ts';
+import { type RunningServers, type ServerPrograms, withRunningServers } from './programs.ts';
+import { listWarnings, refuseShiftedIndices } from './recorded-responses.ts';
+import { ServerRepetitions } from './repetition.ts';
+import { QUICK_SCENARIOS, type ServerScenario } from './scenarios.ts';
+import {
+  combineReports,
+  markIncompleteIfVacuous,
+  mergeProgramReports,
+  type SearchResult,
+} from './summary.ts';
 import { createExternalRaftSystem } from './system.ts';
 import { withWrongServerResponses } from './wrong-responses.ts';
 
 /**
- * The bounds that are checked if the user gives none. They expose the common bugs, and the quickest come
- * first. `campaigns` has the number of elections that each server may start, and `entries` is the maximum
- * length of a server's log.
- */
-export const DEFAULT_RAFT_BOUNDS = [
-  { campaigns: [1, 1, 0], entries: 0, crashes: 1 },
-  { campaigns: [2, 0, 1], entries: 0 },
-  { campaigns: [1, 0, 0], entries: 2 },
-  { campaigns: [1, 1, 0], entries: 1, crashes: 1 },
-  { servers: 5, campaigns: [1, 0, 0, 0, 0], entries: 1 },
-  { campaigns: [2, 1, 0], entries: 1 },
-  { campaigns: [1, 1, 0], entries: 2 },
-  { campaigns: [2, 2, 0], entries: 1 },
-  { campaigns: [2, 1, 0], entries: 2 },
-] as const;
-
-/**
- * The server programs to check, with the options of the check. Each command line is a value of `--server`:
- * either `COMMAND`, which applies to all servers, or `s1=COMMAND`, which applies to the named server.
- */
-export type ServerPrograms = ProgramsUnderTest<readonly string[]>;
-
-/**
- * Checks the servers in each configuration in turn, until a property is violated, or a check is incomplete
- * for another reason than a missed coverage goal.
+ * Checks the servers in each scenario in turn, until a property is violated or a limit is reached.
  *
- * Returns the report of a single configuration: the one with the violation, or else the first whose result is
- * vacuous, or else the last. The report's `covers` lines, which say what the verdict covers, also list the
- * earlier configurations that hold.
+ * The report has the configuration of the last scenario that was searched, and the totals of all scenarios.
+ * Its `covers` lines, which say what the verdict covers, also list the earlier scenarios.
  */
-export async function checkServers(
-  configurations: readonly RaftConfiguration[],
+export function checkServers(
+  scenarios: readonly ServerScenario[],
   programs: ServerPrograms,
 ): Promise<ConformanceResult> {
-  const { results, last, roles } = await checkScenarios(configurations, {
-    check: (configuration) => checkConfiguration(configuration, programs),
-    // After a vacuous result, larger bounds may still show a violation.
-    shouldContinue: (previous) => previous.verdict === 'holds' || isVacuous(previous),
-  });
+  const { checkOptions } = programs;
+  const limits = createCheckLimits(checkOptions);
+  return withRunningServers(programs, async (servers) => {
+    const repetitions = new ServerRepetitions(limits, checkOptions.maxAlternativePaths);
+    const results = await searchAndRepeat(scenarios, programs, servers, repetitions, limits);
+    const last = results.at(-1) as SearchResult;
+    const roles = servers.started.flat();
 
-  const firstVacuous = results.find(({ report }) => isVacuous(report));
-  const resultToReport = last.report.verdict === 'violated' ? last : (firstVacuous ?? last);
-  const alsoCovered = configurations
-    .slice(0, results.indexOf(resultToReport))
-    .flatMap((configuration, index) =>
-      describeAlsoCovered(results[index]?.report, describeServerCoverage(configuration).bounds),
-    );
-
-  const report = finishConformanceReport({
-    ...resultToReport.report,
-    covers: [...resultToReport.report.covers, ...alsoCovered],
-  });
-  return { report, system: resultToReport.system, roles };
-}
-
-function isVacuous({ stopped }: ConformanceDraft): boolean {
-  return stopped?.kind === 'vacuous';
-}
-
-function checkConfiguration(
-  configuration: RaftConfiguration,
-  programs: ServerPrograms,
-): Promise<ConformanceResultDraft> {
-  return withRunningServers(configuration, programs, async (roles, system) => {
-    const report = await checkRunningServers(roles, system, {
-      ...programs.checkOptions,
-      configuration: configuration as Report['configuration'],
+    const decided = withVerdict(combineReports(results), roles, repetitions.results, {
+      // Only requirements and selected properties decide the verdict, so all lemmas count as selected.
+      selected: checkOptions.properties ?? last.system.properties.map(({ name }) => name),
+      ended: limits.getStopReason(),
     });
-    return { report, system, roles: [roles] };
+    const draft = withWrongServerResponses(markIncompleteIfVacuous(decided, results), last.roles);
+    const report = finishConformanceReport(withTotalTime(draft, limits));
+    const covers = [...report.covers, ...listWarnings(roles)];
+    const foreign = mergeProgramReports(report.foreign ?? []);
+    return { report: { ...report, covers, foreign }, system: last.system, roles: servers.started };
   });
 }
 
-/**
- * Checks servers that are already running, in one configuration. The search stops at the first violated
- * property, even if that is only a lemma.
- */
-export async function checkRunningServers(
-  roles: readonly ExternalRole[],
-  system: AnySystem,
-  options: ExternalCheckOptions,
-): Promise<ConformanceDraft> {
-  // The search calls `enough` after each level that has a new violation, and stops if the result is true.
-  const report = await checkWithStartedRoles(roles, system, { ...options, enough: () => true });
-  return withWrongServerResponses(markIncompleteIfVacuous(report), roles);
-}
+async function searchAndRepeat(
+  scenarios: readonly ServerScenario[],
+  { checkOptions, onFinished }: ServerPrograms,
+  servers: RunningServers,
+  repetitions: ServerRepetitions,
+  limits: CheckLimits,
+): Promise<SearchResult[]> {
+  const search = (scenario: ServerScenario) =>
+    searchScenario(scenario, servers.getRoles(scenario), checkOptions, limits);
+  const countFindings = () => servers.started.flat().flatMap(({ findings }) => findings).length;
 
-/**
- * Starts the server programs of a configuration, calls `use`, and stops the programs afterwards. `use` gets
- * one `ExternalRole` for each distinct command line, and the system that consists of the servers.
- *
- * @throws InputError if a server has no program. Synod's own server cannot stand in for it, because external
- * servers choose their own message format.
- */
-export async function withRunningServers<T>(
-  configuration: RaftConfiguration,
-  { commands, callOptions }: ServerPrograms,
-  use: (roles: readonly ExternalRole[], system: AnySystem) => Promise<T>,
-): Promise<T> {
-  const { servers } = raftTopologyOf(configuration);
-  const serversByCommand = assignActors('--server', commands, servers);
-  const unassigned = servers.filter((id) => ![...serversByCommand.values()].flat().includes(id));
-  if (unassigned.length > 0)
-    throw new InputError(
-      `--server: ${previewValue(commands[0])}: expected a program for ${unassigned.join(', ')}, too: the built-in server cannot stand in, because your servers use their own message format`,
+  const results: SearchResult[] = [];
+  for (const [index, scenario] of scenarios.entries()) {
+    const result = await search(scenario);
+    results.push(result);
+    const { verdict, distinctStates, seconds, counterexample } = result.report;
+    const outcome = verdict === 'holds' ? 'no violation' : verdict;
+    onFinished?.(
+      `${index + 1} of ${scenarios.length}: ${result.bounds}: ${outcome} (${formatInteger(distinctStates)} states, ${seconds.toFixed(1)} s)`,
     );
 
-  const system = createExternalRaftSystem(configuration, serversByCommand);
-  return await startUseAndStop(
-    [...serversByCommand].map(([command, ids]) => {
-      const identities = ids.map((id) => ({ role: 'server' as const, id, servers }));
-      return new ExternalRole('server', identities, servers, { ...callOptions, command });
-    }),
-    (role) => startProgram(role, /* origin, for errors */ '--server'),
-    (roles) => use(roles, system),
-  );
+    const findingsBefore = countFindings();
+    if (counterexample) repetitions.replay(counterexample, result.roles);
+    else if (verdict !== 'holds' || index === scenarios.length - 1 || index === QUICK_SCENARIOS.length - 1)
+      await repetitions.repeatNewCalls(servers.started.flat());
+
+    if (countFindings() > findingsBefore) {
+      // The finding has replaced a recorded response. Search again, for a counterexample that leads to it.
+      for (const [earlierIndex, earlier] of scenarios.slice(0, index + 1).entries()) {
+        const repeated = await search(earlier);
+        if (repeated.report.verdict !== 'holds') return [...results.slice(0, earlierIndex), repeated];
+      }
+      break;
+    }
+    if (verdict !== 'holds') break;
+  }
+  return results;
 }
 
-/**
- * Turns the verdict `holds` into `incomplete` if the search left a *gap*, such as a missed coverage goal.
- * Otherwise servers that never elect a leader, or never commit an entry, would pass, since they violate no
- * property.
- */
-function markIncompleteIfVacuous(report: ConformanceDraft): ConformanceDraft {
-  const [gap] = findCoverageGaps(report);
-  if (report.verdict !== 'holds' || gap === undefined) return report;
-  // The goal `caught-up` is reached when a follower receives a missing entry from a later leader.
-  const hint = gap.name === 'caught-up' ? 'does a leader retry after a refused append?' : undefined;
-  return { ...report, verdict: 'incomplete', stopped: { kind: 'vacuous', gap, hint } };
+/** Explores one scenario. The search stops at the first violated property, even if that is only a lemma. */
+async function searchScenario(
+  scenario: ServerScenario,
+  roles: readonly ExternalRole[],
+  options: ExternalCheckOptions,
+  limits: CheckLimits,
+): Promise<SearchResult> {
+  const system = createExternalRaftSystem(scenario, roles);
+  const configuration = scenario.configuration as Report['configuration'];
+  // The search calls `enough` after each level that has a new violation, and stops if the result is true.
+  const report = await exploreWithinLimits(
+    system,
+    { ...options, configuration, enough: () => true },
+    limits,
+    [watchPrograms(roles, limits)],
+  );
+  refuseShiftedIndices(roles);
+  const servers = system.actors.map(({ name }) => name);
+  return { report, system, roles, bounds: describeBounds(scenario, createCluster(servers, roles)) };
 }

@@ -1,25 +1,170 @@
-import { type RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
+/** What a check of external Raft servers covers: its coverage goals, and the lines that describe its bounds. */
+import type { CoverageGoal } from '../../../model-check/index.ts';
+import { notApplicableUnless, predicate, viewsOf } from '../../../spec/clause.ts';
+import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
+import {
+  type Cluster,
+  type ExternalServerEvent,
+  entryAt,
+  findTermAt,
+  lastIndexOf,
+  listServersWith,
+  type ServerLocalState,
+  type ServerLocalStep,
+  type ServerMessage,
+} from './cluster.ts';
+import { deliversEveryMessage, type ServerScenario } from './scenarios.ts';
 
-/** What a verdict of "holds" covers for external Raft servers, with one line of text for each aspect. */
-export interface ServerCoverage {
-  /** The number of servers, and the limits on elections ("campaigns"), log entries and crashes. */
-  readonly bounds: string;
-  /** The behaviour of the network and the timers that the search explores. */
-  readonly network: string;
-  /**
-   * The messages that the search never delivers, because they rarely matter and would multiply the states.
-   * See `isAlwaysLost` in system.ts.
-   */
-  readonly lostMessages: string;
+/** Describes the bounds of a scenario, with the bound of each capability that a server announces. */
+export function describeBounds(scenario: ServerScenario, cluster: Cluster): string {
+  const { servers, campaigns, entries, crashes } = raftTopologyOf(scenario.configuration);
+  const isAnnounced = (capability: Parameters<typeof listServersWith>[1]) =>
+    listServersWith(cluster, capability).length > 0;
+  const bounds = [
+    `campaigns ${Object.values(campaigns).join(',')}, entries ${entries}, crashes ${crashes}`,
+    ...(isAnnounced('timers') ? [`timers ${scenario.timers}`] : []),
+    ...(isAnnounced('failingCalls') ? [`failed calls ${scenario.failedCalls}`] : []),
+    ...(isAnnounced('snapshots') ? [`compactions ${scenario.compactions}`] : []),
+  ];
+  return `${servers.length} servers; at most: ${bounds.join(', ')}`;
 }
 
 /** Returns the lines for the `covers` field of a report. Their wording is part of the report format. */
-export function describeServerCoverage(configuration: RaftConfiguration): ServerCoverage {
-  const { servers, campaigns, entries, crashes } = raftTopologyOf(configuration);
-  return {
-    bounds: `${servers.length} servers; at most: campaigns ${Object.values(campaigns).join(',')}, entries ${entries}, crashes ${crashes}`,
-    network:
-      'every order, delay, duplication and loss of messages; election timeouts at any time, and no other timers',
-    lostMessages: 'lost: refused votes, appends of nothing to an empty log, and answers to them',
+export function describeServerCoverage(scenario: ServerScenario, cluster: Cluster): string[] {
+  const describeCapability = (
+    capability: Parameters<typeof listServersWith>[1],
+    name: string,
+    text: string,
+  ) => {
+    const servers = listServersWith(cluster, capability);
+    return servers.length === 0 ? [] : [`${name} of ${servers.join(', ')}: ${text}`];
   };
+  const countsChanges = 'the bound is for each server, and counts the steps that change its state';
+  const timers = describeCapability('timers', 'timers', `a listed timer fires at any time; ${countsChanges}`);
+  return [
+    describeBounds(scenario, cluster),
+    `every order, delay, duplication and loss of messages; election timeouts at any time${timers.length > 0 ? '' : ', and no other timers'}`,
+    ...(deliversEveryMessage(scenario.configuration)
+      ? []
+      : [
+          'lost: refused votes, refusals of appends of past terms, appends of nothing to an empty log, and answers to them',
+        ]),
+    ...timers,
+    ...describeCapability(
+      'failingCalls',
+      'failed calls',
+      `a pending call fails at any time; ${countsChanges}`,
+    ),
+    ...describeCapability(
+      'snapshots',
+      'snapshots',
+      'a server compacts up to any committed index; the content of a snapshot is checked only if it lists its commands',
+    ),
+  ];
+}
+
+/** The goals that each configuration must reach. Any other goal must be reached in one configuration. */
+export const GOALS_OF_EVERY_CONFIGURATION: readonly string[] = ['elected', 'committed'];
+
+/** What to look for if a goal is missed, by the goal's name. */
+export const HINT_BY_GOAL: Readonly<Record<string, string>> = {
+  'caught-up': 'does a leader retry after a refused append?',
+  'follower-commits': 'does a follower take over the commit index of an append?',
+  repaired: 'does a follower replace an entry that conflicts with an append?',
+  compacted: 'does the state report the snapshot after the event compact?',
+  installed: 'does a leader send its snapshot to a follower that lacks a compacted entry?',
+};
+
+/**
+ * Returns the coverage goals, which keep servers that do nothing from satisfying the properties vacuously. A
+ * goal with `notApplicable` need not be reached, for the reason given.
+ */
+export function createServerCoverageGoals(
+  scenario: ServerScenario,
+  cluster: Cluster,
+): CoverageGoal<RaftServerState, ServerMessage, ExternalServerEvent>[] {
+  const { servers, campaigns, entries } = raftTopologyOf(scenario.configuration);
+  const hasRivals = servers.length > 2 && servers.filter((id) => campaigns[id] !== 0).length > 1;
+  const inSomeServer = (name: string, holds: (state: RaftServerState) => boolean) =>
+    predicate([viewsOf(name, servers, ({ state }: ServerLocalState) => holds(state))], (results) =>
+      results.includes(true),
+    );
+  const logsOf = ({ actor, before, after }: ServerLocalStep) =>
+    [cluster.logOf(actor, before.state), cluster.logOf(actor, after.state)] as const;
+  const snapshotServers = listServersWith(cluster, 'snapshots');
+
+  const snapshotGoals = [
+    {
+      name: 'compacted',
+      statement: 'A server compacts its log.',
+      notApplicable: notApplicableUnless(
+        entries > 0 && scenario.compactions > 0,
+        'an entry and a compaction',
+      ),
+      step: (step: ServerLocalStep) => logsOf(step)[1].snapshot.index > 0,
+    },
+    {
+      name: 'installed',
+      statement: 'A follower installs a snapshot in place of entries that it lacks.',
+      notApplicable: notApplicableUnless(
+        servers.length > 2 &&
+          snapshotServers.length === servers.length &&
+          entries > 1 &&
+          scenario.compactions > 0,
+        '3 servers with snapshots, 2 entries and a compaction',
+      ),
+      step(step: ServerLocalStep) {
+        const [oldLog, { snapshot }] = logsOf(step);
+        return snapshot.index > oldLog.snapshot.index && findTermAt(oldLog, snapshot.index) !== snapshot.term;
+      },
+    },
+  ];
+  return [
+    {
+      name: 'elected',
+      statement: 'A server is elected.',
+      state: inSomeServer('leads', ({ role }) => role === 'leader'),
+    },
+    {
+      name: 'committed',
+      statement: 'An entry is committed.',
+      notApplicable: notApplicableUnless(entries > 0, 'a command'),
+      state: inSomeServer('commits', ({ commit }) => commit > 0),
+    },
+    {
+      name: 'follower-commits',
+      statement: 'A follower learns that an entry is committed.',
+      // Without a heartbeat, the append of the second entry is the first to announce a commit index.
+      notApplicable: notApplicableUnless(entries > 1, '2 entries'),
+      step: ({ event, before, after: { state } }) =>
+        event.type !== 'crash' && state.role !== 'leader' && state.commit > before.state.commit,
+    },
+    {
+      name: 'caught-up',
+      statement: 'A follower receives a missing entry from a later leader.',
+      notApplicable: notApplicableUnless(hasRivals && entries > 1, '3 servers, 2 candidates and 2 entries'),
+      step(step) {
+        const [oldLog, log] = logsOf(step);
+        const added = log.entries.slice(Math.max(0, lastIndexOf(oldLog) - log.snapshot.index));
+        return added.some(({ term }) => term < step.after.state.term);
+      },
+    },
+    {
+      name: 'repaired',
+      statement: 'A follower replaces an entry that conflicts with the log of the leader.',
+      notApplicable: notApplicableUnless(hasRivals && entries > 0, '3 servers, 2 candidates and an entry'),
+      step(step) {
+        const [oldLog, log] = logsOf(step);
+        // A server may remove the conflicting entry in one step, and receive the right entry in another.
+        const isRemoved = (term: number, index: number) =>
+          index > log.snapshot.index && entryAt(log, index)?.term !== term;
+        return (
+          step.event.type === 'receive' &&
+          oldLog.entries.some(({ term }, position) => isRemoved(term, oldLog.snapshot.index + position + 1))
+        );
+      },
+    },
+    ...(snapshotServers.length > 0 ? snapshotGoals : []),
+  ];
 }

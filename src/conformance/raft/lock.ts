@@ -1,47 +1,43 @@
-import type { RaftConfiguration } from '../../../spec/raft/configuration.ts';
+import { uniqueBy } from '../../collections.ts';
 import type { LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
-import { withPrograms } from '../programs/system.ts';
-import { checkServers, type ServerPrograms, withRunningServers } from './check.ts';
+import { checkServers } from './check.ts';
+import { type ServerPrograms, withRunningServers } from './programs.ts';
+import type { ServerScenario } from './scenarios.ts';
 import { serverWording } from './show.ts';
+import { mergeProgramReports } from './summary.ts';
+import { createExternalRaftSystem } from './system.ts';
 
 /**
  * Wraps the check of Raft servers so that a lock file can store its result (see docs/lock-file.md).
  *
  * `check` runs the full search. `confirm` only repeats the calls that the lock file has recorded for each
- * configuration (`tables`). It returns the stored report if all responses are unchanged. It returns undefined
- * if one has changed or the check had to stop.
+ * size of cluster (`tables`). It returns the stored report if all responses are unchanged. It returns
+ * undefined if one has changed or the check had to stop.
  */
 export function createLockableServerCheck(
-  configurations: readonly RaftConfiguration[],
+  scenarios: readonly ServerScenario[],
   programs: ServerPrograms,
 ): LockableCheck {
   return {
-    checkInputs: { system: 'raft', properties: programs.checkOptions.properties ?? null, configurations },
+    checkInputs: { system: 'raft', properties: programs.checkOptions.properties ?? null, scenarios },
     formatter: serverWording,
-    check: () => checkServers(configurations, programs),
-    async confirm({ report, tables }) {
-      // The stored report is that of the last configuration. Its `covers` lines say what the verdict covers,
-      // and end with one line for each earlier configuration. Those lines are kept, and the lines before them
-      // are rebuilt for the current programs.
-      const alsoCovered = report.covers.slice(report.covers.length - configurations.length + 1);
-
-      let confirmed: Awaited<ReturnType<LockableCheck['confirm']>>;
-      for (const [index, configuration] of configurations.entries()) {
-        confirmed = await withRunningServers(configuration, programs, async (roles, system) => {
-          // `withPrograms` adds the lines that describe each program, such as its command.
-          const covers = [...withPrograms({ system }, roles).covers, ...alsoCovered];
-          const programReports = await verifyResponseTables(
-            roles,
-            tables[index] ?? [],
-            programs.checkOptions,
-          );
-          // `foreign` is the report's list of external programs.
-          return programReports && { report: { ...report, covers, foreign: programReports }, system };
-        });
-        if (!confirmed) break;
-      }
-      return confirmed;
-    },
+    check: () => checkServers(scenarios, programs),
+    confirm: ({ report, tables, systemLines }) =>
+      withRunningServers(programs, async (servers) => {
+        const programReports = [];
+        const firstOfEachSize = uniqueBy(scenarios, ({ configuration }) => String(configuration.servers));
+        for (const [index, scenario] of firstOfEachSize.entries()) {
+          const roles = servers.getRoles(scenario);
+          const verified = await verifyResponseTables(roles, tables[index] ?? [], programs.checkOptions);
+          if (!verified) return undefined;
+          programReports.push(...verified);
+        }
+        // The first lines of `covers` name the commands, so they are rebuilt for the current programs.
+        const last = scenarios.at(-1) as ServerScenario;
+        const system = createExternalRaftSystem(last, servers.getRoles(last));
+        const covers = [...system.covers, ...report.covers.slice(systemLines)];
+        return { report: { ...report, covers, foreign: mergeProgramReports(programReports) }, system };
+      }),
   };
 }

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import type { Log } from '../../../spec/raft/log.ts';
-import type { RaftServerState } from '../programs/protocol.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
 
 const commonFields = { from: z.string(), to: z.array(z.string()).readonly(), term: z.int() };
 
@@ -14,7 +14,7 @@ const StandardEntry = z.object({ term: z.int(), command: z.unknown() });
 /**
  * The requests and results of the paper's two RPCs: RequestVote (`request-vote`, `vote`) and AppendEntries
  * (`append`, `appended`). In a successful `appended`, `index` is the log index up to which the server
- * confirms its log.
+ * confirms its log. `install-snapshot` is the request of Figure 13.
  */
 export const StandardMessage = z.discriminatedUnion('type', [
   z.object({ type: z.literal('request-vote'), ...commonFields, lastIndex: z.int(), lastTerm: z.int() }),
@@ -28,6 +28,7 @@ export const StandardMessage = z.discriminatedUnion('type', [
     commit: z.int(),
   }),
   z.object({ type: z.literal('appended'), ...commonFields, success: z.boolean(), index: z.int() }),
+  z.object({ type: z.literal('install-snapshot'), ...commonFields, lastIndex: z.int(), lastTerm: z.int() }),
 ]);
 export type StandardMessage = z.infer<typeof StandardMessage>;
 

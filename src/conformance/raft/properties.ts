@@ -1,5 +1,5 @@
 /**
- * The properties and coverage goals for external Raft servers.
+ * The properties of external Raft servers.
  *
  * The only requirement is State Machine Safety. A bug usually violates a lemma a few steps earlier than the
  * requirement, and the violated lemma identifies the bug. The properties read only the state fields that
@@ -7,139 +7,87 @@
  * fields are those of Figure 2 of the Raft paper, under the names in messages.ts. A server *confirms* an
  * append by sending a successful `appended` message.
  *
- * A clause or a step property returns a description of the violation, or undefined if it holds. A step has
- * the server's local states `before` and `after` it, each with the reported `state` and all messages `sent`
- * so far.
+ * A clause or a step property returns a description of the violation, or undefined if it holds. Of the
+ * messages `sent` so far, the properties read only the votes and the requests for votes.
  */
-import type { Local, LocalStep, Observer, Property } from '../../../model-check/index.ts';
-import { clause, predicate, viewOf, viewsOf } from '../../../spec/clause.ts';
-import type { RaftTopology } from '../../../spec/raft/configuration.ts';
-import { isUpToDate } from '../../../spec/raft/election.ts';
-import { findLeadersOfSameTerm, findLogMismatch } from '../../../spec/raft/properties.ts';
-import type { RaftServerState } from '../programs/protocol.ts';
-import { parseStandardMessages, toSpecLog } from './messages.ts';
+import type { Property } from '../../../model-check/index.ts';
+import { canonical } from '../../../model-check/internal.ts';
+import { clause, viewOf, viewsOf } from '../../../spec/clause.ts';
+import { findLogMismatch } from '../../../spec/raft/properties.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
+import {
+  type Cluster,
+  type CompactedLog,
+  type ExternalServerEvent,
+  entryAt,
+  findTermAt,
+  lastIndexOf,
+  type ServerLocalState,
+  type ServerLocalStep,
+  type ServerMessage,
+} from './cluster.ts';
+import {
+  COMMIT_OBSERVER,
+  type CommitRecord,
+  type CommittedEntry,
+  expandLog,
+  isSameEntry,
+  LEADER_OBSERVER,
+  type LeaderRecord,
+  showEntry,
+} from './history.ts';
+import { parseStandardMessages } from './messages.ts';
 
-export type ServerLogEntry = RaftServerState['log'][number];
-
-/**
- * A message of an external server. The server chooses the format; the checker reads these fields if present.
- */
-export interface ServerMessage {
-  readonly from: string;
-  readonly to: readonly string[];
-  readonly type?: unknown;
-  readonly term?: unknown;
-  readonly granted?: unknown;
-  readonly success?: unknown;
-  readonly index?: unknown;
-  readonly prevIndex?: unknown;
-  readonly entries?: unknown;
-  readonly commit?: unknown;
-}
-
-/** An internal event of a server: an election timeout, or a client's command for the leader. */
-export type ExternalServerEvent =
-  | { readonly type: 'time-out' }
-  | { readonly type: 'command'; readonly command: string };
-
-type ServerLocalState = Local<RaftServerState, ServerMessage>;
-type ServerLocalStep = LocalStep<RaftServerState, ServerMessage, ExternalServerEvent>;
 type ServerProperty = Property<RaftServerState, ServerMessage, ExternalServerEvent>;
 
-const showEntry = ({ term, command }: ServerLogEntry) => `${JSON.stringify(command)} of term ${term}`;
-const isSameEntry = (entryA: ServerLogEntry | undefined, entryB: ServerLogEntry | undefined) =>
-  entryA !== undefined && entryB !== undefined && showEntry(entryA) === showEntry(entryB);
+export const SAFETY_PROPERTY = 'state-machine-safety';
 
-/**
- * The distinct entries that any server has ever considered committed, with one list for each log index. The
- * list at position 0 belongs to log index 1. With correct servers, each list has exactly one entry.
- */
-type CommitRecord = readonly (readonly ServerLogEntry[])[];
+/** Returns the votes in some messages, as `[term, candidate]`. A request for votes is a vote for its sender. */
+const listVotes = (messages: readonly ServerMessage[]) =>
+  messages.flatMap(({ type, from, to, term, granted }) => {
+    if (type === 'request-vote') return [[term, from] as const];
+    return type === 'vote' && granted !== false ? to.map((candidate) => [term, candidate] as const) : [];
+  });
 
-const committedEntriesOf = ({ log, commit }: RaftServerState) => log.slice(0, commit);
+/** Returns the requirement and the lemmas for a cluster. */
+export function createServerProperties(cluster: Cluster): ServerProperty[] {
+  const { servers } = cluster;
+  // The `state` of an observer is its record.
+  const recordOf = <T>(name: string) => viewOf(name, name, ({ state }: ServerLocalState) => state as T);
+  const committed = recordOf<CommitRecord>(COMMIT_OBSERVER);
+  const leaders = recordOf<LeaderRecord>(LEADER_OBSERVER);
+  const logs = viewsOf('logs', servers, ({ state }: ServerLocalState, server) =>
+    cluster.logOf(server, state),
+  );
+  const snapshots = viewsOf(
+    'snapshots',
+    servers,
+    ({ state }: ServerLocalState, server) => cluster.logOf(server, state).snapshot,
+  );
+  const votes = viewsOf('votes', servers, ({ sent }: ServerLocalState) => listVotes(sent));
+  const countCopies = (entry: CommittedEntry, serverLogs: readonly CompactedLog[]) =>
+    serverLogs.filter(
+      (log) => entry.index <= log.snapshot.index || isSameEntry(entryAt(log, entry.index), entry),
+    ).length;
 
-/**
- * The observer that keeps the `CommitRecord`. A server may forget its commit index in a crash, but its
- * entries still count as committed, so the properties cannot rely on the servers' current states.
- */
-export const commitObserver: Observer<RaftServerState, ServerMessage, ExternalServerEvent> = {
-  name: 'committed',
-  initial: [],
-  /**
-   * Returns the step's *label*, which is what the observer notices in it: the server's committed entries, if
-   * at least one of them is new to that server.
-   */
-  label({ before, after }) {
-    const committedBefore = committedEntriesOf(before.state);
-    const committedAfter = committedEntriesOf(after.state);
-    const hasNewEntry = committedAfter.some((entry, index) => !isSameEntry(entry, committedBefore[index]));
-    return hasNewEntry ? committedAfter.map(({ term, command }) => ({ term, command })) : undefined;
-  },
-  /** Merges the committed entries in a label into the record. */
-  observe(record, label) {
-    const commitRecord = record as CommitRecord;
-    const committedInStep = label as readonly ServerLogEntry[];
-    return Array.from({ length: Math.max(commitRecord.length, committedInStep.length) }, (_, index) => {
-      const entries = commitRecord[index] ?? [];
-      const entry = committedInStep[index];
-      if (!entry || entries.some((recorded) => isSameEntry(recorded, entry))) return entries;
-      // Sorting makes the record independent of the order in which the entries were committed.
-      return [...entries, entry].sort((a, b) => (showEntry(a) < showEntry(b) ? -1 : 1));
-    });
-  },
-};
-
-/**
- * Returns the facts that the properties read. Every fact except `committed` has one element for each server.
- */
-function createFacts(servers: readonly string[]) {
-  const perServer = <View>(name: string, view: (local: ServerLocalState) => View) =>
-    viewsOf(name, servers, view);
-  return {
-    // `viewOf` reads one actor or observer, and `viewsOf` several. An observer's `state` is its record.
-    committed: viewOf(
-      'committed',
-      commitObserver.name,
-      ({ state }: ServerLocalState) => state as unknown as CommitRecord,
-    ),
-    logs: perServer('logs', ({ state }) => state.log.map(({ term, command }) => ({ term, command }))),
-    /** The commit index of each server. */
-    commits: perServer('commits', ({ state }) => state.commit),
-    /** The term that each server currently leads, or null if the server is not a leader. */
-    leads: perServer('leads', ({ state: { role, term } }) => (role === 'leader' ? term : null)),
-    /** All terms that each server has led, as far as its current role and the appends it has sent show. */
-    led: perServer('led', ({ state: { role, term }, sent }) => {
-      const terms = sent.filter(({ type }) => type === 'append').map((message) => message.term);
-      return [...new Set(role === 'leader' ? [...terms, term] : terms)].sort();
-    }),
-    /**
-     * The votes that each server has cast, as far as its messages show, as `[term, candidate]` pairs. A
-     * request for votes counts as the sender's vote for itself.
-     */
-    votes: perServer('votes', ({ sent }) =>
-      sent.flatMap(({ type, from, to, term, granted }) => {
-        if (type === 'request-vote') return [[term, from] as const];
-        return type === 'vote' && granted !== false ? to.map((candidate) => [term, candidate] as const) : [];
-      }),
-    ),
-  };
-}
-
-/** Returns the requirement and the lemmas for a cluster of the given servers. */
-export function createServerProperties(servers: readonly string[]): ServerProperty[] {
-  const { committed, logs, led, votes } = createFacts(servers);
-  const majority = Math.floor(servers.length / 2) + 1;
   return [
     {
-      name: 'state-machine-safety',
+      name: SAFETY_PROPERTY,
       kind: 'requirement',
       statement: 'No two different entries are ever committed at one index, crashes included.',
       clauses: [
         clause([committed], (record) => {
-          const index = record.findIndex((entries) => entries.length > 1);
-          if (index < 0) return undefined;
-          return `at index ${index + 1}, ${record[index]?.map(showEntry).join(' and ')} are committed`;
+          const conflict = record.find(({ index }, position) => record[position + 1]?.index === index);
+          const entries = record.filter(({ index }) => index === conflict?.index);
+          return (
+            conflict && `at index ${conflict.index}, ${entries.map(showEntry).join(' and ')} are committed`
+          );
         }),
+        clause([committed, snapshots], (record, serverSnapshots) =>
+          serverSnapshots
+            .map((snapshot, position) => checkSnapshot(servers[position] as string, snapshot, record))
+            .find((problem) => problem !== undefined),
+        ),
       ],
     },
     {
@@ -163,9 +111,10 @@ export function createServerProperties(servers: readonly string[]): ServerProper
       kind: 'lemma',
       statement: 'A term has one leader at most.',
       clauses: [
-        clause([led], (termsByServer) => {
-          const leaderNames = findLeadersOfSameTerm(servers, termsByServer);
-          return leaderNames && `${leaderNames} lead the same term`;
+        clause([leaders], (record) => {
+          const position = record.findIndex(([term], index) => record[index + 1]?.[0] === term);
+          if (position < 0) return undefined;
+          return `${record[position]?.[1]} and ${record[position + 1]?.[1]} lead the same term`;
         }),
       ],
     },
@@ -174,7 +123,14 @@ export function createServerProperties(servers: readonly string[]): ServerProper
       kind: 'lemma',
       statement:
         'If two logs have an entry with the same index and term, they are identical up to that index.',
-      clauses: [clause([logs], (serverLogs) => findLogMismatch(serverLogs, isSameEntry))],
+      clauses: [
+        clause([committed, logs], (record, serverLogs) =>
+          findLogMismatch(
+            serverLogs.map((log) => expandLog(log, record)),
+            isSameEntry,
+          ),
+        ),
+      ],
     },
     {
       name: 'majority-keeps',
@@ -182,13 +138,9 @@ export function createServerProperties(servers: readonly string[]): ServerProper
       statement: 'A committed entry stays in the logs of a majority.',
       clauses: [
         clause([committed, logs], (record, serverLogs) => {
-          for (const [index, entries] of record.entries())
-            for (const entry of entries) {
-              const copies = serverLogs.filter((log) => isSameEntry(log[index], entry)).length;
-              if (copies < majority)
-                return `${showEntry(entry)} is committed at index ${index + 1}, but is in only ${copies} of ${servers.length} logs`;
-            }
-          return undefined;
+          const entry = record.find((candidate) => 2 * countCopies(candidate, serverLogs) <= servers.length);
+          if (!entry) return undefined;
+          return `${showEntry(entry)} is committed at index ${entry.index}, but is in only ${countCopies(entry, serverLogs)} of ${servers.length} logs`;
         }),
       ],
     },
@@ -196,19 +148,29 @@ export function createServerProperties(servers: readonly string[]): ServerProper
       name: 'votes-by-log',
       kind: 'lemma',
       statement: 'A server votes only for a candidate whose log is at least as up-to-date as its own.',
-      step: checkVoteRespectsLog,
+      step: (step) => checkVoteRespectsLog(cluster, step),
     },
     {
       name: 'confirms-match',
       kind: 'lemma',
       statement: 'A server confirms an append only if it has the preceding entry.',
-      step: checkConfirmedAppendMatches,
+      step: (step) => checkConfirmedAppendMatches(cluster, step),
     },
     {
       name: 'counts-own-term',
       kind: 'lemma',
-      statement: 'A leader commits entries of earlier terms only together with an entry of its own term.',
-      step: checkLeaderCommitsOwnTerm,
+      statement:
+        'A leader commits an entry of an earlier term only together with an entry of its own term, or if every server has the entry.',
+      clauses: [
+        // Section 5.4.2 of the Raft paper names the exception.
+        clause([committed, logs], (record, serverLogs) => {
+          const entry = record.findLast(
+            (candidate) => candidate.countedBy && countCopies(candidate, serverLogs) < servers.length,
+          );
+          if (!entry?.countedBy) return undefined;
+          return `${entry.countedBy.leader}, the leader of term ${entry.countedBy.term}, commits up to index ${entry.index}, an entry of term ${entry.term}`;
+        }),
+      ],
     },
     {
       name: 'commit-grows',
@@ -219,88 +181,106 @@ export function createServerProperties(servers: readonly string[]): ServerProper
           ? undefined
           : `the commit index of ${actor} falls from ${previousState.commit} to ${state.commit}`,
     },
+    {
+      name: 'log-in-order',
+      kind: 'lemma',
+      statement: 'The terms in a log never fall, and a log reaches up to the commit index.',
+      step: (step) => checkLogIsInOrder(cluster, step),
+    },
+    {
+      name: 'restart-adds-nothing',
+      kind: 'lemma',
+      statement: 'A restart brings back no entry that the server has removed.',
+      step: (step) => checkRestartAddsNothing(cluster, step),
+    },
   ];
 }
 
-/**
- * Returns the request that the server receives in a step, if the server grants it by sending a new message of
- * type `responseType`. Every `vote` counts as granted, because refused votes are dropped as soon as they are
- * sent (see `isAlwaysLost` in system.ts).
- */
-function findGrantedRequest({ event, before, after }: ServerLocalStep, responseType: 'vote' | 'appended') {
-  if (event.type !== 'receive' || after.sent.length === before.sent.length) return undefined;
-  const countGrants = ({ sent }: ServerLocalStep['after']) =>
-    sent.filter(
-      (message) => message.type === responseType && (responseType === 'vote' || message.success === true),
-    ).length;
-  return countGrants(after) > countGrants(before) ? parseStandardMessages([event.message])[0] : undefined;
+/** Checks that a snapshot stands for committed entries, since a state machine starts from the snapshot. */
+function checkSnapshot(
+  server: string,
+  { index, term, commands }: CompactedLog['snapshot'],
+  record: CommitRecord,
+): string | undefined {
+  if (index === 0) return undefined;
+  const prefix = record.filter((entry) => entry.index <= index);
+  const last = prefix.find((entry) => entry.index === index);
+  if (last?.term !== term)
+    return `the snapshot of ${server} ends at index ${index} in term ${term}, but ${last ? showEntry(last) : 'nothing'} is committed there`;
+  const committedCommands = canonical(prefix.map(({ command }) => command));
+  if (!commands || canonical(commands) === committedCommands) return undefined;
+  return `the snapshot of ${server} up to index ${index} has the commands ${canonical(commands)}, but ${committedCommands} are committed`;
 }
 
-/** Checks the election restriction (section 5.4.1 of the Raft paper). */
-function checkVoteRespectsLog(step: ServerLocalStep): string | undefined {
-  const request = findGrantedRequest(step, 'vote');
-  const log = toSpecLog(step.before.state);
-  if (request?.type !== 'request-vote' || log.length === 0 || isUpToDate(request, log)) return undefined;
-  return `${step.actor} votes for ${request.from}, whose log ends at index ${request.lastIndex} in term ${request.lastTerm}; its own ends at index ${log.length} in term ${log.at(-1)?.term}`;
+const parseReceived = ({ event }: ServerLocalStep) =>
+  event.type === 'receive' ? parseStandardMessages([event.message])[0] : undefined;
+
+/** Checks the election restriction (section 5.4.1 of the Raft paper). Repeating a vote is always allowed. */
+function checkVoteRespectsLog(cluster: Cluster, step: ServerLocalStep): string | undefined {
+  const request = parseReceived(step);
+  if (request?.type !== 'request-vote') return undefined;
+  const grantsRequest = (messages: readonly ServerMessage[]) =>
+    listVotes(messages).some(([term, candidate]) => term === request.term && candidate === request.from);
+  const isGranted = cluster.sentIn(step).some(({ type, granted }) => type === 'vote' && granted !== false);
+  if (!isGranted || grantsRequest(step.before.sent)) return undefined;
+
+  const log = cluster.logOf(step.actor, step.before.state);
+  const lastIndex = lastIndexOf(log);
+  const lastTerm = findTermAt(log, lastIndex) as number;
+  const isUpToDate =
+    request.lastTerm === lastTerm ? request.lastIndex >= lastIndex : request.lastTerm > lastTerm;
+  if (lastIndex === 0 || isUpToDate) return undefined;
+  return `${step.actor} votes for ${request.from}, whose log ends at index ${request.lastIndex} in term ${request.lastTerm}; its own ends at index ${lastIndex} in term ${lastTerm}`;
 }
 
 /**
  * Checks that a server which confirms an append has the entry that precedes the new entries (section 5.3).
  */
-function checkConfirmedAppendMatches(step: ServerLocalStep): string | undefined {
-  const request = findGrantedRequest(step, 'appended');
-  // Committed entries match those of every later leader, so a server need not compare them.
-  if (request?.type !== 'append' || request.prevIndex <= step.before.state.commit) return undefined;
+function checkConfirmedAppendMatches(cluster: Cluster, step: ServerLocalStep): string | undefined {
+  const request = parseReceived(step);
+  if (request?.type !== 'append') return undefined;
   const { prevIndex, prevTerm } = request;
-  if (step.before.state.log[prevIndex - 1]?.term === prevTerm) return undefined;
+  const log = cluster.logOf(step.actor, step.before.state);
+  // Committed entries match those of every later leader, so a server need not compare them.
+  if (prevIndex <= Math.max(step.before.state.commit, log.snapshot.index)) return undefined;
+  const isConfirmed = cluster
+    .sentIn(step)
+    .some(({ type, success }) => type === 'appended' && success === true);
+  if (!isConfirmed || findTermAt(log, prevIndex) === prevTerm) return undefined;
   return `${step.actor} confirms an append without an entry of term ${prevTerm} at index ${prevIndex}`;
 }
 
-/** Checks that a leader advances its commit index only to an entry of its own term (section 5.4.2). */
-function checkLeaderCommitsOwnTerm({
-  actor,
-  event,
-  before: { state: previousState },
-  after: { state },
-}: ServerLocalStep): string | undefined {
-  const staysLeader =
-    previousState.role === 'leader' && state.role === 'leader' && previousState.term === state.term;
-  if (event.type === 'crash' || !staysLeader || state.commit <= previousState.commit) return undefined;
-  const lastCommitted = state.log[state.commit - 1];
-  if (lastCommitted?.term === state.term) return undefined;
-  return `${actor}, the leader of term ${state.term}, commits up to index ${state.commit}, an entry of term ${lastCommitted?.term}`;
+function checkLogIsInOrder(
+  cluster: Cluster,
+  { actor, after: { state } }: ServerLocalStep,
+): string | undefined {
+  const log = cluster.logOf(actor, state);
+  if (state.commit > lastIndexOf(log))
+    return `the commit index of ${actor} is ${state.commit}, but its log ends at index ${lastIndexOf(log)}`;
+  for (const [position, { term }] of log.entries.entries()) {
+    const index = log.snapshot.index + position + 1;
+    const previousTerm = findTermAt(log, index - 1) as number;
+    if (term < previousTerm)
+      return `in the log of ${actor}, an entry of term ${term} at index ${index} follows an entry of term ${previousTerm}`;
+  }
+  return undefined;
 }
 
 /**
- * Returns the coverage goals, which keep servers that do nothing from satisfying the properties vacuously.
+ * Checks the log after a restart. A restart may lose entries that the server has not confirmed, and
+ * `majority-keeps` notices if it loses others. A crash that undoes the last write (`lost`) is exempt.
  */
-export function createServerCoverageGoals({ servers, campaigns, entries }: RaftTopology) {
-  // `campaigns` has the number of elections that each server may start, and `entries` is the maximum length
-  // of a log. A goal with `notApplicable` need not be reached, for the reason given.
-  const candidateCount = servers.filter((id) => campaigns[id] !== 0).length;
-  // A `predicate` is a condition on facts. A goal with `state` is reached in any state that satisfies it.
-  const { leads, commits } = createFacts(servers);
-  return [
-    {
-      name: 'elected',
-      statement: 'A server is elected.',
-      state: predicate([leads], (terms) => terms.some((term) => term !== null)),
-    },
-    {
-      name: 'committed',
-      statement: 'An entry is committed.',
-      notApplicable: entries > 0 ? undefined : 'needs a command',
-      state: predicate([commits], (commitIndexes) => commitIndexes.some((commit) => commit > 0)),
-    },
-    {
-      name: 'caught-up',
-      statement: 'A follower receives a missing entry from a later leader.',
-      notApplicable:
-        servers.length > 2 && candidateCount > 1 && entries > 1
-          ? undefined
-          : 'needs 3 servers, 2 candidates and 2 entries',
-      step: ({ before, after: { state } }: ServerLocalStep) =>
-        state.log.slice(before.state.log.length).some(({ term }) => term < state.term),
-    },
-  ];
+function checkRestartAddsNothing(
+  cluster: Cluster,
+  { actor, event, before, after }: ServerLocalStep,
+): string | undefined {
+  if (event.type !== 'crash' || event.lost) return undefined;
+  const oldLog = cluster.logOf(actor, before.state);
+  const log = cluster.logOf(actor, after.state);
+  for (const [position, entry] of log.entries.entries()) {
+    const index = log.snapshot.index + position + 1;
+    if (index > oldLog.snapshot.index && !isSameEntry(entry, entryAt(oldLog, index)))
+      return `after its restart, ${actor} has ${showEntry(entry)} at index ${index}, which was not in its log before the crash`;
+  }
+  return undefined;
 }

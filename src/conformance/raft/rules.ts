@@ -12,7 +12,7 @@
 import { isUpToDate } from '../../../spec/raft/election.ts';
 import { type Log, termAt } from '../../../spec/raft/log.ts';
 import { merged } from '../../../spec/raft/replication.ts';
-import type { RaftServerState } from '../programs/protocol.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
 import { type StandardMessage, toSpecLog } from './messages.ts';
 import { showLog } from './show.ts';
 import type { Expectation } from './vector-format.ts';
@@ -50,20 +50,14 @@ type Figure2Rule = (
 
 const isPrefix = (prefix: Log, log: Log) => showLog(prefix) === showLog(log.slice(0, prefix.length));
 
-/**
- * Returns whether the server itself and the senders of the supporting messages it has received are a
- * majority.
- */
-function hasMajority(
-  steps: readonly ServerStep[],
-  serverCount: number,
-  isSupport: (message: StandardMessage) => boolean,
-) {
-  const supporters = new Set(
-    steps.flatMap(({ received }) => (received && isSupport(received) ? [received.from] : [])),
-  );
-  return 2 * (supporters.size + 1) > serverCount;
-}
+type SupportTest = (message: StandardMessage) => boolean;
+
+/** Counts the server itself and the senders of the supporting messages that it has received. */
+const countSupporters = (steps: readonly ServerStep[], isSupport: SupportTest) =>
+  1 + new Set(steps.flatMap(({ received }) => (received && isSupport(received) ? [received.from] : []))).size;
+
+const hasMajority = (steps: readonly ServerStep[], serverCount: number, isSupport: SupportTest) =>
+  2 * countSupporters(steps, isSupport) > serverCount;
 
 /**
  * Checks that the term never decreases, and that a server which grants a request adopts the request's term.
@@ -186,9 +180,11 @@ const checkCommit: Figure2Rule = ({ before, after, received, isRestart }, steps,
 
   const isEntryOfCurrentTerm = termAt(toSpecLog(after), commit) === term;
   if (role === 'leader') {
-    if (!isEntryOfCurrentTerm) return violation('it has no entry of its current term at that index');
     const confirmsEntry = (message: StandardMessage) =>
       message.type === 'appended' && message.success && message.term === term && message.index >= commit;
+    // An entry that every server has is committed whatever its term (section 5.4.2).
+    if (countSupporters(steps, confirmsEntry) === serverCount) return undefined;
+    if (!isEntryOfCurrentTerm) return violation('it has no entry of its current term at that index');
     return hasMajority(steps, serverCount, confirmsEntry)
       ? undefined
       : violation('no majority has confirmed that entry in this term');

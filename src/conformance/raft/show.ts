@@ -2,9 +2,9 @@
 import { canonical } from '../../../model-check/internal.ts';
 import type { Input } from '../programs/local-state.ts';
 import type { ResponseFormatter } from '../programs/lock/changes.ts';
-import type { RaftServerState } from '../programs/protocol.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
+import type { ExternalServerEvent, ServerMessage } from './cluster.ts';
 import { parseStandardMessages } from './messages.ts';
-import type { ExternalServerEvent, ServerMessage } from './properties.ts';
 
 /** Formats a log as `[x1@1 y2@3]`, where each entry is written as `command@term`. */
 export const showLog = (log: readonly { readonly term: number; readonly command?: unknown }[]) =>
@@ -26,6 +26,8 @@ export function showMessage(rawMessage: ServerMessage): string {
       return `append (term ${message.term}, ${showLog(message.entries)} after ${message.prevIndex}@${message.prevTerm}, commit ${message.commit})`;
     case 'appended':
       return `appended (term ${message.term}, index ${message.index}${message.success ? '' : ', refused'})`;
+    case 'install-snapshot':
+      return `install-snapshot (term ${message.term}, up to ${message.lastIndex}@${message.lastTerm})`;
     default:
       return canonical({ ...rawMessage, from: undefined, to: undefined });
   }
@@ -35,6 +37,9 @@ export function showMessage(rawMessage: ServerMessage): string {
 export function showInput(input: Input | ExternalServerEvent): string {
   if (input === 'restart') return input;
   if (input.type === 'receive') return `${showMessage(input.message)} from ${input.message.from}`;
+  if (input.type === 'timer') return `timer ${input.name}`;
+  if (input.type === 'fail') return `fail ${input.call}`;
+  if (input.type === 'compact') return `compact ${input.index}`;
   return input.type === 'command' ? `command ${input.command}` : input.type;
 }
 

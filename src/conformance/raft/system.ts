@@ -1,81 +1,132 @@
 /**
  * Builds the system that the checker explores for external Raft servers. Every actor is an external program
- * with its own message format. The system supplies the election timeouts, client commands and crashes, within
- * the bounds of a configuration.
+ * with its own message format. The system supplies the election timeouts, client commands and crashes, and
+ * the events of the optional capabilities, within the bounds of a scenario.
  */
 
 import type { System } from '../../../model-check/index.ts';
-import { type RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
-import { program } from '../programs/program.ts';
-import type { RaftServerState } from '../programs/protocol.ts';
-import { describeServerCoverage } from './coverage.ts';
+import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import type { OpaqueSystem } from '../programs/local-state.ts';
+import type { ExternalRole } from '../programs/role.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
+import { type ProgramLimits, withPrograms } from '../programs/system.ts';
 import {
-  commitObserver,
-  createServerCoverageGoals,
-  createServerProperties,
+  type Cluster,
+  createCluster,
   type ExternalServerEvent,
+  lastIndexOf,
+  type ServerLocalStep,
   type ServerMessage,
-} from './properties.ts';
+} from './cluster.ts';
+import { createServerCoverageGoals, describeServerCoverage } from './coverage.ts';
+import { createServerObservers } from './history.ts';
+import { createServerProperties } from './properties.ts';
+import { deliversEveryMessage, type ServerScenario } from './scenarios.ts';
 import { showMessage } from './show.ts';
 
-/**
- * Returns the system for the servers of a configuration.
- *
- * @param serversByCommand the names of the servers that each program runs, by the program's command line
- */
+/** Returns the system of a scenario, whose servers the started programs in `roles` play. */
 export function createExternalRaftSystem(
-  configuration: RaftConfiguration,
-  serversByCommand: ReadonlyMap<string, readonly string[]>,
-): System<RaftServerState, ServerMessage, ExternalServerEvent> {
-  const topology = raftTopologyOf(configuration);
-  const { servers, campaigns, asks, entries, crashes } = topology;
-  const commandByServer = new Map(
-    [...serversByCommand].flatMap(([command, ids]) => ids.map((id) => [id, command])),
-  );
-  const coverage = describeServerCoverage(configuration);
-  return {
+  scenario: ServerScenario,
+  roles: readonly ExternalRole[],
+): OpaqueSystem {
+  const { servers, campaigns, asks, entries, crashes } = raftTopologyOf(scenario.configuration);
+  const cluster = createCluster(servers, roles);
+  const system: System<RaftServerState, ServerMessage, ExternalServerEvent> = {
     name: 'raft',
-    // These lines of a report say what the verdict covers.
-    covers: [coverage.bounds, coverage.network, coverage.lostMessages],
-    actors: servers.map((name) =>
-      program({
-        name,
-        role: 'server',
-        command: commandByServer.get(name) as string,
-        // A budget limits how often a server takes one type of internal step in a run. `campaigns` has the
-        // number of elections that each server may start. Client commands need no limit here, because
-        // `internal` offers none once the log has reached its maximum length, `entries`.
-        budgets: { 'time-out': campaigns[name] as number, command: Number.POSITIVE_INFINITY },
-        internal({ role, log }: RaftServerState): ExternalServerEvent[] {
-          if (role !== 'leader') return [{ type: 'time-out' }];
-          // A client command is the server's own letter (from `asks`) followed by the new log index, such as
-          // `x1`.
-          return log.length < entries ? [{ type: 'command', command: `${asks[name]}${log.length + 1}` }] : [];
-        },
-        isLost: isAlwaysLost,
-      }),
-    ),
+    covers: describeServerCoverage(scenario, cluster),
+    actors: servers.map((name) => ({
+      name,
+      role: 'server',
+      // `withPrograms` replaces the initial state and the transition function with calls to the program.
+      initial: { role: 'follower', term: 0, log: [], commit: 0 },
+      transition: (state) => ({ rule: null, state, send: [] }),
+      internal(state): ExternalServerEvent[] {
+        const optionalEvents = listOptionalEvents(scenario, cluster, name, state);
+        if (state.role !== 'leader') return [{ type: 'time-out' }, ...optionalEvents];
+        // A client command is the server's own letter (from `asks`) followed by the new log index: `x1`.
+        const index = lastIndexOf(cluster.logOf(name, state)) + 1;
+        if (index > entries) return optionalEvents;
+        return [{ type: 'command', command: `${asks[name]}${index}` }, ...optionalEvents];
+      },
+    })),
     crashes: { budget: crashes },
-    observers: [commitObserver],
-    properties: createServerProperties(servers),
-    coverageGoals: createServerCoverageGoals(topology),
-    describe: ({ actor, event }) => {
-      if (event.type === 'crash') return `${actor} crashes, and restarts`;
-      if (event.type === 'time-out') return `${actor} times out`;
-      if (event.type === 'command') return `${actor} accepts the command ${event.command}`;
-      return `${actor} receives ${showMessage(event.message)} from ${event.message.from}`;
-    },
+    observers: createServerObservers(cluster),
+    properties: createServerProperties(cluster),
+    coverageGoals: createServerCoverageGoals(scenario, cluster),
+    describe: describeStep,
   };
+
+  const limitsOf = (server: string): ProgramLimits => ({
+    // Commands need no budget, because a leader gets none once its log has reached its maximum length.
+    budgets: {
+      'time-out': campaigns[server] as number,
+      command: Number.POSITIVE_INFINITY,
+      timer: scenario.timers,
+      fail: scenario.failedCalls,
+      compact: scenario.compactions,
+    },
+    freeIfUnchanged: ['timer', 'fail'],
+    ...(!deliversEveryMessage(scenario.configuration) && {
+      isLost: (message, input) => isIdleMessage(message as ServerMessage, Object(input).message),
+    }),
+  });
+  const limits = new Map(servers.map((server) => [server, limitsOf(server)]));
+  return withPrograms({ system: system as unknown as OpaqueSystem, limits }, roles);
+}
+
+/** Returns the events that a server's optional capabilities enable in a state. */
+function listOptionalEvents(
+  scenario: ServerScenario,
+  cluster: Cluster,
+  server: string,
+  state: RaftServerState,
+): ExternalServerEvent[] {
+  const { timers, failingCalls, snapshots } = cluster.capabilitiesOf(server);
+  const events: ExternalServerEvent[] = [];
+  if (timers && scenario.timers > 0)
+    for (const name of new Set(state['timers'] as string[])) events.push({ type: 'timer', name });
+  if (failingCalls && scenario.failedCalls > 0)
+    for (const call of new Set(state['calls'] as string[])) events.push({ type: 'fail', call });
+  if (snapshots) {
+    const log = cluster.logOf(server, state);
+    for (let index = log.snapshot.index + 1; index <= Math.min(state.commit, lastIndexOf(log)); index++)
+      events.push({ type: 'compact', index });
+  }
+  return events;
+}
+
+function describeStep({ actor, event }: ServerLocalStep): string {
+  switch (event.type) {
+    case 'crash':
+      return `${actor} crashes, and restarts`;
+    case 'time-out':
+      return `${actor} times out`;
+    case 'command':
+      return `${actor} accepts the command ${event.command}`;
+    case 'timer':
+      return `the timer ${event.name} of ${actor} fires`;
+    case 'fail':
+      return `the call ${event.call} of ${actor} fails`;
+    case 'compact':
+      return `${actor} compacts its log up to index ${event.index}`;
+    default:
+      return `${actor} receives ${showMessage(event.message)} from ${event.message.from}`;
+  }
 }
 
 /**
- * Returns whether the network drops a message as soon as it is sent. That applies to refused votes, to
- * appends without entries that start at the beginning of the log and commit nothing, and to the confirmations
- * of such appends. These messages are irrelevant in most runs, and dropping them saves most of the states.
+ * Returns whether a message is irrelevant in most runs: a refused vote, the refusal of an append of a past
+ * term, an append without entries that starts at the beginning of the log and commits nothing, or the
+ * confirmation of such an append.
+ *
+ * @param received the message to which the server responds, if there is one
  */
-function isAlwaysLost({ type, granted, success, entries, prevIndex, commit, index }: ServerMessage): boolean {
+function isIdleMessage(message: ServerMessage, received: ServerMessage | undefined): boolean {
+  const { type, term, granted, success, entries, prevIndex, commit, index } = message;
   if (type === 'vote') return granted === false;
   if (type === 'append')
     return Array.isArray(entries) && entries.length === 0 && prevIndex === 0 && commit === 0;
-  return type === 'appended' && success === true && index === 0;
+  if (type !== 'appended') return false;
+  if (success === false) return received?.type === 'append' && Number(received.term) < Number(term);
+  return success === true && index === 0;
 }

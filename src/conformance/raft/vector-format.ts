@@ -1,6 +1,6 @@
 /** The published format of test vectors for Raft servers. See docs/vectors.md. */
 import { z } from 'zod';
-import { RaftServerState } from '../programs/protocol.ts';
+import { RaftServerState } from '../programs/server-state.ts';
 import { StandardMessage } from './messages.ts';
 
 /** The expected response to one call. A test runner compares only the fields that are present. */

@@ -5,12 +5,12 @@
 
 import type { Counterexample, Report } from '../../../model-check/index.ts';
 import { eventToInput, type Input, inputKey, type LocalState } from '../programs/local-state.ts';
-import type { RaftServerState } from '../programs/protocol.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { showPath } from '../programs/show.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
 import { WELL_BEHAVED_PROPERTY } from '../programs/system.ts';
 import { isPrescribedMessage, parseStandardMessages } from './messages.ts';
+import { serverStateOf } from './recorded-responses.ts';
 import { findRuleViolation, type ServerStep } from './rules.ts';
 import { showInput } from './show.ts';
 import { toVectorStep } from './vector-format.ts';
@@ -46,14 +46,14 @@ export function withWrongServerResponses(
   return { ...report, guiltyAnswers: { alone: responses.length === 1, answers: responses, others: [] } };
 }
 
-/** Unwraps the state that the server reported from the checker's record of a local state. */
-const serverStateOf = ({ state }: LocalState) => (state as { readonly state: RaftServerState }).state;
+/** The types of the events that the rules and the test vectors know. */
+const FIGURE_2_EVENTS: readonly string[] = ['time-out', 'command', 'receive', 'crash'];
 
 /**
  * Follows one server through the counterexample, using the responses that the search has recorded, and
  * returns the responses that violate a rule. Returns undefined if a step cannot be judged, because it has no
- * valid recorded response, a received message lacks the fields of Figure 2 (see messages.ts), or a crash
- * undoes a write.
+ * valid recorded response, a received message lacks the fields of Figure 2 (see messages.ts), a crash
+ * undoes a write, or the step uses an optional capability.
  */
 function findWrongResponsesOfServer(
   initial: LocalState,
@@ -74,6 +74,8 @@ function findWrongResponsesOfServer(
     // The kind `answer` is a valid response. Only a crash event has the field `lost`, which says that the
     // crash undid the last write.
     if (result?.kind !== 'answer' || (isReceipt && !received) || Object(event).lost) return undefined;
+    if (!FIGURE_2_EVENTS.includes(Object(event).type) || Object(serverStateOf(result.to)).snapshot?.index > 0)
+      return undefined;
 
     // Only vote requests, granted votes and successful responses to appends are judged.
     const sent = parseStandardMessages(result.response.send).filter(isPrescribedMessage);

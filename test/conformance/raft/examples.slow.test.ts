@@ -2,13 +2,20 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { RaftConfiguration } from '../../../spec/raft/configuration.ts';
 import { checkWithLock } from '../../../src/cli/lock.ts';
-import { checkServers, DEFAULT_RAFT_BOUNDS } from '../../../src/conformance/raft/check.ts';
+import { checkServers } from '../../../src/conformance/raft/check.ts';
 import { createLockableServerCheck } from '../../../src/conformance/raft/lock.ts';
+import {
+  createScenario,
+  DEFAULT_SCENARIOS,
+  QUICK_SCENARIOS,
+} from '../../../src/conformance/raft/scenarios.ts';
 import { atNight, describeEach, nightly, sampled, testEachIf } from '../../budget.ts';
 import { root, temporaryFolder } from '../../cli/run.ts';
 import { has } from '../../programs.ts';
+
+const ELECTIONS = createScenario({ campaigns: [1, 1, 0], entries: 0, crashes: 1 });
+const ONE_LEADER = createScenario({ campaigns: [1, 0, 0], entries: 2 });
 
 /** The mistakes of the examples, with the property that names each, and the length of the shortest run. */
 const mistakes = [
@@ -35,9 +42,8 @@ const serversOf = (commands: string | string[]) => ({
   checkOptions: {},
 });
 
-async function checked(commands: string | string[], bounds: readonly object[] = DEFAULT_RAFT_BOUNDS) {
-  const configurations = bounds.map((each) => RaftConfiguration.parse(each));
-  return (await checkServers(configurations, serversOf(commands))).report;
+async function checked(commands: string | string[], scenarios = DEFAULT_SCENARIOS) {
+  return (await checkServers(scenarios, serversOf(commands))).report;
 }
 
 describeEach([
@@ -45,10 +51,7 @@ describeEach([
   ...atNight(['Go', !has('go', 'version'), go] as const),
 ] as const)('the server in %s', (_, isMissing, commandOf) => {
   test.skipIf(isMissing)('holds', async () => {
-    const report = await checked(
-      commandOf(),
-      nightly ? DEFAULT_RAFT_BOUNDS.slice(0, 6) : [DEFAULT_RAFT_BOUNDS[0], DEFAULT_RAFT_BOUNDS[4]],
-    );
+    const report = await checked(commandOf(), nightly ? QUICK_SCENARIOS : [ELECTIONS, ONE_LEADER]);
     expect([report.verdict, report.distinctStates]).toEqual(['holds', nightly ? 20_536 : 951]);
     expect(report.covers.filter((line) => line.startsWith('also'))).toHaveLength(nightly ? 5 : 1);
     expect(report.covers).toContainEqual(
@@ -67,7 +70,7 @@ test.skipIf(!has('python3'))('a server that does nothing is reported as incomple
   const idle = `import synod; synod.stateless(lambda me: ${JSON.stringify(state)}, lambda me, state, event: (state, []))`;
   const report = await checked(
     `PYTHONPATH=${join(root, 'examples/python')} python3 -c '${idle}'`,
-    nightly ? DEFAULT_RAFT_BOUNDS : [DEFAULT_RAFT_BOUNDS[0]],
+    nightly ? DEFAULT_SCENARIOS : [ELECTIONS],
   );
   expect(report).toMatchObject({ verdict: 'incomplete', stopped: expect.stringContaining('"elected"') });
 });
@@ -83,13 +86,13 @@ describeEach([
   ...atNight(['goroutines', !hasSynctest, () => go(['test', '-c'])] as const),
 ] as const)('the wrapper for %s', (_, isMissing, commandOf) => {
   test.skipIf(isMissing)('lets a server commit', async () => {
-    const bounds = [{ servers: 2, campaigns: [1, 0], crashes: 1 }];
+    const bounds = [createScenario({ servers: 2, campaigns: [1, 0], crashes: 1 })];
     expect((await checked(commandOf(), bounds)).verdict).toBe('holds');
   });
 
   test.runIf(nightly && !isMissing).each([
-    ['forgets-vote', 'one-vote', DEFAULT_RAFT_BOUNDS[0]],
-    ['truncates-always', 'majority-keeps', DEFAULT_RAFT_BOUNDS[2]],
+    ['forgets-vote', 'one-vote', ELECTIONS],
+    ['truncates-always', 'majority-keeps', ONE_LEADER],
   ])('exposes the mistake %s', async (mistake, property, bounds) => {
     expect((await checked(`MISTAKE=${mistake} ${commandOf()}`, [bounds])).counterexample?.property).toBe(
       property,
@@ -100,18 +103,21 @@ describeEach([
 test.runIf(nightly && has('python3') && has('go', 'version'))(
   'servers in Python and Go form one cluster',
   async () => {
-    const report = await checked([python, `s2=${go()}`], [DEFAULT_RAFT_BOUNDS[3]]);
+    const report = await checked(
+      [python, `s2=${go()}`],
+      [createScenario({ campaigns: [1, 1, 0], entries: 1, crashes: 1 })],
+    );
     expect(report).toMatchObject({ verdict: 'holds', foreign: [{}, { actors: ['s2'] }] });
   },
 );
 
 test.runIf(nightly && has('python3'))('a lock file covers every configuration', async () => {
-  const configurations = DEFAULT_RAFT_BOUNDS.slice(0, 3).map((each) => RaftConfiguration.parse(each));
+  const configurations = QUICK_SCENARIOS;
   const file = join(temporaryFolder(), 'raft.lock');
   const locked = async (command: string) =>
     (await checkWithLock(file, createLockableServerCheck(configurations, serversOf(command)))).report;
   const { covers } = await locked(python);
   expect(await locked(python)).toMatchObject({ covers, lock: { unchanged: true } });
-  // This mistake changes a response in the second configuration, but not in the first.
+  // This mistake changes a response in a later configuration, but not in the first.
   expect((await locked(`MISTAKE=counts-late-votes ${python}`)).verdict).toBe('violated');
 });

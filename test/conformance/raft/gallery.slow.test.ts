@@ -4,15 +4,15 @@ import { RaftConfiguration } from '../../../spec/raft/configuration.ts';
 import { withRules } from '../../../spec/raft/mutants/mutant.ts';
 import { backUp } from '../../../spec/raft/replication.ts';
 import { server } from '../../../spec/raft/server.ts';
-import { DEFAULT_RAFT_BOUNDS } from '../../../src/conformance/raft/check.ts';
 import { findRuleViolation } from '../../../src/conformance/raft/rules.ts';
+import { createScenario } from '../../../src/conformance/raft/scenarios.ts';
 import { RaftVector } from '../../../src/conformance/raft/vector-format.ts';
 import { generateRaftVectors } from '../../../src/conformance/raft/vectors.ts';
 import { nightly, sampled, testEach } from '../../budget.ts';
 import { firstFailure, passes, stepsOf, stuck, unsafe } from './in-process.ts';
 
 test.runIf(nightly)('the built-in server holds', async () => {
-  expect(await firstFailure(server, DEFAULT_RAFT_BOUNDS)).toBeUndefined();
+  expect(await firstFailure(server)).toBeUndefined();
 });
 
 // old-answers-counted needs five servers and three terms, so only the vectors catch it.
@@ -40,7 +40,7 @@ test('a leader that never retries is reported as incomplete', async () => {
   const mutant = withRules({
     'back-up': (context, state, event) => backUp(context, state, event) && { state, send: [] },
   });
-  expect(await firstFailure(mutant, [{ campaigns: [1, 1, 0], entries: 2 }])).toMatchObject({
+  expect(await firstFailure(mutant, [createScenario({ campaigns: [1, 1, 0], entries: 2 })])).toMatchObject({
     verdict: 'incomplete',
     stopped: expect.stringContaining('"caught-up"'),
   });

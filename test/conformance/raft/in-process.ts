@@ -1,16 +1,13 @@
 /** Our server and its mutants in the place of somebody's program. */
 
 import { canonical, type Report } from '../../../model-check/index.ts';
-import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
 import { electionMutants } from '../../../spec/raft/mutants/elections.ts';
 import { replicationMutants } from '../../../spec/raft/mutants/replication.ts';
 import type { ServerRole } from '../../../spec/raft/states.ts';
 import { restart, step } from '../../../spec/role.ts';
-import { ExternalRole } from '../../../src/conformance/programs/role.ts';
-import { finishConformanceReport } from '../../../src/conformance/programs/stop-reason.ts';
-import { checkRunningServers, DEFAULT_RAFT_BOUNDS } from '../../../src/conformance/raft/check.ts';
+import { checkServers } from '../../../src/conformance/raft/check.ts';
 import { isPrescribedMessage, parseStandardMessages } from '../../../src/conformance/raft/messages.ts';
-import { createExternalRaftSystem } from '../../../src/conformance/raft/system.ts';
+import { DEFAULT_SCENARIOS, type ServerScenario } from '../../../src/conformance/raft/scenarios.ts';
 import type { RaftVector } from '../../../src/conformance/raft/vector-format.ts';
 import { type Program, transportOf } from '../programs/in-process.ts';
 
@@ -33,31 +30,18 @@ const playing =
     return { state, send };
   };
 
-/** The first report that does not hold, if there is one. */
+/** Checks one of our servers as an external program, and returns the report unless it holds. */
 export async function firstFailure(
   role: ServerRole,
-  all: readonly object[] = DEFAULT_RAFT_BOUNDS,
+  scenarios: readonly ServerScenario[] = DEFAULT_SCENARIOS,
 ): Promise<Report | undefined> {
-  for (const bounds of all) {
-    const configuration = RaftConfiguration.parse(bounds);
-    const { servers } = raftTopologyOf(configuration);
-    const command = 'a function';
-    const program = new ExternalRole(
-      'server',
-      servers.map((id) => ({ role: 'server', id, servers })),
-      servers,
-      { timeout: 1, maxDeliveries: 4, command },
-      transportOf(playing(role)),
-    );
-    program.start();
-    const report = await checkRunningServers(
-      [program],
-      createExternalRaftSystem(configuration, new Map([[command, servers]])),
-      {},
-    ).then(finishConformanceReport);
-    if (report.verdict !== 'holds') return report;
-  }
-  return undefined;
+  const { report } = await checkServers(scenarios, {
+    commands: ['a function'],
+    callOptions: { timeout: 1, maxDeliveries: 4 },
+    checkOptions: {},
+    connect: () => transportOf(playing(role)),
+  });
+  return report.verdict === 'holds' ? undefined : report;
 }
 
 /** The steps that a server takes for the calls of a vector. */

@@ -74,8 +74,8 @@ export function buildResponseTables(role: ExternalRole): ResponseTable[] {
  * holds the capabilities that the program declared when it started.
  */
 function summarizeProgram({ name, kind, hello }: ExternalRole): unknown {
-  const { restart, writeBehind, freshProcess } = hello;
-  return { role: name, kind, restart, writeBehind, freshProcess };
+  const { id: _id, protocol: _protocol, ...capabilities } = hello;
+  return { ...capabilities, role: name, kind };
 }
 
 /**

@@ -1,0 +1,49 @@
+/** The state that an external Raft server reports. See docs/your-own-raft.md. */
+import { z } from 'zod';
+
+const Command = z.unknown().refine((value) => value !== undefined, { error: 'expected any JSON value' });
+
+const LogIndex = z
+  .int()
+  .min(0, { error: 'expected 0 or more: indices count from 1, so add 1 if the server counts from 0' });
+
+const EntryTerm = z.int().min(1, {
+  error:
+    'expected 1 or more: leave out the placeholder entry, so that the log starts with the entry of index 1',
+});
+
+/** The fields that properties read. A state also has all other fields that the responses depend on. */
+export const RaftServerState = z.looseObject({
+  role: z.enum(['follower', 'candidate', 'leader'], { error: 'expected follower, candidate or leader' }),
+  term: z.int().min(0),
+  /** The entries from index 1 on, or the entries after the snapshot if there is one. */
+  log: z.array(z.looseObject({ term: EntryTerm, command: Command })).readonly(),
+  /** The index of the last entry that is known to be committed. */
+  commit: LogIndex,
+});
+export type RaftServerState = z.infer<typeof RaftServerState>;
+
+/** The last index and term that a snapshot replaces, and optionally all commands that it contains. */
+export const ServerSnapshot = z.looseObject({
+  index: LogIndex,
+  term: z.int().min(0),
+  commands: z.array(z.unknown()).optional(),
+});
+export type ServerSnapshot = z.infer<typeof ServerSnapshot>;
+
+/** The optional capabilities that a server announces in its response to `hello`. */
+export interface ServerCapabilities {
+  readonly timers?: boolean | undefined;
+  readonly failingCalls?: boolean | undefined;
+  readonly snapshots?: boolean | undefined;
+}
+
+/** Returns the schema of a state. Without its capability, a field such as `timers` may hold anything. */
+export function createServerStateSchema({ timers, failingCalls, snapshots }: ServerCapabilities): z.ZodType {
+  const names = (what: string) => z.array(z.string(), { error: `expected a list of ${what}` });
+  return RaftServerState.extend({
+    ...(timers && { timers: names('the names of the timers that may fire') }),
+    ...(failingCalls && { calls: names('the names of the pending calls') }),
+    ...(snapshots && { snapshot: ServerSnapshot.nullable() }),
+  });
+}

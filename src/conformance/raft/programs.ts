@@ -1,0 +1,87 @@
+/** Starts and stops the programs that play Raft servers. */
+import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { InputError, previewValue } from '../../input-error.ts';
+import { assignActors } from '../../systems/assignment.ts';
+import type { ProgramsUnderTest } from '../programs/check.ts';
+import type { LineTransport } from '../programs/protocol-client.ts';
+import { ExternalRole } from '../programs/role.ts';
+import { startProgram } from '../programs/startup.ts';
+import type { ServerScenario } from './scenarios.ts';
+
+/**
+ * The server programs to check, with the options of the check. Each command line is a value of `--server`:
+ * either `COMMAND`, which applies to all servers, or `s1=COMMAND`, which applies to the named server.
+ */
+export interface ServerPrograms extends ProgramsUnderTest<readonly string[]> {
+  /** Returns the connection to a program. By default, the command is run as a child process. */
+  readonly connect?: (command: string) => LineTransport;
+  /** Called with a line of text for each finished part of the check. */
+  readonly onFinished?: (line: string) => void;
+}
+
+/**
+ * The programs of one check. A response depends on the size of the cluster but not on the other bounds, so
+ * all scenarios with the same number of servers share their programs and the recorded responses.
+ */
+export class RunningServers {
+  private readonly programs: ServerPrograms;
+  private readonly rolesBySize = new Map<number, ExternalRole[]>();
+
+  constructor(programs: ServerPrograms) {
+    this.programs = programs;
+  }
+
+  /** The programs that have been started, with one list for each size of cluster. */
+  get started(): ExternalRole[][] {
+    return [...this.rolesBySize.values()];
+  }
+
+  /**
+   * Returns one started `ExternalRole` for each distinct command line.
+   *
+   * @throws InputError if a server has no program. Synod's own server cannot stand in for it, because
+   * external servers choose their own message format.
+   */
+  getRoles({ configuration }: ServerScenario): readonly ExternalRole[] {
+    const running = this.rolesBySize.get(configuration.servers);
+    if (running) return running;
+
+    const { commands, callOptions, connect } = this.programs;
+    const { servers } = raftTopologyOf(configuration);
+    const serversByCommand = assignActors('--server', commands, servers);
+    const unassigned = servers.filter((id) => ![...serversByCommand.values()].flat().includes(id));
+    if (unassigned.length > 0)
+      throw new InputError(
+        `--server: ${previewValue(commands[0])}: expected a program for ${unassigned.join(', ')}, too: the built-in server cannot stand in, because your servers use their own message format`,
+      );
+
+    const roles: ExternalRole[] = [];
+    this.rolesBySize.set(configuration.servers, roles);
+    for (const [command, ids] of serversByCommand) {
+      const selves = ids.map((id) => ({ role: 'server' as const, id, servers }));
+      const role = new ExternalRole(
+        'server',
+        selves,
+        servers,
+        { ...callOptions, command },
+        connect?.(command),
+      );
+      roles.push(role);
+      startProgram(role, /* origin, for errors */ '--server');
+    }
+    return roles;
+  }
+}
+
+/** Calls `use`, and then stops all programs that it has started. */
+export async function withRunningServers<T>(
+  programs: ServerPrograms,
+  use: (servers: RunningServers) => Promise<T>,
+): Promise<T> {
+  const servers = new RunningServers(programs);
+  try {
+    return await use(servers);
+  } finally {
+    await Promise.all(servers.started.flat().map((role) => role.stop()));
+  }
+}

@@ -1,0 +1,83 @@
+/** The bounds in which external Raft servers are checked. See docs/your-own-raft.md. */
+import type { z } from 'zod';
+import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
+
+/** How often each server may use an optional capability in one run, if it announces the capability. */
+export interface CapabilityBounds {
+  /** The firings of timers that change the server's state. */
+  readonly timers: number;
+  /** The failed calls that change the server's state. */
+  readonly failedCalls: number;
+  readonly compactions: number;
+}
+
+/** One search: a configuration of Raft, and the bounds of the optional capabilities. */
+export interface ServerScenario extends CapabilityBounds {
+  readonly configuration: RaftConfiguration;
+}
+
+export type ScenarioBounds = z.input<typeof RaftConfiguration> & Partial<CapabilityBounds>;
+
+/** Completes bounds with the defaults, which apply when the user gives a configuration. */
+export function createScenario({
+  timers = 3,
+  failedCalls = 1,
+  compactions = 1,
+  ...configuration
+}: ScenarioBounds): ServerScenario {
+  return { configuration: RaftConfiguration.parse(configuration), timers, failedCalls, compactions };
+}
+
+/** Each capability multiplies the states, so a default scenario explores only the capabilities that it names. */
+const createDefaultScenario = (bounds: ScenarioBounds) =>
+  createScenario({ timers: bounds.entries === 0 ? 0 : 2, failedCalls: 0, compactions: 0, ...bounds });
+
+/** The scenarios of `--quick`, which stay small even if a server's state includes its pending calls. */
+export const QUICK_SCENARIOS: readonly ServerScenario[] = [
+  { campaigns: [1, 1, 0], entries: 0, crashes: 1 },
+  { campaigns: [1, 0, 0], entries: 1, timers: 3, failedCalls: 1 },
+  { campaigns: [1, 1, 0], entries: 0 },
+  { campaigns: [2, 0, 1], entries: 0 },
+  { campaigns: [1, 0, 0], entries: 2, compactions: 1 },
+  { servers: 4, campaigns: [1, 1, 0, 0], entries: 0 },
+  { campaigns: [1, 1, 0], entries: 1 },
+].map(createDefaultScenario);
+
+/**
+ * The scenarios that are checked if the user gives no bounds, with the cheapest first. They were chosen with
+ * the mutation run in test/mutation/servers/.
+ */
+export const DEFAULT_SCENARIOS: readonly ServerScenario[] = [
+  ...QUICK_SCENARIOS,
+  ...[
+    { servers: 5, campaigns: [1, 1, 0, 0, 0], entries: 0 },
+    { campaigns: [2, 0, 0], entries: 1 },
+    { campaigns: [1, 0, 0], entries: 2, crashes: 1, failedCalls: 1, compactions: 1 },
+    { campaigns: [1, 1, 0], entries: 1, crashes: 1 },
+    { campaigns: [2, 1, 0], entries: 1 },
+    { servers: 5, campaigns: [1, 0, 0, 0, 0], entries: 2 },
+    { campaigns: [1, 1, 0], entries: 2, crashes: 1, compactions: 1 },
+    { campaigns: [2, 2, 0], entries: 1 },
+    { campaigns: [2, 1, 0], entries: 2 },
+  ].map(createDefaultScenario),
+];
+
+/**
+ * Returns whether the network delivers every message. In all other configurations it drops the messages that
+ * rarely matter (see `isIdleMessage` in system.ts), which saves most of the states.
+ */
+export function deliversEveryMessage(configuration: RaftConfiguration): boolean {
+  const { servers, campaigns, entries, crashes } = raftTopologyOf(configuration);
+  const limits = Object.values(campaigns).filter((limit) => limit > 0);
+  const elections = limits.reduce((sum, limit) => sum + limit, 0);
+  const maxEntries = limits.length === 1 ? 1 : 0;
+  return servers.length <= 3 && crashes === 0 && elections <= 2 && entries <= maxEntries;
+}
+
+/** The scenario of random walks if the user gives no bounds. It is far too large for a search. */
+export const WALK_SCENARIO: ServerScenario = createScenario({
+  campaigns: 2,
+  entries: 3,
+  crashes: 2,
+  timers: 6,
+});

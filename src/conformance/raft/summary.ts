@@ -1,0 +1,87 @@
+/** Combines the searches of several scenarios into one report. */
+import { type DraftReport, findCoverageGaps, type Report } from '../../../model-check/internal.ts';
+import { groupBy } from '../../collections.ts';
+import { formatInteger } from '../../words.ts';
+import type { OpaqueSystem } from '../programs/local-state.ts';
+import type { ExternalRole } from '../programs/role.ts';
+import type { ConformanceDraft } from '../programs/stop-reason.ts';
+import { GOALS_OF_EVERY_CONFIGURATION, HINT_BY_GOAL } from './coverage.ts';
+
+/** The search of one scenario, before any call is repeated. */
+export interface SearchResult {
+  readonly report: DraftReport;
+  readonly system: OpaqueSystem;
+  readonly roles: readonly ExternalRole[];
+  /** The description of the scenario's bounds. */
+  readonly bounds: string;
+}
+
+const sumOf = <T>(items: readonly T[], count: (item: T) => number) =>
+  items.reduce((sum, item) => sum + count(item), 0);
+
+/** Returns the report of the last search, with the totals and the coverage of all searches. */
+export function combineReports(results: readonly SearchResult[]): DraftReport {
+  const reports = results.map(({ report }) => report);
+  const last = reports.at(-1) as DraftReport;
+  const alsoCovered = results
+    .slice(0, -1)
+    .map(({ report, bounds }) => `also (${formatInteger(report.distinctStates)} states): ${bounds}`);
+  const goalsByName = groupBy(
+    reports.flatMap(({ reached }) => reached),
+    ({ name }) => name,
+  );
+  return {
+    ...last,
+    covers: [...last.covers, ...alsoCovered],
+    distinctStates: sumOf(reports, ({ distinctStates }) => distinctStates),
+    transitions: sumOf(reports, ({ transitions }) => transitions),
+    questions: sumOf(reports, ({ questions }) => questions),
+    diameter: last.verdict === 'holds' ? Math.max(...reports.map(({ diameter }) => diameter)) : last.diameter,
+    reached: [...goalsByName.values()].flatMap(
+      (goals) =>
+        goals.find(({ reached }) => reached) ??
+        goals.find(({ notApplicable }) => notApplicable === undefined) ??
+        goals.slice(0, 1),
+    ),
+  };
+}
+
+/**
+ * Turns the verdict `holds` into `incomplete` if the searches left a *gap*, such as a missed coverage goal.
+ * Otherwise servers that never elect a leader, or never commit an entry, would pass, since they violate no
+ * property.
+ */
+export function markIncompleteIfVacuous(
+  report: ConformanceDraft,
+  results: readonly SearchResult[],
+): ConformanceDraft {
+  if (report.verdict !== 'holds') return report;
+  const gapsOfOneScenario = results.flatMap((result) =>
+    findCoverageGaps(result.report)
+      .filter(({ name }) => GOALS_OF_EVERY_CONFIGURATION.includes(name))
+      .map((gap) => ({ gap, hint: results.length > 1 ? `with ${result.bounds}` : undefined })),
+  );
+  const gapsOfAll = findCoverageGaps(report).map((gap) => ({ gap, hint: HINT_BY_GOAL[gap.name] }));
+  const [first] = [...gapsOfOneScenario, ...gapsOfAll];
+  return first ? { ...report, verdict: 'incomplete', stopped: { kind: 'vacuous', ...first } } : report;
+}
+
+type ProgramReports = NonNullable<Report['foreign']>;
+
+/** Adds up the figures of each command, which runs once for each size of cluster. */
+export function mergeProgramReports(programs: ProgramReports): ProgramReports {
+  return [...groupBy(programs, ({ command }) => command).values()].map((runs) => ({
+    ...(runs[0] as ProgramReports[number]),
+    actors: [...new Set(runs.flatMap(({ actors }) => actors))],
+    questions: sumOf(runs, ({ questions }) => questions),
+    lines: sumOf(runs, ({ lines }) => lines),
+    repeated: sumOf(runs, ({ repeated }) => repeated),
+    ...(runs.some(({ otherWays }) => otherWays) && {
+      otherWays: {
+        asked: sumOf(runs, ({ otherWays }) => otherWays?.asked ?? 0),
+        of: sumOf(runs, ({ otherWays }) => otherWays?.of ?? 0),
+      },
+    }),
+    findings: runs.flatMap(({ findings }) => findings),
+  }));
+}
