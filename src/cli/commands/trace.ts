@@ -9,9 +9,9 @@ import { extensionsOf } from '../../../spec/raft/configuration.ts';
 import { withoutUndefined } from '../../collections.ts';
 import { TraceChecker } from '../../conformance/traces/check.ts';
 import { TraceMapping } from '../../conformance/traces/mapping.ts';
-import { openRaftTrace } from '../../conformance/traces/raft/open.ts';
+import { openAnyTrace } from '../../conformance/traces/raft/open.ts';
 import { createRaftWalkRecorder } from '../../conformance/traces/raft/walks.ts';
-import { openTrace, openTraceFiles } from '../../conformance/traces/read.ts';
+import { openTrace } from '../../conformance/traces/read.ts';
 import type { TraceReport } from '../../conformance/traces/report.ts';
 import { createTraceRecorder } from '../../conformance/traces/walks.ts';
 import { toJsonLine } from '../../escape.ts';
@@ -117,10 +117,7 @@ async function checkFiles(files: readonly string[], options: TraceOptions): Prom
   const { bridge, skew, remember, attempts, map } = options;
   const bounds = withoutUndefined({ bridge, skew, remember, attempts });
   const mapping = map === undefined ? undefined : parseInput(TraceMapping, readJson(map), placeInFile(map));
-  const sources = await openTraceFiles(files, mapping);
-
-  // `raftTrace` is undefined if the header names another system.
-  const raftTrace = openRaftTrace(sources);
+  const { raft: raftTrace, sources = [] } = await openAnyTrace(files, mapping);
   const inapplicableOption =
     raftTrace && (['bridge', 'attempts'] as const).find((name) => options[name] !== undefined);
   if (inapplicableOption)
@@ -176,12 +173,14 @@ async function checkLines<Line extends { readonly number: number }>(
 /** Returns the lines of the human-readable report. */
 function formatTraceReport(report: TraceReport): string[] {
   const { system, lines, explained, bridged, refusal, contradictions, stopped } = report;
+  const { ignored = 0, assumptions = [] } = report;
+  const ignoredNote = ignored > 0 ? `; ${formatCount(ignored, 'other line')} ignored` : '';
   // Hidden steps are steps that the checker had to assume, because no line records them. The report counts
   // all of them in `bridged.steps`, and lists only the first few.
   const hiddenStepLines = bridged.first.map(({ beforeLine, step }) => `  before ${beforeLine}: ${step}`);
   const unlistedSteps = bridged.steps - bridged.first.length;
   return [
-    `${pc.bold(system)}${pc.dim(`  ${formatInteger(lines)} lines, ${formatInteger(explained)} of them explained`)}`,
+    `${pc.bold(system)}${pc.dim(`  ${formatInteger(lines)} lines, ${formatInteger(explained)} of them explained${ignoredNote}`)}`,
     ...(bridged.steps > 0
       ? ['', `${formatCount(bridged.steps, 'hidden step')}, which no line records:`, ...hiddenStepLines]
       : []),
@@ -192,6 +191,7 @@ function formatTraceReport(report: TraceReport): string[] {
       `${property} is contradicted by the lines up to ${place}: ${facts}`,
     ]),
     ...(stopped === undefined ? [] : ['', `not read to the end: ${stopped}`]),
+    ...(assumptions.length > 0 ? ['', 'assumed:', ...assumptions.map((text) => `  - ${text}`)] : []),
     '',
     formatVerdict(report),
   ];

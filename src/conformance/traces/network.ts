@@ -58,6 +58,8 @@ export class Network {
   private readonly maxWeight: number;
   private totalWeight = 0;
   private hasEvicted = false;
+  /** Yields the oldest key. A new iterator would walk over the holes of all deleted keys each time. */
+  private evictionOrder: Iterator<string, undefined> | undefined;
 
   /** @param maxWeight the number of messages to remember; fewer are remembered if they are long */
   constructor(maxWeight = Number.POSITIVE_INFINITY, parent?: Network) {
@@ -92,7 +94,8 @@ export class Network {
     this.recipientsByKey.set(key, this.internRecipients(recipients));
 
     while (this.totalWeight > this.maxWeight && this.recipientsByKey.size > 1) {
-      const oldestKey = this.recipientsByKey.keys().next().value!;
+      this.evictionOrder ??= this.recipientsByKey.keys();
+      const oldestKey = this.evictionOrder.next().value!;
       this.recipientsByKey.delete(oldestKey);
       this.totalWeight -= memoryWeight(oldestKey);
       this.hasEvicted = true;

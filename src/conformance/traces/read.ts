@@ -8,9 +8,15 @@ import type { z } from 'zod';
 import { canonical } from '../../../model-check/internal.ts';
 import type { ActorId } from '../../../spec/index.ts';
 import { InputError, parseInput, placeWithinLine, previewValue } from '../../input-error.ts';
-import { parseJson } from '../../json.ts';
-import { describeInputPath, readNonBlankLines } from '../../read-input.ts';
-import { LogTraceLine, PaxosTraceLine, TraceHeader, type TraceLine } from '../../systems/trace-format.ts';
+import { parseJson, tryParseJson } from '../../json.ts';
+import { describeInputPath, readNonBlankLines, type TextLine } from '../../read-input.ts';
+import {
+  LogTraceLine,
+  PaxosTraceLine,
+  TRACE_FORMAT,
+  TraceHeader,
+  type TraceLine,
+} from '../../systems/trace-format.ts';
 import { applyMapping, type TraceMapping } from './mapping.ts';
 import { createParticipants, type Participants } from './participants.ts';
 import type { NumberedLine } from './run.ts';
@@ -85,11 +91,59 @@ interface JsonLine {
 export interface OpenTraceFile {
   /** The name of the file in error messages. */
   readonly place: string;
-  /** The first line, which is the header, except in the traces of etcd's Raft library, which have none. */
+  /** The first line, which is the header. */
   readonly first: JsonLine;
   /** The remaining lines, which are read on demand. */
   readonly rest: AsyncGenerator<JsonLine>;
 }
+
+/** An open file whose lines have not been parsed yet. */
+export interface TextFile {
+  readonly path: string;
+  /** The name of the file in error messages. */
+  readonly place: string;
+  /** The number of lines that precede `lines` and have been left out. */
+  readonly skipped: number;
+  readonly lines: AsyncIterable<TextLine>;
+}
+
+export const openTextFile = (path: string): TextFile => ({
+  path,
+  place: describeInputPath(path),
+  skipped: 0,
+  lines: readNonBlankLines(path, 'a trace file'),
+});
+
+/**
+ * Looks for the first event in a file that does not start with a header. If there is one, returns the file
+ * from that line on. Otherwise returns the file from its start; only its first line is left if that line is
+ * no header, which is enough for the error message.
+ */
+export async function seekFirstEvent(
+  file: TextFile,
+  isEvent: (text: string) => boolean,
+): Promise<{ readonly file: TextFile; readonly hasEvents: boolean; readonly hasHeader: boolean }> {
+  const iterator = file.lines[Symbol.asyncIterator]();
+  async function* resume(line: TextLine | undefined): AsyncGenerator<TextLine> {
+    if (line) yield line;
+    yield* { [Symbol.asyncIterator]: () => iterator };
+  }
+  let first: TextLine | undefined;
+  for (let skipped = 0; ; skipped++) {
+    const { done, value: line } = await iterator.next();
+    if (!done) first ??= line;
+    const hasHeader = !done && skipped === 0 && isHeader(line.text);
+    if (done || hasHeader) {
+      const rest = { ...file, skipped: Math.max(0, skipped - 1), lines: resume(first) };
+      return { file: rest, hasEvents: false, hasHeader };
+    }
+    if (isEvent(line.text))
+      return { file: { ...file, skipped, lines: resume(line) }, hasEvents: true, hasHeader };
+  }
+}
+
+const isHeader = (text: string) =>
+  (tryParseJson(text) as { format?: unknown } | null | undefined)?.format === TRACE_FORMAT;
 
 /**
  * Opens the files of a trace, and reads the first line of each.
@@ -97,13 +151,14 @@ export interface OpenTraceFile {
  * @throws InputError if a file is empty
  */
 export async function openTraceFiles(
-  paths: readonly string[],
+  inputs: readonly (string | TextFile)[],
   mapping?: TraceMapping,
 ): Promise<OpenTraceFile[]> {
   const files: OpenTraceFile[] = [];
-  for (const path of paths) {
-    const place = describeInputPath(path);
-    const rest = readJsonLines(path, mapping);
+  for (const input of inputs) {
+    const file = typeof input === 'string' ? openTextFile(input) : input;
+    const { place } = file;
+    const rest = readJsonLines(file, mapping);
     const first = await rest.next();
     if (first.done) throw new InputError(`${place}: is empty: expected the header of a trace`);
     files.push({ place, first: first.value, rest });
@@ -114,11 +169,10 @@ export async function openTraceFiles(
 /**
  * Yields the lines of one file as JSON. A mapping, if given, supplies the header and translates every line.
  */
-async function* readJsonLines(path: string, mapping: TraceMapping | undefined) {
-  const fileName = describeInputPath(path);
+async function* readJsonLines({ place: fileName, lines }: TextFile, mapping: TraceMapping | undefined) {
   if (mapping) yield { place: `${fileName}: header of the mapping`, value: mapping.header as unknown };
 
-  for await (const { lineNumber, text } of readNonBlankLines(path, 'a trace file')) {
+  for await (const { lineNumber, text } of lines) {
     const place = `${fileName}: line ${lineNumber}`;
     const value = parseJson(text, place);
     const translated = mapping ? applyMapping(mapping, value) : value;

@@ -19,6 +19,10 @@ export const TraceReport = z.strictObject({
    * counted.
    */
   explained: count,
+  /** The number of lines in a log of etcd's Raft library that are not events. `lines` does not count them. */
+  ignored: count.optional(),
+  /** What a verdict of `holds` rests on, although the trace cannot show it. */
+  assumptions: z.array(z.string()).optional(),
   bounds: z.strictObject({
     /** The maximum number of hidden steps, which no line records, between two lines of one actor. */
     bridge: count,
@@ -68,12 +72,12 @@ export const TraceReport = z.strictObject({
   /** The reason why the trace was not read to its end, if it was not. */
   stopped: z.string().optional(),
   /**
-   * The requirements that the recorded votes and learned values contradict, including those in unexplained
+   * The requirements that the recorded votes, learned values, leaders or commits contradict, including those in unexplained
    * lines.
    */
   contradictions: z.array(
     z.strictObject({
-      property: z.enum(['agreement', 'learned-is-chosen']),
+      property: z.enum(['agreement', 'learned-is-chosen', 'one-leader-per-term', 'one-entry-per-index']),
       /** The location of the line that completes the contradiction. */
       place: z.string(),
       line: count,

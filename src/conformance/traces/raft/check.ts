@@ -7,10 +7,21 @@ import { findRootCause, withVerdict } from '../verdict.ts';
 import { describeEntry, showMessage } from './describe.ts';
 import type { Entry, Message } from './facts.ts';
 import type { Log } from './log.ts';
+import type { Omissions } from './log-files.ts';
 import { Network } from './network.ts';
-import { recordDurableState } from './restart.ts';
+import { findLoss, isConfirmation, recordDurableState } from './restart.ts';
 import { applyFact, receive } from './rules.ts';
+import { SafetyMonitor } from './safety.ts';
 import { type Cluster, copyDurableState, createServer, type SentMessage, type Server } from './server.ts';
+
+const ENTRY_ASSUMPTION = 'entries with the same index and term are equal, since the trace has no commands';
+const WRITE_ASSUMPTION = 'state was on disk before it was confirmed; only a restart can show that it was not';
+
+/** A later line that would show that a refusal may be due to lines that are missing or out of order. */
+interface Excuse {
+  readonly isShownBy: (line: NumberedLine<Entry>) => boolean;
+  readonly bound: string;
+}
 
 /**
  * The lines of a server that is blocked. The first line receives a message whose sending has not been
@@ -48,35 +59,49 @@ export class RaftTraceChecker {
   private explainedCount = 0;
   /** The report on the first line that the rules forbid; undefined while there is none. */
   private refusal: TraceReport['refusal'];
-  /**
-   * The text of the message that the refused line waited for. If a later line sends that message, the line
-   * may have been refused only because `bounds.skew` was too small.
-   */
-  private awaitedText: string | undefined;
+  private excuse: Excuse | undefined;
+  /** The message that the refused line waited for and that nobody has sent, and the number of that line. */
+  private awaited: { readonly message: Message; readonly lineNumber: number } | undefined;
+  /** The number of the latest line of each server. */
+  private readonly lastLineByServer = new Map<string, number>();
+  /** The latest line that has shown more of each server's state to be on disk, and the message in that line. */
+  private readonly lastConfirmation = new Map<string, { readonly number: number; readonly text: string }>();
+  private readonly safety: SafetyMonitor;
+  private readonly omissions: Omissions | undefined;
 
   /**
    * @param initialLog the Raft log with which each server starts
-   * @param writesFirst whether the state that a line reports is already on disk
+   * @param writesFirst whether the state that a line reports is already on disk; false for etcd's library
+   * @param omissions what the reader of a log has left out
    */
-  constructor(initialLog: Log, writesFirst: boolean, bounds: TraceBounds) {
+  constructor(initialLog: Log, writesFirst: boolean, bounds: TraceBounds, omissions?: Omissions) {
     this.initialLog = initialLog;
     this.writesFirst = writesFirst;
     this.bounds = bounds;
+    this.omissions = omissions;
     this.network = new Network(bounds.remember);
+    this.safety = new SafetyMonitor(writesFirst);
   }
 
   /**
-   * Processes the next line. After a refusal, lines are only counted and searched for the awaited message.
+   * Processes the next line. After a refusal the rules no longer apply, but the checks across servers go on.
    */
   feed(line: NumberedLine<Entry>): void {
     this.lineCount = line.number;
+    this.safety.observe(line);
     const { actor, facts } = line.entry;
+    const isFirstLine = !this.lastLineByServer.has(actor);
+    this.lastLineByServer.set(actor, line.number);
     const first = this.findEarliestBlockedLine();
     if (first && first.number + this.bounds.skew < line.number) this.refuseBlockedLine(first);
 
     if (this.refusal) {
-      if (facts.some((fact) => fact.type === 'send' && fact.text === this.awaitedText))
-        this.refusal.bound = `a skew of at most ${this.bounds.skew} lines (--skew)`;
+      if (this.excuse?.isShownBy(line)) this.refusal.bound = this.excuse.bound;
+      return;
+    }
+    if (isFirstLine && !this.writesFirst && facts[0]?.type !== 'start') {
+      const because = `the trace has no InitState event of ${actor}, so its earlier votes and entries are unknown`;
+      this.refuse(line, { because }, `the start of the log of ${actor} missing (pass the rotated files too)`);
       return;
     }
 
@@ -85,14 +110,33 @@ export class RaftTraceChecker {
     else this.explainLines(actor, [line]);
   }
 
+  /** Returns whether the lines so far have the message that a line receives, or the term that it learns. */
+  isReady({ actor, facts }: Entry): boolean {
+    if (this.refusal) return true;
+    const server = this.servers.get(actor);
+    return (
+      !this.blocked.has(actor) &&
+      facts.every((fact) => {
+        if (fact.type === 'receive') return this.canDeliver(fact.text);
+        if (fact.type !== 'state' || !fact.state.hasUntracedTerm || !server || server.isStarting) return true;
+        return fact.state.term <= Math.max(1, this.cluster.highestTerm);
+      })
+    );
+  }
+
+  private canDeliver(text: string): boolean {
+    const sent = this.network.get(text);
+    return sent !== undefined && !findLoss(sent);
+  }
+
   /** Whether no line has been fed. */
   get isEmpty(): boolean {
     return this.lineCount === 0;
   }
 
-  /** Whether a line has been refused. */
+  /** Whether a line has been refused, or a property is contradicted. */
   get foundWrong(): boolean {
-    return this.refusal !== undefined;
+    return this.refusal !== undefined || this.safety.contradictions.length > 0;
   }
 
   /**
@@ -101,22 +145,43 @@ export class RaftTraceChecker {
    * @param stopped the reason why the trace was not read to its end; undefined if it was
    */
   finish(stopped?: string): TraceReport {
+    const { ignored, cutAt } = this.omissions ?? {};
     const first = this.findEarliestBlockedLine();
     if (first && stopped === undefined) this.refuseBlockedLine(first);
+    const missingLines = this.describeMissingLines();
+    if (this.refusal && missingLines) this.refusal.bound ??= missingLines;
 
     const { refusal, lineCount, explainedCount, bounds } = this;
     // Steps without a line (--bridge) are never inferred for Raft.
     const bridged = { steps: 0, first: [] };
-    return withVerdict({
+    const report = withVerdict({
       system: 'raft',
       lines: lineCount,
       explained: explainedCount,
+      ...(ignored !== undefined && { ignored }),
       bounds,
       bridged,
       refusal,
-      stopped,
-      contradictions: [],
+      stopped: stopped ?? (cutAt && `${cutAt} is cut off, and might be an event`),
+      contradictions: this.safety.contradictions,
     });
+    if (report.verdict !== 'holds') return report;
+    return { ...report, assumptions: [ENTRY_ASSUMPTION, WRITE_ASSUMPTION] };
+  }
+
+  /**
+   * Says which part of a log of etcd's library is missing, if the awaited message may have been sent in that
+   * part. Such a log has no header that names the servers, and the logs may have been copied at any time.
+   */
+  private describeMissingLines(): string | undefined {
+    if (this.writesFirst || !this.awaited) return undefined;
+    const { from, term } = this.awaited.message;
+    const lastLine = this.lastLineByServer.get(from);
+    if (lastLine === undefined) return `the log of ${from} missing`;
+    if (term <= (this.servers.get(from)?.initialTerm ?? 0))
+      return `the lines of ${from} before its first start missing`;
+    const hasEnded = this.bounds.skew > 0 && lastLine < this.awaited.lineNumber;
+    return hasEnded ? `the log of ${from} ending before this line` : undefined;
   }
 
   /**
@@ -128,7 +193,7 @@ export class RaftTraceChecker {
     for (const [name, queue] of runnable) {
       for (let line = queue[0]; line && !this.refusal; line = queue[0]) {
         const missing = line.entry.facts.find(
-          (fact) => fact.type === 'receive' && !this.network.get(fact.text),
+          (fact) => fact.type === 'receive' && !this.canDeliver(fact.text),
         );
         if (missing?.type === 'receive') {
           this.blocked.set(name, { lines: queue, message: missing.message, text: missing.text });
@@ -156,30 +221,66 @@ export class RaftTraceChecker {
       createServer(actor, this.initialLog, this.writesFirst, this.cluster),
     );
     for (const fact of facts) {
-      const refused = fact.type === 'receive' ? this.deliver(server, fact.text) : applyFact(server, fact);
+      const { isStarting } = server;
+      const refused =
+        fact.type === 'receive' ? this.deliver(server, fact.text, line.number) : applyFact(server, fact);
       if (refused) {
         this.refuse(line, refused);
+        if (isStarting) this.excuseRestart(line);
         return;
       }
-      // A sent message is stored with the sender's current term, vote and log, which its delivery needs.
-      if (fact.type === 'send')
-        this.network.add(fact.text, { message: fact.message, ...copyDurableState(server) });
+      if (fact.type === 'send') this.send(server, fact.message, fact.text);
     }
     this.explainedCount += 1;
+  }
+
+  /**
+   * Stores a message with the sender's current state, which its delivery needs. A message that is sent again
+   * keeps the state of the first copy, because that copy may be the one that arrives, unless it never left.
+   */
+  private send(server: Server, message: Message, text: string): void {
+    const first = this.network.get(text);
+    const isFirstValid =
+      first && (isConfirmation(message) ? !findLoss(first) : first.lifetime === server.lifetime);
+    const { lifetime } = server;
+    this.network.add(text, isFirstValid ? first : { message, lifetime, ...copyDurableState(server) });
   }
 
   /**
    * Delivers a message that has been sent. If the message grants a vote or acknowledges entries, its arrival
    * shows that the vote or the entries are on the sender's disk.
    */
-  private deliver(server: Server, text: string): Refused | undefined {
+  private deliver(server: Server, text: string, number: number): Refused | undefined {
     const sent = this.network.get(text) as SentMessage;
     const refused = receive(server, sent);
-    if (!refused) recordDurableState(this.servers.get(sent.message.from) as Server, sent);
-    return refused;
+    if (refused) return refused;
+    const sender = this.servers.get(sent.message.from) as Server;
+    const { version } = sender.disk;
+    recordDurableState(sender, sent);
+    if (sender.disk.version > version && sender !== server)
+      this.lastConfirmation.set(sender.name, { number, text });
+    return undefined;
   }
 
-  private refuse({ place, number, entry }: NumberedLine<Entry>, { because, instead }: Refused): void {
+  /**
+   * Allows for a refused restart that is due to the order of the files: the confirmation that arrived may be
+   * a copy that the server sends after the restart.
+   */
+  private excuseRestart({ entry }: NumberedLine<Entry>): void {
+    const confirmation = this.lastConfirmation.get(entry.actor);
+    if (!confirmation) return;
+    this.excuse = {
+      isShownBy: (line) =>
+        line.number <= confirmation.number + this.bounds.skew && isSending(line, confirmation.text),
+      bound: 'this order of the lines; with --skew 0 the order counts as exact',
+    };
+  }
+
+  private refuse(
+    { place, number, entry }: NumberedLine<Entry>,
+    { because, instead }: Refused,
+    bound?: string,
+  ): void {
     // `told` says what the line records, `because` why it is refused, and `allowed` what the server could
     // have done instead.
     this.refusal = {
@@ -189,6 +290,7 @@ export class RaftTraceChecker {
       told: describeEntry(entry),
       because,
       allowed: instead === undefined ? [] : [instead],
+      ...(bound !== undefined && { bound }),
     };
   }
 
@@ -210,14 +312,30 @@ export class RaftTraceChecker {
     const { lines, message, text } = findRootCause(blocked, (blockedServer) =>
       this.blocked.get(blockedServer.message.from),
     );
+    const line = lines[0] as NumberedLine<Entry>;
+    const sent = this.network.get(text);
+    const loss = sent && findLoss(sent);
+    if (loss) {
+      this.refuse(line, {
+        because: `${message.from} sent this message before its state was on disk, or has lost that state: afterwards ${loss.because}`,
+        instead: `a restart of ${message.from} with ${loss.instead}`,
+      });
+      return;
+    }
+
     const nearest = this.network.findMostSimilar(message);
-    this.refuse(lines[0] as NumberedLine<Entry>, {
+    this.refuse(line, {
       because: `${message.from} has not sent it ${showMessage(message)}`,
       ...(nearest && { instead: `${showMessage(nearest)}, which ${message.from} has sent` }),
     });
-    this.awaitedText = text;
+    this.awaited = { message, lineNumber: line.number };
+    const bound = `a skew of at most ${this.bounds.skew} lines (--skew)`;
+    this.excuse = { isShownBy: (later) => isSending(later, text), bound };
     // The message may have been sent and then forgotten. Naming that bound makes the verdict `incomplete`.
     if (this.network.hasForgotten && this.refusal)
       this.refusal.bound = `the last ${this.bounds.remember} messages remembered (--remember)`;
   }
 }
+
+const isSending = ({ entry }: NumberedLine<Entry>, text: string) =>
+  entry.facts.some((fact) => fact.type === 'send' && fact.text === text);

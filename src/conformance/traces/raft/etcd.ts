@@ -1,6 +1,6 @@
 /**
  * Reads the traces that etcd's Raft library (etcd-io/raft) writes when it is built with the tag `with_tla`.
- * Each event is one JSON line in the output of the zap logger. This file converts each event to an `Entry`
+ * Each event is a JSON object in a line of the application's log (log-lines.ts). This file converts each event to an `Entry`
  * (not an entry of a Raft log): a list of *facts*, each of which is one thing that a server did or reported,
  * such as "it sends this message" (facts.ts).
  */
@@ -106,21 +106,27 @@ const EtcdEvent = z.discriminatedUnion(
 );
 type EtcdEvent = z.infer<typeof EtcdEvent>;
 
-/** A line of a trace. `ts` is the logger's timestamp. */
-export const EtcdLine = z.object({ tag: z.literal('trace'), ts: z.number().optional(), event: EtcdEvent });
+/** An event, with the time of its line. */
+export const EtcdLine = z.object({ ts: z.number().optional(), event: EtcdEvent });
 
-/** Returns a function that converts the lines of one trace, which must be passed in order. */
-export function createEtcdReader(): (line: z.infer<typeof EtcdLine>) => Entry {
-  // From its InitState event until its BecomeFollower event, a server reports a state that it has not loaded
-  // yet. That state is ignored.
+/** Converts an event. */
+export function toEtcdEntry({ event, ts }: z.infer<typeof EtcdLine>): Entry {
+  const facts: Fact[] = [{ type: 'state', state: toState(event) }, ...listEventFacts(event)];
+  return { actor: event.nid, event: event.name, time: ts, facts };
+}
+
+/**
+ * Returns a function that removes the states that a server reports from its InitState event until its
+ * BecomeFollower event, because the server has not loaded its state yet. The events must be passed in order.
+ */
+export function createLoadingFilter(): (entry: Entry) => Entry {
   const loading = new Set<string>();
-  return (line: z.infer<typeof EtcdLine>): Entry => {
-    const { event, ts } = line;
-    const { nid, name } = event;
-    if (name === 'InitState') loading.add(nid);
-    if (name === 'BecomeFollower') loading.delete(nid);
-    const state: Fact[] = loading.has(nid) ? [] : [{ type: 'state', state: toState(event) }];
-    return { actor: nid, event: name, time: ts, facts: [...state, ...listEventFacts(event)] };
+  return (entry) => {
+    const { actor, event, facts } = entry;
+    if (event === 'InitState') loading.add(actor);
+    // Any other event ends the loading too, so that a missing line cannot hide all later states.
+    else if (event !== 'ApplyConfChange') loading.delete(actor);
+    return loading.has(actor) ? { ...entry, facts: facts.filter(({ type }) => type !== 'state') } : entry;
   };
 }
 

@@ -13,7 +13,10 @@ export interface Log {
   readonly index: number;
   /** The term of the entries of this link. */
   readonly term: number;
-  /** Whether the entries predate the trace. If so, `term` is only an upper bound on their terms. */
+  /**
+   * Whether the entries predate the trace, or a restart has left open which entries they are. If so, `term` is
+   * only an upper bound on their terms.
+   */
   readonly isOld?: boolean;
   /** Whether the entries of this link predate the trace and might include configuration changes. */
   readonly hasChanges?: boolean;
@@ -55,8 +58,9 @@ const mayHaveTerm = ({ term, isOld }: Log, wantedTerm: number) =>
  * trace. Index 0 has term 0 in every log.
  */
 export function hasTerm(log: Log, index: number, term: number): boolean {
+  if (index === 0) return term === 0;
   const link = truncateLog(log, index);
-  return index === 0 ? term === 0 : link.index === index && mayHaveTerm(link, term);
+  return link.index === index && mayHaveTerm(link, term);
 }
 
 /**
@@ -64,6 +68,7 @@ export function hasTerm(log: Log, index: number, term: number): boolean {
  * comparing the terms is enough.
  */
 export function hasSameEntryAt(log: Log, otherLog: Log, index: number): boolean {
+  if (index === 0) return true;
   const a = truncateLog(log, index);
   const b = truncateLog(otherLog, index);
   return a.index === b.index && (mayHaveTerm(a, b.term) || mayHaveTerm(b, a.term));
@@ -75,3 +80,16 @@ export function hasSameEntryAt(log: Log, otherLog: Log, index: number): boolean 
  */
 export const mergeLogs = (log: Log, senderLog: Log, lastIndex: number): Log =>
   hasSameEntryAt(log, senderLog, lastIndex) ? log : truncateLog(senderLog, lastIndex);
+
+/** Returns the last index at which two logs have, or might have, the same entry. */
+export function findLastCommonIndex(log: Log, otherLog: Log): number {
+  let index = Math.min(log.index, otherLog.index);
+  let a = log;
+  let b = otherLog;
+  while (!hasSameEntryAt(a, b, index)) {
+    a = truncateLog(a, index);
+    b = truncateLog(b, index);
+    index = Math.max(a.before?.index ?? 0, b.before?.index ?? 0);
+  }
+  return index;
+}

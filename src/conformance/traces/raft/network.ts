@@ -1,37 +1,42 @@
 import type { Message } from './facts.ts';
 import type { SentMessage } from './server.ts';
 
+/** The number of full generations that are kept besides the newest one. */
+const FULL_GENERATIONS = 2;
+
 /**
  * Remembers the most recently sent messages (--remember), so that the checker can verify that each received
  * message was sent. A message is identified by its JSON text, and may be received any number of times.
+ *
+ * Messages are forgotten a generation at a time. Deleting them singly would take quadratic time, because a
+ * Map keeps a hole for each deleted key and walks over the holes.
  */
 export class Network {
-  /** The messages by text, each with the state of its sender, from the least to the most recently sent. */
-  private readonly messages = new Map<string, SentMessage>();
-  private readonly capacity: number;
+  /** The messages by text, each with the state of its sender. The newest generation is first. */
+  private readonly generations = [new Map<string, SentMessage>()];
+  private readonly generationSize: number;
   /** Whether a message has been dropped to stay within the capacity. */
   hasForgotten = false;
 
+  /** @param capacity the minimum number of recent messages to remember */
   constructor(capacity: number) {
-    this.capacity = capacity;
+    this.generationSize = capacity / FULL_GENERATIONS;
   }
 
-  /** Records a sent message, and forgets the oldest message if there are too many. */
+  /** Records a message as the newest, and forgets the oldest messages if there are too many. */
   add(text: string, sent: SentMessage): void {
-    // A message that is sent again becomes the newest. It keeps the sender's state from the first sending,
-    // because the copy that arrives may be the first.
-    const first = this.messages.get(text) ?? sent;
-    this.messages.delete(text);
-    this.messages.set(text, first);
-
-    if (this.messages.size <= this.capacity) return;
-    const [oldest] = this.messages.keys();
-    this.messages.delete(oldest as string);
-    this.hasForgotten = true;
+    const newest = this.generations[0]!.set(text, sent);
+    if (newest.size < this.generationSize) return;
+    this.generations.unshift(new Map());
+    if (this.generations.splice(FULL_GENERATIONS + 1).length > 0) this.hasForgotten = true;
   }
 
   get(text: string): SentMessage | undefined {
-    return this.messages.get(text);
+    for (const generation of this.generations) {
+      const sent = generation.get(text);
+      if (sent) return sent;
+    }
+    return undefined;
   }
 
   /**
@@ -43,7 +48,7 @@ export class Network {
     const countDifferences = (message: Message) =>
       fields.filter(([name, value]) => message[name as keyof Message] !== value).length;
     let nearest: Message | undefined;
-    for (const { message } of this.messages.values()) {
+    for (const { message } of this.generations.toReversed().flatMap((sent) => [...sent.values()])) {
       const { type, from, to } = message;
       if (type !== wanted.type || from !== wanted.from || to !== wanted.to) continue;
       if (!nearest || countDifferences(message) <= countDifferences(nearest)) nearest = message;

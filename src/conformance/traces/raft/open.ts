@@ -7,20 +7,43 @@
  */
 import { InputError, parseInput, placeWithinLine, previewValue } from '../../../input-error.ts';
 import { DEFAULT_BOUNDS, type TraceBounds } from '../bounds.ts';
-import { mergeTraceFiles, type OpenTraceFile, parseCommonHeader } from '../read.ts';
+import type { TraceMapping } from '../mapping.ts';
+import {
+  mergeTraceFiles,
+  type OpenTraceFile,
+  openTextFile,
+  openTraceFiles,
+  parseCommonHeader,
+  seekFirstEvent,
+  type TextFile,
+} from '../read.ts';
 import { RaftTraceChecker } from './check.ts';
-import { createEtcdReader, EtcdLine } from './etcd.ts';
 import { emptyLog, type Log } from './log.ts';
+import { mayBeEvent, mergeLogFiles, type Omissions, splitConcatenatedLogs } from './log-files.ts';
 import { RaftTraceHeader, RaftTraceLine, toTraceEntry } from './plain.ts';
 
 /**
- * Opens a Raft trace, given one source for each file. Returns the merged lines and a function that creates
- * their checker, or undefined if the first line shows that the trace is not a Raft trace.
+ * Opens the files of a trace. For a Raft trace, returns the merged lines and a function that creates their
+ * checker, as `raft`. For any other trace, returns the `sources`.
  */
-export function openRaftTrace(sources: readonly OpenTraceFile[]) {
-  const first = sources[0]?.first.value;
-  if (isEtcdEvent(first)) return openEtcdTrace(sources);
-  return (first as { system?: unknown } | null)?.system === 'raft' ? openPlainTrace(sources) : undefined;
+export async function openAnyTrace(paths: readonly string[], mapping?: TraceMapping) {
+  let files = paths.map(openTextFile);
+  if (!mapping) {
+    const found = [];
+    for (const file of files) found.push(await seekFirstEvent(file, mayBeEvent));
+    files = found.map(({ file }) => file);
+    if (found.some(({ hasEvents }) => hasEvents)) {
+      const other = found.find(({ hasHeader }) => hasHeader);
+      if (other)
+        throw new InputError(
+          `${other.file.place}: starts with a header: expected a log of etcd's Raft library, like the other files`,
+        );
+      return { raft: await openEtcdTrace(files) };
+    }
+  }
+  const sources = await openTraceFiles(files, mapping);
+  const isRaft = (sources[0]?.first.value as { system?: unknown } | null)?.system === 'raft';
+  return isRaft ? { raft: openPlainTrace(sources) } : { sources };
 }
 
 /**
@@ -33,28 +56,34 @@ export function openRaftTrace(sources: readonly OpenTraceFile[]) {
  * @param writesFirst whether the state that a line reports is already on disk
  */
 const createCheckerFactory =
-  (sources: readonly OpenTraceFile[], initialLog: Log, writesFirst: boolean) =>
+  (sources: readonly unknown[], initialLog: Log, writesFirst: boolean, omissions?: Omissions) =>
   (userBounds: Partial<TraceBounds>) => {
     const skew = sources.length === 1 ? 0 : DEFAULT_BOUNDS.skew;
-    return new RaftTraceChecker(initialLog, writesFirst, {
-      ...DEFAULT_BOUNDS,
-      attempts: 0,
-      skew,
-      ...userBounds,
-    });
+    return new RaftTraceChecker(
+      initialLog,
+      writesFirst,
+      {
+        ...DEFAULT_BOUNDS,
+        attempts: 0,
+        skew,
+        ...userBounds,
+      },
+      omissions,
+    );
   };
 
-function openEtcdTrace(sources: readonly OpenTraceFile[]) {
-  const read = createEtcdReader();
-  // There is no header, so the first line of each file is an event too.
-  const eventSources = sources.map((source) => ({ rest: filterEtcdEvents(source) }));
+async function openEtcdTrace(files: readonly TextFile[]) {
+  const logs: TextFile[] = [];
+  for (const file of files) logs.push(...(await splitConcatenatedLogs(file)));
+  const omissions: Omissions = { ignored: 0 };
+  const createChecker = createCheckerFactory(logs, emptyLog(), /* writesFirst */ false, omissions);
+  let checker: RaftTraceChecker | undefined;
   return {
-    lines: mergeTraceFiles(
-      eventSources,
-      ({ value, place }) => read(parseInput(EtcdLine, value, placeWithinLine(place))),
-      /* firstLineNumber */ 1,
-    ),
-    checker: createCheckerFactory(sources, emptyLog(), /* writesFirst */ false),
+    lines: mergeLogFiles(logs, omissions, (entry) => checker?.isReady(entry) ?? true),
+    checker: (userBounds: Partial<TraceBounds>) => {
+      checker = createChecker(userBounds);
+      return checker;
+    },
   };
 }
 
@@ -72,12 +101,4 @@ function openPlainTrace(sources: readonly OpenTraceFile[]) {
     lines: mergeTraceFiles(sources, read, 2),
     checker: createCheckerFactory(sources, emptyLog(/* configuration */ [servers]), /* writesFirst */ true),
   };
-}
-
-const isEtcdEvent = (value: unknown) => (value as { tag?: unknown } | null)?.tag === 'trace';
-
-/** Yields the trace events in the diagnostic log of etcd's library, and skips its other lines. */
-async function* filterEtcdEvents({ first, rest }: OpenTraceFile): AsyncGenerator<OpenTraceFile['first']> {
-  yield first;
-  for await (const line of rest) if (isEtcdEvent(line.value)) yield line;
 }

@@ -8,7 +8,7 @@
  */
 import type { Refused } from '../explainer.ts';
 import { isMajority, showConfiguration, showMatchingServers } from './configuration.ts';
-import { appendConfiguration, extendLog, hasSameEntryAt, hasTerm, mergeLogs } from './log.ts';
+import { appendConfiguration, extendLog, hasSameEntryAt, hasTerm, mergeLogs, truncateLog } from './log.ts';
 import { createConfirmationTest, type Server } from './server.ts';
 
 /**
@@ -39,13 +39,23 @@ export function changeLog(server: Server, index: number): Refused | undefined {
     const lastSentIndex = message.prevIndex + message.entries;
     // A traced message has only the number of its entries. Their terms come from `received.log`, the sender's
     // log at the time of sending.
-    const mergedLog = mergeLogs(log, received?.log ?? log, lastSentIndex);
+    const senderLog = received?.log ?? log;
+    // If the terms are not known exactly, the logs may seem to match although entries have been replaced.
+    const mayBeReplaced =
+      message.entries > 0 &&
+      index === lastSentIndex &&
+      (truncateLog(senderLog, index).isOld || (index < log.index && truncateLog(log, index).isOld));
+    const mergedLog = mayBeReplaced
+      ? truncateLog(senderLog, index)
+      : mergeLogs(log, senderLog, lastSentIndex);
     if (mergedLog.index === index && !hasSameEntryAt(mergedLog, log, server.commit))
       return {
         because: `it replaces entry ${server.commit}, which it has committed`,
         instead: 'replacing only uncommitted entries',
       };
     if (mergedLog.index === index) {
+      if (!server.writesFirst && !hasSameEntryAt(mergedLog, log, log.index))
+        server.replacedLogs.push({ log, version: server.version++ });
       server.log = mergedLog;
       // `matched` is the index up to which the log is known to match the leader's. `learnedCommit` is the
       // highest commit index that append requests have justified.

@@ -7,30 +7,97 @@
  * `index`. `matched` is the index up to which a server's log is known to match the log of its leader.
  */
 import type { Refused } from '../explainer.ts';
-import type { State } from './facts.ts';
-import { emptyLog, hasSameEntryAt, truncateLog } from './log.ts';
-import { copyDurableState, type SentMessage, type Server } from './server.ts';
+import type { Message, State } from './facts.ts';
+import { emptyLog, findLastCommonIndex, type Log, truncateLog } from './log.ts';
+import {
+  copyDurableState,
+  type DurableState,
+  type FormerLog,
+  type Lifetime,
+  type SentMessage,
+  type Server,
+} from './server.ts';
 
 /**
- * Records that the sender's state is on disk, if a delivered message grants a vote or acknowledges entries:
- * "Updated on stable storage before responding to RPCs" (Figure 2 of the Raft paper). The recipient may be
+ * Returns whether a message may leave only after the sender's state is on disk, because it grants a vote or
+ * acknowledges entries: "Updated on stable storage before responding to RPCs" (Figure 2 of the Raft paper).
+ * The response to a heartbeat has the index 0, and etcd's library may send it before the write.
+ */
+export const isConfirmation = (message: Message): boolean =>
+  message.type === 'vote'
+    ? message.granted
+    : message.type === 'appended' && message.success && message.index > 0;
+
+/**
+ * Records that the sender's state is on disk, if a delivered message is a confirmation. The recipient may be
  * the sender itself. Messages may overtake one another, so what is known to be on disk only ever advances.
  */
-export function recordDurableState(server: Server, { message, ...senderState }: SentMessage): void {
-  const { disk } = server;
-  const isConfirmation =
-    message.type === 'vote' ? message.granted : message.type === 'appended' && message.success;
-  if (!isConfirmation || senderState.term < disk.term) return;
-  const { term, vote, log, matched } = senderState;
-  server.disk =
-    term > disk.term
-      ? senderState
-      : {
-          term,
-          vote: vote ?? disk.vote,
-          log: log.index > disk.log.index ? log : disk.log,
-          matched: Math.max(matched, disk.matched),
-        };
+export function recordDurableState(server: Server, sent: SentMessage): void {
+  const { message, term, vote, log, version } = sent;
+  if (!isConfirmation(message) || version < server.disk.version) return;
+  server.disk = { term, vote, log, version };
+  if (server.replacedLogs.length > 0)
+    server.replacedLogs = server.replacedLogs.filter((former) => former.version > version);
+}
+
+/**
+ * Returns what a confirmation's sender has lost in a restart since the sending, if anything. etcd's library
+ * traces a message before the application writes the state, so such a message must never have left.
+ */
+export function findLoss(sent: SentMessage): Refused | undefined {
+  if (!isConfirmation(sent.message)) return undefined;
+  for (let { restart } = sent.lifetime; restart; restart = restart.next.restart) {
+    const loss = checkDurableState(sent, restart.state, restart.logs);
+    if (loss) return loss;
+  }
+  return undefined;
+}
+
+/**
+ * Returns the logs that a disk may have once `durable` is written, each with the range of its last index. A
+ * write that replaces entries may be cut off after it has removed the old entries.
+ */
+const listPossibleLogs = (durable: DurableState, logs: readonly FormerLog[]) =>
+  logs
+    .filter(({ version }) => version >= durable.version)
+    .map(({ log }) => ({ log, minIndex: findLastCommonIndex(log, durable.log) }));
+
+/** Checks that the state after a restart has all of a state that was on disk. */
+function checkDurableState(
+  durable: DurableState,
+  { term, vote, log: index }: State,
+  logs: readonly FormerLog[],
+): Refused | undefined {
+  if (term < durable.term) return { because: `it restarts in term ${term}`, instead: `term ${durable.term}` };
+  if (term === durable.term && durable.vote !== null && vote !== durable.vote)
+    return { because: describeVote(vote, term), instead: `its vote for ${durable.vote}` };
+
+  const possible = listPossibleLogs(durable, logs);
+  if (possible.some(({ log, minIndex }) => minIndex <= index && index <= log.index)) return undefined;
+  const ranges = possible.map(({ log, minIndex }) =>
+    minIndex === log.index ? `entry ${minIndex}` : `an entry from ${minIndex} to ${log.index}`,
+  );
+  return { because: `it restarts with a log that ends with entry ${index}`, instead: ranges.join(', or ') };
+}
+
+const describeVote = (vote: string | null, term: number) =>
+  `it restarts with ${vote === null ? 'no vote' : `a vote for ${vote}`} in term ${term}`;
+
+/**
+ * Returns the log with which a server restarts. If several of its former logs have the reported length, the
+ * terms of the entries in which these logs differ are left open.
+ */
+function recoverLog(disk: DurableState, logs: readonly FormerLog[], index: number): Log {
+  return listPossibleLogs(disk, logs)
+    .filter(({ log, minIndex }) => minIndex <= index && index <= log.index)
+    .map(({ log }) => truncateLog(log, index))
+    .reduce((older, newer) => {
+      const commonIndex = findLastCommonIndex(older, newer);
+      if (commonIndex === index) return older.isOld ? older : newer;
+      const term = Math.max(older.term, newer.term);
+      const before = truncateLog(newer, commonIndex);
+      return { index, term, isOld: true, configuration: newer.configuration, before };
+    });
 }
 
 /**
@@ -50,6 +117,7 @@ function adoptInitialState(
   const beforeTrace = { isOld: true, hasChanges: server.hasEntries, configuration: voters };
   const log = index > 0 ? { index, term: maxTerm, ...beforeTrace } : emptyLog(voters);
   Object.assign(server, { isStarting: false, term, vote, log, commit, configuration: voters });
+  server.initialTerm = term;
   server.disk = copyDurableState(server);
   return undefined;
 }
@@ -62,7 +130,7 @@ export function restart(server: Server, state: State): Refused | undefined {
   // A new server is one that has not reported any state in this trace yet.
   if (server.isNew) return adoptInitialState(server, state);
   const { role, term, vote, log: index, commit } = state;
-  const { disk, log } = server;
+  const { disk } = server;
   if (role !== 'follower') return { because: `it restarts as a ${role}`, instead: 'a follower' };
   if (term < disk.term || term > server.term)
     return {
@@ -70,36 +138,32 @@ export function restart(server: Server, state: State): Refused | undefined {
       instead: disk.term < server.term ? `a term from ${disk.term} to ${server.term}` : `term ${server.term}`,
     };
 
-  // A vote that is on disk must survive. Any other vote may be lost, but not replaced.
-  const durableVote = term === disk.term ? disk.vote : null;
-  const latestVote = term === server.term ? server.vote : vote;
-  if (vote !== durableVote && (durableVote !== null || vote !== latestVote))
+  const logs = [...server.replacedLogs, { log: server.log, version: server.version++ }];
+  const loss = checkDurableState(disk, state, logs);
+  if (loss) return loss;
+  // A vote that is not on disk may be lost, but not replaced.
+  if (term === server.term && vote !== null && vote !== server.vote)
     return {
-      because: `it restarts with ${vote === null ? 'no vote' : `a vote for ${vote}`} in term ${term}`,
-      instead: (durableVote ?? latestVote) === null ? 'no vote' : `its vote for ${durableVote ?? latestVote}`,
+      because: describeVote(vote, term),
+      instead: server.vote === null ? 'no vote' : `its vote for ${server.vote}`,
     };
-
-  // The log must keep the entries that are on disk. If a leader has since overwritten some of them, only the
-  // committed entries are certain to remain.
-  const containsDurableLog = hasSameEntryAt(log, disk.log, disk.log.index);
-  const minIndex = containsDurableLog ? disk.log.index : server.commit;
-  const maxIndex = Math.max(log.index, disk.log.index);
-  if (index < minIndex || index > maxIndex)
-    return {
-      because: `it restarts with a log that ends with entry ${index}`,
-      instead: minIndex === maxIndex ? `entry ${minIndex}` : `an entry from ${minIndex} to ${maxIndex}`,
-    };
-  if (commit > server.commit)
+  if (commit > Math.min(server.commit, index))
     return {
       because: `it restarts with entry ${commit} committed`,
-      instead: `at most entry ${server.commit}`,
+      instead: `at most entry ${Math.min(server.commit, index)}`,
     };
 
-  server.log = truncateLog(index > log.index ? disk.log : log, index);
-  // `matched` applies to one term, so take it from the state, in memory or on disk, that has the restart's
-  // term.
-  const matched = term === server.term ? server.matched : term === disk.term ? disk.matched : 0;
-  Object.assign(server, { isStarting: false, role, term, vote, commit, matched, received: undefined });
+  const next: Lifetime = {};
+  server.lifetime.restart = { state, logs, next };
+  server.lifetime = next;
+  server.log = recoverLog(disk, logs, index);
+  server.replacedLogs = [];
+  // `matched` is known only for the server's latest term. In an earlier term, the whole log may have matched.
+  server.matched = term === server.term ? Math.min(server.matched, index) : index;
+  server.learnedCommit = Math.min(server.learnedCommit, index);
+  // A server that crashes before its first write bootstraps again.
+  if (index === 0) server.configuration = server.log.configuration;
+  Object.assign(server, { isStarting: false, role, term, vote, commit, received: undefined });
   // Forget the votes received as a candidate, and the acknowledgements received as a leader (`match`).
   server.votes.clear();
   server.match.clear();

@@ -8,13 +8,23 @@ export interface DurableState {
   readonly term: number;
   readonly vote: string | null;
   readonly log: Log;
-  /** The index up to which `log` is known to match the log of the leader of `term`. */
-  readonly matched: number;
+  /** The position of this state among the states of its server. A later state has a higher version. */
+  readonly version: number;
+}
+
+/** A log as it was just before some of its entries were replaced, or before a crash. */
+export type FormerLog = Pick<DurableState, 'log' | 'version'>;
+
+/** The time from one start of a server to the next. */
+export interface Lifetime {
+  /** The restart that has ended this lifetime, with the logs that the disk might have had at that time. */
+  restart?: { readonly state: State; readonly logs: readonly FormerLog[]; readonly next: Lifetime };
 }
 
 /** A sent message, together with the state that its sender had when sending it. */
 export interface SentMessage extends DurableState {
   readonly message: Message;
+  readonly lifetime: Lifetime;
 }
 
 /** The state shared by all servers. */
@@ -52,6 +62,13 @@ export interface Server {
   commit: number;
   /** The latest state that is known to be on disk. */
   disk: DurableState;
+  /** The version of the current state. */
+  version: number;
+  /** The logs that the server has replaced in memory, and that its disk may still have. */
+  replacedLogs: FormerLog[];
+  lifetime: Lifetime;
+  /** The term with which the server entered the trace. It may have sent messages up to that term before. */
+  initialTerm: number;
   /** The last message received. */
   received: SentMessage | undefined;
 
@@ -93,7 +110,11 @@ export const createServer = (name: string, log: Log, writesFirst: boolean, clust
   vote: null,
   log,
   commit: 0,
-  disk: { term: 0, vote: null, log, matched: 0 },
+  disk: { term: 0, vote: null, log, version: 0 },
+  version: 1,
+  replacedLogs: [],
+  lifetime: {},
+  initialTerm: 0,
   received: undefined,
   votes: new Set(),
   match: new Map(),
@@ -116,10 +137,8 @@ export const createConfirmationTest =
   (server: string) =>
     confirmed.has(server) || (writesFirst && server === name);
 
-/** Returns a copy of the part of a server's current state that must be written to disk. */
-export const copyDurableState = ({ term, vote, log, matched }: Server): DurableState => ({
-  term,
-  vote,
-  log,
-  matched,
-});
+/** Returns a copy of the part of a server's current state that must be written to disk, as a new version. */
+export function copyDurableState(server: Server): DurableState {
+  const { term, vote, log } = server;
+  return { term, vote, log, version: server.version++ };
+}

@@ -1,6 +1,6 @@
 /** Traces in the format of etcd's Raft library, written by hand. */
 import { RaftTraceChecker } from '../../../../src/conformance/traces/raft/check.ts';
-import { createEtcdReader, EtcdLine } from '../../../../src/conformance/traces/raft/etcd.ts';
+import { createLoadingFilter, EtcdLine, toEtcdEntry } from '../../../../src/conformance/traces/raft/etcd.ts';
 import { emptyLog } from '../../../../src/conformance/traces/raft/log.ts';
 import { TraceReport } from '../../../../src/conformance/traces/report.ts';
 import { BOUNDS } from './checked.ts';
@@ -36,9 +36,9 @@ export interface EtcdTraceLine {
 /** Checks lines as if they were read from a file. */
 export function checkedEtcd(lines: readonly unknown[]): TraceReport {
   const checker = new RaftTraceChecker(emptyLog(), false, BOUNDS);
-  const read = createEtcdReader();
+  const filter = createLoadingFilter();
   lines.forEach((line, at) => {
-    const entry = read(EtcdLine.parse(line));
+    const entry = filter(toEtcdEntry(EtcdLine.parse(line)));
     checker.feed({ number: at + 1, place: `line ${at + 1}`, ordinal: 0, entry });
   });
   return TraceReport.parse(checker.finish());

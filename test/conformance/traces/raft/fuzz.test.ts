@@ -2,8 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { openRaftTrace } from '../../../../src/conformance/traces/raft/open.ts';
-import { openTraceFiles } from '../../../../src/conformance/traces/read.ts';
+import { openAnyTrace } from '../../../../src/conformance/traces/raft/open.ts';
 import { InputError } from '../../../../src/input-error.ts';
 import { budget } from '../../../budget.ts';
 import { folderForAll, synod } from '../../../cli/run.ts';
@@ -32,7 +31,7 @@ test.each([
     writeFileSync(path, textOf((lines as unknown[]).with(at, malformed(lines[at], pick))));
     const label = `number ${number}, line ${at + 1}`;
     try {
-      const trace = openRaftTrace(await openTraceFiles([path]));
+      const { raft: trace } = await openAnyTrace([path]);
       const checker = trace?.checker({});
       for await (const line of trace?.lines ?? []) checker?.feed(line);
       expect(checker?.finish().refusal?.line ?? at + 1, label).toBeGreaterThanOrEqual(at + 1);

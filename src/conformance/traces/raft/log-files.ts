@@ -1,0 +1,160 @@
+/**
+ * Reads the log files of an application of etcd's Raft library, and merges their events into one sequence.
+ * The files may be those of several servers, the rotated parts of a log, or several logs joined with `cat`.
+ */
+import { statSync } from 'node:fs';
+import { InputError, parseInput, placeWithinLine } from '../../../input-error.ts';
+import { readNonBlankLines, type TextLine } from '../../../read-input.ts';
+import type { TextFile } from '../read.ts';
+import type { NumberedLine } from '../run.ts';
+import { createLoadingFilter, EtcdLine, toEtcdEntry } from './etcd.ts';
+import type { Entry } from './facts.ts';
+import { createUnreadableError, findEvent, isStartOf } from './log-lines.ts';
+
+/** What the reader has left out. The reader updates this object as it goes. */
+export interface Omissions {
+  /** The number of lines that are not events. */
+  ignored: number;
+  /** The location of a last line that is cut off, if a file has one. */
+  cutAt?: string;
+}
+
+interface PlacedEvent {
+  readonly place: string;
+  readonly entry: Entry;
+}
+
+/** The first field of that name in an event is the id of the server. */
+const SERVER_ID = /"nid\\*": ?\\*"([^"\\]+)/;
+
+/** Returns whether a line is an event, or might be one. */
+export function mayBeEvent(text: string): boolean {
+  try {
+    return findEvent(text, '') !== undefined;
+  } catch (error) {
+    if (error instanceof InputError) return SERVER_ID.test(text);
+    throw error;
+  }
+}
+
+/**
+ * Splits a file that consists of the logs of several servers, one after another, into those logs. Any other
+ * file is returned whole, and so is a pipe, which cannot be read twice.
+ */
+export async function splitConcatenatedLogs(file: TextFile): Promise<TextFile[]> {
+  const { path, place } = file;
+  if (path === '-' || !statSync(path).isFile()) return [file];
+  const firstLineByServer = new Map<string, number>();
+  let current: string | undefined;
+  for await (const { lineNumber, text } of readNonBlankLines(path, 'a trace file')) {
+    const server = SERVER_ID.exec(text)?.[1];
+    if (server === undefined || server === current || !mayBeEvent(text)) continue;
+    if (firstLineByServer.has(server)) return [file];
+    firstLineByServer.set(server, current === undefined ? 1 : lineNumber);
+    current = server;
+  }
+  if (firstLineByServer.size < 2) return [file];
+  const starts = [...firstLineByServer.values()];
+  return starts.map((start, index) => ({
+    path,
+    place,
+    skipped: 0,
+    lines: readLineRange(path, start, starts[index + 1] ?? Number.POSITIVE_INFINITY),
+  }));
+}
+
+async function* readLineRange(path: string, start: number, end: number): AsyncGenerator<TextLine> {
+  for await (const line of readNonBlankLines(path, 'a trace file')) {
+    if (line.lineNumber >= end) return;
+    if (line.lineNumber >= start) yield line;
+  }
+}
+
+/**
+ * Yields the events of one file. A crash or a copy of a live log may cut off the last line, so an unreadable
+ * line is an error only if another line follows.
+ */
+async function* readEvents(file: TextFile, omissions: Omissions): AsyncGenerator<PlacedEvent> {
+  omissions.ignored += file.skipped;
+  let unreadable: { place: string; error: InputError } | undefined;
+  let lastEventLine = '';
+  for await (const { lineNumber, text } of file.lines) {
+    if (unreadable) throw unreadable.error;
+    const place = `${file.place}: line ${lineNumber}`;
+    let found: ReturnType<typeof findEvent>;
+    try {
+      found = findEvent(text, place);
+      if (!found && isStartOf(text, lastEventLine)) throw createUnreadableError(text, place);
+    } catch (error) {
+      if (!(error instanceof InputError) || lastEventLine === '') throw error;
+      unreadable = { place, error };
+      continue;
+    }
+    if (!found) {
+      omissions.ignored += 1;
+      continue;
+    }
+    lastEventLine = text;
+    const line = parseInput(EtcdLine, { event: found.event, ts: found.time }, placeWithinLine(place));
+    yield { place, entry: toEtcdEntry(line) };
+  }
+  if (unreadable) omissions.cutAt ??= unreadable.place;
+}
+
+interface Cursor {
+  readonly events: AsyncGenerator<PlacedEvent>;
+  head: PlacedEvent;
+  /** The number of events taken from the file. */
+  taken: number;
+  /** The servers that have appeared in the file, including its head. */
+  readonly servers: Set<string>;
+}
+
+const compareTimes = (a: Cursor, b: Cursor) =>
+  (a.head.entry.time ?? Number.NaN) - (b.head.entry.time ?? Number.NaN) || 0;
+const isStarting = ({ head }: Cursor) => Number(head.entry.event === 'InitState');
+
+/**
+ * Merges the events of the files by time, or in turn if they have none. Clocks differ, so an event that is
+ * not ready lets the events of the other files go first.
+ *
+ * @param isReady says whether all that an event depends on has been yielded
+ */
+export async function* mergeLogFiles(
+  files: readonly TextFile[],
+  omissions: Omissions,
+  isReady: (entry: Entry) => boolean,
+): AsyncGenerator<NumberedLine<Entry>> {
+  const cursors: Cursor[] = [];
+  for (const file of files) {
+    const events = readEvents(file, omissions);
+    const { done, value: head } = await events.next();
+    if (!done) cursors.push({ events, head, taken: 0, servers: new Set([head.entry.actor]) });
+  }
+  // This order says which of the rotated parts of a log is the earlier one.
+  cursors.sort((a, b) => compareTimes(a, b) || isStarting(b) - isStarting(a));
+
+  const withoutUnloadedState = createLoadingFilter();
+  const countByServer = new Map<string, number>();
+  for (let number = 1; cursors.length > 0; number++) {
+    const candidates = cursors
+      .filter(
+        ({ head }, index) => cursors.findIndex(({ servers }) => servers.has(head.entry.actor)) === index,
+      )
+      .sort((a, b) => compareTimes(a, b) || a.taken - b.taken);
+    const cursor =
+      (candidates.length > 1 && candidates.find(({ head }) => isReady(head.entry))) || candidates[0]!;
+    const { place, entry } = cursor.head;
+    const ordinal = countByServer.get(entry.actor) ?? 0;
+    countByServer.set(entry.actor, ordinal + 1);
+    yield { number, place, ordinal, entry: withoutUnloadedState(entry) };
+
+    const { done, value } = await cursor.events.next();
+    if (done) cursors.splice(cursors.indexOf(cursor), 1);
+    else {
+      cursor.head = value;
+      cursor.taken += 1;
+      cursor.servers.add(value.entry.actor);
+    }
+  }
+}
