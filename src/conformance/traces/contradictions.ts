@@ -51,6 +51,9 @@ export class ContradictionChecker {
   /** The record of each slot, in the order in which the slots first appeared. */
   private readonly recordsBySlot = new Map<number, SlotRecord>();
   private totalWeight = 0;
+  /** Yields the slots after `oldest`. A new iterator would walk over the holes of all deleted slots each time. */
+  private evictionOrder: Iterator<[number, SlotRecord]> | undefined;
+  private oldest: [number, SlotRecord] | undefined;
   /**
    * Whether slots or votes have been dropped to save memory, so that a contradiction may have been missed.
    */
@@ -147,10 +150,13 @@ export class ContradictionChecker {
     record.weight += addedWeight;
     this.totalWeight += addedWeight;
     while (this.totalWeight > this.maxWeight) {
-      const [oldestSlot, oldestRecord] = this.recordsBySlot.entries().next().value as [number, SlotRecord];
+      this.evictionOrder ??= this.recordsBySlot.entries();
+      this.oldest ??= this.evictionOrder.next().value as [number, SlotRecord];
+      const [oldestSlot, oldestRecord] = this.oldest;
       const [oldestProposal] = oldestRecord.votes.keys();
       if (oldestRecord !== record) {
         this.recordsBySlot.delete(oldestSlot);
+        this.oldest = undefined;
         this.totalWeight -= oldestRecord.weight;
       } else if (oldestProposal !== undefined && oldestRecord.votes.size > 1) {
         oldestRecord.votes.delete(oldestProposal);

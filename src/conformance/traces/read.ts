@@ -114,32 +114,39 @@ export const openTextFile = (path: string): TextFile => ({
   lines: readNonBlankLines(path, 'a trace file'),
 });
 
+/** An `unreadable` line might be an event of etcd's Raft library, and an `other` line is certainly none. */
+export type LineKind = 'event' | 'unreadable' | 'other';
+
 /**
- * Looks for the first event in a file that does not start with a header. If there is one, returns the file
- * from that line on. Otherwise returns the file from its start; only its first line is left if that line is
- * no header, which is enough for the error message.
+ * Looks for the first event in a file that does not start with a header. Of the lines before that event, the
+ * returned file keeps those that an error message may need: the first line, and the first unreadable line.
  */
 export async function seekFirstEvent(
   file: TextFile,
-  isEvent: (text: string) => boolean,
+  classify: (text: string) => LineKind,
 ): Promise<{ readonly file: TextFile; readonly hasEvents: boolean; readonly hasHeader: boolean }> {
   const iterator = file.lines[Symbol.asyncIterator]();
-  async function* resume(line: TextLine | undefined): AsyncGenerator<TextLine> {
-    if (line) yield line;
-    yield* { [Symbol.asyncIterator]: () => iterator };
-  }
-  let first: TextLine | undefined;
-  for (let skipped = 0; ; skipped++) {
+  const kept: TextLine[] = [];
+  let skipped = 0;
+  let hasHeader = false;
+  let hasEvents = false;
+  let hasUnreadable = false;
+  while (!hasHeader && !hasEvents) {
     const { done, value: line } = await iterator.next();
-    if (!done) first ??= line;
-    const hasHeader = !done && skipped === 0 && isHeader(line.text);
-    if (done || hasHeader) {
-      const rest = { ...file, skipped: Math.max(0, skipped - 1), lines: resume(first) };
-      return { file: rest, hasEvents: false, hasHeader };
-    }
-    if (isEvent(line.text))
-      return { file: { ...file, skipped, lines: resume(line) }, hasEvents: true, hasHeader };
+    if (done) break;
+    hasHeader = kept.length === 0 && isHeader(line.text);
+    const kind = hasHeader ? 'other' : classify(line.text);
+    hasEvents = kind === 'event';
+    if (kept.length === 0 || hasEvents || (kind === 'unreadable' && !hasUnreadable)) kept.push(line);
+    else skipped += 1;
+    hasUnreadable ||= kind === 'unreadable';
   }
+  const rest: AsyncIterable<TextLine> = {
+    [Symbol.asyncIterator]: () => ({
+      next: () => (kept.length > 0 ? Promise.resolve({ value: kept.shift()! }) : iterator.next()),
+    }),
+  };
+  return { file: { ...file, skipped, lines: rest }, hasEvents, hasHeader };
 }
 
 const isHeader = (text: string) =>

@@ -6,6 +6,7 @@ import type { NumberedLine } from '../run.ts';
 import { findRootCause, withVerdict } from '../verdict.ts';
 import { describeEntry, showMessage } from './describe.ts';
 import type { Entry, Message } from './facts.ts';
+import { describeMissingSending, describeMissingTermSource, listAssumptions } from './gaps.ts';
 import type { Log } from './log.ts';
 import type { Omissions } from './log-files.ts';
 import { Network } from './network.ts';
@@ -13,9 +14,6 @@ import { findLoss, isConfirmation, recordDurableState } from './restart.ts';
 import { applyFact, receive } from './rules.ts';
 import { SafetyMonitor } from './safety.ts';
 import { type Cluster, copyDurableState, createServer, type SentMessage, type Server } from './server.ts';
-
-const ENTRY_ASSUMPTION = 'entries with the same index and term are equal, since the trace has no commands';
-const WRITE_ASSUMPTION = 'state was on disk before it was confirmed; only a restart can show that it was not';
 
 /** A later line that would show that a refusal may be due to lines that are missing or out of order. */
 interface Excuse {
@@ -117,11 +115,21 @@ export class RaftTraceChecker {
     return (
       !this.blocked.has(actor) &&
       facts.every((fact) => {
-        if (fact.type === 'receive') return this.canDeliver(fact.text);
+        if (fact.type === 'receive') return this.canDeliver(fact.text) || this.isCertainlyLost(fact.text);
         if (fact.type !== 'state' || !fact.state.hasUntracedTerm || !server || server.isStarting) return true;
         return fact.state.term <= Math.max(1, this.cluster.highestTerm);
       })
     );
+  }
+
+  /** Whether the merged order of the lines may differ from the real one. */
+  private get isOrderUncertain(): boolean {
+    return this.bounds.skew > 0 && this.omissions?.isOrderUncertain === true;
+  }
+
+  /** Returns whether an undeliverable message was lost in a restart, and no later copy can be meant. */
+  private isCertainlyLost(text: string): boolean {
+    return !this.isOrderUncertain && this.network.get(text) !== undefined;
   }
 
   private canDeliver(text: string): boolean {
@@ -148,8 +156,17 @@ export class RaftTraceChecker {
     const { ignored, cutAt } = this.omissions ?? {};
     const first = this.findEarliestBlockedLine();
     if (first && stopped === undefined) this.refuseBlockedLine(first);
-    const missingLines = this.describeMissingLines();
-    if (this.refusal && missingLines) this.refusal.bound ??= missingLines;
+    if (this.refusal && this.awaited && !this.writesFirst) {
+      const { message, lineNumber } = this.awaited;
+      const lastLine = this.lastLineByServer.get(message.from) ?? 0;
+      const hasEnded = this.bounds.skew > 0 && lastLine < lineNumber;
+      const sender =
+        lastLine > 0
+          ? { initialTerm: this.servers.get(message.from)?.initialTerm ?? 0, hasEnded }
+          : undefined;
+      const missing = describeMissingSending(message, sender);
+      if (missing) this.refusal.bound ??= missing;
+    }
 
     const { refusal, lineCount, explainedCount, bounds } = this;
     // Steps without a line (--bridge) are never inferred for Raft.
@@ -165,23 +182,9 @@ export class RaftTraceChecker {
       stopped: stopped ?? (cutAt && `${cutAt} is cut off, and might be an event`),
       contradictions: this.safety.contradictions,
     });
-    if (report.verdict !== 'holds') return report;
-    return { ...report, assumptions: [ENTRY_ASSUMPTION, WRITE_ASSUMPTION] };
-  }
-
-  /**
-   * Says which part of a log of etcd's library is missing, if the awaited message may have been sent in that
-   * part. Such a log has no header that names the servers, and the logs may have been copied at any time.
-   */
-  private describeMissingLines(): string | undefined {
-    if (this.writesFirst || !this.awaited) return undefined;
-    const { from, term } = this.awaited.message;
-    const lastLine = this.lastLineByServer.get(from);
-    if (lastLine === undefined) return `the log of ${from} missing`;
-    if (term <= (this.servers.get(from)?.initialTerm ?? 0))
-      return `the lines of ${from} before its first start missing`;
-    const hasEnded = this.bounds.skew > 0 && lastLine < this.awaited.lineNumber;
-    return hasEnded ? `the log of ${from} ending before this line` : undefined;
+    return report.verdict === 'holds'
+      ? { ...report, assumptions: listAssumptions(this.isOrderUncertain) }
+      : report;
   }
 
   /**
@@ -197,6 +200,7 @@ export class RaftTraceChecker {
         );
         if (missing?.type === 'receive') {
           this.blocked.set(name, { lines: queue, message: missing.message, text: missing.text });
+          if (this.isCertainlyLost(missing.text)) this.refuseBlockedLine(line);
           break;
         }
 
@@ -225,7 +229,7 @@ export class RaftTraceChecker {
       const refused =
         fact.type === 'receive' ? this.deliver(server, fact.text, line.number) : applyFact(server, fact);
       if (refused) {
-        this.refuse(line, refused);
+        this.refuse(line, refused, describeMissingTermSource(server, fact, this.servers));
         if (isStarting) this.excuseRestart(line);
         return;
       }
@@ -268,11 +272,11 @@ export class RaftTraceChecker {
    */
   private excuseRestart({ entry }: NumberedLine<Entry>): void {
     const confirmation = this.lastConfirmation.get(entry.actor);
-    if (!confirmation) return;
+    if (!confirmation || !this.isOrderUncertain) return;
     this.excuse = {
       isShownBy: (line) =>
         line.number <= confirmation.number + this.bounds.skew && isSending(line, confirmation.text),
-      bound: 'this order of the lines; with --skew 0 the order counts as exact',
+      bound: 'this order of the lines, which their times do not confirm',
     };
   }
 
@@ -309,8 +313,8 @@ export class RaftTraceChecker {
    */
   private refuseBlockedLine(first: NumberedLine<Entry>): void {
     const blocked = this.blocked.get(first.entry.actor) as BlockedServer;
-    const { lines, message, text } = findRootCause(blocked, (blockedServer) =>
-      this.blocked.get(blockedServer.message.from),
+    const { lines, message, text } = findRootCause(blocked, (waiting) =>
+      this.isCertainlyLost(waiting.text) ? undefined : this.blocked.get(waiting.message.from),
     );
     const line = lines[0] as NumberedLine<Entry>;
     const sent = this.network.get(text);

@@ -5,18 +5,20 @@
 import { statSync } from 'node:fs';
 import { InputError, parseInput, placeWithinLine } from '../../../input-error.ts';
 import { readNonBlankLines, type TextLine } from '../../../read-input.ts';
-import type { TextFile } from '../read.ts';
+import type { LineKind, TextFile } from '../read.ts';
 import type { NumberedLine } from '../run.ts';
 import { createLoadingFilter, EtcdLine, toEtcdEntry } from './etcd.ts';
 import type { Entry } from './facts.ts';
 import { createUnreadableError, findEvent, isStartOf } from './log-lines.ts';
 
-/** What the reader has left out. The reader updates this object as it goes. */
+/** What the reader has left out, or could not establish. The reader updates this object as it goes. */
 export interface Omissions {
   /** The number of lines that are not events. */
   ignored: number;
   /** The location of a last line that is cut off, if a file has one. */
   cutAt?: string;
+  /** Whether the times are missing or have proved wrong, so that the merged order may not be the real one. */
+  isOrderUncertain: boolean;
 }
 
 interface PlacedEvent {
@@ -27,12 +29,14 @@ interface PlacedEvent {
 /** The first field of that name in an event is the id of the server. */
 const SERVER_ID = /"nid\\*": ?\\*"([^"\\]+)/;
 
-/** Returns whether a line is an event, or might be one. */
-export function mayBeEvent(text: string): boolean {
+/** An unreadable line that names one of the library's roles shows that the file is such a log. */
+const ETCD_ROLE = /\bState(?:Follower|Leader|(?:Pre)?Candidate)\b/;
+
+export function classifyLine(text: string): LineKind {
   try {
-    return findEvent(text, '') !== undefined;
+    return findEvent(text, '') ? 'event' : 'other';
   } catch (error) {
-    if (error instanceof InputError) return SERVER_ID.test(text);
+    if (error instanceof InputError) return ETCD_ROLE.test(text) ? 'event' : 'unreadable';
     throw error;
   }
 }
@@ -48,7 +52,7 @@ export async function splitConcatenatedLogs(file: TextFile): Promise<TextFile[]>
   let current: string | undefined;
   for await (const { lineNumber, text } of readNonBlankLines(path, 'a trace file')) {
     const server = SERVER_ID.exec(text)?.[1];
-    if (server === undefined || server === current || !mayBeEvent(text)) continue;
+    if (server === undefined || server === current || classifyLine(text) !== 'event') continue;
     if (firstLineByServer.has(server)) return [file];
     firstLineByServer.set(server, current === undefined ? 1 : lineNumber);
     current = server;
@@ -145,6 +149,7 @@ export async function* mergeLogFiles(
     const cursor =
       (candidates.length > 1 && candidates.find(({ head }) => isReady(head.entry))) || candidates[0]!;
     const { place, entry } = cursor.head;
+    if (cursor !== candidates[0] || entry.time === undefined) omissions.isOrderUncertain = true;
     const ordinal = countByServer.get(entry.actor) ?? 0;
     countByServer.set(entry.actor, ordinal + 1);
     yield { number, place, ordinal, entry: withoutUnloadedState(entry) };

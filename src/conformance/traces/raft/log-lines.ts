@@ -16,7 +16,12 @@ export interface LoggedEvent {
 const EVENT_PART =
   /"(?:nid|rejectHint|logTerm|newconf)\\*":|"tag\\*": ?\\*"trace\b|\btag=trace\b|\ttrace(?:\t|$)|\b(?:InitState|Ready|Commit|Replicate|Become[A-Z]\w+|\w*Conf(?:Change)?|(?:Send|Receive)[A-Z]\w+)\b.{0,99}\{.{0,99}\bState(?:Follower|Leader|(?:Pre)?Candidate)\b/;
 const OBJECT_START = /\{\s*(?:"|$)/;
-const MAX_NESTING_DEPTH = 8;
+const MAX_NESTING_DEPTH = 100;
+const EVENT_FIELDS = ['name', 'nid', 'state', 'role', 'log', 'conf'];
+/** An object with this many of the fields is taken for an event, so that a damaged event is an error. */
+const MIN_EVENT_FIELDS = 4;
+/** The fields in which Docker, journald and log collectors wrap a whole line. */
+const WRAPPER_FIELDS = ['log', 'MESSAGE', 'message'];
 
 /** The names under which zap, slog, zerolog, logrus and log collectors write the time. */
 const TIME_FIELDS = ['ts', 'T', 'time', 'timestamp', '@timestamp', '__REALTIME_TIMESTAMP'];
@@ -81,13 +86,17 @@ function findEventInValue(value: unknown, place: string, depth: number): LoggedE
 
   const fields = value as Record<string, unknown>;
   const time = readTime(fields[TIME_FIELDS.find((name) => name in fields) ?? 'ts']);
-  if ('nid' in fields && 'name' in fields && ('state' in fields || 'conf' in fields))
-    return { event: value, time };
+  if (EVENT_FIELDS.filter((name) => name in fields).length >= MIN_EVENT_FIELDS) return { event: value, time };
   if (fields['tag'] === 'trace' && 'event' in fields) return { event: fields['event'], time };
 
-  const [found, second] = Object.values(fields).flatMap(
-    (field) => findEventInValue(field, place, depth + 1) ?? [],
-  );
+  const [found, second] = Object.entries(fields).flatMap(([name, field]) => {
+    const isWrapped = typeof field === 'string' && WRAPPER_FIELDS.includes(name);
+    return (
+      (isWrapped
+        ? findEvent(field.trimEnd(), place, depth + 1)
+        : findEventInValue(field, place, depth + 1)) ?? []
+    );
+  });
   if (second) throw new InputError(`${place}: several events: expected one event on each line`);
   if (found) return { event: found.event, time: found.time ?? time };
   return fields['tag'] === 'trace' ? { event: undefined, time } : undefined;

@@ -19,7 +19,7 @@ import {
 } from '../read.ts';
 import { RaftTraceChecker } from './check.ts';
 import { emptyLog, type Log } from './log.ts';
-import { mayBeEvent, mergeLogFiles, type Omissions, splitConcatenatedLogs } from './log-files.ts';
+import { classifyLine, mergeLogFiles, type Omissions, splitConcatenatedLogs } from './log-files.ts';
 import { RaftTraceHeader, RaftTraceLine, toTraceEntry } from './plain.ts';
 
 /**
@@ -30,7 +30,7 @@ export async function openAnyTrace(paths: readonly string[], mapping?: TraceMapp
   let files = paths.map(openTextFile);
   if (!mapping) {
     const found = [];
-    for (const file of files) found.push(await seekFirstEvent(file, mayBeEvent));
+    for (const file of files) found.push(await seekFirstEvent(file, classifyLine));
     files = found.map(({ file }) => file);
     if (found.some(({ hasEvents }) => hasEvents)) {
       const other = found.find(({ hasHeader }) => hasHeader);
@@ -75,7 +75,8 @@ const createCheckerFactory =
 async function openEtcdTrace(files: readonly TextFile[]) {
   const logs: TextFile[] = [];
   for (const file of files) logs.push(...(await splitConcatenatedLogs(file)));
-  const omissions: Omissions = { ignored: 0 };
+  // With --skew, the user says that even the order within a single file is uncertain.
+  const omissions: Omissions = { ignored: 0, isOrderUncertain: logs.length === 1 };
   const createChecker = createCheckerFactory(logs, emptyLog(), /* writesFirst */ false, omissions);
   let checker: RaftTraceChecker | undefined;
   return {

@@ -1,0 +1,42 @@
+/**
+ * Describes what a Raft trace cannot show. A log of etcd's library has no header that names the servers, and
+ * its parts may have been copied at any time, so a refusal may be due to lines that are missing. Such a
+ * refusal names the missing lines as its `bound`, which makes the verdict `incomplete`.
+ */
+import type { Fact, Message } from './facts.ts';
+import type { Server } from './server.ts';
+
+/** Returns what the verdict `holds` rests on. */
+export const listAssumptions = (isOrderUncertain: boolean): string[] => [
+  'entries with the same index and term are equal, since the trace has no commands',
+  'state was on disk before it was confirmed; only a restart can show that it was not',
+  ...(isOrderUncertain
+    ? ['a message may have arrived later than its line says, since the order is uncertain']
+    : []),
+];
+
+/**
+ * Says which lines are missing, if a message that no line sends may have been sent in those lines.
+ *
+ * @param sender undefined if the sender has no lines; `hasEnded` says whether they end before the receipt
+ */
+export function describeMissingSending(
+  { from, term }: Message,
+  sender: { readonly initialTerm: number; readonly hasEnded: boolean } | undefined,
+): string | undefined {
+  if (!sender) return `the log of ${from} missing`;
+  if (term <= sender.initialTerm) return `the lines of ${from} before its first start missing`;
+  return sender.hasEnded ? `the log of ${from} ending before this line` : undefined;
+}
+
+/** Says whose log is missing, if a server may have learned its term from that server by an untraced message. */
+export function describeMissingTermSource(
+  server: Server,
+  fact: Fact,
+  servers: ReadonlyMap<string, Server>,
+): string | undefined {
+  if (server.isStarting || fact.type !== 'state' || !fact.state.hasUntracedTerm) return undefined;
+  if (fact.state.term <= server.cluster.highestTerm) return undefined;
+  const missing = server.configuration.flat().find((name) => !servers.has(name));
+  return missing && `the log of ${missing} missing up to this line`;
+}
