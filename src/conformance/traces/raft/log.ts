@@ -18,7 +18,7 @@ export interface Log {
    * only an upper bound on their terms.
    */
   readonly isOld?: boolean;
-  /** Whether the entries of this link predate the trace and might include configuration changes. */
+  /** Whether the entries of this link might include configuration changes that are not known. */
   readonly hasChanges?: boolean;
   /** The configuration that results from the entries up to and including this link. */
   readonly configuration: Configuration;

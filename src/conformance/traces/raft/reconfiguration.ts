@@ -105,13 +105,13 @@ function findCommittedLink(
 
 /**
  * Returns whether the server's next configuration may come from an entry that predates the trace. That is so
- * if the server has not reported any state yet (`isNew`), or if its oldest link might hold configuration
+ * if the server has not reported any state yet (`isNew`), or if a link might hold unknown configuration
  * changes (`hasChanges`) that the server has not moved past.
  */
 function mayPredateTrace({ isNew, log, configurationIndex }: Server): boolean {
-  let oldestLink = log;
-  while (oldestLink.before) oldestLink = oldestLink.before;
-  return isNew || (oldestLink.hasChanges === true && configurationIndex <= oldestLink.index);
+  for (let link: Log | undefined = log; link && link.index >= configurationIndex; link = link.before)
+    if (link.hasChanges) return true;
+  return isNew;
 }
 
 const refuseConfiguration = ({ configuration }: Server, reported: Configuration) => ({

@@ -54,7 +54,9 @@ export function changeLog(server: Server, index: number): Refused | undefined {
         instead: 'replacing only uncommitted entries',
       };
     if (mergedLog.index === index) {
-      if (!server.writesFirst && !hasSameEntryAt(mergedLog, log, log.index))
+      const mayHaveLostEntries =
+        mergedLog !== log && (log.isOld || !hasSameEntryAt(mergedLog, log, log.index));
+      if (mayHaveLostEntries && !server.writesFirst)
         server.replacedLogs.push({ log, version: server.version++ });
       server.log = mergedLog;
       // `matched` is the index up to which the log is known to match the leader's. `learnedCommit` is the

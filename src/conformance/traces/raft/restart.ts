@@ -96,7 +96,7 @@ function recoverLog(disk: DurableState, logs: readonly FormerLog[], index: numbe
       if (commonIndex === index) return older.isOld ? older : newer;
       const term = Math.max(older.term, newer.term);
       const before = truncateLog(newer, commonIndex);
-      return { index, term, isOld: true, configuration: newer.configuration, before };
+      return { index, term, isOld: true, hasChanges: true, configuration: newer.configuration, before };
     });
 }
 
