@@ -12,13 +12,13 @@ def serve(answer):
         print(json.dumps({"id": question["id"], **answer(question)}), flush=True)
 
 
-def stateless(initial, step, restart=None):
+def stateless(initial, step, restart=None, **capabilities):
     """An implementation as functions: of the actor, of actor, state and event, of a state that is left by a crash."""
 
     def answer(question):
         match question["type"]:
             case "hello":
-                return {"protocol": 1, "kind": "stateless", "restart": restart is not None}
+                return {"protocol": 1, "kind": "stateless", "restart": restart is not None, **capabilities}
             case "init":
                 return {"state": initial(question["self"])}
             case "restart":

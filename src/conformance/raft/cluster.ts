@@ -1,8 +1,10 @@
 /** What the properties and the system know about the running servers of one cluster. */
 import type { Local, LocalStep } from '../../../model-check/index.ts';
+import { memoize } from '../../collections.ts';
 import type { Input } from '../programs/local-state.ts';
 import { type ExternalRole, indexRolesByActor } from '../programs/role.ts';
 import type { RaftServerState, ServerCapabilities, ServerSnapshot } from '../programs/server-state.ts';
+import { toRecordedState } from '../programs/system.ts';
 
 /**
  * A message of an external server. The server chooses the format; the checker reads these fields if present.
@@ -63,6 +65,18 @@ export interface Cluster {
   sentIn(step: ServerLocalStep): readonly ServerMessage[];
 }
 
+// The logs are cached, because the search reads each state in many steps.
+const readWholeLog = memoize<RaftServerState, CompactedLog>(({ log }) => ({
+  snapshot: { index: 0, term: 0 },
+  entries: log.map(({ term, command }) => ({ term, command })),
+}));
+const readCompactedLog = memoize<RaftServerState, CompactedLog>((state) => {
+  const snapshot = state['snapshot'] as ServerSnapshot | null;
+  if (!snapshot?.index) return readWholeLog(state);
+  const { index, term, commands } = snapshot;
+  return { ...readWholeLog(state), snapshot: { index, term, ...(commands && { commands }) } };
+});
+
 /** Returns the cluster that the started programs play. */
 export function createCluster(servers: readonly string[], roles: readonly ExternalRole[]): Cluster {
   const roleByServer = indexRolesByActor(roles);
@@ -70,19 +84,11 @@ export function createCluster(servers: readonly string[], roles: readonly Extern
   return {
     servers,
     capabilitiesOf: (server) => roleOf(server).hello,
-    logOf(server, state) {
-      const reported = roleOf(server).hello.snapshots ? (state['snapshot'] as ServerSnapshot | null) : null;
-      const { index = 0, term = 0, commands } = reported ?? {};
-      return {
-        snapshot: { index, term, ...(commands && { commands }) },
-        entries: state.log.map((entry) => ({ term: entry.term, command: entry.command })),
-      };
-    },
+    logOf: (server, state) =>
+      roleOf(server).hello.snapshots ? readCompactedLog(state) : readWholeLog(state),
     sentIn({ actor, event, before }) {
       if (event.type === 'crash') return [];
-      // The checker keeps the counts of steps in the field `taken`, which the program never sees.
-      const { taken: _taken, ...state } = before.state;
-      const result = roleOf(actor).getResult(actor, { state }, event as Input);
+      const result = roleOf(actor).getResult(actor, toRecordedState(before.state), event as Input);
       return result.kind === 'answer' ? result.response.send : [];
     },
   };

@@ -14,7 +14,8 @@ import {
   type ServerLocalStep,
   type ServerMessage,
 } from './cluster.ts';
-import { deliversEveryMessage, type ServerScenario } from './scenarios.ts';
+import { listLostKinds } from './lost-messages.ts';
+import type { ServerScenario } from './scenarios.ts';
 
 /** Describes the bounds of a scenario, with the bound of each capability that a server announces. */
 export function describeBounds(scenario: ServerScenario, cluster: Cluster): string {
@@ -40,16 +41,13 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
     const servers = listServersWith(cluster, capability);
     return servers.length === 0 ? [] : [`${name} of ${servers.join(', ')}: ${text}`];
   };
+  const lostKinds = listLostKinds(scenario.configuration);
   const countsChanges = 'the bound is for each server, and counts the steps that change its state';
   const timers = describeCapability('timers', 'timers', `a listed timer fires at any time; ${countsChanges}`);
   return [
     describeBounds(scenario, cluster),
     `every order, delay, duplication and loss of messages; election timeouts at any time${timers.length > 0 ? '' : ', and no other timers'}`,
-    ...(deliversEveryMessage(scenario.configuration)
-      ? []
-      : [
-          'lost: refused votes, refusals of appends of past terms, appends of nothing to an empty log, and answers to them',
-        ]),
+    ...(lostKinds.length === 0 ? [] : [`lost: ${lostKinds.map(({ name }) => name).join(', ')}`]),
     ...timers,
     ...describeCapability(
       'failingCalls',

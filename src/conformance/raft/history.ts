@@ -23,7 +23,9 @@ export const LEADER_OBSERVER = 'leaders';
 
 export const showEntry = ({ term, command }: ServerLogEntry) => `${canonical(command)} of term ${term}`;
 export const isSameEntry = (entryA?: ServerLogEntry, entryB?: ServerLogEntry) =>
-  entryA !== undefined && entryB !== undefined && showEntry(entryA) === showEntry(entryB);
+  entryA !== undefined &&
+  entryA.term === entryB?.term &&
+  (entryA.command === entryB.command || canonical(entryA.command) === canonical(entryB.command));
 
 export interface CommittedEntry extends ServerLogEntry {
   readonly index: number;

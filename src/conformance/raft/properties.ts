@@ -14,6 +14,7 @@ import type { Property } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/internal.ts';
 import { clause, viewOf, viewsOf } from '../../../spec/clause.ts';
 import { findLogMismatch } from '../../../spec/raft/properties.ts';
+import { memoize } from '../../collections.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import {
   type Cluster,
@@ -212,8 +213,9 @@ function checkSnapshot(
   return `the snapshot of ${server} up to index ${index} has the commands ${canonical(commands)}, but ${committedCommands} are committed`;
 }
 
+const parseMessage = memoize((message: ServerMessage) => parseStandardMessages([message]));
 const parseReceived = ({ event }: ServerLocalStep) =>
-  event.type === 'receive' ? parseStandardMessages([event.message])[0] : undefined;
+  event.type === 'receive' ? parseMessage(event.message)[0] : undefined;
 
 /** Checks the election restriction (section 5.4.1 of the Raft paper). Repeating a vote is always allowed. */
 function checkVoteRespectsLog(cluster: Cluster, step: ServerLocalStep): string | undefined {

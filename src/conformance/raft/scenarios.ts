@@ -1,6 +1,6 @@
 /** The bounds in which external Raft servers are checked. See docs/your-own-raft.md. */
 import type { z } from 'zod';
-import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { RaftConfiguration } from '../../../spec/raft/configuration.ts';
 
 /** How often each server may use an optional capability in one run, if it announces the capability. */
 export interface CapabilityBounds {
@@ -36,7 +36,6 @@ const createDefaultScenario = (bounds: ScenarioBounds) =>
 export const QUICK_SCENARIOS: readonly ServerScenario[] = [
   { campaigns: [1, 1, 0], entries: 0, crashes: 1 },
   { campaigns: [1, 0, 0], entries: 1, timers: 3, failedCalls: 1 },
-  { campaigns: [1, 1, 0], entries: 0 },
   { campaigns: [2, 0, 1], entries: 0 },
   { campaigns: [1, 0, 0], entries: 2, compactions: 1 },
   { servers: 4, campaigns: [1, 1, 0, 0], entries: 0 },
@@ -51,6 +50,7 @@ export const DEFAULT_SCENARIOS: readonly ServerScenario[] = [
   ...QUICK_SCENARIOS,
   ...[
     { servers: 5, campaigns: [1, 1, 0, 0, 0], entries: 0 },
+    { campaigns: [1, 1, 0], entries: 0, timers: 1 },
     { campaigns: [2, 0, 0], entries: 1 },
     { campaigns: [1, 0, 0], entries: 2, crashes: 1, failedCalls: 1, compactions: 1 },
     { campaigns: [1, 1, 0], entries: 1, crashes: 1 },
@@ -61,18 +61,6 @@ export const DEFAULT_SCENARIOS: readonly ServerScenario[] = [
     { campaigns: [2, 1, 0], entries: 2 },
   ].map(createDefaultScenario),
 ];
-
-/**
- * Returns whether the network delivers every message. In all other configurations it drops the messages that
- * rarely matter (see `isIdleMessage` in system.ts), which saves most of the states.
- */
-export function deliversEveryMessage(configuration: RaftConfiguration): boolean {
-  const { servers, campaigns, entries, crashes } = raftTopologyOf(configuration);
-  const limits = Object.values(campaigns).filter((limit) => limit > 0);
-  const elections = limits.reduce((sum, limit) => sum + limit, 0);
-  const maxEntries = limits.length === 1 ? 1 : 0;
-  return servers.length <= 3 && crashes === 0 && elections <= 2 && entries <= maxEntries;
-}
 
 /** The scenario of random walks if the user gives no bounds. It is far too large for a search. */
 export const WALK_SCENARIO: ServerScenario = createScenario({

@@ -20,8 +20,9 @@ import {
 } from './cluster.ts';
 import { createServerCoverageGoals, describeServerCoverage } from './coverage.ts';
 import { createServerObservers } from './history.ts';
+import { listLostKinds } from './lost-messages.ts';
 import { createServerProperties } from './properties.ts';
-import { deliversEveryMessage, type ServerScenario } from './scenarios.ts';
+import type { ServerScenario } from './scenarios.ts';
 import { showMessage } from './show.ts';
 
 /** Returns the system of a scenario, whose servers the started programs in `roles` play. */
@@ -56,6 +57,7 @@ export function createExternalRaftSystem(
     describe: describeStep,
   };
 
+  const lostKinds = listLostKinds(scenario.configuration);
   const limitsOf = (server: string): ProgramLimits => ({
     // Commands need no budget, because a leader gets none once its log has reached its maximum length.
     budgets: {
@@ -66,9 +68,8 @@ export function createExternalRaftSystem(
       compact: scenario.compactions,
     },
     freeIfUnchanged: ['timer', 'fail'],
-    ...(!deliversEveryMessage(scenario.configuration) && {
-      isLost: (message, input) => isIdleMessage(message as ServerMessage, Object(input).message),
-    }),
+    isLost: (message, input) =>
+      lostKinds.some(({ matches }) => matches(message as ServerMessage, Object(input).message)),
   });
   const limits = new Map(servers.map((server) => [server, limitsOf(server)]));
   return withPrograms({ system: system as unknown as OpaqueSystem, limits }, roles);
@@ -112,21 +113,4 @@ function describeStep({ actor, event }: ServerLocalStep): string {
     default:
       return `${actor} receives ${showMessage(event.message)} from ${event.message.from}`;
   }
-}
-
-/**
- * Returns whether a message is irrelevant in most runs: a refused vote, the refusal of an append of a past
- * term, an append without entries that starts at the beginning of the log and commits nothing, or the
- * confirmation of such an append.
- *
- * @param received the message to which the server responds, if there is one
- */
-function isIdleMessage(message: ServerMessage, received: ServerMessage | undefined): boolean {
-  const { type, term, granted, success, entries, prevIndex, commit, index } = message;
-  if (type === 'vote') return granted === false;
-  if (type === 'append')
-    return Array.isArray(entries) && entries.length === 0 && prevIndex === 0 && commit === 0;
-  if (type !== 'appended') return false;
-  if (success === false) return received?.type === 'append' && Number(received.term) < Number(term);
-  return success === true && index === 0;
 }

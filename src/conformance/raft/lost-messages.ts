@@ -1,0 +1,45 @@
+/**
+ * The kinds of messages that the network drops as soon as they are sent. They are irrelevant in most runs, and
+ * dropping them saves most of the states. The smallest configurations deliver them.
+ */
+import { type RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import type { ServerMessage } from './cluster.ts';
+
+interface MessageKind {
+  /** The name of the kind in a verdict. */
+  readonly name: string;
+  /** @param received the message to which the server responds, if there is one */
+  matches(message: ServerMessage, received: ServerMessage | undefined): boolean;
+}
+
+const REFUSED_VOTES: MessageKind = {
+  name: 'refused votes',
+  matches: ({ type, granted }) => type === 'vote' && granted === false,
+};
+
+const PAST_TERM_REFUSALS: MessageKind = {
+  name: 'refusals of appends of past terms',
+  matches: ({ type, success, term }, received) =>
+    type === 'appended' &&
+    success === false &&
+    received?.type === 'append' &&
+    Number(received.term) < Number(term),
+};
+
+const EMPTY_APPENDS: MessageKind = {
+  name: 'appends of nothing to an empty log, and answers to them',
+  matches: ({ type, entries, prevIndex, commit, success, index }) =>
+    type === 'append'
+      ? Array.isArray(entries) && entries.length === 0 && prevIndex === 0 && commit === 0
+      : type === 'appended' && success === true && index === 0,
+};
+
+/** Returns the kinds of messages that are never delivered in a configuration. */
+export function listLostKinds(configuration: RaftConfiguration): MessageKind[] {
+  const { servers, campaigns, entries, crashes } = raftTopologyOf(configuration);
+  const limits = Object.values(campaigns).filter((limit) => limit > 0);
+  const elections = limits.reduce((sum, limit) => sum + limit, 0);
+  const isSmall = servers.length <= 3 && elections <= 2 && entries <= (limits.length === 1 ? 1 : 0);
+  if (!isSmall) return [REFUSED_VOTES, PAST_TERM_REFUSALS, EMPTY_APPENDS];
+  return crashes === 0 ? [] : [PAST_TERM_REFUSALS, EMPTY_APPENDS];
+}

@@ -1,0 +1,1 @@
+export const HARMLESS_VARIANTS: Readonly<Record<string, string>> = {};

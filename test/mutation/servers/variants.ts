@@ -1,0 +1,109 @@
+/** The variants of the example Raft server, and how the default check judges one. See CONTRIBUTING.md. */
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Report } from '../../../model-check/index.ts';
+import { WRITTEN_EDITS } from './written.ts';
+
+const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
+const EXAMPLES = pathOf('../../../examples/python');
+const EXAMPLE = join(EXAMPLES, 'raft.py');
+
+export interface Variant {
+  readonly name: string;
+  readonly source: string;
+}
+
+/** Returns the example with each mechanical edit, and with each mistake of written.ts. */
+export function listVariants(): Variant[] {
+  const original = readFileSync(EXAMPLE, 'utf8');
+  const written = Object.entries(WRITTEN_EDITS).map(([name, replacements]) => ({
+    name,
+    source: replacements.reduce((source, [from, to]) => {
+      const parts = source.split(from);
+      if (parts.length !== 2)
+        throw new Error(`${name}: ${from} occurs ${parts.length - 1} times: expected once`);
+      return parts.join(to);
+    }, original),
+  }));
+  const mechanical = execFileSync('python3', [pathOf('list_edits.py'), EXAMPLE], { maxBuffer: 2 ** 26 });
+  return [...(JSON.parse(mechanical.toString()) as Variant[]), ...written];
+}
+
+/**
+ * What the default check makes of a variant. `refused` is exit status 2, and `incomplete` is a missed coverage
+ * goal. `unchanged` means that the variant responds like the example to every call of the default check.
+ * `holds` means that it responds differently, and passes.
+ */
+export type Outcome = 'violated' | 'incomplete' | 'warned' | 'refused' | 'unchanged' | 'holds' | 'undecided';
+
+export const isCaught = (outcome: Outcome) =>
+  ['violated', 'incomplete', 'warned', 'refused'].includes(outcome);
+
+/** Runs the command `synod` with some arguments. */
+export type RunSynod = (...args: string[]) => Promise<{ readonly status: number; readonly stdout: string }>;
+
+export interface Judgement {
+  readonly outcome: Outcome;
+  /** The violated property and its configuration, or the reason why the check is incomplete. */
+  readonly detail: string;
+}
+
+function toJudgement(report: Report): Judgement {
+  const { verdict, counterexample, configuration, frontier, stopped, covers, lock } = report;
+  if (verdict === 'violated') {
+    const { servers, campaigns, entries, crashes } = configuration;
+    const bounds = `--servers ${servers} --campaigns ${campaigns} --entries ${entries} --crashes ${crashes}`;
+    return { outcome: 'violated', detail: `${counterexample?.property} with ${bounds}` };
+  }
+  if (verdict === 'incomplete')
+    return { outcome: frontier > 0 ? 'undecided' : 'incomplete', detail: `${stopped}` };
+  if (covers.some((line) => line.startsWith('warning:'))) return { outcome: 'warned', detail: '' };
+  return { outcome: lock?.unchanged ? 'unchanged' : 'holds', detail: '' };
+}
+
+/**
+ * Judges a variant, first with `--quick`, whose scenarios are the first of the default check.
+ *
+ * @param folder holds the variant, and the lock file of the example, which spares an unchanged variant the search
+ * @param isQuickOnly whether to leave a variant `undecided` if `--quick` does not settle it
+ */
+export async function judgeVariant(
+  { source }: Variant,
+  synod: RunSynod,
+  folder: string,
+  isQuickOnly = false,
+): Promise<Judgement> {
+  const variantFile = join(folder, 'variant.py');
+  writeFileSync(variantFile, source);
+  const check = (file: string, ...options: string[]) =>
+    synod(
+      'check',
+      'raft',
+      '--server',
+      `PYTHONPATH='${EXAMPLES}' python3 '${file}'`,
+      '--json',
+      '--workers',
+      '1',
+      '--time-limit',
+      '10m',
+      ...options,
+    );
+
+  const quick = await check(variantFile, '--quick');
+  if (quick.status === 2) return { outcome: 'refused', detail: '' };
+  const report = JSON.parse(quick.stdout) as Report;
+  // A larger configuration may reach any other coverage goal.
+  const isIdle = report.reached.some(
+    ({ name, reached }) => !reached && ['elected', 'committed'].includes(name),
+  );
+  if (report.verdict === 'violated' || isIdle) return toJudgement(report);
+  if (isQuickOnly) return { outcome: 'undecided', detail: `--quick: ${report.verdict}` };
+
+  const exampleLock = join(folder, 'example.lock');
+  const variantLock = join(folder, 'variant.lock');
+  if (!existsSync(exampleLock)) await check(EXAMPLE, '--lock', exampleLock);
+  copyFileSync(exampleLock, variantLock);
+  return toJudgement(JSON.parse((await check(variantFile, '--lock', variantLock)).stdout));
+}
