@@ -72,6 +72,8 @@ export type {
 export type {
   /** @deprecated The former name of `ReferenceState`. */
   ReferenceState as NaiveState,
+} from './system/reference-state.ts';
+export type {
   /** @deprecated The former name of `ReferenceStep`. */
   ReferenceStep as NaiveStep,
 } from './system/reference-steps.ts';

@@ -183,9 +183,14 @@ function restrictToSupported(system: System): System {
     'ordered links',
     linksOf(system).map(({ from, to }) => `${from}->${to}`),
   );
+  rejectIfAny('state constraints', namesOf(system.stateConstraints));
+  rejectIfAny(
+    'properties about deadlocks or about steps of several actors',
+    namesOf(system.properties.filter(({ finalStates, globalStep }) => finalStates ?? globalStep)),
+  );
 
   const properties = system.properties.filter(
-    (property) => !property.alwaysReachable && !property.eventually,
+    (property) => !property.alwaysReachable && !property.eventually && !property.possibleRun,
   );
   if (properties.length === 0)
     rejectIfAny('"eventually" and "alwaysReachable" properties', namesOf(system.properties));

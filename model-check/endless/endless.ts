@@ -54,7 +54,7 @@ export function endless<S, M extends Envelope, E>(
     throw new SystemError(
       `${system.name} is restricted to some of its runs, but endless() needs all of them`,
     );
-  const unsupportedFeature = (['actions', 'links', 'initials'] as const).find(
+  const unsupportedFeature = (['actions', 'links', 'initials', 'stateConstraints'] as const).find(
     (feature) => system[feature] !== undefined,
   );
   if (unsupportedFeature)
@@ -197,9 +197,9 @@ function findLateDeliveries<S, M extends Envelope, E>(
     const { name, role, transition } = actors[actorIndex] as Actor<S, M, E>;
     const before = locals[actorIndex] as Local<S, M>;
     const event: Receive<M> = { type: 'receive', message };
-    const { state, send, rule } = transition(before.state, event);
+    const { state, send, rule, choices } = transition(before.state, event);
     const after = { state, sent: [...before.sent, ...send] };
-    if (canonical(state) !== canonical(before.state)) return undefined;
+    if (choices || canonical(state) !== canonical(before.state)) return undefined;
     return { actor: name, role, event, rule, before, after };
   };
 

@@ -1,86 +1,98 @@
 /**
- * The liveness check: decides whether every fair run of a system reaches a goal state.
+ * The liveness check: decides whether every fair run of a system reaches a goal state, in the sense that the
+ * property asks for. docs/liveness.md has the definitions.
  *
- * It builds the state graph up to the goal states in memory, and looks for a set of non-goal states in which
- * a run can stay forever without being unfair (see fair.ts). Fairness applies to the *due* steps, which by
- * default are the deliveries of messages.
+ * It builds the graph of the runs in memory (run-graph.ts), and looks for a set of nodes in which a run can stay
+ * forever without being unfair (fair.ts), and without satisfying the property.
  */
 
-import { type Edge, Exploration } from '../graph/exploration.ts';
-import { type GlobalState, Graph } from '../graph/graph.ts';
-import type { Envelope, LocalStep, Predicate, Property, System } from '../system/system.ts';
+import { Graph } from '../graph/graph.ts';
+import type { StopReason } from '../system/stop-reason.ts';
+import type { Envelope, Liveness, LocalStep, Property, Receive, System } from '../system/system.ts';
+import { SystemError } from '../system/system-error.ts';
 import { wrapWithProperties } from '../system/wrap-system.ts';
-import { findFairComponents, findFairCycle } from './fair.ts';
-import { type EnabledStep, findUntakenSteps, isCrash, stepKey, type UntakenSteps } from './untaken-steps.ts';
+import { describeAssumptions } from './assumptions.ts';
+import { Fairness } from './fairness.ts';
+import { buildLasso, type Lasso } from './lasso.ts';
+import { RunGraph } from './run-graph.ts';
+import type { UntakenSteps } from './untaken-steps.ts';
+import { ViolationSearch } from './violations.ts';
 
-/** The result of a liveness check: whether every fair run reaches a goal state. */
+/** The result of a liveness check. */
 export interface Eventuality<S, M, E> {
   readonly verdict: 'holds' | 'violated' | 'incomplete';
-  /** The number of states found. The search counts goal states, but does not go past them. */
+  /**
+   * The number of states found. A state counts once for each combination of deliveries that runs owe in it. If
+   * the goal needs to be reached only once, the search does not go past the goal states.
+   */
   readonly distinctStates: number;
+  /** What a run must satisfy to count as fair, in words. */
+  readonly assumptions: readonly string[];
   readonly counterexample?: FairRun<S, M, E>;
 }
 
-/**
- * A counterexample to liveness, in the shape of a *lasso*, which is a path followed by a cycle: a fair run
- * that never reaches a goal state.
- */
+/** A counterexample to liveness, in the shape of a *lasso*, which is a path followed by a cycle. */
 export interface FairRun<S, M, E> extends UntakenSteps<S, M, E> {
   /** The initial state of each actor. */
   readonly initial: Readonly<Record<string, S>>;
-  /** A shortest path from the initial state to the cycle. */
+  /** The path from the initial state to the cycle. Apart from ignored deliveries, no path is shorter. */
   readonly steps: readonly LocalStep<S, M, E>[];
-  /**
-   * The steps that repeat forever. The list is empty if the run simply ends, because no due step would change
-   * the state.
-   */
+  /** The steps that repeat forever. The list is empty if the run may simply end. */
   readonly cycle: readonly LocalStep<S, M, E>[];
-}
-
-/** A `FairRun` in which local steps that are taken together, as in an action, are still grouped. */
-export interface Lasso<S, M, E> extends UntakenSteps<S, M, E> {
-  readonly initial: Readonly<Record<string, S>>;
-  readonly steps: readonly (readonly LocalStep<S, M, E>[])[];
-  readonly cycle: readonly (readonly LocalStep<S, M, E>[])[];
 }
 
 /** The result of `searchEventually`: an `Eventuality` whose counterexample is a `Lasso`. */
 export interface LivenessResult<S, M, E> extends Omit<Eventuality<S, M, E>, 'counterexample'> {
   readonly lasso?: Lasso<S, M, E>;
+  /** Why the verdict is `incomplete`. */
+  readonly stopped?: StopReason;
+  /** Why the property holds whatever the fairness, if it does. The text completes "it is trivially true, because". */
+  readonly triviality?: string | undefined;
 }
 
-/** The default limit on the number of explored states. Each state takes about 1.5 kB of memory. */
-export const DEFAULT_MAX_LIVENESS_STATES = 1_000_000;
-
-type IsDue<S, M, E> = (step: LocalStep<S, M, E>) => boolean;
+/** The default limit on the number of explored states. Each state takes about 300 bytes of memory. */
+export const DEFAULT_MAX_LIVENESS_STATES = 5_000_000;
 
 /**
- * Returns whether a step receives a message. This is the default for `isDue`. It models messages that are
- * resent until they arrive: no delivery that would change something is postponed forever.
+ * The limits on the owed deliveries of one message, in the order in which they are tried. A small limit keeps the
+ * graph finite and small. It assumes less of the network, so `holds` is final, but a violation may be spurious.
  */
-const isDelivery = ({ event }: LocalStep<unknown, unknown, unknown>) =>
-  (event as { type?: unknown }).type === 'receive';
+const OWED_LIMITS = [1, 2, 4, 8, 16, 32];
 
 /**
- * Decides whether every fair run reaches a state that satisfies `goal`. Fairness is strong: a due step that
- * is enabled infinitely often is taken infinitely often. If the system allows only some of its runs
+ * Decides whether every fair run reaches a state that satisfies `goal`. If the system allows only some of its runs
  * (`restricted`), the verdict is `incomplete`.
  *
- * @param isDue selects the steps that fairness applies to; by default, every delivery of a message
+ * @param goal a predicate, optionally with the other fields of a liveness property
+ * @param isDue selects the steps that fairness applies to; by default, the deliveries. Each send of a due message
+ *   is owed one delivery, and any other due step is strongly fair.
  * @param maxStates the number of states to explore at most; beyond it the verdict is `incomplete`
  * @throws SystemError if the system is invalid, as `check` does
  */
 export function eventually<S, M extends Envelope, E>(
   system: System<S, M, E>,
-  goal: Predicate<S, M>,
-  isDue?: IsDue<S, M, E>,
+  goal: Omit<Liveness<S, M, E>, 'isDue'>,
+  isDue?: (step: LocalStep<S, M, E>) => boolean,
   maxStates = DEFAULT_MAX_LIVENESS_STATES,
 ): Eventuality<S, M, E> {
   // Pass the goal as the system's only property, so that it goes through the gateway like the system's own
-  // functions.
-  const holds = (...values: readonly unknown[]) => goal.holds(...values);
-  const claim = { facts: goal.facts, holds, ...(isDue && { isDue }) };
-  const property = { name: 'eventually', kind: 'requirement', statement: '', eventually: claim } as const;
+  // functions. The goal may be an instance of a class, so its methods are bound.
+  const { facts, whenever, recurrence, assumptions } = goal;
+  const fields = {
+    facts,
+    holds: (...values: readonly unknown[]) => goal.holds(...values),
+    whenever,
+    recurrence,
+    isDue,
+    fairness: goal.fairness?.bind(goal),
+    delivery: goal.delivery?.bind(goal),
+    assumptions,
+  };
+  const property = { name: 'eventually', kind: 'requirement', statement: '', eventually: fields } as Property<
+    S,
+    M,
+    E
+  >;
   const wrapped = wrapWithProperties(system, [property]);
 
   const search = searchEventually(wrapped.system, maxStates);
@@ -89,18 +101,15 @@ export function eventually<S, M extends Envelope, E>(
     if (!done) continue;
     // Repeat the recorded calls of the system's functions, to detect functions that are not pure.
     wrapped.gateway.repeatCalls();
-    const { lasso, ...result } = value;
+    const { lasso, stopped: _stopped, triviality: _triviality, ...result } = value;
     if (!lasso) return result;
-    return {
-      ...result,
-      counterexample: { ...lasso, steps: lasso.steps.flat(), cycle: lasso.cycle.flat() },
-    };
+    return { ...result, counterexample: { ...lasso, steps: lasso.steps.flat(), cycle: lasso.cycle.flat() } };
   }
 }
 
 /**
- * Decides the `eventually` property of a system. After each expanded state it yields the number of states
- * found so far, so that the caller can pause or abandon the search.
+ * Decides the `eventually` property of a system. After each expanded state it yields the number of states found
+ * so far, so that the caller can pause or abandon the search.
  *
  * @param system a result of `wrapWithProperties` that has this one property only
  */
@@ -108,83 +117,39 @@ export function* searchEventually<S, M extends Envelope, E>(
   system: System<S, M, E>,
   maxStates = DEFAULT_MAX_LIVENESS_STATES,
 ): Generator<number, LivenessResult<S, M, E>> {
-  const [property] = system.properties as [Property<S, M, E>];
-  const { isDue = isDelivery, ...goal } = property.eventually as NonNullable<typeof property.eventually>;
-
-  // Build the graph up to the goal states.
-  const graph = new Graph(system);
-  const isGoal = graph.createStateTest(goal);
-  const exploration = new Exploration(graph, maxStates, /* isTerminal */ isGoal);
-  const labelEdges = createEdgeLabeller(isDue);
-  const edgesByState: ReturnType<typeof labelEdges>[] = [];
-  for (const edges of exploration) {
-    edgesByState.push(labelEdges(edges));
-    yield exploration.states.length;
-  }
-  const distinctStates = exploration.states.length;
-  const nonGoalIds = [...exploration.states.keys()].filter(
-    (id) => !isGoal(exploration.states[id] as GlobalState),
-  );
-  // Nothing is known about the runs beyond the state limit, or about those that a restricted system omits.
-  if (exploration.isTruncated || system.restricted !== undefined)
-    return { verdict: 'incomplete', distinctStates };
-
-  // Each fair set is a set of states in which a fair run can stay forever. Ids are in breadth-first order, so
-  // the set with the smallest id is nearest to an initial state.
-  const fairSets = findFairComponents(new Set(nonGoalIds), edgesByState).map((component) =>
-    component.sort((a, b) => a - b),
-  );
-  const nearest = fairSets.sort(([a = 0], [b = 0]) => a - b)[0];
-  if (!nearest) return { verdict: 'holds', distinctStates };
-
-  // Build the counterexample.
-  const steps = exploration.pathTo(nearest[0] as number).map((edge) => edge.steps);
-  const cycleEdges = findFairCycle(nearest, edgesByState);
-  const cycle = cycleEdges.map((edge) => edge.steps);
-  const cycleStateIds = [nearest[0] as number, ...cycleEdges.map(({ to }) => to)];
-  const enabledSteps = listEnabledSteps(
-    graph,
-    cycleStateIds.map((id) => exploration.states[id] as GlobalState),
-  );
-  const untakenSteps = findUntakenSteps([...steps, ...cycle].flat(), cycle.flat().length, enabledSteps);
-  const initialLocals = graph.localsOf(exploration.initialStateOf(nearest[0] as number));
-  const initial = Object.fromEntries(
-    system.actors.map(({ name }, index) => [name, initialLocals[index]?.state as S]),
-  );
-  return { verdict: 'violated', distinctStates, lasso: { initial, steps, cycle, ...untakenSteps } };
-}
-
-/**
- * Returns the steps that are enabled in the states, including the steps that change nothing, which `graph`
- * omits.
- */
-function listEnabledSteps<S, M extends Envelope, E>(
-  graph: Graph<S, M, E>,
-  states: readonly GlobalState[],
-): EnabledStep<S, M, E>[] {
-  const stutteringGraph = new Graph(graph.system, /* shouldKeepStuttering */ () => true);
-  return states.flatMap((state) => {
-    // Each graph assigns its own ids to local states, so the state has to be translated.
-    const localIds = graph.localsOf(state).map((local, index) => stutteringGraph.internLocal(index, local));
-    // The last element of a state is the number of crashes, which needs no translation.
-    const from = [...localIds, state.at(-1) as number];
-    return stutteringGraph.moves(from).flatMap(({ steps, next }) => {
-      const changes = next.join() !== from.join();
-      return steps.map((step) => ({ step, changes }));
-    });
+  // The negated comparison also rejects NaN.
+  if (!(maxStates >= 0))
+    throw new SystemError(`maximum number of states: ${maxStates}: expected a non-negative number`);
+  const claim = system.properties[0]?.eventually as Liveness<S, M, E>;
+  // A step that only sends a message again leaves the state unchanged, but a delivery is then owed again.
+  const graph = new Graph(system, ({ event }, sendsMessages) => {
+    const { type, message } = event as Partial<Receive<M>>;
+    return sendsMessages || (type === 'receive' && claim.delivery?.(message as M) === 'fair-loss');
   });
-}
+  const fairness = new Fairness(graph, claim);
+  const isGoal = graph.createStateTest(claim);
+  const isTerminal = claim.whenever || claim.recurrence ? () => false : isGoal;
 
-/**
- * Returns a function that adds `due` to each edge: the text that identifies its due step (see `stepKey`), or
- * undefined if it has none. No crash is due.
- */
-function createEdgeLabeller<S, M extends Envelope, E>(isDue: IsDue<S, M, E>) {
-  const cache = new Map<LocalStep<S, M, E>, string | undefined>();
-  const keyIfDue = (step: LocalStep<S, M, E>) => {
-    if (!cache.has(step)) cache.set(step, !isCrash(step) && isDue(step) ? stepKey(step) : undefined);
-    return cache.get(step);
-  };
-  return (edges: readonly Edge<S, M, E>[]) =>
-    edges.map((edge) => ({ ...edge, due: edge.steps.map(keyIfDue).find((key) => key !== undefined) }));
+  let distinctStates = 0;
+  const summarize = () => ({ distinctStates, assumptions: describeAssumptions(system, claim, fairness) });
+  const stop = (stopped: StopReason) => ({ verdict: 'incomplete' as const, stopped, ...summarize() });
+  for (const maxOwed of OWED_LIMITS) {
+    const runs = new RunGraph(graph, fairness, { maxOwed, isTerminal });
+    while (!runs.isComplete && runs.nodeCount <= maxStates) {
+      runs.expandNext();
+      yield runs.nodeCount;
+    }
+    distinctStates = runs.nodeCount;
+    // Nothing is known about the runs beyond the state limit, or about those that a restricted system omits.
+    if (distinctStates > maxStates) return stop({ kind: 'liveness-state-limit', maxStates });
+    if (system.restricted !== undefined) return stop({ kind: 'restricted' });
+
+    const violations = new ViolationSearch(graph, runs, claim);
+    const violation = violations.findLasso();
+    if (!violation && violations.isCutShort()) return stop({ kind: 'liveness-beyond-constraint' });
+    if (!violation) return { verdict: 'holds', triviality: violations.explainTriviality(), ...summarize() };
+    const lasso = buildLasso(graph, fairness, violation);
+    if (lasso) return { verdict: 'violated', lasso, ...summarize() };
+  }
+  return stop({ kind: 'liveness-owed-limit', maxOwed: OWED_LIMITS.at(-1) as number });
 }

@@ -1,7 +1,6 @@
 /**
- * Decides the `eventually` properties of a system as part of `check`. Each claims that every fair run reaches
- * a goal state. They need the whole state graph, so each gets its own search after the main search, and its
- * result is added to the report.
+ * Decides the properties about whole runs as part of `check`: liveness (`eventually`) and scripted runs
+ * (`possibleRun`). Each gets its own search after the main search, and its result is added to the report.
  */
 
 import { createThrottledYield } from '../search/pacing.ts';
@@ -12,70 +11,94 @@ import type { Counterexample, Report } from '../system/report.ts';
 import type { StopReason } from '../system/stop-reason.ts';
 import type { Envelope, Property, System } from '../system/system.ts';
 import { type WrappedSystem, wrapWithProperties } from '../system/wrap-system.ts';
-import {
-  DEFAULT_MAX_LIVENESS_STATES,
-  type Lasso,
-  type LivenessResult,
-  searchEventually,
-} from './eventually.ts';
+import { type LivenessResult, searchEventually } from './eventually.ts';
+import type { Lasso } from './lasso.ts';
+import { findImpossibleStep } from './possible-run.ts';
 import { describeLivenessViolation } from './untaken-steps.ts';
 
-/** Splits off the `eventually` properties. Returns them, and the system without them for the main search. */
-export function splitOffLivenessProperties<S, M extends Envelope, E>(system: System<S, M, E>) {
-  const isLivenessProperty = ({ eventually }: Property<S, M, E>) => eventually !== undefined;
+/** Splits off the properties about whole runs. Returns them, and the system without them for the main search. */
+export function splitOffRunProperties<S, M extends Envelope, E>(system: System<S, M, E>) {
+  const isAboutRuns = ({ eventually, possibleRun }: Property<S, M, E>) =>
+    (eventually ?? possibleRun) !== undefined;
   return {
-    safetySystem: {
-      ...system,
-      properties: system.properties.filter((property) => !isLivenessProperty(property)),
-    },
-    livenessProperties: system.properties.filter(isLivenessProperty),
+    safetySystem: { ...system, properties: system.properties.filter((property) => !isAboutRuns(property)) },
+    runProperties: system.properties.filter(isAboutRuns),
   };
 }
 
+/** The fields that deciding one property sets, in its row and in the report. */
+interface Decision {
+  readonly row: Pick<Report['properties'][number], 'verdict' | 'length' | 'notApplicable' | 'assumptions'>;
+  readonly counterexample?: Counterexample;
+  readonly stopped?: StopReason;
+  readonly warning?: string | undefined;
+}
+
 /**
- * Returns the report with the results of the `eventually` properties added. A property is decided only while
+ * Returns the report with the results of the properties about whole runs added. A property is decided only while
  * the report's verdict is `holds`, that is, if every state was explored and nothing has been violated.
  *
  * @param checkLimits returns the reason to stop at a given number of states, or null to go on
  */
-export async function addLivenessResults<S, M extends Envelope, E>(
+export async function addRunResults<S, M extends Envelope, E>(
   baseReport: DraftReport,
   system: System<S, M, E>,
-  livenessProperties: readonly Property<S, M, E>[],
+  runProperties: readonly Property<S, M, E>[],
   checkLimits: (stateCount: number) => StopReason | null,
 ): Promise<DraftReport> {
   let report = baseReport;
-  for (const property of livenessProperties) {
-    // `notApplicable` says why this configuration is too small for the property, which then holds trivially.
-    const { name, kind, statement, notApplicable } = property;
-    const withResult = (
-      fields: Pick<Report['properties'][number], 'verdict' | 'length' | 'notApplicable'>,
-    ) => ({
+  for (const property of runProperties) {
+    const { name, kind, statement } = property;
+    const { row, warning, ...fields }: Decision =
+      report.verdict === 'holds'
+        ? await decide(system, property, checkLimits)
+        : { row: { verdict: 'incomplete' } };
+    report = {
       ...report,
-      properties: [...report.properties, { name, kind, statement, ...fields }],
-    });
-
-    if (report.verdict !== 'holds') report = withResult({ verdict: 'incomplete' });
-    else if (notApplicable !== undefined) report = withResult({ verdict: 'holds', notApplicable });
-    else {
-      const result = await decideProperty(wrapWithProperties(system, [property]), checkLimits);
-      // Only a stop reason has a `kind`. Any other result has a `lasso`, its counterexample, if the property
-      // is violated.
-      if ('kind' in result)
-        report = { ...withResult({ verdict: 'incomplete' }), verdict: 'incomplete', stopped: result };
-      else if (!result.lasso) report = withResult({ verdict: 'holds' });
-      else {
-        const counterexample = describeLasso(system, property, result.lasso);
-        const { length } = counterexample;
-        report = { ...withResult({ verdict: 'violated', length }), verdict: 'violated', counterexample };
-      }
-    }
+      ...fields,
+      verdict: report.verdict === 'holds' ? row.verdict : report.verdict,
+      properties: [...report.properties, { name, kind, statement, ...row }],
+      ...(warning !== undefined && { warnings: [...(report.warnings ?? []), warning] }),
+    };
   }
   return report;
 }
 
+async function decide<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  property: Property<S, M, E>,
+  checkLimits: (stateCount: number) => StopReason | null,
+): Promise<Decision> {
+  // `notApplicable` says why this configuration is too small for the property, which then holds trivially.
+  const { name, notApplicable, possibleRun } = property;
+  if (notApplicable !== undefined) return { row: { verdict: 'holds', notApplicable } };
+  const wrapped = wrapWithProperties(system, [property]);
+  if (possibleRun) {
+    const counterexample = findImpossibleStep(
+      wrapped.system,
+      wrapped.system.properties[0] as typeof property,
+    );
+    return counterexample
+      ? { row: { verdict: 'violated', length: counterexample.length }, counterexample }
+      : { row: { verdict: 'holds' } };
+  }
+
+  const result = await decideLiveness(wrapped, checkLimits);
+  // Only a stop reason has a `kind`.
+  if ('kind' in result) return { row: { verdict: 'incomplete' }, stopped: result };
+  const { lasso, triviality } = result;
+  const assumptions = [...result.assumptions];
+  if (!lasso)
+    return {
+      row: { verdict: 'holds', assumptions },
+      warning: triviality && `property "${name}" is trivially true, because ${triviality}`,
+    };
+  const counterexample = describeLasso(system, property, lasso);
+  return { row: { verdict: 'violated', length: counterexample.length, assumptions }, counterexample };
+}
+
 /** Runs the liveness search for the system's one property. Returns its result, or why it stopped early. */
-async function decideProperty<S, M extends Envelope, E>(
+async function decideLiveness<S, M extends Envelope, E>(
   { gateway, system }: WrappedSystem<S, M, E>,
   checkLimits: (stateCount: number) => StopReason | null,
 ): Promise<LivenessResult<S, M, E> | StopReason> {
@@ -98,9 +121,7 @@ async function decideProperty<S, M extends Envelope, E>(
       // `holds` needs the complete repetition. A limit that has cut it short stays exceeded, so this returns
       // the stop reason, and `?? value` only satisfies the type checker.
       if (!isRepetitionComplete && value.verdict === 'holds') return getStopReason() ?? value;
-      return value.verdict === 'incomplete'
-        ? { kind: 'liveness-state-limit', maxStates: DEFAULT_MAX_LIVENESS_STATES }
-        : value;
+      return value.stopped ?? value;
     }
     await throttledYield();
     const reason = checkLimits(value);
@@ -115,7 +136,7 @@ async function decideProperty<S, M extends Envelope, E>(
  */
 function describeLasso<S, M extends Envelope, E>(
   system: System<S, M, E>,
-  { name, statement }: Property<S, M, E>,
+  { name, statement, eventually }: Property<S, M, E>,
   { initial, steps, cycle, ...untakenSteps }: Lasso<S, M, E>,
 ): Counterexample {
   const run = [...steps, ...cycle];
@@ -129,6 +150,6 @@ function describeLasso<S, M extends Envelope, E>(
     ...(system.initials && { initial: initial as Counterexample['initial'] }),
     steps: run.map((localSteps, index) => describeStep(system, { steps: localSteps }, index + 1)),
     // `facts` is the published name for the description of the violation.
-    facts: describeLivenessViolation(repeated, untakenSteps, system.describe),
+    facts: describeLivenessViolation(eventually ?? {}, repeated, untakenSteps, system.describe),
   };
 }

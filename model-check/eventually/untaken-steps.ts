@@ -5,8 +5,8 @@
  */
 
 import { canonical } from '../system/canonical.ts';
-import { actionEventOf, describeStepByDefault } from '../system/describe-step.ts';
-import type { LocalStep } from '../system/system.ts';
+import { actionEventOf, describeStepByDefault, isFault } from '../system/describe-step.ts';
+import type { Liveness, LocalStep } from '../system/system.ts';
 
 /** The steps that are enabled in the cycle of a fair run, or in its last state, and are not taken there. */
 export interface UntakenSteps<S, M, E> {
@@ -26,7 +26,7 @@ export interface EnabledStep<S, M, E> {
 const MAX_LISTED_STEPS = 4;
 
 /**
- * Returns the enabled steps that a run leaves untaken, each step once. Crashes are ignored.
+ * Returns the enabled steps that a run leaves untaken, each step once. Faults, such as crashes, are ignored.
  *
  * @param run all steps of the run, including the cycle at its end
  * @param cycleLength the number of steps in the cycle
@@ -42,7 +42,7 @@ export function findUntakenSteps<S, M, E>(
   const collectSteps = (shouldChangeState: boolean) => {
     const stepsByKey = new Map<string, LocalStep<S, M, E>>();
     for (const { step, changes } of enabledSteps)
-      if (changes === shouldChangeState && !isCrash(step) && !excludedKeys.has(stepKey(step)))
+      if (changes === shouldChangeState && !isFault(step) && !excludedKeys.has(stepKey(step)))
         stepsByKey.set(stepKey(step), step);
     for (const key of stepsByKey.keys()) excludedKeys.add(key);
     return [...stepsByKey.values()];
@@ -66,8 +66,14 @@ export function stepKey(step: LocalStep<unknown, unknown, unknown>): string {
 export const isCrash = ({ event }: LocalStep<unknown, unknown, unknown>): boolean =>
   (event as { type?: unknown }).type === 'crash';
 
+const RECURRENCE_FAILURES = {
+  'always-eventually': 'the goal is never true again',
+  'eventually-always': 'the goal does not stay true',
+};
+
 /** Describes a liveness violation in words. `cycleLength` is 0 if the run simply ends. */
 export function describeLivenessViolation<S, M, E>(
+  { whenever, recurrence }: Pick<Liveness<S, M, E>, 'whenever' | 'recurrence'>,
   cycleLength: number,
   { postponed, idle }: UntakenSteps<S, M, E>,
   describe: (step: LocalStep<S, M, E>) => string = describeStepByDefault,
@@ -84,6 +90,9 @@ export function describeLivenessViolation<S, M, E>(
       ? ''
       : `. ${heading}: ${[...texts.slice(0, MAX_LISTED_STEPS), ...overflow].join('; ')}`;
   };
-  const postponedList = formatList('May be postponed forever (not due, see isDue)', postponed);
-  return `the goal has not been reached, and ${ending}${postponedList}${formatList('Enabled but without effect', idle)}`;
+  const postponedList = formatList('Fairness does not force these steps', postponed);
+  const failure = recurrence
+    ? RECURRENCE_FAILURES[recurrence]
+    : `the goal has not been reached${whenever ? ' since the condition became true' : ''}`;
+  return `${failure}, and ${ending}${postponedList}${formatList('Enabled but without effect', idle)}`;
 }

@@ -1,51 +1,62 @@
 /**
- * Returns the strongly connected components of the subgraph that consists of `nodes`. Edges to other nodes
- * are ignored.
- *
- * This is Kosaraju's algorithm: it takes the nodes in reverse depth-first postorder, and each node that is
- * still unassigned forms a component with all unassigned nodes that can reach it.
+ * Finds strongly connected components with Tarjan's algorithm. One instance serves many searches in subgraphs of
+ * the same graph, so that each search costs time only for its own nodes. Nodes are integers below `nodeCount`.
  */
-export function findStronglyConnectedComponents(
-  nodes: ReadonlySet<number>,
-  successorsOf: (node: number) => readonly number[],
-): number[][] {
-  const successorsInside = (node: number) => successorsOf(node).filter((successor) => nodes.has(successor));
-  const predecessors = new Map<number, number[]>([...nodes].map((node) => [node, []]));
-  for (const node of nodes)
-    for (const successor of successorsInside(node)) predecessors.get(successor)?.push(node);
+export class ComponentFinder {
+  /** The position of each node in the depth-first order, starting at 1, or one of the two values below. */
+  private readonly order: Int32Array;
+  /** The smallest position of an unfinished node that is known to be reachable from each node. */
+  private readonly lowLinks: Int32Array;
 
-  const result: number[][] = [];
-  const unassigned = new Set(nodes);
-  for (const root of listInPostorder(nodes, successorsInside).reverse()) {
-    if (!unassigned.delete(root)) continue;
-    // `members` grows during the loop, and so serves as the queue of a backward search.
-    const members = [root];
-    for (const member of members)
-      for (const predecessor of predecessors.get(member) ?? [])
-        if (unassigned.delete(predecessor)) members.push(predecessor);
-    result.push(members);
+  constructor(nodeCount: number) {
+    this.order = new Int32Array(nodeCount);
+    this.lowLinks = new Int32Array(nodeCount);
   }
-  return result;
-}
 
-/** Returns the nodes in depth-first postorder. An explicit stack keeps long paths off the call stack. */
-function listInPostorder(
-  nodes: ReadonlySet<number>,
-  successorsOf: (node: number) => readonly number[],
-): number[] {
-  const visited = new Set<number>();
-  const postorder: number[] = [];
-  for (const root of nodes) {
-    const stack = visited.has(root) ? [] : [{ node: root, successors: successorsOf(root).values() }];
-    visited.add(root);
-    for (let top = stack.at(-1); top; top = stack.at(-1)) {
-      const { value: successor, done } = top.successors.next();
-      if (done) postorder.push((stack.pop() as typeof top).node);
-      else if (!visited.has(successor)) {
-        visited.add(successor);
-        stack.push({ node: successor, successors: successorsOf(successor).values() });
+  /** Returns the components of the subgraph that consists of `nodes`. Edges to other nodes are ignored. */
+  find(nodes: readonly number[], successorsOf: (node: number) => number[]): number[][] {
+    const { order, lowLinks } = this;
+    for (const node of nodes) order[node] = UNVISITED;
+    const components: number[][] = [];
+    const unfinished: number[] = [];
+    // An explicit stack keeps long paths off the call stack.
+    const path: { node: number; successors: number[] }[] = [];
+    let position = 0;
+    const enter = (node: number) => {
+      position += 1;
+      order[node] = position;
+      lowLinks[node] = position;
+      unfinished.push(node);
+      path.push({ node, successors: successorsOf(node) });
+    };
+    const lower = (node: number, candidate: number) => {
+      if (candidate < (lowLinks[node] as number)) lowLinks[node] = candidate;
+    };
+
+    for (const root of nodes) {
+      if (order[root] === UNVISITED) enter(root);
+      for (let top = path.at(-1); top; top = path.at(-1)) {
+        const { node, successors } = top;
+        const successor = successors.pop();
+        if (successor !== undefined) {
+          if (order[successor] === UNVISITED) enter(successor);
+          else if (order[successor] !== IGNORED) lower(node, order[successor] as number);
+          continue;
+        }
+        path.pop();
+        if (lowLinks[node] !== order[node]) {
+          lower((path.at(-1) as typeof top).node, lowLinks[node] as number);
+          continue;
+        }
+        const members = unfinished.splice(unfinished.lastIndexOf(node));
+        for (const member of members) order[member] = IGNORED;
+        components.push(members);
       }
     }
+    return components;
   }
-  return postorder;
 }
+
+/** Marks a node that is outside the subgraph, or whose component is complete. */
+const IGNORED = 0;
+const UNVISITED = -1;

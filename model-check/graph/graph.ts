@@ -24,6 +24,8 @@ export type GlobalState = readonly number[];
 export interface Move<S, M, E> {
   /** The local steps. There are several only when actors step together, in an action or a crash. */
   readonly steps: readonly LocalStep<S, M, E>[];
+  /** The id of each local step. */
+  readonly transitions: readonly number[];
   readonly next: GlobalState;
 }
 
@@ -42,17 +44,19 @@ export class Graph<S, M extends Envelope, E> {
   /** Gives ids to local states and transitions, and calls each transition function once per input. */
   private readonly tabulation: Tabulation<S, M, E>;
   private readonly enabledSteps: Steps<S, M, E>;
+  private readonly constraints: readonly ((state: GlobalState) => boolean)[];
   /** For each transition id, a list that holds only its local step. All moves share these lists. */
   private readonly singleStepLists: (readonly LocalStep<S, M, E>[])[] = [];
 
   /**
    * @param system a result of `wrapSystem`, whose functions validate their responses
    * @param shouldKeepStuttering is called once for each distinct local step, and returns whether `moves`
-   *   should list the step even if it *stutters*, that is, changes nothing
+   *   should list the step even if it *stutters*, that is, changes nothing. Such a step may still send
+   *   messages that are already in the network.
    */
   constructor(
     system: System<S, M, E>,
-    shouldKeepStuttering: (step: LocalStep<S, M, E>) => boolean = () => false,
+    shouldKeepStuttering: (step: LocalStep<S, M, E>, sendsMessages: boolean) => boolean = () => false,
   ) {
     this.system = system;
     this.links = createOrderedLinks(system, /* replayLog */ null);
@@ -65,9 +69,10 @@ export class Graph<S, M extends Envelope, E> {
       // the link.
       (transition) => {
         const affectedLinks = this.links.filter((link) => link.addTransition(transition.step));
-        this.singleStepLists.push([transition.step]);
+        const id = this.singleStepLists.push([transition.step]) - 1;
+        const sendsMessages = this.tabulation.effectOf(id).messages.length > 0;
         this.enabledSteps.recordTransition(transition, affectedLinks.length > 0);
-        return shouldKeepStuttering(transition.step) || affectedLinks.length > 0;
+        return shouldKeepStuttering(transition.step, sendsMessages) || affectedLinks.length > 0;
       },
       /* replayLog */ null,
     );
@@ -78,6 +83,29 @@ export class Graph<S, M extends Envelope, E> {
       ...this.links.map(() => 0),
       0,
     ]);
+    this.constraints = (system.stateConstraints ?? []).map((constraint) => this.createStateTest(constraint));
+  }
+
+  isWithinConstraints(state: GlobalState): boolean {
+    return this.constraints.every((holds) => holds(state));
+  }
+
+  stepOf(transition: number): LocalStep<S, M, E> {
+    return this.singleStepLists[transition]?.[0] as LocalStep<S, M, E>;
+  }
+
+  /** Returns the messages that a transition sends on the unordered network, whether they are new or not. */
+  messagesSentBy(transition: number): M[] {
+    return this.tabulation.messagesSentBy(transition);
+  }
+
+  /** Returns the transitions in which an actor receives a message, including those that change nothing. */
+  deliveriesOf(actor: number, localId: number, message: M): readonly number[] {
+    return this.tabulation.deliveriesFor(
+      actor,
+      localId,
+      this.tabulation.internEvent({ type: 'receive', message }),
+    );
   }
 
   /** Returns the enabled steps that change the state, and the stuttering steps that are to be kept. */
@@ -85,6 +113,7 @@ export class Graph<S, M extends Envelope, E> {
     const { actorIndexes: actorByTransition, targetLocals: nextLocalByTransition } = this.tabulation;
     const crashCount = from.at(-1) as number;
     const moves: Move<S, M, E>[] = [];
+    if (!this.isWithinConstraints(from)) return moves;
     const { links } = this;
     const { length: actorCount } = this.system.actors;
     const applyTransition = (state: GlobalState, transition: number) => {
@@ -105,11 +134,13 @@ export class Graph<S, M extends Envelope, E> {
       visitLocalStep: (transition) =>
         moves.push({
           steps: this.singleStepLists[transition] ?? [],
+          transitions: [transition],
           next: applyTransition(from, transition),
         }),
       visitMultiActorStep: (transitions, isCrash) =>
         moves.push({
           steps: transitions.flatMap((id) => this.singleStepLists[id] ?? []),
+          transitions: [...transitions],
           next: transitions.reduce(applyTransition, from.with(-1, crashCount + (isCrash ? 1 : 0))),
         }),
     });

@@ -57,7 +57,7 @@ export interface CounterexampleToInduction<S, M, E> {
  * 2. every step from *any* state that satisfies the invariant, reachable or not, leads to another such state;
  * 3. the clauses and step conditions of the system's properties hold in all those states and steps.
  *
- * Properties with `eventually` or `alwaysReachable` are not decided.
+ * Only `clauses` and `step` are decided. Properties of other forms, such as `eventually`, are ignored.
  *
  * @param locals the possible local states of each actor and each ordered link (named `from->to`). They act as
  *   a type invariant: a step to any other local state is a counterexample.

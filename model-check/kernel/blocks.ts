@@ -29,6 +29,8 @@ const HeaderWord = {
   successors: 7,
   hashes: 8,
   checks: 9,
+  /** The number of expanded states without a successor. */
+  deadEnds: 10,
 } as const;
 type HeaderWord = keyof typeof HeaderWord;
 
@@ -40,6 +42,8 @@ export interface DeferredState {
   readonly successorsBefore: number;
   /** The number of transitions that precede this state's transitions in the block. */
   readonly transitionsBefore: number;
+  /** The number of states without a successor that precede this state in the block. */
+  readonly deadEndsBefore: number;
 }
 
 /** The division of the kernel's memory, which all threads must agree on. */
@@ -128,8 +132,8 @@ export class Blocks {
 
     // The header takes the first cache line of a region.
     this.regionWords = CACHE_LINE_WORDS;
-    // A deferred state takes three words, and a hash takes one.
-    this.partOffsets = [3 * size, this.successorWords * room, room, this.recordWords * room].map((words) => {
+    // A deferred state takes four words, and a hash takes one.
+    this.partOffsets = [4 * size, this.successorWords * room, room, this.recordWords * room].map((words) => {
       const offset = this.regionWords;
       this.regionWords += roundUp(words, CACHE_LINE_WORDS);
       return offset;
@@ -200,11 +204,12 @@ export class Blocks {
   /** Returns the deferred state at `index` in a block's list of deferred states. */
   deferredState(block: number, index: number): DeferredState {
     const { words } = this;
-    const offset = this.get(block, 'deferred') / 4 + 3 * index;
+    const offset = this.get(block, 'deferred') / 4 + 4 * index;
     return {
       stateIndex: words[offset] as number,
       successorsBefore: words[offset + 1] as number,
       transitionsBefore: words[offset + 2] as number,
+      deadEndsBefore: words[offset + 3] as number,
     };
   }
 

@@ -217,6 +217,7 @@ export class Rounds {
     const deferredCount = blocks.get(block, 'deferredCount');
     let insertedSuccessors = 0;
     let insertedTransitions = 0;
+    let insertedDeadEnds = 0;
     for (let index = 0; index < deferredCount; index++) {
       const deferred = blocks.deferredState(block, index);
       // `expand` returns null if the successors need more words, and leaves the unpacked state in
@@ -231,13 +232,16 @@ export class Rounds {
         blocks.set(block, 'deferredCount', index);
         blocks.set(block, 'successorCount', deferred.successorsBefore + insertedSuccessors);
         blocks.set(block, 'transitions', deferred.transitionsBefore + insertedTransitions);
+        blocks.set(block, 'deadEnds', deferred.deadEndsBefore + insertedDeadEnds);
         return;
       }
       blocks.insertSuccessors(block, deferred.successorsBefore + insertedSuccessors, successors);
       insertedSuccessors += successorCount;
       insertedTransitions += expansion.transitionCount;
       blocks.set(block, 'transitions', blocks.get(block, 'transitions') + expansion.transitionCount);
+      if (expansion.transitionCount === 0) insertedDeadEnds += 1;
     }
+    blocks.set(block, 'deadEnds', blocks.get(block, 'deadEnds') + insertedDeadEnds);
   }
 
   /** Copies states from the queue to the kernel's memory in batches, so that the workers can start early. */
@@ -279,7 +283,11 @@ export class Rounds {
         : Math.min(MAX_BLOCKS_SINGLE_THREAD, this.singleThreadBlocks + 1);
     this.blockSize = Math.max(MIN_BLOCK_SIZE, Math.floor(this.blockSize * (hasManyDeferred ? 0.5 : 1.25)));
 
-    listener.onRound(states, deferred, this.sumOverBlocks('transitions'), blocks.threads);
+    const transitions = this.sumOverBlocks('transitions');
+    listener.onRound(
+      { states, deferred, transitions, deadEnds: this.sumOverBlocks('deadEnds') },
+      blocks.threads,
+    );
     this.pendingResults = { records: blocks.outputRecords(newCount), checks };
     return states;
   }

@@ -1,62 +1,103 @@
-/**
- * Helpers for `protocol` that guard against mistakes in a user's handlers. The checks happen at run time,
- * because the user's module may be JavaScript or may run without a type check.
- */
-import { canonical } from '../system/canonical.ts';
+/** Calls a user's handler, and guards against the mistakes that show only when it runs. */
+import { assertJson, canonical, isPlainObject } from '../system/canonical.ts';
 import type { Envelope } from '../system/system.ts';
-import { SystemError } from '../system/system-error.ts';
+import { NO_OPTION } from './choices.ts';
+import { copyJson, type Draft } from './drafts.ts';
+import { markAsHandlerException } from './exceptions.ts';
+import { isNameList, isRecord, ProtocolMisuse, preview } from './misuse.ts';
+import type { AnyMessage, Send } from './types.ts';
 
 /**
- * Returns a writable deep copy in which no part is shared, by way of the value's JSON text (`canonical`).
- * `structuredClone` would not do: if two fields hold the same array, it keeps them shared, and a write to one
- * field would change both.
+ * Calls a handler that works on `drafts`.
+ *
+ * @param input the copy of the received message or messages, if there is one
+ * @throws the handler's exception, marked as such, or a `ProtocolMisuse`
  */
-export const createDraft = <T>(value: T): T => JSON.parse(canonical(value));
+export function callHandler(
+  handler: () => unknown,
+  drafts: readonly Draft<unknown>[],
+  input?: unknown,
+): void {
+  let result: unknown;
+  try {
+    result = handler();
+  } catch (error) {
+    throw error === NO_OPTION || error instanceof ProtocolMisuse ? error : markAsHandlerException(error);
+  }
+  if (result !== undefined) refuseLostResult(result, drafts, input);
+}
 
 /**
- * Returns a copy of a message with `from` and `to` set. If the existing `to` includes the sender, the actor
- * is forwarding a message that it has received, and both fields are replaced. Otherwise, an existing `to`, or
- * a `from` that names another actor, is the user's own data, and is refused instead of being overwritten.
+ * Refuses a result that the user must expect to have an effect, such as a new state or a list of messages. A short
+ * arrow function returns the value of its last expression by accident, as in `(self) => self.queue.shift()`. That
+ * value is a number, a string or a part of the arguments, and is ignored.
  */
-export function addEnvelope<M>(message: M, from: string, to: readonly string[]): M & Envelope {
+function refuseLostResult(result: unknown, drafts: readonly Draft<unknown>[], input: unknown): void {
+  if (typeof (result as Partial<Promise<unknown>> | null)?.then === 'function') {
+    // The handler may still fail, and an unhandled rejection would end the process before the error is shown.
+    Promise.resolve(result).catch(() => {});
+    throw new ProtocolMisuse('the handler returns a promise; handlers must not be async');
+  }
+  const isOwn = (value: unknown): boolean => {
+    if (typeof value === 'function') return false;
+    if (typeof value !== 'object' || value === null) return true;
+    if (
+      drafts.some((draft) => draft.hadPart(value) || contains(draft.value, value)) ||
+      contains(input, value)
+    )
+      return true;
+    // Methods such as `splice` and `map` return a new list.
+    return (
+      Array.isArray(value) &&
+      !drafts.some((draft) => Array.isArray(draft.value) && draft.isUntouched()) &&
+      value.every(isOwn)
+    );
+  };
+  if (!isOwn(result))
+    throw new ProtocolMisuse(
+      `the handler returns ${preview(result)}, but results are ignored; change the state in place, and send messages with send()`,
+    );
+}
+
+function contains(whole: unknown, part: object): boolean {
+  if (whole === part) return true;
+  if (typeof whole !== 'object' || whole === null || (!Array.isArray(whole) && !isPlainObject(whole)))
+    return false;
+  return Object.values(whole).some((inner) => contains(inner, part));
+}
+
+/** Returns the function `send` for a handler of the actor `from`, which appends to `sent`. */
+export function createSend(from: string, sent: AnyMessage[]): Send<unknown> {
+  return (to, message, ...surplus: unknown[]) => {
+    const recipients = typeof to === 'string' ? [to] : to;
+    if (!isNameList(recipients))
+      throw new ProtocolMisuse(
+        `send: ${preview(to)}: expected the recipient's name or a list of names, and then the message`,
+      );
+    if (!isRecord(message) || typeof message['type'] !== 'string' || surplus.length > 0)
+      throw new ProtocolMisuse(
+        `send: ${preview(message)}: expected one message with a type, as in { type: 'ping' }`,
+      );
+    try {
+      assertJson(message);
+    } catch (error) {
+      throw new ProtocolMisuse(`send: ${(error as Error).message}`);
+    }
+    sent.push(addEnvelope(message as unknown as AnyMessage, from, recipients));
+  };
+}
+
+/**
+ * Returns a copy of a message with `from` and `to` set. If the existing `to` includes the sender, the actor is
+ * forwarding a message that it has received, and both fields are replaced. Otherwise, an existing `to`, or a
+ * `from` that names another actor, is the user's own data, and is refused instead of being overwritten.
+ */
+function addEnvelope(message: AnyMessage, from: string, to: readonly string[]): AnyMessage {
   const existing = message as Partial<Envelope>;
   const isForwarded = Array.isArray(existing.to) && existing.to.includes(from);
   if (!isForwarded && (existing.to !== undefined || (existing.from ?? from) !== from))
-    throw new TypeError(
+    throw new ProtocolMisuse(
       `the handler sends ${canonical(message)}, but the fields "from" and "to" are reserved for the network`,
     );
-  return { ...createDraft(message), from, to: [...to].sort() };
-}
-
-/**
- * Refuses the result of an async handler, because anything that it does after its first `await` would be
- * lost.
- */
-export function refuseAsync(result: unknown): void {
-  if (result instanceof Promise)
-    throw new TypeError('the handler returns a promise; handlers must not be async');
-}
-
-/**
- * Throws if a definition has unknown fields.
- *
- * @param unknownFields what remains of the definition after the known fields are removed
- * @param expected the names of the known fields, for the error message
- */
-export function refuseUnknownFields(name: string, unknownFields: object, expected: string): void {
-  const [field] = Object.keys(unknownFields);
-  if (field !== undefined) throw new SystemError(`${name}: unknown field "${field}": expected ${expected}`);
-}
-
-/**
- * Throws unless there is at least one initial state and each is an object. Handlers modify the state in
- * place, which is impossible for a number or a string.
- */
-export function validateInitialStates(name: string, initials: readonly unknown[]): void {
-  if (initials.length === 0) throw new SystemError(`${name}: initials: []: expected at least one state`);
-  for (const state of initials)
-    if (typeof state !== 'object' || state === null)
-      throw new SystemError(
-        `${name}: state: ${JSON.stringify(state)}: expected an object, such as { value: 0 }`,
-      );
+  return { ...copyJson(message), from, to: [...to].sort() };
 }

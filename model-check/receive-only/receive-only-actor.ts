@@ -248,7 +248,13 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
     if (cachedNext !== -1) return cachedNext;
 
     const event = this.events.values[eventId] as E | Receive<M>;
-    const { rule, state: nextState, send } = this.actor.transition(this.states.values[state] as S, event);
+    const {
+      rule,
+      state: nextState,
+      send,
+      choices,
+    } = this.actor.transition(this.states.values[state] as S, event);
+    if (choices) throw new NotReceiveOnly(this.name, 'it has a choice when it receives a message');
     if (send.length > 0) throw new NotReceiveOnly(this.name, 'it sends messages');
     const next = this.states.id(nextState);
     if (this.stateCount > MAX_LOCAL_STATES)

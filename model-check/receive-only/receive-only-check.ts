@@ -132,7 +132,8 @@ function reportViolationWithoutLength(fullReport: DraftReport, reducedReport: Dr
 
 /** Converts the report of the reduced system to a report about the full system. */
 function toFullSystemReport<S, M extends Envelope, E>(
-  { report, search: { tally, depth } }: ReducedResult,
+  // The receive-only actors may still take steps in a state that has no successor in the reduced system.
+  { report: { deadEnds: _, ...report }, search: { tally, depth } }: ReducedResult,
   { receiveOnly, system }: Reduction<S, M, E>,
   exploredActors: ReadonlyMap<string, string>,
 ): DraftReport {

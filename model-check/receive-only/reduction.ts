@@ -63,6 +63,9 @@ export function findExclusionReasons<S, M extends Envelope, E>(system: System<S,
   const findReason = ({ name, restart }: Actor<S, M, E>) => {
     if (observers.length > 0) return 'observers see every step';
     if (system.links) return 'ordered links deliver its messages only once';
+    if (system.stateConstraints) return 'a state constraint bounds the search';
+    if (system.properties.some(({ finalStates, globalStep }) => finalStates ?? globalStep))
+      return 'a property needs all steps of each global state';
     if (actions.some(({ of }) => of.includes(name))) return 'an action reads or changes it';
     if (initials.some((overrides) => Object.hasOwn(overrides, name))) return 'it has several initial states';
     if (jointSteps.some(({ actor, of }) => actor === name || of.includes(name)))

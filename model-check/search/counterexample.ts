@@ -9,7 +9,12 @@
 import { IntArray, upTo } from '../containers/int-array.ts';
 import type { TrackedProperty } from '../properties/property-checker.ts';
 import { StateSet } from '../states/state-set.ts';
-import { appendQueuedMessages, describeStep, OUT_OF_REACH } from '../system/describe-step.ts';
+import {
+  appendQueuedMessages,
+  describeDeadlock,
+  describeStep,
+  OUT_OF_REACH,
+} from '../system/describe-step.ts';
 import type { Counterexample, CounterexampleStep } from '../system/report.ts';
 import type { Envelope } from '../system/system.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
@@ -30,14 +35,22 @@ export function buildCounterexample<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   property: TrackedProperty,
 ): Counterexample {
-  const { checker } = search;
+  const { checker, globalChecks } = search;
+  const { step, globalStep } = checker.definitionOf(property);
   const path = findShortestPath(search, {
     depth: property.depth,
     // Before the last level, visit only the expanded states, since only their steps have been tabulated.
     forEachState: (depth, visit) =>
       search.forEachState(depth, /* onlyExpanded */ depth < property.depth, visit),
-    isEndState: (locals) => checker.isViolatedIn(property, locals),
-    ...(checker.definitionOf(property).step && { lastStep: findViolatingSteps(search, property) }),
+    isEndState: (locals) =>
+      checker.isViolatedIn(property, locals) || globalChecks.isDeadlock(property, locals),
+    ...(step && { lastStep: findViolatingSteps(search, property) }),
+    ...(globalStep && {
+      lastStep: {
+        includes: (taken, from) => globalChecks.describeStepViolation(property, from, taken) !== undefined,
+        mayStartIn: () => true,
+      },
+    }),
   });
   return describePath(search, property, path);
 }
@@ -68,8 +81,8 @@ function findViolatingSteps<S, M extends Envelope, E>(
 
 /** The steps with which a path may end, whichever state they lead to. */
 interface LastStep {
-  /** Returns whether the path may end with this step. */
-  includes(taken: TakenStep): boolean;
+  /** Returns whether the path may end with this step, taken in the state `from`. */
+  includes(taken: TakenStep, from: Int32Array): boolean;
   /** Returns false only if an expanded state certainly has no such step. */
   mayStartIn(locals: Int32Array): boolean;
 }
@@ -105,10 +118,13 @@ export function describePath<S, M extends Envelope, E>(
   const steps = path.steps.map(({ taken }, index) => describeTakenStep(tables, taken, index + 1));
   const lastStep = path.steps[path.steps.length - 1];
   const finalState = lastStep ? tables.successor(lastStep.from, lastStep.taken) : path.initial;
-  const initialStates = system.actors.map(({ name }, actor) => [
-    name,
-    tabulation.localOf(actor, path.initial[actor] as number).state,
-  ]);
+  const statesIn = (locals: Int32Array) =>
+    Object.fromEntries(
+      system.actors.map(({ name }, actor) => [
+        name,
+        tabulation.localOf(actor, locals[actor] as number).state,
+      ]),
+    );
 
   const definition = tables.checker.definitionOf(property);
   const stepViolation = lastStep?.taken
@@ -117,16 +133,19 @@ export function describePath<S, M extends Envelope, E>(
   const stateViolation = definition.clauses
     ?.map((clause) => tables.checker.describeViolation(clause, finalState))
     .find((sentence) => sentence !== undefined);
+  const globalViolation = definition.finalStates
+    ? describeDeadlock(statesIn(finalState))
+    : lastStep && tables.globalChecks.describeStepViolation(property, lastStep.from, lastStep.taken);
 
   return {
     property: property.name,
     statement: definition.statement,
-    ...(system.initials && { initial: Object.fromEntries(initialStates) }),
+    ...(system.initials && { initial: statesIn(path.initial) as Counterexample['initial'] }),
     length: steps.length,
     steps,
-    // `facts` describes the violation. If no step and no clause is violated, the property is of the kind
+    // `facts` describes the violation. If there is no other description, the property is of the kind
     // `alwaysReachable`, and the run ends in a state that cannot reach its goal.
-    facts: stepViolation ?? stateViolation ?? OUT_OF_REACH,
+    facts: stepViolation ?? stateViolation ?? globalViolation ?? OUT_OF_REACH,
   };
 }
 
@@ -201,7 +220,7 @@ function findStepsToTarget<S, M extends Envelope, E>(
   const isLastStep = depth + 1 === target.depth;
   return search.stepsFrom(locals).filter((taken) => {
     const fitsLayout = search.pack(search.successor(locals, taken), packed);
-    return (fitsLayout && marked?.has(packed)) || (isLastStep && target.lastStep?.includes(taken));
+    return (fitsLayout && marked?.has(packed)) || (isLastStep && target.lastStep?.includes(taken, locals));
   });
 }
 

@@ -14,6 +14,7 @@ import { Fields } from '../tables/fields.ts';
 import { ObserverTable } from '../tables/observers.ts';
 import { createOrderedLinks } from '../tables/ordered-link.ts';
 import { Tabulation, type Transition } from '../tables/tabulation.ts';
+import { GlobalChecks } from './global-checks.ts';
 
 export interface TableOptions {
   /** Whether to build the tables for symmetry reduction. The default is false. */
@@ -44,6 +45,8 @@ export class SystemTables<S, M extends Envelope, E> {
   readonly fields: Fields<S, M, E>;
   /** Evaluates the properties and the coverage goals. */
   readonly checker: PropertyChecker<S, M, E>;
+  /** Decides what depends on all steps of a global state: deadlocks, `globalStep` properties and constraints. */
+  readonly globalChecks: GlobalChecks<S, M, E>;
   /** The ordered links, followed by the observers that the system declares. */
   readonly observers: readonly ObserverTable<S, M, E>[];
   /** The initial states, in the order of their declaration. */
@@ -84,9 +87,11 @@ export class SystemTables<S, M extends Envelope, E> {
     this.steps = new Steps(system, this.tabulation, links);
     this.fields = new Fields(system, this.tabulation, this.observers);
     this.checker = new PropertyChecker<S, M, E>(system, this.fields, replayLog);
+    this.globalChecks = new GlobalChecks(this);
     this.initials = this.fields.initials();
     this.tally = system.tally ? new Tally(this.checker.getFactTable(system.tally)) : null;
     this.symmetry = symmetry ? createCheckedSymmetry(this, this.initials) : null;
+    this.globalChecks.verifyInitials();
     this.layout = new Layout(this.fields.count);
     this.expansion = new Expansion(this.expansionTables());
   }
@@ -104,6 +109,7 @@ export class SystemTables<S, M extends Envelope, E> {
   /** Returns the steps that are enabled in a global state. Each step is a list of transition ids. */
   stepsFrom(locals: Int32Array): number[][] {
     const enabledSteps: number[][] = [];
+    if (this.globalChecks.isBeyondConstraints(locals)) return enabledSteps;
     this.steps.visit(locals, this.crashesIn(locals), {
       visitLocalStep: (transition) => enabledSteps.push([transition]),
       visitMultiActorStep: (transitions) => enabledSteps.push([...transitions]),
@@ -130,6 +136,8 @@ export class SystemTables<S, M extends Envelope, E> {
     return {
       finder: steps.finder,
       actions: steps.actions,
+      isBlocked: steps.hasCapacities ? (locals, transition) => steps.isBlocked(locals, transition) : null,
+      usesSleepSets: this.globalChecks.feature === undefined,
       observers: this.observers,
       layout: this.layout,
       actorByTransition: tabulation.actorIndexes,
@@ -159,6 +167,8 @@ export class SystemTables<S, M extends Envelope, E> {
     const otherFields = transition.crash ? [...observerFields, this.fields.crashField] : observerFields;
     const { actor, from, to } = transition;
     this.checksAfter.push(this.checker.checkSets.dueAfter(actor, from, to, otherFields));
+    // A full link may block the step in every reachable state, so `GlobalChecks` tests it once it is enabled.
+    if (this.globalChecks.mayBeBlocked(transition.step)) return true;
     const isViolationOrGoal = this.checker.checkStep(transition.step, this.depth + 1);
     return isViolationOrGoal || isObserved;
   }

@@ -25,6 +25,10 @@ export interface ExpansionTables {
   readonly finder: StepFinder;
   readonly layout: Layout;
   readonly actions: Pick<Actions<unknown, Envelope, unknown>, 'visit' | 'actorsByAction' | 'findWays'>;
+  /** Returns whether a transition would overflow a link. Null if no link has a limited capacity. */
+  readonly isBlocked: ((locals: Int32Array, transition: number) => boolean) | null;
+  /** Whether the search may skip the steps in a state's sleep set. */
+  readonly usesSleepSets: boolean;
   /** The index of the actor that takes each transition, indexed by transition id. */
   readonly actorByTransition: IntArray;
   /** The actor's local state after each transition, indexed by transition id. */
@@ -104,10 +108,10 @@ export class Expansion implements MultiActorStepVisitor {
    * The result is valid until the finder is used again.
    */
   findEnabledSteps(record: Int32Array): EnabledSteps {
-    const { finder, symmetryGroup } = this.tables;
+    const { finder, symmetryGroup, usesSleepSets } = this.tables;
     this.layout.unpack(record, 0, this.locals);
     // Symmetry reduction uses no sleep sets. The record's last word holds the size of the orbit instead.
-    finder.find(this.locals, symmetryGroup ? 0 : (record[this.layout.words] as number));
+    finder.find(this.locals, symmetryGroup || !usesSleepSets ? 0 : (record[this.layout.words] as number));
     return finder;
   }
 
@@ -119,11 +123,12 @@ export class Expansion implements MultiActorStepVisitor {
    */
   computeSuccessors(record: Int32Array, { steps, count, skippedCount }: EnabledSteps): Int32Array | null {
     const { locals } = this;
-    const { finder, actions, crashField } = this.tables;
+    const { finder, actions, crashField, isBlocked } = this.tables;
     this.successorCount = 0;
     for (let index = 0; index < count; index++) {
       // Each step has two words: its transition id, and the sleep set of its successor.
       const transition = steps[2 * index] as number;
+      if (isBlocked?.(locals, transition)) continue;
       if (this.changesObserver(transition)) this.addObservedStep(transition);
       else this.addLocalStep(record, transition, steps[2 * index + 1] as number);
     }

@@ -17,12 +17,12 @@ import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { canonicalSet } from '../system/canonical.ts';
 import { EntryKind } from '../system/replay-log.ts';
-import type { Actor, Crash, Envelope, JointStep, System } from '../system/system.ts';
+import type { Actor, Break, Crash, Envelope, JointStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { Bijection, type Renaming } from '../tables/bijection.ts';
 import type { DeliveryTables } from '../tables/channel.ts';
 import { TupleInterner } from '../tables/interner.ts';
-import type { OrderedLink } from '../tables/ordered-link.ts';
+import { listReceivable, type OrderedLink } from '../tables/ordered-link.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
 import type { ViewTable } from '../tables/view.ts';
 import { Actions } from './actions.ts';
@@ -90,6 +90,8 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   readonly jointSteps: readonly JointStepEntry<S, M, E>[];
   private readonly namedCrashGroups: readonly NamedCrashGroup[];
   private readonly links: readonly OrderedLink<S, M, E>[];
+  /** Whether some link has a limited capacity. */
+  readonly hasCapacities: boolean;
   /**
    * A hook of the symmetry check. It is called for each new pair of a receiver's local state and the first
    * message on the ordered link in `field`.
@@ -133,17 +135,27 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     this.jointSteps = (system.jointSteps ?? []).map((definition) => this.addJointStep(definition));
     this.actions = new Actions(system, tabulation);
     this.links = links;
+    this.hasCapacities = links.some(({ link }) => link.capacity !== undefined);
     for (const [index, link] of links.entries()) this.addLink(link, system.actors.length + index);
   }
 
-  /** Returns whether the receiver accepts the first message on the ordered link in `field`. */
-  acceptsFirstMessage(field: number, locals: Int32Array): boolean {
+  /** Returns the messages of the link in `field` that are next in line, and that the receiver accepts. */
+  listAcceptedMessages(field: number, locals: Int32Array): M[] {
     const { tabulation } = this;
     const table = this.links[field - tabulation.actors.length] as OrderedLink<S, M, E>;
     const receiver = tabulation.actorIndex(table.link.to, 'a link');
-    // A link's record is read like a local state, whose `sent` holds the messages in transit.
-    const { sent } = table.localOf(table.records.values[locals[field] as number]);
-    return tabulation.accepts(receiver, locals[receiver] as number, sent[0] as M);
+    return listReceivable(table.link, table.messagesIn(locals[field] as number)).filter((message) =>
+      tabulation.accepts(receiver, locals[receiver] as number, message),
+    );
+  }
+
+  /** Returns whether a transition is not enabled after all, because it sends a message into a full link. */
+  isBlocked(locals: Int32Array, transition: number): boolean {
+    if (!this.hasCapacities) return false;
+    const firstField = this.tabulation.actors.length;
+    return this.links.some((link, index) =>
+      link.wouldOverflow(locals[firstField + index] as number, transition),
+    );
   }
 
   get totalLocalStates(): number {
@@ -200,8 +212,10 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     const { finder } = this;
     finder.find(locals, /* sleepSet */ 0);
     // `finder.steps` has two words for each step, of which the first is the transition id.
-    for (let index = 0; index < finder.count; index++)
-      visitor.visitLocalStep(finder.steps[2 * index] as number);
+    for (let index = 0; index < finder.count; index++) {
+      const transition = finder.steps[2 * index] as number;
+      if (!this.isBlocked(locals, transition)) visitor.visitLocalStep(transition);
+    }
     finder.visitCrashes(locals, crashCount, visitor);
     this.actions.visit(locals, visitor);
   }
@@ -333,12 +347,12 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   }
 
   /**
-   * Adds the two step sources of an ordered link: the receiver takes the first message, or the link *breaks*,
-   * which loses the latest messages in transit.
+   * Adds the step sources of a link: the receiver takes a message, the link *breaks*, which loses the latest
+   * messages in transit, or a lossy link loses any one message.
    */
   private addLink(table: OrderedLink<S, M, E>, field: number): void {
     const { tabulation } = this;
-    const { from, to } = table.link;
+    const { from, to, ordered = true, lossy } = table.link;
     const addLinkSource = (
       name: string,
       { ids, interner }: ViewTable<S, M>,
@@ -358,8 +372,8 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     // view has id 0, which is the empty outbox and offers no steps.
     addLinkSource(
       to,
-      table.addView(({ sent }) => sent[0] ?? null),
-      (actor, local, message) => tabulation.buildLinkDeliveryList(actor, local, message as M),
+      table.addView(({ sent }) => listReceivable(table.link, sent)),
+      (actor, local, messages) => tabulation.buildLinkDeliveryList(actor, local, messages as M[]),
     );
     // The sender takes the step in which the link breaks. A link's `state` is the number of breaks that it
     // has left. The view is the number of messages that a break can lose: those in transit, or 0 if no break
@@ -367,7 +381,25 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     addLinkSource(
       from,
       table.addView(({ state, sent }) => ((state as number) > 0 ? sent.length : 0)),
-      (actor, local, maxLost) => tabulation.buildBreakList(actor, local, to, maxLost as number),
+      (actor, local, maxLost) =>
+        tabulation.buildBreakList(
+          actor,
+          local,
+          Array.from({ length: maxLost as number }, (_, index) => ({ type: 'break', to, lost: index + 1 })),
+        ),
+    );
+    if (!lossy) return;
+    const toLoss = (dropped: M, index: number): Break => ({
+      type: 'break',
+      to,
+      lost: 1,
+      dropped,
+      ...(ordered && { index }),
+    });
+    addLinkSource(
+      from,
+      table.addView(({ sent }) => (ordered ? sent : listReceivable(table.link, sent))),
+      (actor, local, messages) => tabulation.buildBreakList(actor, local, (messages as M[]).map(toLoss)),
     );
   }
 

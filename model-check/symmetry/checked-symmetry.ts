@@ -105,11 +105,12 @@ export function createCheckedSymmetry<S, M extends Envelope, E>(
     });
   };
 
-  // A receiver must accept the first message on an ordered link either in all images of a state, or in none.
+  // A receiver must accept a message on a link either in all images of a state, or in none.
   steps.onNewDelivery = (field, locals) => {
-    const isAccepted = steps.acceptsFirstMessage(field, locals);
-    symmetry.forEachImage(locals, (image, _, fieldPermutation) => {
-      if (steps.acceptsFirstMessage(fieldPermutation[field] as number, image) !== isAccepted)
+    const accepted = steps.listAcceptedMessages(field, locals);
+    symmetry.forEachImage(locals, (image, rename, fieldPermutation) => {
+      const acceptedInImage = steps.listAcceptedMessages(fieldPermutation[field] as number, image);
+      if (canonicalSet(acceptedInImage) !== canonicalSet(accepted.map(rename)))
         refuse('the acceptance of messages on an ordered link');
     });
   };

@@ -241,9 +241,11 @@ function isDeepEqual(first: unknown, second: unknown, compareParts: Comparison =
   const firstParts = partsOf(first);
   const secondParts = partsOf(second);
   let unmatched = 0;
-  for (const key in secondParts) if (hasOwnKey.call(secondParts, key)) unmatched += 1;
+  // A field that is undefined counts as absent, as it does in the frozen copy of a response.
+  for (const key in secondParts)
+    if (secondParts[key] !== undefined && hasOwnKey.call(secondParts, key)) unmatched += 1;
   for (const key in firstParts) {
-    if (!hasOwnKey.call(firstParts, key)) continue;
+    if (firstParts[key] === undefined || !hasOwnKey.call(firstParts, key)) continue;
     if (!compareParts(firstParts[key], secondParts[key])) return false;
     unmatched -= 1;
   }

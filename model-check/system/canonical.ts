@@ -72,7 +72,7 @@ export function isPlainObject(value: object): boolean {
 }
 
 /** Returns the keys in sorted order. For a few keys, insertion sort is several times faster than `sort`. */
-function sortedKeys(value: object): string[] {
+export function sortedKeys(value: object): string[] {
   const keys = Object.keys(value);
   if (keys.length > 16) return keys.sort();
   for (let index = 1; index < keys.length; index++) {

@@ -12,11 +12,14 @@ export const OUT_OF_REACH = 'from here no such state can be reached any more';
  * take the step together.
  */
 export function describeStep<S, M extends Envelope, E>(
-  { describe = describeStepByDefault }: System<S, M, E>,
+  system: System<S, M, E>,
   { steps }: { readonly steps: readonly LocalStep<S, M, E>[] },
   stepNumber: number,
 ): CounterexampleStep {
-  const [{ actor, role, rule, event }] = steps as [LocalStep<S, M, E>];
+  const { describe = describeStepByDefault } = system;
+  const [firstStep] = steps as [LocalStep<S, M, E>];
+  const { actor, role, rule, event } = firstStep;
+  const resent = system.describeMessage ? findResentMessages(system, firstStep) : [];
   const added = steps.flatMap((step) => appendQueuedMessages(messagesAddedBy(step), step.queued));
   return {
     number: stepNumber,
@@ -26,10 +29,45 @@ export function describeStep<S, M extends Envelope, E>(
     event: event as CounterexampleStep['event'],
     message: receivedMessage(event),
     sent: added as unknown as CounterexampleStep['sent'],
+    ...(resent.length > 0 && { resent: resent as unknown as CounterexampleStep['sent'] }),
     changed: steps.flatMap((step) => changedFields(step)),
     // The actors of one action often have the same description.
     text: [...new Set(steps.map((step) => describe(step)))].join('; '),
   };
+}
+
+/** Returns the messages that a step sends although they are already in the unordered network. */
+function findResentMessages<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  step: LocalStep<S, M, E>,
+): M[] {
+  const sentBefore = new Set(step.before.sent.map(canonical));
+  return listSends(system, step).filter((message) => sentBefore.has(canonical(message)));
+}
+
+/** Returns all messages that a step sends, in order, by calling the actor's transition function again. */
+export function listSends<S, M extends Envelope, E>(
+  { actors }: System<S, M, E>,
+  step: LocalStep<S, M, E>,
+): readonly M[] {
+  if (step.rule === null || isFault(step) || actionEventOf(step)) return [];
+  const actor = actors.find(({ name }) => name === step.actor);
+  return actor?.transition(step.before.state, step.event as E).send ?? [];
+}
+
+/** Returns whether a step is a crash, the break of a link, or the loss of a message on a link. */
+export function isFault({
+  event,
+  rule,
+}: Pick<LocalStep<unknown, unknown, unknown>, 'event' | 'rule'>): boolean {
+  const { type, lost } = event as { type?: unknown; lost?: unknown };
+  return type === 'crash' || (type === 'break' && rule === 'break' && lost !== undefined);
+}
+
+/** Describes a deadlock, given the state of each actor, keyed by name. */
+export function describeDeadlock(states: Readonly<Record<string, unknown>>): string {
+  const shown = Object.entries(states).map(([name, state]) => `${name} is ${canonical(state)}`);
+  return `deadlock: no step changes the state, and it is not a final state: ${shown.join(', ')}`;
 }
 
 /** Returns the messages that a step adds to the unordered network. */
@@ -90,7 +128,9 @@ export function actionEventOf({
 export function describeStepByDefault<S, M, E>({ role, actor, event, rule }: LocalStep<S, M, E>): string {
   const action = actionEventOf({ event, rule });
   if (action) return `${action.name} of ${action.actors.join(', ')}`;
-  const { type, to, lost } = event as Partial<Break>;
+  const { type, to, lost, dropped } = event as Partial<Break>;
+  if (type === 'break' && rule === 'break' && dropped !== undefined)
+    return `the link from ${actor} to ${to} loses ${canonical(dropped)}`;
   // A break is the reset of an ordered link. It counts as a step of the sender.
   if (type === 'break' && rule === 'break')
     return `the link from ${actor} to ${to} breaks, and the last ${lost === 1 ? 'message is' : `${lost} messages are`} lost`;

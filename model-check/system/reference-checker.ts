@@ -6,53 +6,45 @@
  *
  * The functions in this file do not validate the system. reference.ts has the published versions, which do.
  */
-import { getOwn } from './get-own.ts';
+import { describeDeadlock, isFault } from './describe-step.ts';
 import {
   canonicalText,
   deepCopy,
-  initialStatesUnvalidated,
+  evaluateFact,
+  isOfKindUnvalidated,
+  isWithinConstraints,
   type ReferenceState,
-  stepsFromUnvalidated,
-  visiblePart,
-} from './reference-steps.ts';
-import {
-  type Clause,
-  CRASHES,
-  type Envelope,
-  type Fact,
-  type Local,
-  type LocalStep,
-  type Predicate,
-  type System,
-} from './system.ts';
+  violationUnvalidated,
+} from './reference-state.ts';
+import { initialStatesUnvalidated, stepsFromUnvalidated } from './reference-steps.ts';
+import type { Envelope, LocalStep, Predicate, Property, System } from './system.ts';
 
-/**
- * Computes the value of a fact in a global state. Each name in `fact.of` is an actor, an ordered link, an
- * observer or `CRASHES`, which stands for the number of crashes. An observer's record and that number are
- * presented as the `state` of a local state.
- */
-export function evaluateFact<S, M>(fact: Fact<S, M>, state: ReferenceState<S, M>): unknown {
-  return fact.combine(
-    fact.of.map((name) => {
-      const record = name === CRASHES ? state.crashes : getOwn(state.records, name);
-      const link = getOwn(state.links, name) as Local<S, M> | undefined;
-      const local = getOwn(state.actors, name) ?? link ?? { state: record as S, sent: [] };
-      return deepCopy(fact.view(deepCopy(visiblePart(local)), name));
-    }),
-  );
-}
-
-/** Returns the message of the clause if the state violates it, and undefined if the clause holds. */
-export function violationUnvalidated<S, M>(
-  clause: Clause<S, M>,
+/** Returns a description of the deadlock if a state violates the `finalStates` of a property. */
+export function findDeadlock<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  { finalStates }: Property<S, M, E>,
   state: ReferenceState<S, M>,
 ): string | undefined {
-  return clause.check(...clause.facts.map((fact) => evaluateFact(fact, state)));
+  if (!finalStates || !isWithinConstraints(system, state) || isOfKindUnvalidated(finalStates, state))
+    return undefined;
+  const textOf = ({ actors, links = {} }: ReferenceState<S, M>) => canonicalText([actors, links]);
+  const canMove = stepsFromUnvalidated(system, state).some(
+    ({ steps, next }) => !steps.some(isFault) && textOf(next) !== textOf(state),
+  );
+  const states = system.actors.map(({ name }) => [name, state.actors[name]?.state]);
+  return canMove ? undefined : describeDeadlock(Object.fromEntries(states));
 }
 
-/** Returns whether a global state satisfies a predicate, which is a condition on facts. */
-export function isOfKindUnvalidated<S, M>(predicate: Predicate<S, M>, state: ReferenceState<S, M>): boolean {
-  return predicate.holds(...predicate.facts.map((fact) => evaluateFact(fact, state)));
+/** Returns a description of the violation if the step between two states violates a property's `globalStep`. */
+export function findGlobalStepViolation<S, M extends Envelope, E>(
+  { globalStep }: Property<S, M, E>,
+  from: ReferenceState<S, M>,
+  to: ReferenceState<S, M>,
+): string | undefined {
+  if (!globalStep) return undefined;
+  const before = globalStep.facts.map((fact) => evaluateFact(fact, from));
+  const after = globalStep.facts.map((fact) => evaluateFact(fact, to));
+  return canonicalText(before) === canonicalText(after) ? undefined : globalStep.check(before, after);
 }
 
 /**
@@ -178,6 +170,7 @@ export function exploreByReferenceUnvalidated<S, M extends Envelope, E>(
   const needsGraph = system.properties.some(({ alwaysReachable }) => alwaysReachable);
   let level = [...initialByKey.values()];
   let transitions = 0;
+  let statesBeyondConstraints = 0;
   let depth = 0;
   for (const state of level) checkState(state, /* depth */ 0);
 
@@ -187,7 +180,12 @@ export function exploreByReferenceUnvalidated<S, M extends Envelope, E>(
       const currentKey = canonicalText(state);
       const successorKeys = new Set<string>();
       if (needsGraph) graph.set(currentKey, { state, depth, next: successorKeys });
+      if (!isWithinConstraints(system, state)) statesBeyondConstraints += 1;
+      for (const property of system.properties)
+        recordDepth(property.name, depth, findDeadlock(system, property, state) !== undefined);
       for (const { steps, next } of stepsFromUnvalidated(system, state)) {
+        for (const property of system.properties)
+          recordDepth(property.name, depth + 1, findGlobalStepViolation(property, state, next) !== undefined);
         for (const step of steps) {
           onStep?.(step, state);
           // A property's `step` returns a message for a violation, and undefined otherwise.
@@ -213,7 +211,7 @@ export function exploreByReferenceUnvalidated<S, M extends Envelope, E>(
 
   const outOfReach = checkAlwaysReachable(system, graph, recordDepth);
   return {
-    distinctStates: seen.size,
+    distinctStates: seen.size - statesBeyondConstraints,
     transitions,
     diameter: depth,
     found: Object.fromEntries(found),

@@ -4,27 +4,15 @@
  * reference.ts, validate the system first.
  */
 import { getOwn } from './get-own.ts';
+import {
+  canonicalText,
+  deepCopy,
+  isWithinConstraints,
+  type ReferenceActor,
+  type ReferenceState,
+  visiblePart,
+} from './reference-state.ts';
 import type { Actor, Crash, Envelope, Link, Local, LocalStep, System } from './system.ts';
-
-interface ReferenceActor<S, M> extends Local<S, M> {
-  /** The state before the last write, if a crash may undo that write. */
-  readonly unsynced?: S;
-}
-
-/** A global state, as the reference checker represents it. */
-export interface ReferenceState<S, M> {
-  /** The local state of each actor, keyed by name. */
-  readonly actors: Readonly<Record<string, ReferenceActor<S, M>>>;
-  /** The record of each observer, keyed by name. */
-  readonly records: Readonly<Record<string, unknown>>;
-  /** The number of crashes so far. */
-  readonly crashes: number;
-  /**
-   * The ordered links, keyed by `from->to`, if the system has any. `sent` holds the messages in transit, and
-   * `state` is the number of times that the link may still break. A *break* is a reset of the connection.
-   */
-  readonly links?: Readonly<Record<string, Local<number, M>>>;
-}
 
 /** A step from one global state to the next. */
 export interface ReferenceStep<S, M, E> {
@@ -66,35 +54,12 @@ export function initialStatesUnvalidated<S, M extends Envelope, E>({
   }));
 }
 
-/** Returns the canonical JSON text of a value. This is an independent implementation of `canonical`. */
-export function canonicalText(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(canonicalText).join()}]`;
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  const fields = Object.entries(value).filter(([, item]) => item !== undefined);
-  fields.sort(([a], [b]) => (a < b ? -1 : 1));
-  return `{${fields.map(([name, item]) => `${JSON.stringify(name)}:${canonicalText(item)}`).join()}}`;
-}
-
-/** Returns a deep copy of a JSON value. */
-export function deepCopy<T>(value: T): T {
-  if (Array.isArray(value)) return value.map(deepCopy) as T;
-  if (typeof value !== 'object' || value === null) return value;
-  const result = { ...value } as Record<string, unknown>;
-  for (const name in result) {
-    const item = result[name];
-    if (typeof item === 'object' && item !== null) result[name] = deepCopy(item);
-  }
-  return result as T;
-}
-
-/** Returns the part of a local state that the system's functions may see, which excludes `unsynced`. */
-export const visiblePart = <S, M>({ state, sent }: Local<S, M>): Local<S, M> => ({ state, sent });
-
 /** Returns every step that is enabled in a state, including steps that leave the state unchanged. */
 export function stepsFromUnvalidated<S, M extends Envelope, E>(
   system: System<S, M, E>,
   from: ReferenceState<S, M>,
 ): ReferenceStep<S, M, E>[] {
+  if (!isWithinConstraints(system, from)) return [];
   const local = (name: string) => from.actors[name] as ReferenceActor<S, M>;
   const link = (sender: string, receiver: string) => getOwn(from.links, `${sender}->${receiver}`);
   const network = Object.values(from.actors).flatMap(({ sent }) => sent);
@@ -131,16 +96,24 @@ export function stepsFromUnvalidated<S, M extends Envelope, E>(
     const received = network.filter(
       (message) => !actor.stub && message.to.includes(name) && !link(message.from, name),
     );
-    // The first message of each link to this actor, if the actor is ready for it.
+    // The first message of each ordered link to this actor and all messages of the other links, if the actor is
+    // ready for them.
     const linkHeads = system.actors
-      .flatMap((sender) => link(sender.name, name)?.sent.slice(0, 1) ?? [])
+      .flatMap(
+        (sender) =>
+          link(sender.name, name)?.sent.slice(0, isOrdered(system, sender.name, name) ? 1 : undefined) ?? [],
+      )
       .filter((message) => actor.accepts?.(deepCopy(before.state), deepCopy(message)) ?? true);
     const jointSteps = (system.jointSteps ?? []).filter(
       (jointStep) => jointStep.actor === name && (jointStep.when?.(deepCopy(visiblePart(before))) ?? true),
     );
     const events = [
       ...(actor.internal?.(deepCopy(before.state)) ?? []),
-      ...[...received, ...linkHeads].map((message) => ({ type: 'receive' as const, message })),
+      ...[...received, ...linkHeads].flatMap((message) => {
+        const event = { type: 'receive' as const, message };
+        const choices = actor.transition?.(deepCopy(before.state), deepCopy(event)).choices;
+        return choices ? choices.map((choice) => ({ ...event, choice })) : [event];
+      }),
       ...jointSteps.flatMap((jointStep) =>
         jointStep.events(
           deepCopy(visiblePart(before)),
@@ -162,7 +135,15 @@ export function stepsFromUnvalidated<S, M extends Envelope, E>(
       );
       const after = { state, sent: union(before.sent, unordered), ...unsyncedAfter(actor, before, state) };
       const step = { actor: name, role, event, rule, before, after, ...(queued.length > 0 && { queued }) };
-      addStep([step], from.links && { links: linksAfter(from.links, step) });
+      const links = from.links && linksAfter(system, from.links, step);
+      const overflows = queued.some(({ to }) =>
+        to.some(
+          (receiver) =>
+            (links?.[`${name}->${receiver}`]?.sent.length ?? 0) >
+            (findLink(system, name, receiver)?.capacity ?? Infinity),
+        ),
+      );
+      if (!overflows) addStep([step], links && { links });
     }
   }
 
@@ -196,17 +177,25 @@ export function stepsFromUnvalidated<S, M extends Envelope, E>(
   }
 
   // Breaks of ordered links. A break loses one or more of the most recently sent messages in transit.
+  // A lossy link may also lose any one message.
   for (const { name, role } of system.actors) {
     for (const to of system.actors.map((actor) => actor.name)) {
       const { state: breaks, sent } = link(name, to) ?? { state: 0, sent: [] };
-      for (let lost = 1; breaks > 0 && lost <= sent.length; lost++) {
-        const event = { type: 'break', to, lost } as E;
+      const addLoss = (details: object, after: Local<number, M>) => {
+        const event = { type: 'break', to, ...details } as E;
         const before = local(name);
-        const after = { state: breaks - 1, sent: sent.slice(0, -lost) };
         addStep([{ actor: name, role, event, rule: 'break', before, after: before }], {
           links: { ...from.links, [`${name}->${to}`]: after },
         });
-      }
+      };
+      for (let lost = 1; breaks > 0 && lost <= sent.length; lost++)
+        addLoss({ lost }, { state: breaks - 1, sent: sent.slice(0, -lost) });
+      if (!findLink(system, name, to)?.lossy) continue;
+      sent.forEach((dropped, index) => {
+        const after = { state: breaks, sent: sent.toSpliced(index, 1) };
+        if (isOrdered(system, name, to)) addLoss({ lost: 1, dropped, index }, after);
+        else if (indexOfMessage(sent, dropped) === index) addLoss({ lost: 1, dropped }, after);
+      });
     }
   }
 
@@ -239,22 +228,37 @@ export function stepsFromUnvalidated<S, M extends Envelope, E>(
 
 type Links<M> = NonNullable<ReferenceState<unknown, M>['links']>;
 
+/** Returns the declaration of a link. The links that the shorthand `ordered` stands for have none. */
+const findLink = ({ links }: Pick<System, 'links'>, from: string, to: string) =>
+  links === 'ordered' ? undefined : links?.find((link) => link.from === from && link.to === to);
+
+const isOrdered = (system: Pick<System, 'links'>, from: string, to: string) =>
+  findLink(system, from, to)?.ordered ?? true;
+
+const indexOfMessage = <M>(messages: readonly M[], message: M) =>
+  messages.map(canonicalText).indexOf(canonicalText(message));
+
 /**
  * Returns the links after a step: the received message leaves its link, then the sent messages are queued.
  */
 function linksAfter<S, M extends Envelope, E>(
+  system: System<S, M, E>,
   links: Links<M>,
   { actor, event, queued = [] }: LocalStep<S, M, E>,
 ): Links<M> {
   const after = { ...links };
-  const updateLink = (name: string, update: (before: readonly M[]) => readonly M[]) => {
-    const link = getOwn(after, name);
-    if (link) after[name] = { ...link, sent: update(link.sent) };
+  const updateLink = (from: string, to: string, update: (before: readonly M[]) => M[]) => {
+    const link = getOwn(after, `${from}->${to}`);
+    if (!link) return;
+    const sent = update(link.sent);
+    if (!isOrdered(system, from, to)) sent.sort((a, b) => (canonicalText(a) < canonicalText(b) ? -1 : 1));
+    after[`${from}->${to}`] = { ...link, sent };
   };
   const { type, message } = event as { type?: unknown; message: M };
-  if (type === 'receive') updateLink(`${message.from}->${actor}`, ([, ...rest]) => rest);
+  if (type === 'receive')
+    updateLink(message.from, actor, (sent) => sent.toSpliced(indexOfMessage(sent, message), 1));
   for (const outgoing of queued)
-    for (const to of outgoing.to) updateLink(`${actor}->${to}`, (sent) => [...sent, outgoing]);
+    for (const to of outgoing.to) updateLink(actor, to, (sent) => [...sent, outgoing]);
   return after;
 }
 
@@ -263,15 +267,16 @@ function linksAfter<S, M extends Envelope, E>(
  * between the group and another actor may break one more time.
  */
 function linksAfterCrash<S, M extends Envelope, E>(
-  { actors }: System<S, M, E>,
+  system: System<S, M, E>,
   links: Links<M>,
   group: readonly string[],
 ): Links<M> {
+  const { actors } = system;
   const after = { ...links };
   for (const { name: from } of actors)
     for (const { name: to } of actors) {
       const link = getOwn(links, `${from}->${to}`);
-      if (!link) continue;
+      if (!link || !isOrdered(system, from, to)) continue;
       const state = link.state + (group.includes(from) === group.includes(to) ? 0 : 1);
       after[`${from}->${to}`] = { state, sent: group.includes(to) ? [] : link.sent };
     }

@@ -5,9 +5,11 @@
  */
 import { ValidatingGateway } from './gateway.ts';
 import * as raw from './reference-checker.ts';
+import * as states from './reference-state.ts';
 import * as steps from './reference-steps.ts';
 import type { Clause, Envelope, Predicate, System } from './system.ts';
-import { wrapClause, wrapPredicate, wrapSystem } from './wrap-system.ts';
+import { wrapSystem } from './wrap-system.ts';
+import { wrapClause, wrapPredicate } from './wrap-properties.ts';
 
 /** The wrapped version of each system, clause and predicate, keyed by the original. */
 const wrappers = new WeakMap<object, object>();
@@ -50,12 +52,12 @@ export const initialStates = <S, M extends Envelope, E>(system: System<S, M, E>)
 /** Returns every step that is enabled in a state, including steps that leave the state unchanged. */
 export const stepsFrom = <S, M extends Envelope, E>(
   system: System<S, M, E>,
-  from: steps.ReferenceState<S, M>,
+  from: states.ReferenceState<S, M>,
 ) => steps.stepsFromUnvalidated(validatedSystem(system), from);
 
 /** Returns the message of the clause if the state violates it, and undefined if the clause holds. */
-export const violation = <S, M>(clause: Clause<S, M>, state: steps.ReferenceState<S, M>) =>
-  raw.violationUnvalidated(
+export const violation = <S, M>(clause: Clause<S, M>, state: states.ReferenceState<S, M>) =>
+  states.violationUnvalidated(
     wrapOnce(clause, () => wrapClause(createGateway(), clause)),
     state,
   );
@@ -64,8 +66,8 @@ export const violation = <S, M>(clause: Clause<S, M>, state: steps.ReferenceStat
  * Returns whether a global state satisfies a predicate, which is a condition on facts. The states that
  * satisfy it are the "kind" in the name.
  */
-export const isOfKind = <S, M>(predicate: Predicate<S, M>, state: steps.ReferenceState<S, M>) =>
-  raw.isOfKindUnvalidated(validatedPredicate(predicate), state);
+export const isOfKind = <S, M>(predicate: Predicate<S, M>, state: states.ReferenceState<S, M>) =>
+  states.isOfKindUnvalidated(validatedPredicate(predicate), state);
 
 /**
  * Searches for a state that is reachable from `from` and satisfies the predicate. Unlike leads-to in TLA+,
@@ -76,7 +78,7 @@ export const isOfKind = <S, M>(predicate: Predicate<S, M>, state: steps.Referenc
  */
 export const leadsTo = <S, M extends Envelope, E>(
   system: System<S, M, E>,
-  from: steps.ReferenceState<S, M>,
+  from: states.ReferenceState<S, M>,
   predicate: Predicate<S, M>,
   maxStates: number,
 ) => raw.leadsToUnvalidated(validatedSystem(system), from, validatedPredicate(predicate), maxStates);

@@ -43,6 +43,11 @@ export const CounterexampleStep = z.strictObject({
   message: Json.nullable(),
   /** The messages that the step added to the network or sent over ordered links. */
   sent: z.array(Json),
+  /**
+   * The messages that the step sent although they were already in the network. Present only if there are any,
+   * and the system describes its messages, as every system that is written with `protocol` does.
+   */
+  resent: z.array(Json).optional(),
   changed: z.array(ChangedField),
   /** A description of the step for people to read. */
   text: z.string(),
@@ -209,6 +214,15 @@ export const Report = z.strictObject({
    * unfinished check, this is the greatest depth reached.
    */
   diameter: count,
+  /**
+   * The number of expanded states without a successor, and the depth of the nearest. Such a state is a deadlock,
+   * an intended final state, or the end of the bounds. Absent if the search cannot count these states.
+   */
+  deadEnds: z.strictObject({ states: count, nearest: count.optional() }).optional(),
+  /** The number of states that lie beyond a state constraint. `distinctStates` does not include them. */
+  beyondConstraints: count.optional(),
+  /** Likely mistakes in the system, such as a property that is trivially true. Absent if there are none. */
+  warnings: z.array(z.string()).optional(),
   /** The number of states that were found but not expanded. It is 0 if everything was explored. */
   frontier: count,
   /** The duration of the check. For a resumed check, this includes the time before the checkpoint. */
@@ -246,6 +260,8 @@ export const Report = z.strictObject({
       notApplicable: z.string().optional(),
       /** The length of the shortest counterexample, if the property is violated. */
       length: count.optional(),
+      /** What a run must satisfy to count as fair. Present once a liveness property is decided. */
+      assumptions: z.array(z.string()).optional(),
       /**
        * The number of states that cannot reach the property's goal state, and how many of them its `unless`
        * condition exempts. Present once an `alwaysReachable` property is decided. With receive-only actors,

@@ -6,7 +6,7 @@
 import { assertJson, canonical, canonicalSet } from './canonical.ts';
 import { isSameJson } from './equality.ts';
 import { getOwn } from './get-own.ts';
-import type { Outcome, System } from './system.ts';
+import type { Delivery, Envelope, FairnessCondition, Outcome, Receive, System } from './system.ts';
 import { SystemError } from './system-error.ts';
 
 export function validateJson(response: unknown): unknown {
@@ -45,6 +45,22 @@ export function validateStepCount(response: unknown): unknown {
   throw new TypeError(`${String(response)}: expected a number of steps`);
 }
 
+/** Validates the response of the `fairness` function of a liveness property. */
+export function validateFairnessConditions(response: unknown): unknown {
+  const isCondition = (condition: Partial<FairnessCondition> | null) =>
+    typeof condition?.name === 'string' && (condition.strength === 'weak' || condition.strength === 'strong');
+  if (Array.isArray(response) && response.every(isCondition)) return response;
+  throw new TypeError('expected a list of { name, strength }, where strength is "weak" or "strong"');
+}
+
+export const DELIVERIES: readonly Delivery[] = ['reliable', 'retransmitted', 'fair-loss', 'lossy'];
+
+/** Validates the response of the `delivery` function of a liveness property. */
+export function validateDelivery(response: unknown): unknown {
+  if (response === undefined || DELIVERIES.includes(response as Delivery)) return response;
+  throw new TypeError(`${String(response)}: expected one of ${DELIVERIES.join(', ')}`);
+}
+
 /**
  * The event types that the checker generates. Each function returns a truthy value if the type is reserved in
  * the given system.
@@ -70,9 +86,17 @@ export function validateEvents(response: unknown, actor: string, system: System)
   return response;
 }
 
-/** Validates the outcome that a transition function returned for `state`. */
-export function validateOutcome(response: unknown, state: unknown): unknown {
-  const { rule, send, state: after } = Object(response) as Partial<Outcome<unknown, unknown>>;
+/** Validates the outcome that a transition function returned for `state` and `event`. */
+export function validateOutcome(response: unknown, state: unknown, event: unknown): unknown {
+  const { rule, send, state: after, choices } = Object(response) as Partial<Outcome<unknown, unknown>>;
+  if (choices !== undefined) {
+    const { type, choice } = Object(event) as Partial<Receive<unknown>>;
+    if (type !== 'receive' || choice !== undefined || !Array.isArray(choices) || choices.length === 0)
+      throw new TypeError(
+        'choices: expected a non-empty list, and only for a received message without a choice',
+      );
+    return { rule: null, state, send: [], choices: validateJson(choices) };
+  }
   if (!Array.isArray(send) || (rule !== null && typeof rule !== 'string'))
     throw new TypeError(
       'expected { rule, state, send }, where rule is a string or null and send is an array',
@@ -104,7 +128,24 @@ export const areSameSets = (first: readonly unknown[], second: readonly unknown[
   canonicalSet(first) === canonicalSet(second);
 
 export const areSameOutcomes = (first: Outcome<unknown, unknown>, second: Outcome<unknown, unknown>) =>
-  first.rule === second.rule && isSameJson(first.state, second.state) && areSameSets(first.send, second.send);
+  first.rule === second.rule &&
+  isSameJson(first.state, second.state) &&
+  areSameSets(first.send, second.send) &&
+  areSameSets(first.choices ?? [], second.choices ?? []);
+
+/** Returns whether two outcomes are the same, and send each recipient its messages in the same order. */
+export function areSameOrderedOutcomes(
+  first: Outcome<unknown, Envelope>,
+  second: Outcome<unknown, Envelope>,
+): boolean {
+  const messagesTo = (name: string, { send }: typeof first) => send.filter(({ to }) => to.includes(name));
+  return (
+    areSameOutcomes(first, second) &&
+    first.send.every(({ to }) =>
+      to.every((name) => isSameJson(messagesTo(name, first), messagesTo(name, second))),
+    )
+  );
+}
 
 /** Returns whether both responses are violations. Two violations count as equal whatever their messages. */
 export const areBothViolations = (first: unknown, second: unknown) =>

@@ -12,6 +12,10 @@ export type StopReason =
   | { readonly kind: 'reachability-skipped' }
   /** The separate search for an `eventually` property exceeded its own state limit. */
   | { readonly kind: 'liveness-state-limit'; readonly maxStates: number }
+  /** Every violation of a liveness property that was found leaves too many sends of one message undelivered. */
+  | { readonly kind: 'liveness-owed-limit'; readonly maxOwed: number }
+  /** A liveness property is undecided in some run at the point where the run leaves a state constraint. */
+  | { readonly kind: 'liveness-beyond-constraint' }
   /** The distributed search cannot decide these properties. */
   | { readonly kind: 'unsupported-properties'; readonly properties: readonly string[] };
 
@@ -36,6 +40,10 @@ export function describeStopReason(reason: StopReason): string {
       return 'a search that was not made';
     case 'liveness-state-limit':
       return `the bound of ${reason.maxStates} states for what happens eventually`;
+    case 'liveness-owed-limit':
+      return `the bound of ${reason.maxOwed} undelivered copies of a message for what happens eventually`;
+    case 'liveness-beyond-constraint':
+      return 'a constraint, which cuts off runs in which a liveness property is still undecided';
     case 'unsupported-properties':
       return `properties that this engine does not check (${reason.properties.join(', ')})`;
   }

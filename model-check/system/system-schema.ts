@@ -29,7 +29,14 @@ const Actor = z.looseObject({
   accepts: method.optional(),
   restart: method.optional(),
 });
-const Link = z.looseObject({ from: z.string(), to: z.string(), breaks: budget.optional() });
+const Link = z.looseObject({
+  from: z.string(),
+  to: z.string(),
+  breaks: budget.optional(),
+  ordered: z.boolean().optional(),
+  lossy: z.boolean().optional(),
+  capacity: z.int().min(1, { error: 'expected a positive integer' }).optional(),
+});
 const Property = z.looseObject({
   name,
   kind: z.enum(['requirement', 'lemma']),
@@ -38,7 +45,17 @@ const Property = z.looseObject({
   clauses: z.array(z.looseObject({ facts: z.array(Fact), check: method })).optional(),
   step: method.optional(),
   alwaysReachable: Predicate.extend({ unless: Predicate.optional() }).optional(),
-  eventually: Predicate.extend({ isDue: method.optional() }).optional(),
+  globalStep: z.looseObject({ facts: z.array(Fact), check: method }).optional(),
+  finalStates: Predicate.optional(),
+  eventually: Predicate.extend({
+    whenever: Predicate.optional(),
+    recurrence: z.enum(['always-eventually', 'eventually-always']).optional(),
+    isDue: method.optional(),
+    fairness: method.optional(),
+    delivery: method.optional(),
+    assumptions: names.optional(),
+  }).optional(),
+  possibleRun: z.looseObject({ steps: z.array(name), ends: Predicate.optional() }).optional(),
 });
 
 const JointSteps = z
@@ -81,6 +98,7 @@ export const SystemSchema = z.looseObject({
   symmetry: z
     .looseObject({ permutations: z.array(z.record(z.string(), z.string())), rename: method })
     .optional(),
+  stateConstraints: z.array(Predicate.extend({ name })).optional(),
   interchangeable: names.optional(),
   tally: Fact.optional(),
   properties: z.array(Property),
@@ -88,6 +106,8 @@ export const SystemSchema = z.looseObject({
   rules: names.optional(),
   idleRules: z.record(z.string(), z.string()).optional(),
   describe: method.optional(),
+  describeMessage: method.optional(),
+  reviewExploration: method.optional(),
   show: method.optional(),
   // The former names of `jointSteps`, `coverageGoals` and `describe`.
   readings: JointSteps,

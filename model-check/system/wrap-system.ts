@@ -6,88 +6,29 @@
  */
 import { canonical, frozenCopy } from './canonical.ts';
 import { declarationForDigest, validateDeclaration } from './declaration.ts';
+import {
+  describeView,
+  type ElementOf,
+  type Named,
+  unchanged,
+  wrapCall,
+  wrapList,
+  wrapNested,
+} from './field-wrappers.ts';
 import { resolveFormerNames } from './former-names.ts';
-import { type FieldWrapper, type FieldWrappers, ValidatingGateway } from './gateway.ts';
+import { type FieldWrappers, ValidatingGateway } from './gateway.ts';
 import { createSymmetries } from './interchangeable.ts';
 import type { ReplayLog } from './replay-log.ts';
 import * as results from './results.ts';
-import type {
-  Clause,
-  Crashes,
-  Envelope,
-  Link,
-  Local,
-  Predicate,
-  Property,
-  Symmetries,
-  System,
-} from './system.ts';
+import type { Crashes, Envelope, Link, Property, Symmetries, System } from './system.ts';
 import { SystemError, withErrorContext } from './system-error.ts';
 import { validateSystemShape } from './system-schema.ts';
+import { CONSTRAINT_FIELDS, COVERAGE_GOAL_FIELDS, PROPERTY_FIELDS, wrapFacts } from './wrap-properties.ts';
 
-type AnyFunction = (...args: never[]) => unknown;
-type Named = { readonly name: string };
-type ElementOf<Parts> = NonNullable<Parts> extends readonly (infer Part)[] ? Part : never;
 type AnyActor = ElementOf<System['actors']>;
 type AnyJointStep = ElementOf<System['jointSteps']>;
 type AnyAction = ElementOf<System['actions']>;
 type AnyObserver = ElementOf<System['observers']>;
-type AnyProperty = ElementOf<System['properties']>;
-type AnyCoverageGoal = ElementOf<System['coverageGoals']>;
-type AnyClause = ElementOf<AnyProperty['clauses']>;
-type AnyFact = ElementOf<AnyClause['facts']>;
-type AnyAlwaysReachable = NonNullable<AnyProperty['alwaysReachable']>;
-type AnyPredicate = NonNullable<AnyAlwaysReachable['unless']>;
-
-/** Says how to call one function of a part, and what the function may return. */
-interface CallContract<Part, F extends AnyFunction> {
-  /** Describes the call. Error messages start with this text. */
-  describeCall(part: Part, ...args: Parameters<F>): string;
-  /** Returns the response if it is valid, and throws otherwise. */
-  validate(response: unknown, part: Part): unknown;
-  /** Returns whether two unequal responses mean the same to the checker. */
-  isAlike?(first: never, second: never): boolean;
-  /** Copies the arguments that the function may modify. By default, the arguments are passed as they are. */
-  copyArgs?(...args: Parameters<F>): Parameters<F>;
-  /** Whether the function is called so often that only a sample of its calls is recorded. */
-  readonly isSampled?: boolean;
-  /** Whether the only argument is an actor's state, so that the response can be cached for each state. */
-  readonly takesOnlyState?: boolean;
-}
-
-/** Returns a field wrapper that routes the calls of a function through the gateway. */
-function wrapCall<Part, F extends AnyFunction>(contract: CallContract<Part, F>): FieldWrapper<Part, F> {
-  return (gateway, method, part) => {
-    const { describeCall, validate, copyArgs, isAlike, isSampled = false, takesOnlyState = false } = contract;
-    return gateway.wrapFunction({
-      ...(isAlike && { isAlike }),
-      describeCall: (args) => describeCall(part, ...(args as Parameters<F>)),
-      call: (args) => validate(invoke(method, part, copyArgs?.(...(args as Parameters<F>)) ?? args), part),
-      isSampled,
-      takesOnlyState,
-    });
-  };
-}
-
-/** Calls a method. Most functions take one argument, and `apply` would cost more than the function itself. */
-function invoke(method: AnyFunction, self: unknown, args: readonly unknown[]): unknown {
-  return args.length === 1 ? method.call(self, args[0] as never) : method.apply(self, args as never[]);
-}
-
-/** The field wrapper for plain data, which needs no wrapping. */
-const unchanged = <Value>(_: ValidatingGateway, value: Value) => value;
-
-/** Returns a field wrapper for a nested part. `fields` returns the table for that part. */
-const wrapNested =
-  <Part extends object, Owner>(fields: (owner: Owner) => FieldWrappers<Part>) =>
-  (gateway: ValidatingGateway, value: Part, owner: Owner) =>
-    gateway.wrapPart(value, fields(owner));
-
-/** Returns a field wrapper for a list of parts. `fields` returns the table for the elements. */
-const wrapList =
-  <Part extends object, Owner>(fields: (owner: Owner) => FieldWrappers<Part>) =>
-  (gateway: ValidatingGateway, values: readonly Part[], owner: Owner) =>
-    values.map((value) => gateway.wrapPart(value, fields(owner)));
 
 /** Validates the initial state of an actor or observer, and returns a frozen copy. */
 const copyInitial = (_: ValidatingGateway, value: unknown, { name }: Named) =>
@@ -95,9 +36,6 @@ const copyInitial = (_: ValidatingGateway, value: unknown, { name }: Named) =>
     () => `the initial state of ${name}`,
     () => frozenCopy(results.validateJson(value)),
   );
-
-const describeView = (owner: string, { state }: Local<unknown, unknown>) =>
-  `the view of ${owner} in state ${canonical(state)}`;
 
 /** The transition function of an actor that declares none. */
 const ignoreEvent = (state: unknown) => ({ rule: null, state, send: [] });
@@ -120,14 +58,12 @@ const actorFields = (system: System): FieldWrappers<AnyActor> => ({
         );
         return withErrorContext(
           () => `${actor.name}.transition returned an invalid result for ${describeInput(state, event)}`,
-          () => results.validateOutcome(response, state),
+          () => results.validateOutcome(response, state, event),
         );
       },
-      // A repeated call must give an equivalent outcome. With ordered links, the order of the sent messages
+      // A repeated call must give an equivalent outcome. With links, the order of the messages to each recipient
       // matters. Without links, the messages are a set.
-      isAlike: system.links
-        ? (first: unknown, second: unknown) => canonical(first) === canonical(second)
-        : results.areSameOutcomes,
+      isAlike: system.links ? results.areSameOrderedOutcomes : results.areSameOutcomes,
       isSampled: false,
     });
     return (state: unknown, event: unknown) => {
@@ -194,92 +130,14 @@ const OBSERVER_FIELDS: FieldWrappers<AnyObserver> = {
   observe: wrapCall({ describeCall: ({ name }) => `the observer ${name}`, validate: results.validateJson }),
 };
 
-const FACT_FIELDS: FieldWrappers<AnyFact> = {
-  name: unchanged,
-  of: unchanged,
-  // Facts with the same view function must get the same wrapper, so that they share the table of that view.
-  view: (gateway, view, fact) =>
-    gateway.wrapFunctionOnce(view, () =>
-      wrapCall<typeof fact, typeof view>({
-        describeCall: ({ name }, local) => describeView(`the fact "${name}"`, local),
-        validate: results.validateJson,
-        isSampled: true,
-      })(gateway, view, fact),
-    ),
-  combine: wrapCall({
-    describeCall: ({ name }) => `the fact "${name}"`,
-    // The value of a fact need not be JSON. It may be a Map or a Set, for example.
-    validate: (response) => response,
-    copyArgs: (views) => [[...views]],
-    isSampled: true,
-  }),
+const LINK_FIELDS: FieldWrappers<Link> = {
+  from: unchanged,
+  to: unchanged,
+  breaks: unchanged,
+  ordered: unchanged,
+  lossy: unchanged,
+  capacity: unchanged,
 };
-
-/** Wraps each fact only once, so that a fact which several properties share remains one object. */
-const wrapFacts = (gateway: ValidatingGateway, values: readonly AnyFact[]) =>
-  values.map((fact) => gateway.wrapOnce(fact, () => gateway.wrapPart(fact, FACT_FIELDS)));
-
-const clauseFields = ({ name }: Named): FieldWrappers<AnyClause> => ({
-  facts: wrapFacts,
-  check: wrapCall({
-    describeCall: () => `the property ${name}`,
-    validate: results.validateViolation,
-    isAlike: results.areBothViolations,
-    isSampled: true,
-  }),
-});
-
-const predicateFields = ({ name }: Named): FieldWrappers<AnyPredicate> => ({
-  facts: wrapFacts,
-  holds: wrapCall({ describeCall: () => name, validate: results.validateBoolean, isSampled: true }),
-});
-
-const PROPERTY_FIELDS: FieldWrappers<AnyProperty> = {
-  name: unchanged,
-  kind: unchanged,
-  statement: unchanged,
-  notApplicable: unchanged,
-  clauses: wrapList(clauseFields),
-  step: wrapCall({
-    describeCall: ({ name }) => `the property ${name}`,
-    validate: results.validateViolation,
-    isAlike: results.areBothViolations,
-    isSampled: true,
-  }),
-  alwaysReachable: wrapNested<AnyAlwaysReachable, AnyProperty>((property) => ({
-    ...predicateFields(property),
-    unless: wrapNested(() => predicateFields(property)),
-  })),
-  eventually: wrapNested<NonNullable<AnyProperty['eventually']>, AnyProperty>((property) => ({
-    ...predicateFields(property),
-    isDue: wrapCall({
-      describeCall: () => `the property ${property.name}`,
-      validate: results.validateBoolean,
-      isSampled: true,
-    }),
-  })),
-};
-
-const COVERAGE_GOAL_FIELDS: FieldWrappers<AnyCoverageGoal> = {
-  name: unchanged,
-  statement: unchanged,
-  notApplicable: unchanged,
-  state: wrapNested<NonNullable<AnyCoverageGoal['state']>, AnyCoverageGoal>((goal) => ({
-    ...predicateFields(goal),
-    extra: wrapCall({
-      describeCall: () => `the coverage goal ${goal.name}`,
-      validate: results.validateStepCount,
-      isSampled: true,
-    }),
-  })),
-  step: wrapCall({
-    describeCall: ({ name }) => `the coverage goal ${name}`,
-    validate: results.validateBoolean,
-    isSampled: true,
-  }),
-};
-
-const LINK_FIELDS: FieldWrappers<Link> = { from: unchanged, to: unchanged, breaks: unchanged };
 
 const CRASHES_FIELDS: FieldWrappers<Crashes> = { budget: unchanged, groups: unchanged };
 
@@ -314,6 +172,7 @@ const SYSTEM_FIELDS: FieldWrappers<System> = {
     links === 'ordered' ? links : links.map((link) => gateway.wrapPart(link, LINK_FIELDS)),
   observers: wrapList(() => OBSERVER_FIELDS),
   crashes: wrapNested(() => CRASHES_FIELDS),
+  stateConstraints: wrapList(() => CONSTRAINT_FIELDS),
   symmetry: wrapNested(() => SYMMETRIES_FIELDS),
   interchangeable: unchanged,
   tally: (gateway, fact) => wrapFacts(gateway, [fact])[0],
@@ -323,6 +182,8 @@ const SYSTEM_FIELDS: FieldWrappers<System> = {
   idleRules: unchanged,
   // These functions only produce text. No verdict depends on them, so they are not wrapped.
   describe: unchanged,
+  describeMessage: unchanged,
+  reviewExploration: unchanged,
   show: unchanged,
   // `toPlainSystem` removes the former names. They are listed so that a misspelling of them is still refused.
   readings: unchanged,
@@ -402,17 +263,3 @@ export function wrapWithProperties<S, M extends Envelope, E>(
 ): WrappedSystem<S, M, E> {
   return wrapSystem({ ...toPlainSystem(system), properties, coverageGoals: [] });
 }
-
-/** Wraps a clause that is not part of a system. */
-export const wrapClause = <S, M>(gateway: ValidatingGateway, original: Clause<S, M>): Clause<S, M> =>
-  gateway.wrapPart(
-    original as unknown as AnyClause,
-    clauseFields({ name: 'of the clause' }),
-  ) as unknown as typeof original;
-
-/** Wraps a predicate that is not part of a system. */
-export const wrapPredicate = <S, M>(gateway: ValidatingGateway, original: Predicate<S, M>): Predicate<S, M> =>
-  gateway.wrapPart(
-    original as unknown as AnyPredicate,
-    predicateFields({ name: 'the predicate' }),
-  ) as unknown as typeof original;

@@ -65,7 +65,7 @@ export class LocalStates<S, M extends Envelope, E> {
   totalLocalStates = 0;
   /** Called once for each part of a channel, but not before the channel has a message in some outbox. */
   onPartOpened: ((recipient: number, part: ChannelPart) => void) | null = null;
-  protected readonly messages = new Interner<M>();
+  readonly messages = new Interner<M>();
   protected readonly events = new Interner<E | Receive<M> | Crash>();
   /** The id of the event that receives a message, indexed by the id of the message. */
   protected readonly receiveEventIds = new IntArray();
@@ -192,7 +192,7 @@ export class LocalStates<S, M extends Envelope, E> {
   }
 
   /** Returns whether there is an ordered link from one actor to another. */
-  protected isLinked(from: string, to: string): boolean {
+  isLinked(from: string, to: string): boolean {
     return this.links.size > 0 && this.links.has(`${from}->${to}`);
   }
 

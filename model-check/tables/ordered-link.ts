@@ -1,3 +1,5 @@
+import { canonical } from '../system/canonical.ts';
+import { isSameJson } from '../system/equality.ts';
 import { linksOf } from '../system/links.ts';
 import type { ReplayLog } from '../system/replay-log.ts';
 import type {
@@ -26,6 +28,10 @@ interface LinkChange<M> {
   readonly queued: readonly M[];
   /** The change in the number of times that the link may still break. */
   readonly breaks: number;
+  /** A message of which one copy leaves an unordered link, because it is received or lost. */
+  readonly removed?: M;
+  /** The position of the message that an ordered lossy link loses. */
+  readonly removedIndex?: number;
 }
 
 const NO_CHANGE: LinkChange<never> = { received: 0, lost: 0, queued: [], breaks: 0 };
@@ -36,6 +42,8 @@ const ALL_MESSAGES = Number.MAX_SAFE_INTEGER;
  * in the global state, has the form of a local state: `sent` holds the messages in transit, and `state` is
  * the number of times that the link may still break. A *break* is a reset of the connection, which loses the
  * latest messages in transit.
+ *
+ * A link with `ordered: false` uses the same tables, and keeps its messages sorted by their canonical JSON.
  */
 export class OrderedLink<S, M extends Envelope, E> extends ObserverTable<S, M, E> {
   readonly link: Link;
@@ -49,18 +57,46 @@ export class OrderedLink<S, M extends Envelope, E> extends ObserverTable<S, M, E
   override localOf(record: unknown): Local<S, M> {
     return record as Local<S, M>;
   }
+
+  /** Returns the messages in transit in the record with this id. */
+  messagesIn(record: number): readonly M[] {
+    return this.localOf(this.records.values[record]).sent;
+  }
+
+  /** Returns whether a transition would put more messages into the link than its capacity allows. */
+  wouldOverflow(record: number, transition: number): boolean {
+    const { capacity } = this.link;
+    return (
+      capacity !== undefined && this.messagesIn(this.afterTransition(record, transition)).length > capacity
+    );
+  }
 }
 
-function createLinkObserver<S, M extends Envelope, E>({ from, to, breaks = 0 }: Link): Observer<S, M, E> {
+/** Returns the messages in transit in the order in which the link stores them. */
+export function arrangeMessages<M>({ ordered = true }: Link, messages: readonly M[]): readonly M[] {
+  return ordered ? messages : messages.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
+}
+
+/** Returns the distinct messages that can be received next: the first of an ordered link, or else all. */
+export function listReceivable<M>({ ordered = true }: Link, messages: readonly M[]): readonly M[] {
+  if (ordered) return messages.slice(0, 1);
+  return messages.filter((message, index) => index === 0 || !isSameJson(message, messages[index - 1]));
+}
+
+function createLinkObserver<S, M extends Envelope, E>(link: Link): Observer<S, M, E> {
+  const { from, to, breaks = 0 } = link;
   return {
     name: `${from}->${to}`,
     initial: { state: breaks, sent: [] },
-    label: (step) => changeByStep(step, from, to),
+    label: (step) => changeByStep(step, link),
     observe: (record, label) => {
       const { state, sent } = record as Local<number, M>;
       const change = label as LinkChange<M>;
       const remaining = sent.slice(change.received, Math.max(0, sent.length - change.lost));
-      return { state: state + change.breaks, sent: [...remaining, ...change.queued] };
+      const removedIndex =
+        change.removedIndex ?? remaining.findIndex((message) => isSameJson(message, change.removed));
+      if (removedIndex !== -1) remaining.splice(removedIndex, 1);
+      return { state: state + change.breaks, sent: arrangeMessages(link, [...remaining, ...change.queued]) };
     },
   };
 }
@@ -71,20 +107,25 @@ function createLinkObserver<S, M extends Envelope, E>({ from, to, breaks = 0 }: 
  */
 function changeByStep<S, M extends Envelope, E>(
   { actor, event, queued = [] }: LocalStep<S, M, E>,
-  from: string,
-  to: string,
+  { from, to, ordered = true }: Link,
 ): LinkChange<M> | undefined {
   if (actor !== from && actor !== to) return undefined;
   const { type } = event as { type?: unknown };
-  if (type === 'crash') return changeByCrash(actor, event as Crash, from, to);
+  if (type === 'crash') return ordered ? changeByCrash(actor, event as Crash, from, to) : undefined;
   if (type === 'break') {
     // A break counts as a step of the sender.
-    const { to: brokenTo, lost } = event as unknown as Break;
-    return actor === from && brokenTo === to ? { ...NO_CHANGE, lost, breaks: -1 } : undefined;
+    const { to: brokenTo, lost, dropped, index } = event as unknown as Break;
+    if (actor !== from || brokenTo !== to) return undefined;
+    if (dropped === undefined) return { ...NO_CHANGE, lost, breaks: -1 };
+    return index === undefined
+      ? { ...NO_CHANGE, removed: dropped as M }
+      : { ...NO_CHANGE, removedIndex: index };
   }
   const isReceived = type === 'receive' && actor === to && (event as Receive<M>).message.from === from;
   const entering = actor === from ? queued.filter((message) => message.to.includes(to)) : [];
   if (!isReceived && entering.length === 0) return undefined;
+  if (isReceived && !ordered)
+    return { ...NO_CHANGE, removed: (event as Receive<M>).message, queued: entering };
   return { ...NO_CHANGE, received: isReceived ? 1 : 0, queued: entering };
 }
 

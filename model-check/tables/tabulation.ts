@@ -1,7 +1,7 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import type { ReplayLog } from '../system/replay-log.ts';
-import type { Crash, Envelope, LocalStep, Receive, System } from '../system/system.ts';
+import type { Break, Crash, Envelope, LocalStep, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
@@ -42,6 +42,8 @@ interface Effect<M> {
 /** The outcome of a transition function, with ids in place of the next state and the messages. */
 interface InternedOutcome<M> extends Effect<M> {
   readonly state: number;
+  /** The ids of the events that stand for the ways to handle a message, if the actor has a choice. */
+  readonly choiceEvents: readonly number[] | undefined;
 }
 
 const NO_MESSAGES = [] as const;
@@ -153,6 +155,11 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     return this.events.textOf(this.eventIds.data[id] as number);
   }
 
+  /** Returns the messages that a transition sends on the unordered network, whether they are new or not. */
+  messagesSentBy(id: number): M[] {
+    return this.effectOf(id).messages.map((message) => this.messages.values[message] as M);
+  }
+
   /** Returns the messages that a transition sends and that the actor had not sent before. */
   newMessagesOf(id: number): M[] {
     const actor = this.actorIndexes.data[id] as number;
@@ -178,22 +185,35 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const { stub } = this.tableOf(actor).actor;
     const transitions: number[] = [];
     for (const message of part.messagesIn(outbox)) {
-      const id = stub ? -1 : this.transitionFor(actor, localId, this.receiveEventIds.data[message] as number);
-      if (!stub && this.isListed(id)) transitions.push(id);
-      else part.ignore?.(localId, message);
+      const countBefore = transitions.length;
+      if (!stub)
+        for (const id of this.deliveriesFor(actor, localId, this.receiveEventIds.data[message] as number))
+          if (this.isListed(id)) transitions.push(id);
+      if (transitions.length === countBefore) part.ignore?.(localId, message);
     }
     return this.storeList(transitions);
   }
 
-  /**
-   * Builds the step list in which `actor` receives a message from an ordered link. Returns 0, the offset of
-   * the empty list, if the actor is not ready for the message.
-   */
-  buildLinkDeliveryList(actor: number, localId: number, message: M): number {
-    if (!this.accepts(actor, localId, message)) return 0;
-    return this.storeListed([
-      this.transitionFor(actor, localId, this.events.id({ type: 'receive', message })),
-    ]);
+  /** Builds the step list in which `actor` receives one of these messages from a link, if it is ready. */
+  buildLinkDeliveryList(actor: number, localId: number, messages: readonly M[]): number {
+    const accepted = messages.filter((message) => this.accepts(actor, localId, message));
+    return this.storeListed(
+      accepted.flatMap((message) =>
+        this.deliveriesFor(actor, localId, this.events.id({ type: 'receive', message })),
+      ),
+    );
+  }
+
+  /** Returns the transitions for a receive event: one for each way in which the actor can handle the message. */
+  deliveriesFor(actor: number, localId: number, event: number): readonly number[] {
+    const choiceEvents = this.choiceEventsOf(actor, localId, event);
+    if (!choiceEvents) return [this.transitionFor(actor, localId, event)];
+    return choiceEvents.map((choiceEvent) => this.transitionFor(actor, localId, choiceEvent));
+  }
+
+  /** Returns the events that replace a receive event if the actor has a choice, and otherwise undefined. */
+  choiceEventsOf(actor: number, localId: number, event: number): readonly number[] | undefined {
+    return this.outcomeFor(actor, localId, event).choiceEvents;
   }
 
   /** Returns whether an actor is ready to receive a message from an ordered link. */
@@ -201,15 +221,11 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     return this.actors[actor]?.actor.accepts?.(this.localOf(actor, localId).state, message) ?? true;
   }
 
-  /**
-   * Builds the step list for the breaks of the ordered link to `to`. A *break* is a reset of the connection
-   * that loses the latest messages in transit. There is one step for each possible number of lost messages.
-   * Breaks count as steps of the sender.
-   */
-  buildBreakList(actor: number, localId: number, to: string, messagesInTransit: number): number {
+  /** Builds the step list for the breaks or losses of a link, which count as steps of the sender. */
+  buildBreakList(actor: number, localId: number, breaks: readonly Break[]): number {
     return this.storeListed(
-      Array.from({ length: messagesInTransit }, (_, index) => {
-        const event = this.events.id({ type: 'break', to, lost: index + 1 } as E);
+      breaks.map((linkBreak) => {
+        const event = this.events.id(linkBreak as E);
         const cached = this.memoOf(actor).transitionIds.get(localId, event);
         return cached === -1 ? this.addTransition(actor, localId, localId, event, BREAK_EFFECT) : cached;
       }),
@@ -222,7 +238,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
    */
   actionTransition(actor: number, localId: number, state: number, event: number, rule: string): number {
     const { actionParts, actionTransitions } = this.memoOf(actor);
-    const outcome = { ...SENDS_NOTHING, rule, action: true, state };
+    const outcome = { ...SENDS_NOTHING, rule, action: true, state, choiceEvents: undefined };
     const to = this.applyOutcome(actor, localId, outcome);
     const id = actionParts.id(Int32Array.of(localId, event, to));
     if (id === actionTransitions.length)
@@ -333,6 +349,11 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       crash: false,
       action: false,
       state: outcome.state === states.values[state] ? state : states.id(outcome.state),
+      choiceEvents: outcome.choices && [
+        ...new Set(
+          outcome.choices.map((choice) => this.events.id({ ...(this.eventOf(event) as Receive<M>), choice })),
+        ),
+      ],
     };
     outcomeIds.set(state, event, outcomes.push(interned) - 1);
     return interned;

@@ -177,8 +177,11 @@ export async function simulate<S, M extends Envelope, E>(
 }
 
 /** If random walks cannot decide a property, returns what the property is about, for use in a message. */
-function describeIfUndecidable<S, M extends Envelope, E>({ alwaysReachable, eventually }: Property<S, M, E>) {
-  return alwaysReachable ? 'what remains reachable' : eventually && 'what happens eventually';
+function describeIfUndecidable<S, M extends Envelope, E>(property: Property<S, M, E>) {
+  if (property.alwaysReachable) return 'what remains reachable';
+  return property.eventually
+    ? 'what happens eventually'
+    : property.possibleRun && 'whether a run is possible';
 }
 
 /** Adds the walk that the walker has just finished to the totals. */

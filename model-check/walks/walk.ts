@@ -76,7 +76,11 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
   step(): TakenStep | undefined {
     const { tables, choices } = this;
     choices.length = 0;
+    if (tables.globalChecks.isBeyondConstraints(this.locals)) return undefined;
     tables.steps.visit(this.locals, tables.crashesIn(this.locals), this);
+    tables.globalChecks.visitResults(this.locals, (tracked, extraSteps) =>
+      this.recordMatches([this.tracked.indexOf(tracked)], this.depth + extraSteps),
+    );
     if (choices.length === 0) return undefined;
 
     // The order in which steps are visited depends on earlier walks, which have assigned the ids. Sorting
@@ -134,7 +138,9 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
   /** Returns the enabled steps that violate a property, sorted like the choices. */
   private findViolatingSteps(property: TrackedProperty): TakenStep[] {
     const propertyIndex = this.tracked.indexOf(property);
-    const violates = (step: TakenStep) => step.some((id) => this.matchesOf(id).includes(propertyIndex));
+    const violates = (step: TakenStep) =>
+      step.some((id) => this.matchesOf(id).includes(propertyIndex)) ||
+      this.tables.globalChecks.describeStepViolation(property, this.locals, step) !== undefined;
     return this.tables.stepsFrom(this.locals).filter(violates).sort(this.compareChoices);
   }
 

@@ -1,7 +1,7 @@
 // @ts-nocheck: the systems are random; tests need no annotations.
 /** What the functions of the checker decide, by brute force on small systems: each definition, on the states of the reference checker. */
 import { canonical } from '../../model-check/system/canonical.ts';
-import { isOfKindUnvalidated, violationUnvalidated } from '../../model-check/system/reference-checker.ts';
+import { isOfKindUnvalidated, violationUnvalidated } from '../../model-check/system/reference-state.ts';
 import { initialStatesUnvalidated, stepsFromUnvalidated } from '../../model-check/system/reference-steps.ts';
 
 const byText = (states) => new Map(states.map((state) => [canonical(state), state]));

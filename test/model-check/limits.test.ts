@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { type CheckOptions, check } from '../../model-check/check.ts';
+import { type CheckOptions, check } from '../../model-check/index.ts';
 import { Report } from '../../model-check/system/report.ts';
 import { simulate } from '../../model-check/walks/simulate.ts';
 import { budget } from '../budget.ts';

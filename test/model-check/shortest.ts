@@ -1,17 +1,14 @@
 /** Counterexamples by brute force: by walking forward only, with whole states as text. */
 import { canonical } from '../../model-check/system/canonical.ts';
 import { OUT_OF_REACH } from '../../model-check/system/describe-step.ts';
-import {
-  isOfKindUnvalidated,
-  leadsToUnvalidated,
-  violationUnvalidated,
-} from '../../model-check/system/reference-checker.ts';
+import { leadsToUnvalidated } from '../../model-check/system/reference-checker.ts';
+import { isOfKindUnvalidated, violationUnvalidated } from '../../model-check/system/reference-state.ts';
 import {
   initialStatesUnvalidated,
-  type ReferenceState,
   type ReferenceStep,
   stepsFromUnvalidated,
 } from '../../model-check/system/reference-steps.ts';
+import { type ReferenceState } from '../../model-check/system/reference-state.ts';
 import type { Counterexample } from '../../model-check/system/report.ts';
 import type { Envelope, Property, System } from '../../model-check/system/system.ts';
 

@@ -27,8 +27,8 @@ export let homePrefetchSink: u32 = 0;
 
 /**
  * The header of a block's region. `HeaderWord` in `../blocks.ts` has the same layout. `done` is the flag that
- * the block is expanded, and `transitions` includes the steps that sleep sets skip. The last four members are
- * the addresses of arrays.
+ * the block is expanded, and `transitions` includes the steps that sleep sets skip. The members of type `usize`
+ * are the addresses of arrays. `deadEnds` counts the states without a successor.
  */
 @unmanaged class Region {
   done: u32;
@@ -41,6 +41,7 @@ export let homePrefetchSink: u32 = 0;
   successors: usize;
   hashes: usize;
   checks: usize;
+  deadEnds: u32;
 }
 
 /**
@@ -53,6 +54,7 @@ export function expandBlock(records: usize, count: u32, region: Region, maxSucce
   const limit = from + maxSuccessors * successorSize;
   let to = from;
   let skippedTotal: u32 = 0;
+  let deadEnds: u32 = 0;
   let index: u32 = 0;
   region.deferredCount = 0;
   for (let record = records; index < count; index++, record += stateSize + WORD) {
@@ -63,15 +65,16 @@ export function expandBlock(records: usize, count: u32, region: Region, maxSucce
     const end = expand(record, batch + k * WORD, to, limit);
     if (end == FULL) break;
     if (end == MISSING) {
-      defer(region, index, <u32>((to - from) / successorSize), skippedTotal);
+      defer(region, index, <u32>((to - from) / successorSize), skippedTotal, deadEnds);
       continue;
     }
+    deadEnds += u32(((end - to) | skippedSteps) == 0);
     to = end;
     skippedTotal += skippedSteps;
-
   }
 
   region.stateCount = index;
+  region.deadEnds = deadEnds;
   region.successorCount = <u32>((to - from) / successorSize);
   region.transitions = region.successorCount + skippedTotal;
   if (region.deferredCount == 0) hashBlock(region);
@@ -91,12 +94,13 @@ function prepareBatch(record: usize, count: u32, batch: usize): void {
   findSteps(batch, count);
 }
 
-/** Records a deferred state: its index in the block, and how many successors and transitions precede it. */
-function defer(region: Region, stateIndex: u32, successors: u32, skippedTotal: u32): void {
-  const entry = region.deferred + 3 * WORD * region.deferredCount;
+/** Records a deferred state: its index in the block, and the counts for the states that precede it. */
+function defer(region: Region, stateIndex: u32, successors: u32, skippedTotal: u32, deadEnds: u32): void {
+  const entry = region.deferred + 4 * WORD * region.deferredCount;
   store<u32>(entry, stateIndex);
   store<u32>(entry, successors, WORD);
   store<u32>(entry, successors + skippedTotal, 2 * WORD);
+  store<u32>(entry, deadEnds, 3 * WORD);
   region.deferredCount += 1;
 }
 

@@ -17,7 +17,12 @@ import {
   type ReferenceStep,
   Report,
   SimulationReport,
+  findDeadlock,
+  findGlobalStepViolation,
+  findImpossibleStep,
+  NO_EXCEPTION,
   type System,
+  withExceptionsAsViolations,
 } from '../../../model-check/internal.ts';
 import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../input-error.ts';
 import { describeInputPath, readJson } from '../../read-input.ts';
@@ -111,11 +116,12 @@ export async function rebuildReportedSystem(
  *   not violated
  */
 export function replayCounterexample<S, M extends Envelope, E>(
-  system: System<S, M, E>,
+  declaredSystem: System<S, M, E>,
   { steps, property: propertyName, length, repeated = 0, initial }: Counterexample,
   locate: PlaceFormatter,
 ): Counterexample {
   const locateField = (...path: PropertyKey[]) => locate(['counterexample', ...path]);
+  const system = propertyName === NO_EXCEPTION ? withExceptionsAsViolations(declaredSystem) : declaredSystem;
   // `toComparisonKey` gives canonical JSON that is equal for a value and for its copy in a report.
   const property = system.properties.find(
     (candidate) => toComparisonKey(candidate.name) === toComparisonKey(propertyName),
@@ -152,16 +158,18 @@ export function replayCounterexample<S, M extends Envelope, E>(
       `${locateField('steps', takenSteps.length)}: ${previewValue(disabledStep.text)}: expected a step that is enabled in that state`,
     );
 
-  // Evaluate the property, which is of one of three kinds: a goal that must stay reachable
-  // (`alwaysReachable`), a liveness property (`eventually`), or a safety property. `facts` describes the
-  // violation, and is undefined if there is none. For a liveness property, `repeated` is the number of final
-  // steps that form the cycle.
+  // `facts` describes the violation, and is undefined if there is none. For a liveness property, `repeated` is the
+  // number of final steps that form the cycle.
   const states = [initialState, ...takenSteps.map(({ next }) => next)];
   const finalState = states.at(-1) as ReferenceState<S, M>;
   const { alwaysReachable, eventually } = property;
   let facts: string | undefined;
   if (alwaysReachable) facts = confirmUnreachable(system, alwaysReachable, finalState, locateField);
   else if (eventually) facts = confirmLivenessViolation(system, eventually, states, takenSteps, repeated);
+  else if (property.possibleRun) facts = findImpossibleStep(system, property)?.facts;
+  else if (property.finalStates) facts = findDeadlock(system, property, finalState);
+  else if (property.globalStep)
+    facts = findGlobalStepViolation(property, states.at(-2) ?? finalState, finalState);
   else facts = findViolationAfterStep(property, finalState, takenSteps.at(-1));
   if (facts === undefined) {
     throw new InputError(

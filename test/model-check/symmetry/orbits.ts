@@ -6,9 +6,9 @@ import {
 } from '../../../model-check/system/reference-checker.ts';
 import {
   initialStatesUnvalidated,
-  type ReferenceState,
   stepsFromUnvalidated,
 } from '../../../model-check/system/reference-steps.ts';
+import { type ReferenceState } from '../../../model-check/system/reference-state.ts';
 import type { Envelope, Permutation, System } from '../../../model-check/system/system.ts';
 
 /** What symmetry is held against. */

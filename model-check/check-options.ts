@@ -1,0 +1,85 @@
+import type { WorkerPool } from './kernel/worker-pool.ts';
+import type { Checkpoint, SavedRun } from './search/checkpoint.ts';
+import type { Progress } from './search/progress.ts';
+import type { Spill } from './search/spill.ts';
+import type { Report } from './system/report.ts';
+
+/**
+ * The options of `check`. If a limit or a signal ends a check that found no violation, the verdict is
+ * `incomplete`.
+ */
+export interface CheckOptions {
+  /** The names of the properties to check. By default, all properties are checked. */
+  readonly properties?: readonly string[];
+  /** Whether to use symmetry reduction, which explores only one state of each orbit. */
+  readonly symmetry?: boolean;
+  /**
+   * Whether to derive the states of receive-only actors instead of exploring them. An actor is receive-only
+   * if it sends nothing and no other actor reads it. The result is exact, and takes far fewer states.
+   */
+  readonly passive?: boolean;
+  /** Stops the check once it has found more than this number of distinct states. */
+  readonly maxStates?: number;
+  /** Stops the check after this number of seconds. */
+  readonly timeLimit?: number;
+  /**
+   * The moment from which `timeLimit` counts, as a value of `performance.now()`. By default, the time of the
+   * call.
+   */
+  readonly since?: number;
+  /**
+   * Stops the check before its memory use exceeds this number of bytes. Memory use is measured by
+   * `peakMemory` if that is given, and otherwise as the size of the tables that grow with the number of
+   * states.
+   */
+  readonly maxMemory?: number;
+  /** Lets the search continue on disk when memory runs short. */
+  readonly spill?: Spill;
+  /** Whether to report how many states each code path (the kernel or TypeScript) has expanded. */
+  readonly paths?: boolean;
+  /** Stops the check when the signal is aborted. */
+  readonly signal?: AbortSignal;
+  /** Saves checkpoints at regular intervals, and when a limit or a signal stops the check. */
+  readonly checkpoints?: {
+    /** The interval between checkpoints, in seconds. */
+    readonly every: number;
+    readonly save: (checkpoint: Checkpoint) => void;
+  };
+  /**
+   * A checkpoint to resume from. The checkpoint determines the properties and whether symmetry reduction is
+   * used, whatever `properties` and `symmetry` say.
+   */
+  readonly resume?: SavedRun;
+  /** A pool of worker threads for the search. The result does not depend on the number of workers. */
+  readonly workers?: WorkerPool | undefined;
+  /** @deprecated The former name of `workers`. */
+  readonly crew?: WorkerPool | undefined;
+  /** Called with the reason if the check cannot use the workers, or has to stop using them. */
+  readonly onSingleThread?: (reason: string) => void;
+  /** Called about once a second with the progress of the search. */
+  readonly onProgress?: (progress: Progress) => void;
+  /**
+   * Returns the peak memory use of the process in bytes. By default, the size of the tables that grow with
+   * the number of states is used instead.
+   */
+  readonly peakMemory?: () => number;
+  /**
+   * Returns whether to stop the check, given the names of the properties that are violated so far. It is
+   * called after each level that has a new violation. By default, the check stops once a requirement is
+   * violated or all properties are.
+   */
+  readonly enough?: (violated: readonly string[]) => boolean;
+  /** The configuration of the system, which is copied to the report. */
+  readonly configuration?: Report['configuration'];
+  /** The name of the mutant that is being checked, which is copied to the report. */
+  readonly mutant?: string | null;
+}
+
+/** The options of `checkDraft`, which is not published. */
+export interface InternalCheckOptions extends CheckOptions {
+  /**
+   * The number of states up to which the search keeps all states, so that a counterexample needs no second
+   * search. Only a search without workers and without checkpoints reads this option.
+   */
+  readonly alwaysKeptStates?: number;
+}

@@ -1,0 +1,188 @@
+/** Creates the checker's actors and actions from the handlers of a protocol. */
+import { getOwn } from '../system/get-own.ts';
+import type { Action, Outcome } from '../system/system.ts';
+import { type Choice, forEachAlternative, runAlternative } from './choices.ts';
+import { copyJson, type Draft, Drafts } from './drafts.ts';
+import { createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
+import { isHandlerException } from './exceptions.ts';
+import { createGatherStep } from './gather.ts';
+import { callHandler, createSend } from './handlers.ts';
+import { expectFunction, expectName, expectThat, expectViews, validateBehaviour } from './misuse.ts';
+import type { Any, AnyMessage, Behaviour, ProtocolActor, Send, Typed, View } from './types.ts';
+
+/** One way to handle an event. `outcome` is the handler's exception if it throws. */
+export interface Alternative<S> {
+  readonly choice: Choice;
+  readonly outcome: Outcome<S, AnyMessage> | Error;
+}
+
+/** Calls the handler for an event, if the actor has one, and returns its result. */
+export function dispatch(
+  behaviour: Behaviour<Any, Any>,
+  self: unknown,
+  event: HandlerEvent,
+  input: Any,
+  send: Send<Any>,
+): unknown {
+  const { receive = {}, gather = {}, steps = {} } = behaviour;
+  const name = handlerNameOf(event);
+  if (event.message) return getOwn(receive, name)?.call(receive, self, input, send);
+  if (event.messages) return getOwn(gather, name)?.handle(self, input, send);
+  return getOwn(steps, name)?.call(steps, self, send);
+}
+
+export function createActor<S, M extends Typed>(
+  name: string,
+  behaviour: Behaviour<S, M>,
+): ProtocolActor<S, M> {
+  validateBehaviour(name, behaviour);
+  const {
+    state: initial,
+    initials = [initial],
+    receive = {},
+    gather = {},
+    accepts,
+    steps = {},
+    crash,
+  } = behaviour;
+  const drafts = new Drafts<S>();
+
+  /** Runs the handler once. The caller determines the results of `choose`. */
+  const handle = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
+    const draft = drafts.open(state);
+    const sent: AnyMessage[] = [];
+    const input = copyJson(event.message ?? event.messages, draft.isReversed);
+    callHandler(() => dispatch(behaviour, draft.value, event, input, createSend(name, sent)), [draft], input);
+    const after = drafts.close(draft);
+    // The rule null says that the event is ignored.
+    return {
+      rule: after === state && sent.length === 0 ? null : handlerNameOf(event),
+      state: after,
+      send: sent,
+    };
+  };
+
+  // An exception does not end the listing. The step is enabled, and throws again when the checker takes it.
+  const listAlternatives = (state: S, event: HandlerEvent): Alternative<S>[] => {
+    const alternatives: Alternative<S>[] = [];
+    const tryToHandle = () => {
+      try {
+        return handle(state, event);
+      } catch (error) {
+        if (isHandlerException(error)) return error;
+        throw error;
+      }
+    };
+    forEachAlternative(
+      tryToHandle,
+      (outcome, choice) => alternatives.push({ choice, outcome }),
+      /* needsChoice */ true,
+    );
+    return alternatives;
+  };
+
+  const transition = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
+    const ignored = { rule: null, state, send: [] };
+    if (event.choice) return runAlternative(event.choice, () => handle(state, event)) ?? ignored;
+    const alternatives = listAlternatives(state, event);
+    const [first] = alternatives;
+    if (!first) return ignored;
+    if (first.choice.length > 0)
+      return event.message ? { ...ignored, choices: alternatives.map(({ choice }) => choice) } : ignored;
+    if (first.outcome instanceof Error) throw first.outcome;
+    return first.outcome;
+  };
+
+  const stepEvents = listHandlerNames(steps).map(createEvent);
+  const gatherStep = createGatherStep<S>(name, gather, listAlternatives);
+  const actor: ProtocolActor<S> = {
+    name,
+    role: name,
+    initial: initials[0] as S,
+    initials,
+    behaviour,
+    transition,
+    gathers: gatherStep ? [gatherStep] : [],
+    rules: [receive, gather, steps].flatMap(listHandlerNames),
+    // A step is enabled in the states in which its handler has an effect.
+    internal: (state) =>
+      stepEvents.flatMap((event) =>
+        listAlternatives(state, event)
+          .filter(({ outcome }) => outcome instanceof Error || outcome.rule !== null)
+          .map(({ choice }) => (choice.length === 0 ? event : { ...event, choice })),
+      ),
+    ...(accepts && { accepts }),
+    ...(crash && {
+      restart: (state) => {
+        const draft = drafts.open(state);
+        callHandler(() => crash(draft.value), [draft]);
+        return drafts.close(draft);
+      },
+    }),
+  };
+  draftsByActor.set(actor, drafts);
+  return actor;
+}
+
+/** Returns the keys of an object of handlers, except the keys whose handler is left out as undefined. */
+export const listHandlerNames = (handlers: object): string[] =>
+  Object.entries(handlers).flatMap(([name, handler]) => (handler === undefined ? [] : [name]));
+
+/** All actions on an actor share its drafts, so that a state is copied once for many failing guards. */
+const draftsByActor = new WeakMap<object, Drafts<Any>>();
+
+/** An action, with the user's function that implements it. */
+export interface ProtocolAction extends Action<Any> {
+  readonly handler: (...states: Any) => unknown;
+}
+
+const NOT_ENABLED: readonly never[] = Object.freeze([]);
+
+export function createAction(
+  name: string,
+  actors: readonly ProtocolActor[],
+  handler: (...states: Any) => unknown,
+): ProtocolAction {
+  expectName('action', name);
+  const place = `the action "${name}"`;
+  expectViews(place, actors);
+  for (const actor of actors as readonly View[])
+    expectThat(
+      actor.pick === undefined,
+      place,
+      actor.name,
+      'an actor, because an action cannot write to a view',
+    );
+  const of = actors.map((actor) => actor.name);
+  expectFunction(place, handler, of);
+  const sources = actors.map((actor) => draftsByActor.get(actor) ?? new Drafts());
+
+  /** Runs the handler once. Returns the new states, or undefined if the handler changes nothing. */
+  const run = (states: readonly unknown[]) => {
+    const drafts: Draft<unknown>[] = [];
+    const values: unknown[] = [];
+    for (let index = 0; index < sources.length; index++) {
+      const draft = (sources[index] as Drafts<unknown>).open(states[index]);
+      drafts.push(draft);
+      values.push(draft.value);
+    }
+    callHandler(() => handler(...values), drafts);
+    let isChanged = false;
+    for (let index = 0; index < sources.length; index++) {
+      values[index] = (sources[index] as Drafts<unknown>).close(drafts[index] as Draft<unknown>);
+      isChanged ||= values[index] !== states[index];
+    }
+    return isChanged ? values : undefined;
+  };
+
+  const next = (states: readonly unknown[]) => {
+    let ways: unknown[][] | undefined;
+    const addWay = (way: unknown[]) => {
+      ways ??= [];
+      ways.push(way);
+    };
+    forEachAlternative(() => run(states), addWay, /* needsChoice */ false);
+    return ways ?? NOT_ENABLED;
+  };
+  return { name, of, next, handler };
+}

@@ -1,0 +1,332 @@
+/** Validates the parts of a protocol, and assembles them into a `System`. */
+import { addFormerNames } from '../system/former-names.ts';
+import { createSymmetries } from '../system/interchangeable.ts';
+import { linksOf } from '../system/links.ts';
+import type { Action, Link, System } from '../system/system.ts';
+import { SystemError } from '../system/system-error.ts';
+import { listHandlerNames, type ProtocolAction } from './actor.ts';
+import { type AnyConstraint, type AnyGoal, type AnyProperty, SOURCE } from './claims.ts';
+import { describeMessage, describeProtocolStep } from './events.ts';
+import { withSortedGatherEvents } from './gather.ts';
+import { readOperations } from './linearizable.ts';
+import {
+  deliveryOfType,
+  type FairnessOptions,
+  refuseUnknownFairness,
+  toOptions,
+  translateFairness,
+  validateFairness,
+} from './liveness.ts';
+import { expectFields, expectName, expectThat, isNameList } from './misuse.ts';
+import { DEFAULT_NETWORK, describeLink, expandLinks, type LinkOptions } from './network.ts';
+import { type Definitions, reviewProtocol } from './review.ts';
+import type { Any, AnyActor, AnyMessage, Typed } from './types.ts';
+
+/** The second argument of `system`. */
+export interface SystemOptions {
+  readonly actors: readonly AnyActor[];
+  readonly actions?: readonly Action<Any>[];
+  /** The results of `always`, `sometimes`, `leadsTo` and the other functions that create claims. */
+  readonly properties: readonly (AnyProperty | AnyGoal)[];
+  /** The results of `constraint`, which bound the search. */
+  readonly constraints?: readonly AnyConstraint[];
+  /** The assumptions of the liveness properties that declare none of their own. */
+  readonly fairness?: FairnessOptions;
+  /** The maximum number of crashes in one run. The default is 0. */
+  readonly crashes?: number;
+  /** The network. By default, messages may arrive late, in any order, repeatedly or never. */
+  readonly links?: LinkOptions;
+  /** The names of actors that differ only in their names, for symmetry reduction. */
+  readonly interchangeable?: readonly string[];
+}
+
+/** The validated parts of a protocol. */
+export interface ProtocolParts {
+  readonly actors: readonly AnyActor[];
+  readonly actions: readonly (Action<Any> & Partial<ProtocolAction>)[];
+  readonly properties: readonly AnyProperty[];
+  readonly constraints: readonly AnyConstraint[];
+  /** The properties, coverage goals and constraints. */
+  readonly claims: readonly (AnyProperty | AnyGoal | AnyConstraint)[];
+  readonly links: readonly Link[];
+  readonly crashes: number;
+  readonly initialCount: number;
+  /** The actions and claims that were created for each actor, and the descriptions of those in this system. */
+  readonly definitions: readonly Definitions[];
+  readonly usedDefinitions: ReadonlySet<string>;
+}
+
+const definitionsByActor = new WeakMap<object, Definitions>();
+const describeAction = ({ name }: { readonly name: string }) => `the action "${name}"`;
+const describeClaim = ({ name }: { readonly name: string }) => `the property "${name}"`;
+
+/** Notes that an action or a property exists, so that the report can warn if no system uses it. */
+export function noteDefinition(
+  kind: 'action' | 'property',
+  definition: { readonly name: string },
+  actors: readonly { readonly name: string }[],
+): void {
+  const [first] = actors;
+  if (!first) return;
+  const definitions = definitionsByActor.get(first) ?? new Map();
+  const description = kind === 'action' ? describeAction(definition) : describeClaim(definition);
+  if (!definitions.has(description))
+    definitions.set(description, { actors: actors.map(({ name }) => name), isUsed: false });
+  definitionsByActor.set(first, definitions);
+}
+
+const isGoal = (claim: AnyProperty | AnyGoal): claim is AnyGoal => !('kind' in claim);
+
+/** Assembles actors, actions and properties into a `System` that can be passed to `check`. */
+export function assembleSystem(name: string, options: SystemOptions): System<Any, AnyMessage, Typed> {
+  validateOptions(name, options);
+  const { actors, actions = [], constraints = [], crashes = 0, interchangeable } = options;
+  const links =
+    options.links &&
+    expandLinks(
+      `${name}: links`,
+      options.links,
+      actors.map((actor) => actor.name),
+    );
+  const linkList = linksOf({ actors, ...(links && { links }) });
+  refuseConflicts(name, options, linkList);
+
+  const properties = options.properties
+    .filter((claim): claim is AnyProperty => !isGoal(claim))
+    .map((property) => withFairness(name, property, options, linkList));
+  const observers = properties.flatMap((property) => property[SOURCE]?.observer ?? []);
+  const jointSteps = actors.flatMap(({ gathers = [] }) => gathers);
+  const initials = combineInitialStates(actors);
+
+  const usedDefinitions = new Set([
+    ...actions.map(describeAction),
+    ...[...options.properties, ...constraints].map(describeClaim),
+  ]);
+  const definitions = actors.flatMap((actor) => definitionsByActor.get(actor) ?? []);
+  for (const [description, definition] of definitions.flatMap((map) => [...map]))
+    definition.isUsed ||= usedDefinitions.has(description);
+  const parts: ProtocolParts = {
+    actors,
+    actions,
+    properties,
+    constraints,
+    claims: [...options.properties, ...constraints],
+    links: linkList,
+    crashes,
+    initialCount: initials.length,
+    definitions,
+    usedDefinitions,
+  };
+
+  // `addFormerNames` adds deprecated aliases, such as `readings` for `jointSteps`.
+  return addFormerNames({
+    name,
+    covers: describeDeclaration(parts, links),
+    actors,
+    ...(initials.length > 1 && { initials }),
+    ...(actions.length > 0 && { actions }),
+    jointSteps,
+    ...(links && { links }),
+    ...(observers.length > 0 && { observers }),
+    ...(constraints.length > 0 && { stateConstraints: constraints }),
+    ...(interchangeable &&
+      (jointSteps.length > 0
+        ? { symmetry: withSortedGatherEvents(createSymmetries(interchangeable)) }
+        : { interchangeable })),
+    ...(crashes > 0 && { crashes: { budget: crashes } }),
+    rules: [
+      ...new Set([...actors.flatMap(({ rules = [] }) => rules), ...actions.map((action) => action.name)]),
+      ...(crashes > 0 ? ['crash'] : []),
+    ],
+    properties,
+    coverageGoals: options.properties.filter(isGoal),
+    describe: describeProtocolStep,
+    describeMessage,
+    reviewExploration: (explored) => reviewProtocol(parts, explored),
+  } satisfies System<Any, AnyMessage, Typed>);
+}
+
+/**
+ * Describes what the declaration allows. Random walks report these lines, and checkpoints store their digest. An
+ * exhaustive search replaces them by a description of what it has explored.
+ */
+function describeDeclaration(
+  { actors, initialCount, crashes, constraints, links }: ProtocolParts,
+  declaredLinks: System['links'],
+): string[] {
+  const isEverywhere = links.length === actors.length ** 2;
+  const network = isEverywhere
+    ? [...new Set(links.map(describeLink))]
+    : [`${DEFAULT_NETWORK}${declaredLinks ? ', except over ordered links' : ''}`];
+  return [
+    `actors: ${actors.map(({ name }) => name).join(', ')}`,
+    ...(initialCount > 1 ? [`${initialCount} initial states`] : []),
+    ...network,
+    crashes > 0
+      ? `crashes in one run: at most ${crashes}`
+      : `no crashes${actors.some(({ restart }) => restart) ? ' (set `crashes` to allow them)' : ''}`,
+    ...constraints.map(({ name }) => `only runs within the constraint: ${name}`),
+  ];
+}
+
+/** Returns every combination of the actors' initial states. */
+function combineInitialStates(actors: readonly AnyActor[]): Record<string, Any>[] {
+  return actors.reduce<Record<string, Any>[]>(
+    (combinations, { name, initials }) =>
+      combinations.flatMap(
+        (combination) => initials?.map((state) => ({ ...combination, [name]: state })) ?? [combination],
+      ),
+    [{}],
+  );
+}
+
+function validateOptions(name: string, options: SystemOptions): void {
+  expectName('system', name);
+  expectFields(name, options, [
+    'actors',
+    'actions',
+    'properties',
+    'constraints',
+    'fairness',
+    'crashes',
+    'links',
+    'interchangeable',
+  ]);
+  const {
+    actors,
+    actions = [],
+    properties,
+    constraints = [],
+    crashes = 0,
+    fairness,
+    interchangeable = [],
+  } = options;
+  const expectList = (field: string, list: unknown, marker: string, expectation: string) => {
+    expectThat(Array.isArray(list), `${name}: ${field}`, list, 'a list');
+    for (const [index, element] of (list as unknown[]).entries()) {
+      const place = `${name}: ${field}[${index}]`;
+      if (Array.isArray(element)) throw new SystemError(`${place} is a list; spread it with "..."`);
+      const isValid = typeof element === 'object' && element !== null && marker in element;
+      expectThat(isValid, place, (element as { name?: unknown } | undefined)?.name ?? element, expectation);
+    }
+  };
+  expectList('actors', actors, 'role', 'the result of actor() or program()');
+  expectList('actions', actions, 'next', 'the result of action()');
+  expectList(
+    'properties',
+    properties,
+    'statement',
+    'a property, such as the result of always(); a constraint belongs in "constraints"',
+  );
+  expectList('constraints', constraints, 'holds', 'the result of constraint()');
+  expectThat(
+    Number.isInteger(crashes) && crashes >= 0,
+    `${name}: crashes`,
+    crashes,
+    'the maximum number of crashes in a run, such as 1',
+  );
+  const areActors =
+    isNameList(interchangeable) &&
+    interchangeable.every((member) => actors.some((actor) => actor.name === member));
+  expectThat(areActors, `${name}: interchangeable`, interchangeable, "a list of actors' names");
+  if (fairness !== undefined) validateFairness(`${name}: fairness`, fairness);
+}
+
+/** Refuses parts that are valid alone, but would be ignored in this system. */
+function refuseConflicts(
+  name: string,
+  { actors, crashes = 0, properties }: SystemOptions,
+  links: readonly Link[],
+): void {
+  const refuse = (problem: string) => {
+    throw new SystemError(`${name}: ${problem}`);
+  };
+  for (const actor of actors) {
+    const isLinked = (from: string) => links.some((link) => link.from === from && link.to === actor.name);
+    if (actor.gathers?.some(({ of }) => of.some(isLinked)))
+      refuse(
+        `${actor.name} uses gather, which does not work with links because they deliver each message only once; use receive instead`,
+      );
+    if (actor.behaviour?.accepts && !links.some(({ to }) => to === actor.name))
+      refuse(
+        `${actor.name} has "accepts", which needs links, such as links: 'ordered'; on the default network, ignore the message in its handler`,
+      );
+  }
+  if (crashes > 0 && actors.every(({ behaviour, restart }) => behaviour && !restart))
+    refuse(
+      `crashes is ${crashes}, but no actor has a crash handler; write crash() {} for an actor that keeps its whole state`,
+    );
+
+  for (const { name: property, [SOURCE]: source } of properties)
+    for (const view of source?.readers.flatMap(({ views }) => views) ?? []) {
+      const actor = actors.find((candidate) => candidate.name === view.name);
+      // A hand-written view may also name a link or the number of crashes.
+      if (!actor && !view.name.includes('->') && !view.name.startsWith('#'))
+        refuse(`"${property}" reads ${view.name}, which is not in "actors"`);
+      if (source?.observer && actor?.initials?.some((state) => readOperations(view, state).length > 0))
+        refuse(`"${property}": ${view.name} must start with an empty list of operations`);
+    }
+}
+
+/** Validates the fairness of a liveness property, and gives it the system's fairness if it declares none. */
+function withFairness(
+  name: string,
+  property: AnyProperty,
+  options: SystemOptions,
+  links: readonly Link[],
+): AnyProperty {
+  const { eventually, [SOURCE]: source } = property;
+  if (!eventually || !source) return property;
+  const { actors, actions = [], crashes = 0 } = options;
+  const declared = source.fairness ?? options.fairness ?? {};
+  const place = `${name}: "${property.name}"`;
+
+  // The steps of an external program are not known in advance.
+  if (actors.every(({ behaviour }) => behaviour)) {
+    const steps = [
+      ...actors.flatMap((actor) =>
+        listHandlerNames(actor.behaviour?.steps ?? {}).map((step) => [actor.name, step]),
+      ),
+      ...actions.map((action) => [action.of[0], action.name]),
+    ];
+    const types = actors.flatMap(({ behaviour }) =>
+      [behaviour?.receive ?? {}, behaviour?.gather ?? {}].flatMap(listHandlerNames),
+    );
+    refuseUnknownFairness(
+      place,
+      declared,
+      steps.flatMap(([actor, step]) => [`${step}`, `${actor}: ${step}`]),
+      [...new Set(types)],
+    );
+  }
+
+  const fairness = toOptions(declared);
+  const mayLose = Object.values(
+    typeof fairness.delivery === 'object' ? fairness.delivery : [fairness.delivery ?? 'reliable'],
+  ).some((delivery) => delivery === 'lossy' || delivery === 'fair-loss');
+  if (mayLose && links.length === actors.length ** 2 && !links.some(({ lossy }) => lossy))
+    throw new SystemError(
+      `${place}: "delivery" allows loss, but the links lose nothing; add lossy: true to "links"`,
+    );
+
+  const gathered = actors.flatMap((actor) =>
+    listHandlerNames(actor.behaviour?.gather ?? {}).map((type) => ({ actor, type })),
+  );
+  for (const { actor, type } of gathered) {
+    const delivery = deliveryOfType(fairness, type) ?? 'reliable';
+    const forgets = delivery === 'reliable' && crashes > 0 && actor.restart !== undefined;
+    if (forgets || delivery === 'fair-loss')
+      throw new SystemError(
+        `${place}: ${actor.name} gathers "${type}", but gather cannot tell which messages ${forgets ? 'a crash loses' : 'are sent again'}; use receive, or assume delivery: { ${type}: 'retransmitted' }`,
+      );
+  }
+
+  const translated = translateFairness(declared);
+  const noFairSteps = translated.assumptions.length === 0 ? ['no fairness for steps'] : [];
+  const gatherAssumptions = [
+    ...noFairSteps,
+    'a gather handler keeps the messages that have arrived, and runs once it has an effect on them all',
+  ];
+  const assumptions = [...translated.assumptions, ...(gathered.length > 0 ? gatherAssumptions : [])];
+  return { ...property, eventually: { ...eventually, ...translated, assumptions } };
+}

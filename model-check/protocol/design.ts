@@ -1,0 +1,91 @@
+/** A *design* is a family of systems: parameters with their defaults, and variants with their expected verdicts. */
+import type { System } from '../system/system.ts';
+import { SystemError } from '../system/system-error.ts';
+import { expectFields, expectFunction, expectThat, isRecord } from './misuse.ts';
+import type { Any } from './types.ts';
+
+type Parameters = Readonly<Record<string, unknown>>;
+
+/** The design with other parameters, and the verdict that it must get. */
+export interface Variant<P = Parameters> {
+  /** The parameters that differ from the defaults. */
+  readonly parameters: Partial<P>;
+  /** The name of a property that the variant must violate. If it is absent, the variant must hold. */
+  readonly violates?: string;
+}
+
+/** The system with the default parameters, and the means to build the other systems of the family. */
+export interface Design<P = Parameters> extends System<Any, Any, Any> {
+  readonly parameters: P;
+  readonly variants: Readonly<Record<string, Variant<P>>>;
+  /**
+   * Builds the system with some parameters replaced.
+   *
+   * @throws SystemError if a parameter is unknown, or has another type than its default
+   */
+  with(parameters: Partial<P>): System<Any, Any, Any>;
+}
+
+/**
+ * Declares a design. Export the result as the module's default, and `synod check` accepts `--param`, `--mutant`
+ * with the name of a variant, and `--variants`.
+ */
+export function design<P extends Parameters>(declaration: {
+  /** The default value of each parameter. The values are JSON. */
+  readonly parameters: P;
+  /** Builds the system for some values of the parameters. */
+  readonly system: (parameters: P) => System<Any, Any, Any>;
+  readonly variants?: Readonly<Record<string, Variant<NoInfer<P>>>>;
+}): Design<P> {
+  expectFields('design', declaration, ['parameters', 'system', 'variants']);
+  const { parameters: defaults, system, variants = {} } = declaration;
+  expectThat(
+    isRecord(defaults),
+    'design: parameters',
+    defaults,
+    'an object with the default of each parameter',
+  );
+  expectFunction('design: system', system, ['parameters']);
+  expectThat(
+    isRecord(variants),
+    'design: variants',
+    variants,
+    'an object, keyed by the names of the variants',
+  );
+  for (const [name, variant] of Object.entries(variants)) {
+    const place = `design: the variant "${name}"`;
+    expectFields(place, variant, ['parameters', 'violates']);
+    validateParameters(place, defaults, variant.parameters);
+    const { violates = name } = variant;
+    expectThat(typeof violates === 'string', `${place}: violates`, violates, 'the name of a property');
+  }
+
+  const build = (parameters: Partial<P>) => {
+    validateParameters('design', defaults, parameters);
+    const built = system({ ...defaults, ...parameters });
+    expectThat(Array.isArray(built?.actors), 'design: the result of system', built, 'the result of system()');
+    return built;
+  };
+  return { ...build({}), parameters: defaults, variants, with: build };
+}
+
+const describeType = (value: unknown) =>
+  Array.isArray(value) ? 'a list' : typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+
+function validateParameters(place: string, defaults: Parameters, parameters: unknown): void {
+  expectThat(isRecord(parameters), `${place}: parameters`, parameters, 'an object');
+  for (const [name, value] of Object.entries(parameters as Parameters)) {
+    if (!Object.hasOwn(defaults, name))
+      throw new SystemError(
+        `${place}: unknown parameter "${name}": expected one of ${Object.keys(defaults).join(', ')}`,
+      );
+    // A default of null says nothing about the type.
+    const expected = describeType(defaults[name]);
+    expectThat(
+      defaults[name] === null || describeType(value) === expected,
+      `${place}: ${name}`,
+      value,
+      expected,
+    );
+  }
+}

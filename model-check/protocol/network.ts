@@ -1,0 +1,52 @@
+/** Translates the option `links` of a protocol, and says in words which network a verdict covers. */
+import type { Link } from '../system/system.ts';
+import { expectFields, expectThat, isRecord } from './misuse.ts';
+
+/**
+ * Replaces the default network, which may duplicate messages, by links that deliver each message at most once.
+ *
+ * - `ordered`: every link keeps its messages in order and loses none, like TCP.
+ * - `unordered`: every link reorders and loses messages.
+ * - An object gives every link these settings.
+ * - A list declares single links. All other pairs of actors use the default network.
+ */
+export type LinkOptions = 'ordered' | 'unordered' | Omit<Link, 'from' | 'to'> | readonly Link[];
+
+const SETTINGS = ['ordered', 'lossy', 'capacity', 'breaks'];
+
+export function expandLinks(
+  place: string,
+  links: LinkOptions,
+  names: readonly string[],
+): 'ordered' | readonly Link[] {
+  if (links === 'ordered') return links;
+  if (Array.isArray(links)) {
+    for (const link of links) expectFields(place, link, ['from', 'to', ...SETTINGS]);
+    return links;
+  }
+  const settings = links === 'unordered' ? { ordered: false, lossy: true } : links;
+  expectThat(
+    isRecord(settings),
+    place,
+    links,
+    "'ordered', 'unordered', settings such as { capacity: 2 }, or a list of links",
+  );
+  expectFields(place, settings, SETTINGS);
+  return names.flatMap((from) => names.map((to) => ({ from, to, ...settings })));
+}
+
+export const DEFAULT_NETWORK = 'every order, delay, duplication and loss of messages';
+
+/** Describes what may happen to the messages on a link. */
+export function describeLink({ ordered = true, lossy, capacity, breaks = 0 }: Link): string {
+  const freedom = lossy ? 'delay and loss' : 'delay';
+  return [
+    ordered
+      ? `every ${freedom} of messages, which stay in order`
+      : `every order${lossy ? ',' : ' and'} ${freedom} of messages, but no duplicates`,
+    ...(capacity === undefined
+      ? []
+      : [`a sender waits while a link holds ${capacity} ${capacity === 1 ? 'message' : 'messages'}`]),
+    ...(breaks > 0 ? [`breaks of each link: at most ${breaks}`] : []),
+  ].join('; ');
+}

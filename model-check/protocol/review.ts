@@ -1,0 +1,141 @@
+/**
+ * Looks back at the search of a protocol: says what the verdict covers, and warns of the mistakes that let a
+ * broken design pass.
+ */
+import { canonical } from '../system/canonical.ts';
+import { getOwn } from '../system/get-own.ts';
+import type { Explored, Link } from '../system/system.ts';
+import type { ProtocolParts } from './assemble.ts';
+import { SOURCE } from './claims.ts';
+import { findMisspeltFields } from './field-use.ts';
+import { hasEnded, readOperations } from './linearizable.ts';
+import { DEFAULT_NETWORK, describeLink } from './network.ts';
+import type { Any, AnyMessage, View } from './types.ts';
+
+type Search = Explored<Any, AnyMessage, Any>;
+
+/** The names of the actions and claims that were created for an actor, and whether some system uses each. */
+export type Definitions = Map<string, { readonly actors: readonly string[]; isUsed: boolean }>;
+
+export function reviewProtocol(
+  parts: ProtocolParts,
+  explored: Search,
+): { covers: string[]; warnings: string[] } {
+  // "Never" can be said only of a complete search.
+  const checks = explored.isComplete ? [findStillSystem, findForgottenDefinitions, findTrivialClaims] : [];
+  const warnings = [findUnhandledMessages, findMisspeltFields, ...checks].flatMap((check) =>
+    check(parts, explored),
+  );
+  return { covers: describeCoverage(parts, explored), warnings: [...new Set(warnings)] };
+}
+
+function describeCoverage(
+  { actors, initialCount, links, crashes, constraints }: ProtocolParts,
+  { messages }: Search,
+): string[] {
+  // The routes over which some message was sent, keyed by the description of their network.
+  const routesByNetwork = new Map<string, Set<string>>();
+  for (const { from, to: recipients } of messages)
+    for (const to of recipients) {
+      const link = links.find((candidate: Link) => candidate.from === from && candidate.to === to);
+      const network = link ? describeLink(link) : DEFAULT_NETWORK;
+      routesByNetwork.set(network, (routesByNetwork.get(network) ?? new Set()).add(`${from}->${to}`));
+    }
+  const networks = [...routesByNetwork].map(([network, routes]) =>
+    routesByNetwork.size > 1 ? `${[...routes].sort().join(', ')}: ${network}` : network,
+  );
+
+  // Whether an external program can crash is known only to the program.
+  const durable = actors.filter(({ restart, behaviour }) => behaviour && !restart).map(({ name }) => name);
+  const mayCrash = actors.some(({ restart }) => restart);
+  return [
+    `actors: ${actors.map(({ name }) => name).join(', ')}`,
+    ...(initialCount > 1 ? [`${initialCount} initial states`] : []),
+    ...networks.sort(),
+    crashes > 0
+      ? `crashes in one run: at most ${crashes}`
+      : `no crashes${mayCrash ? ' (set `crashes` to allow them)' : ''}`,
+    ...(crashes > 0 && durable.length > 0
+      ? [`never crashing, for lack of a crash handler: ${durable.join(', ')}`]
+      : []),
+    ...constraints.map(({ name }) => `only runs within the constraint: ${name}`),
+  ];
+}
+
+function findUnhandledMessages({ actors }: ProtocolParts, { messages }: Search): string[] {
+  return messages.flatMap(({ type, from, to }) =>
+    actors.flatMap(({ name, behaviour }) => {
+      // A broadcast often includes its sender for convenience.
+      if (
+        !behaviour ||
+        !to.includes(name) ||
+        (name === from && to.length > 1) ||
+        getOwn(behaviour.receive, type)
+      )
+        return [];
+      const groups = getOwn(behaviour.gather, type)?.from;
+      if (!groups) return [`${name} has no handler for the message "${type}", and ignores it`];
+      return groups.some((group) => group.includes(from))
+        ? []
+        : [`${name} gathers "${type}" from no group that includes its sender ${from}`];
+    }),
+  );
+}
+
+const isConstant = ({ actors }: ProtocolParts, explored: Search, name: string) =>
+  explored.statesOf(name).length <= (actors.find((actor) => actor.name === name)?.initials?.length ?? 1);
+
+function findStillSystem(_: ProtocolParts, explored: Search): string[] {
+  return explored.sampleSteps(1).length === 0
+    ? ['nothing can happen: no step or action is enabled in an initial state']
+    : [];
+}
+
+/** Finds the actions and claims that were created for the system's actors, but not passed to `system`. */
+function findForgottenDefinitions(parts: ProtocolParts, explored: Search): string[] {
+  const names = parts.actors.map(({ name }) => name);
+  return parts.definitions.flatMap((definitions) =>
+    [...definitions].flatMap(([description, { actors, isUsed }]) => {
+      if (parts.usedDefinitions.has(description) || !actors.every((name) => names.includes(name))) return [];
+      // A definition that another system uses is left out on purpose, unless this system then does nothing.
+      const isAction = description.startsWith('the action');
+      const isMissed = !isUsed || (isAction && actors.every((name) => isConstant(parts, explored, name)));
+      return isMissed
+        ? [`${description} is defined, but is not in the system's "${isAction ? 'actions' : 'properties'}"`]
+        : [];
+    }),
+  );
+}
+
+function findTrivialClaims({ properties }: ProtocolParts, explored: Search): string[] {
+  const neverChanges = ({ name, pick = (state) => state }: View) => {
+    const states = explored.statesOf(name);
+    const textOf = (state: unknown) => canonical(pick(state) ?? null);
+    const first = textOf(states[0]);
+    return states.every((state) => textOf(state) === first);
+  };
+  return properties.flatMap(({ name, clauses, step, globalStep, [SOURCE]: source }) => {
+    const views = source?.readers[0]?.views ?? [];
+    if (views.length === 0 || !(clauses || step || globalStep)) return [];
+    if (views.every(neverChanges))
+      return [`property "${name}" is trivially true, because nothing that it reads ever changes`];
+    return source?.observer ? views.flatMap((view) => findUnansweredOperations(name, view, explored)) : [];
+  });
+}
+
+/** Finds the operations of a client that never get an output, about which linearizability says nothing. */
+function findUnansweredOperations(property: string, client: View, explored: Search): string[] {
+  const operations = explored.statesOf(client.name).flatMap((state) => readOperations(client, state));
+  const answered = new Set(
+    operations.filter(({ output }) => output !== undefined).map(({ input }) => canonical(input)),
+  );
+  const inputs = new Set(
+    operations.filter((operation) => !hasEnded(operation)).map(({ input }) => canonical(input)),
+  );
+  return [...inputs]
+    .filter((input) => !answered.has(input))
+    .map(
+      (input) =>
+        `property "${property}" says nothing about the operation ${input} of ${client.name}, which never gets an output`,
+    );
+}

@@ -1,0 +1,123 @@
+/** Summarizes a breadth-first search as a report, without a counterexample. */
+import type { TrackedProperty } from '../properties/property-checker.ts';
+import type { DraftReport } from '../system/draft-report.ts';
+import type { Report, Verdict } from '../system/report.ts';
+import type { StopReason } from '../system/stop-reason.ts';
+import type { Envelope, Explored } from '../system/system.ts';
+import type { BreadthFirstSearch } from './breadth-first-search.ts';
+import type { Reachability } from './reachability.ts';
+import { summarizeCoverageGoals, summarizeRules } from './report-parts.ts';
+
+/** The finished search for each `alwaysReachable` property that has been decided. */
+export type DecidedReachability<S, M extends Envelope, E> = Map<TrackedProperty, Reachability<S, M, E>>;
+
+/** The options of a check that affect only its report. */
+interface ReportOptions {
+  readonly configuration?: Report['configuration'];
+  readonly mutant?: string | null;
+  readonly paths?: boolean;
+  readonly peakMemory?: () => number;
+}
+
+export function buildReport<S, M extends Envelope, E>(
+  search: BreadthFirstSearch<S, M, E>,
+  decided: DecidedReachability<S, M, E>,
+  options: ReportOptions,
+  stopped: StopReason | null,
+  seconds: number,
+): DraftReport {
+  const { system, checker, gateway } = search;
+  const hasUndecided = [...checker.reachabilityGoals.keys()].some((property) => !decided.has(property));
+  const stopReason: StopReason | null =
+    stopped ??
+    (system.restricted === undefined ? null : { kind: 'restricted' }) ??
+    (hasUndecided ? { kind: 'reachability-skipped' } : null);
+
+  const verdictIfNotViolated: Verdict = stopReason === null ? 'holds' : 'incomplete';
+  // A depth of -1 means that no violation of the property was found.
+  const verdictOf = ({ depth }: TrackedProperty): Verdict =>
+    depth === -1 ? verdictIfNotViolated : 'violated';
+  const properties = checker.properties.map((property) => {
+    const { name, kind, statement, notApplicable } = checker.definitionOf(property);
+    // `notApplicable` is the declared reason why the system is too small for the property to apply.
+    const details =
+      property.depth === -1 ? notApplicable !== undefined && { notApplicable } : { length: property.depth };
+    const reachability = decided.get(property);
+    // The number of states that cannot reach the goal, and how many of them the property's `unless` condition
+    // exempts.
+    const outOfReach = reachability && {
+      states: reachability.outOfReachStates,
+      exempt: reachability.exemptStates,
+    };
+    return {
+      name,
+      kind,
+      statement,
+      verdict: verdictOf(property),
+      ...details,
+      ...(outOfReach ? { outOfReach } : {}),
+    };
+  });
+
+  const { covers, warnings = [] } = system.reviewExploration?.(summarizeExploration(search)) ?? {
+    covers: system.covers,
+  };
+
+  return {
+    format: 'synod-report/1',
+    system: system.name,
+    configuration: options.configuration ?? {},
+    mutant: options.mutant ?? null,
+    verdict: search.violated.length > 0 ? 'violated' : verdictIfNotViolated,
+    stopped: stopReason,
+    // Descriptions of the bounds and faults that a verdict of `holds` applies to.
+    covers: [...covers],
+    ...(system.restricted === undefined ? {} : { restricted: system.restricted }),
+    distinctStates: search.size - search.beyondConstraints,
+    // `order` is the number of symmetries, and `represented` the number of states without the reduction.
+    ...(search.symmetry
+      ? {
+          symmetry: {
+            order: search.symmetry.order,
+            represented: search.represented - search.representedBeyondConstraints,
+          },
+        }
+      : {}),
+    transitions: search.transitions,
+    diameter: search.depth,
+    ...(search.deadEnds && { deadEnds: search.deadEnds }),
+    ...(system.stateConstraints && { beyondConstraints: search.beyondConstraints }),
+    ...(warnings.length > 0 && { warnings: [...warnings] }),
+    frontier: search.frontier,
+    seconds,
+    statesPerSecond: Math.round(search.size / Math.max(seconds, 0.001)),
+    peakMemoryBytes: options.peakMemory?.() ?? search.bytes,
+    ...(options.paths ? { paths: search.paths.counts } : {}),
+    // `questions` is the published name for the number of calls of transition functions.
+    questions: gateway.transitionCalls,
+    properties,
+    reached: summarizeCoverageGoals(search),
+    rules: summarizeRules(search),
+  };
+}
+
+/** Presents the tables of a search in the form that `System.reviewExploration` receives. */
+function summarizeExploration<S, M extends Envelope, E>({
+  tabulation,
+  done,
+}: BreadthFirstSearch<S, M, E>): Explored<S, M, E> {
+  return {
+    isComplete: done,
+    statesOf: (actor) =>
+      tabulation.actors[tabulation.actorIndex(actor, 'reviewExploration')]?.states.values ?? [],
+    messages: tabulation.messages.values,
+    sampleSteps: (maxCount) => {
+      const total = tabulation.actorIndexes.length;
+      const count = Math.min(maxCount, total);
+      return Array.from(
+        { length: count },
+        (_, index) => tabulation.transitionOf(Math.floor((index * total) / count)).step,
+      );
+    },
+  };
+}

@@ -1,0 +1,210 @@
+import { PairTable } from '../containers/pair-table.ts';
+import { type FactTable, internFactValue, project, type TrackedProperty } from '../properties/facts.ts';
+import { isFault } from '../system/describe-step.ts';
+import type { Envelope, LocalStep, Property } from '../system/system.ts';
+import { SystemError } from '../system/system-error.ts';
+import { TupleInterner } from '../tables/interner.ts';
+import { OrderedLink } from '../tables/ordered-link.ts';
+import type { SystemTables } from './system-tables.ts';
+
+/** A property with `globalStep`, and the cache of its results. */
+interface StepClaim<S, M extends Envelope, E> {
+  readonly check: NonNullable<Property<S, M, E>['globalStep']>['check'];
+  readonly facts: readonly FactTable[];
+  /** Interns the tuples of the facts' joint view ids, which the symmetry check goes by. */
+  readonly viewTuples: TupleInterner;
+  /** The index in `results`, keyed by the ids of the view tuples before and after a step. */
+  readonly resultIndexes: PairTable;
+  readonly results: (string | undefined)[];
+}
+
+/**
+ * Decides the questions that the tables of local steps cannot answer, because they depend on a global state
+ * together with all its steps:
+ *
+ * - whether a state lies beyond a state constraint;
+ * - whether a state is a deadlock (`finalStates`);
+ * - whether a step violates a `globalStep` property;
+ * - whether a step that sends into a link of limited capacity is enabled, and so counts for step properties.
+ *
+ * A search that needs any of these runs without the kernel and without sleep sets. `locals` is a global state,
+ * and `taken` lists the transition ids of one step.
+ */
+export class GlobalChecks<S, M extends Envelope, E> {
+  /** Names one feature of the system that needs this class, for messages. Undefined if there is none. */
+  readonly feature: string | undefined;
+  private readonly tables: SystemTables<S, M, E>;
+  private readonly constraints: readonly TrackedProperty[];
+  /** The predicate that selects the final states, keyed by property. */
+  private readonly finalStates = new Map<TrackedProperty, TrackedProperty>();
+  private readonly stepClaims = new Map<TrackedProperty, StepClaim<S, M, E>>();
+  /** Whether the system has properties or coverage goals on local steps that a full link may block. */
+  private readonly hasBlockableTests: boolean;
+  /** The properties and coverage goals that a transition matches, indexed by transition id. */
+  private readonly matchesByTransition: (readonly TrackedProperty[] | undefined)[] = [];
+  /** Whether a transition is a fault, indexed by transition id. */
+  private readonly faultByTransition: (boolean | undefined)[] = [];
+
+  /** @param tables tables whose `steps` and `checker` exist. The other members are read only later. */
+  constructor(tables: SystemTables<S, M, E>) {
+    const { system, checker, steps } = tables;
+    this.tables = tables;
+    this.constraints = (system.stateConstraints ?? []).map((constraint) =>
+      checker.addStatePredicate(constraint.name, constraint),
+    );
+    for (const tracked of checker.properties) {
+      const { name, finalStates, globalStep } = checker.definitionOf(tracked);
+      if (finalStates) this.finalStates.set(tracked, checker.addStatePredicate(name, finalStates));
+      if (!globalStep) continue;
+      const facts = globalStep.facts.map((fact) => checker.getFactTable(fact));
+      this.stepClaims.set(tracked, {
+        check: globalStep.check,
+        facts,
+        viewTuples: new TupleInterner(facts.length),
+        resultIndexes: new PairTable(),
+        results: [],
+      });
+    }
+    this.hasBlockableTests =
+      steps.hasCapacities && [...system.properties, ...(system.coverageGoals ?? [])].some(({ step }) => step);
+
+    const features = {
+      'state constraints': this.constraints.length > 0,
+      'a property about deadlocks': this.finalStates.size > 0,
+      'a property about the steps of several actors': this.stepClaims.size > 0,
+      'links of limited capacity': steps.hasCapacities,
+    };
+    this.feature = Object.entries(features).find(([, isUsed]) => isUsed)?.[0];
+  }
+
+  /** @throws SystemError if no initial state satisfies the constraints, so that nothing would be explored */
+  verifyInitials(): void {
+    const { initials, system } = this.tables;
+    if (this.constraints.length > 0 && initials.every((locals) => this.isBeyondConstraints(locals)))
+      throw new SystemError(
+        `${system.name}: no initial state satisfies the constraints (${this.constraints.map(({ name }) => name).join(', ')}); a constraint must be true in the states to explore`,
+      );
+  }
+
+  isBeyondConstraints(locals: Int32Array): boolean {
+    return this.constraints.some((constraint) => !this.satisfies(constraint, locals));
+  }
+
+  /** Returns whether a step must not be tested until a state is found in which no full link blocks it. */
+  mayBeBlocked({ queued }: LocalStep<S, M, E>): boolean {
+    return this.hasBlockableTests && queued !== undefined;
+  }
+
+  /** Records the violations and reached goals in an expanded state at `depth`, and in its steps. */
+  recordResults(locals: Int32Array, depth: number): void {
+    if (this.feature === undefined) return;
+    this.visitResults(locals, (tracked, extraSteps) => {
+      if (tracked.depth === -1 || depth + extraSteps < tracked.depth) tracked.depth = depth + extraSteps;
+    });
+  }
+
+  /**
+   * Visits the properties that a state violates (`extraSteps` is 0), and the properties and coverage goals that
+   * one of its steps matches (`extraSteps` is 1).
+   */
+  visitResults(locals: Int32Array, visit: (tracked: TrackedProperty, extraSteps: number) => void): void {
+    for (const tracked of this.finalStates.keys()) if (this.isDeadlock(tracked, locals)) visit(tracked, 0);
+    if (this.stepClaims.size === 0 && !this.hasBlockableTests) return;
+    const { tabulation, checker } = this.tables;
+    for (const taken of this.tables.stepsFrom(locals)) {
+      for (const tracked of this.stepClaims.keys())
+        if (this.describeStepViolation(tracked, locals, taken) !== undefined) visit(tracked, 1);
+      const id = taken[0] as number;
+      if (!this.hasBlockableTests || tabulation.effectOf(id).queued.length === 0) continue;
+      this.matchesByTransition[id] ??= checker.testStep(tabulation.transitionOf(id).step);
+      for (const tracked of this.matchesByTransition[id]) visit(tracked, 1);
+    }
+  }
+
+  /** Returns whether the property claims freedom from deadlock, and the state is a deadlock. */
+  isDeadlock(property: TrackedProperty, locals: Int32Array): boolean {
+    const isFinal = this.finalStates.get(property);
+    if (!isFinal || this.satisfies(isFinal, locals) || this.isBeyondConstraints(locals)) return false;
+    let canMove = false;
+    const noteTransition = (id: number) => {
+      canMove ||= this.makesProgress(locals, id);
+    };
+    this.tables.steps.visit(locals, this.tables.crashesIn(locals), {
+      visitLocalStep: noteTransition,
+      visitMultiActorStep: (transitions) => transitions.forEach(noteTransition),
+    });
+    return !canMove;
+  }
+
+  /** Returns how a step violates the `globalStep` of a property, or undefined if the step does not. */
+  describeStepViolation(
+    property: TrackedProperty,
+    from: Int32Array,
+    taken: readonly number[],
+  ): string | undefined {
+    const claim = this.stepClaims.get(property);
+    if (!claim) return undefined;
+    const to = this.tables.successor(from, taken);
+    const viewsBefore = internViews(claim, from);
+    const viewsAfter = internViews(claim, to);
+    if (viewsBefore === viewsAfter) return undefined;
+    const cachedIndex = claim.resultIndexes.get(viewsBefore, viewsAfter);
+    if (cachedIndex !== -1) return claim.results[cachedIndex];
+
+    const result = evaluateClaim(claim, from, to);
+    claim.resultIndexes.set(viewsBefore, viewsAfter, claim.results.push(result) - 1);
+    this.tables.symmetry?.forEachImage(from, (image, _rename, _toField, imageOf) => {
+      if ((evaluateClaim(claim, image, imageOf(to)) === undefined) !== (result === undefined))
+        throw new SystemError(`${property.name} is not symmetric; use --symmetry off`);
+    });
+    return result;
+  }
+
+  /** Returns whether a transition is not a fault, and changes its actor or a link. */
+  private makesProgress(locals: Int32Array, id: number): boolean {
+    const { tabulation, observers, fields } = this.tables;
+    this.faultByTransition[id] ??= isFault(tabulation.transitionOf(id).step);
+    if (this.faultByTransition[id]) return false;
+    if (tabulation.targetLocals.data[id] !== locals[tabulation.actorIndexes.data[id] as number]) return true;
+    return observers.some((observer, index) => {
+      const record = locals[fields.actorCount + index] as number;
+      return observer instanceof OrderedLink && observer.afterTransition(record, id) !== record;
+    });
+  }
+
+  private satisfies(predicate: TrackedProperty, locals: Int32Array): boolean {
+    return this.tables.checker.stepsToResult(predicate, locals) !== -1;
+  }
+}
+
+/** Returns the id of the tuple of joint views that a claim's facts take of a state. */
+function internViews<S, M extends Envelope, E>(
+  { facts, viewTuples }: StepClaim<S, M, E>,
+  locals: Int32Array,
+): number {
+  const viewIds = new Int32Array(facts.length);
+  facts.forEach(({ projection }, index) => {
+    project(projection, locals);
+    viewIds[index] = projection.currentId;
+  });
+  return viewTuples.id(viewIds);
+}
+
+/** Calls a claim's `check` for the step between two states, unless the step changes the value of no fact. */
+function evaluateClaim<S, M extends Envelope, E>(
+  { facts, check }: StepClaim<S, M, E>,
+  from: Int32Array,
+  to: Int32Array,
+): string | undefined {
+  const valueIdsIn = (locals: Int32Array) =>
+    facts.map((fact) => {
+      project(fact.projection, locals);
+      return internFactValue(fact);
+    });
+  const before = valueIdsIn(from);
+  const after = valueIdsIn(to);
+  if (before.every((id, index) => id === after[index])) return undefined;
+  const toValues = (ids: readonly number[]) =>
+    facts.map(({ values }, index) => values.values[ids[index] as number]);
+  return check(toValues(before), toValues(after));
+}

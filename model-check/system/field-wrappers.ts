@@ -1,0 +1,63 @@
+/** The building blocks of the tables in wrap-system.ts and wrap-properties.ts, which say how to wrap each field. */
+import { canonical } from './canonical.ts';
+import type { FieldWrapper, FieldWrappers, ValidatingGateway } from './gateway.ts';
+import type { Local } from './system.ts';
+
+type AnyFunction = (...args: never[]) => unknown;
+export type Named = { readonly name: string };
+export type ElementOf<Parts> = NonNullable<Parts> extends readonly (infer Part)[] ? Part : never;
+
+/** Says how to call one function of a part, and what the function may return. */
+interface CallContract<Part, F extends AnyFunction> {
+  /** Describes the call. Error messages start with this text. */
+  describeCall(part: Part, ...args: Parameters<F>): string;
+  /** Returns the response if it is valid, and throws otherwise. */
+  validate(response: unknown, part: Part): unknown;
+  /** Returns whether two unequal responses mean the same to the checker. */
+  isAlike?(first: never, second: never): boolean;
+  /** Copies the arguments that the function may modify. By default, the arguments are passed as they are. */
+  copyArgs?(...args: Parameters<F>): Parameters<F>;
+  /** Whether the function is called so often that only a sample of its calls is recorded. */
+  readonly isSampled?: boolean;
+  /** Whether the only argument is an actor's state, so that the response can be cached for each state. */
+  readonly takesOnlyState?: boolean;
+}
+
+/** Returns a field wrapper that routes the calls of a function through the gateway. */
+export function wrapCall<Part, F extends AnyFunction>(
+  contract: CallContract<Part, F>,
+): FieldWrapper<Part, F> {
+  return (gateway, method, part) => {
+    const { describeCall, validate, copyArgs, isAlike, isSampled = false, takesOnlyState = false } = contract;
+    return gateway.wrapFunction({
+      ...(isAlike && { isAlike }),
+      describeCall: (args) => describeCall(part, ...(args as Parameters<F>)),
+      call: (args) => validate(invoke(method, part, copyArgs?.(...(args as Parameters<F>)) ?? args), part),
+      isSampled,
+      takesOnlyState,
+    });
+  };
+}
+
+/** Calls a method. Most functions take one argument, and `apply` would cost more than the function itself. */
+function invoke(method: AnyFunction, self: unknown, args: readonly unknown[]): unknown {
+  return args.length === 1 ? method.call(self, args[0] as never) : method.apply(self, args as never[]);
+}
+
+/** The field wrapper for plain data, which needs no wrapping. */
+export const unchanged = <Value>(_: ValidatingGateway, value: Value) => value;
+
+/** Returns a field wrapper for a nested part. `fields` returns the table for that part. */
+export const wrapNested =
+  <Part extends object, Owner>(fields: (owner: Owner) => FieldWrappers<Part>) =>
+  (gateway: ValidatingGateway, value: Part, owner: Owner) =>
+    gateway.wrapPart(value, fields(owner));
+
+/** Returns a field wrapper for a list of parts. `fields` returns the table for the elements. */
+export const wrapList =
+  <Part extends object, Owner>(fields: (owner: Owner) => FieldWrappers<Part>) =>
+  (gateway: ValidatingGateway, values: readonly Part[], owner: Owner) =>
+    values.map((value) => gateway.wrapPart(value, fields(owner)));
+
+export const describeView = (owner: string, { state }: Local<unknown, unknown>) =>
+  `the view of ${owner} in state ${canonical(state)}`;
