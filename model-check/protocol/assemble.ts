@@ -79,6 +79,28 @@ const isGoal = (claim: AnyProperty | AnyGoal): claim is AnyGoal => !('kind' in c
 
 /** Assembles actors, actions and properties into a `System` that can be passed to `check`. */
 export function assembleSystem(name: string, options: SystemOptions): System<Any, AnyMessage, Typed> {
+  expectName('system', name);
+  expectFields(name, options, [
+    'actors',
+    'actions',
+    'properties',
+    'constraints',
+    'fairness',
+    'crashes',
+    'links',
+    'interchangeable',
+  ]);
+  try {
+    return assembleValidSystem(name, options);
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    // A module may export several systems. A mistake in one must not keep the others from being checked.
+    return { name, covers: [], actors: [], properties: [], invalidBecause: error };
+  }
+}
+
+/** @throws SystemError for the first mistake in the options */
+function assembleValidSystem(name: string, options: SystemOptions): System<Any, AnyMessage, Typed> {
   validateOptions(name, options);
   const { actors, actions = [], constraints = [], crashes = 0, interchangeable } = options;
   const links =
@@ -181,17 +203,6 @@ function combineInitialStates(actors: readonly AnyActor[]): Record<string, Any>[
 }
 
 function validateOptions(name: string, options: SystemOptions): void {
-  expectName('system', name);
-  expectFields(name, options, [
-    'actors',
-    'actions',
-    'properties',
-    'constraints',
-    'fairness',
-    'crashes',
-    'links',
-    'interchangeable',
-  ]);
   const {
     actors,
     actions = [],

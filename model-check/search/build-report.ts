@@ -4,6 +4,7 @@ import type { DraftReport } from '../system/draft-report.ts';
 import type { Report, Verdict } from '../system/report.ts';
 import type { StopReason } from '../system/stop-reason.ts';
 import type { Envelope, Explored } from '../system/system.ts';
+import { OrderedLink } from '../tables/ordered-link.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
 import type { Reachability } from './reachability.ts';
 import { summarizeCoverageGoals, summarizeRules } from './report-parts.ts';
@@ -62,6 +63,7 @@ export function buildReport<S, M extends Envelope, E>(
   const { covers, warnings = [] } = system.reviewExploration?.(summarizeExploration(search)) ?? {
     covers: system.covers,
   };
+  const growing = search.done || search.violated.length > 0 ? [] : findGrowingLinks(search);
 
   return {
     format: 'synod-report/1',
@@ -88,6 +90,7 @@ export function buildReport<S, M extends Envelope, E>(
     ...(search.deadEnds && { deadEnds: search.deadEnds }),
     ...(system.stateConstraints && { beyondConstraints: search.beyondConstraints }),
     ...(warnings.length > 0 && { warnings: [...warnings] }),
+    ...(growing.length > 0 && { growing }),
     frontier: search.frontier,
     seconds,
     statesPerSecond: Math.round(search.size / Math.max(seconds, 0.001)),
@@ -99,6 +102,22 @@ export function buildReport<S, M extends Envelope, E>(
     reached: summarizeCoverageGoals(search),
     rules: summarizeRules(search),
   };
+}
+
+/** A link that never holds this many messages is not suspected of growing without bound. */
+const MIN_GROWING_LINK_MESSAGES = 8;
+
+/** Returns the links without a capacity whose longest contents are among the latest that the search has found. */
+function findGrowingLinks<S, M extends Envelope, E>({
+  observers,
+}: BreadthFirstSearch<S, M, E>): NonNullable<Report['growing']> {
+  return observers.flatMap((table) => {
+    if (!(table instanceof OrderedLink) || table.link.capacity !== undefined) return [];
+    const lengths = table.records.values.map((_, record) => table.messagesIn(record).length);
+    const size = lengths.reduce((longest, length) => Math.max(longest, length));
+    const isGrowing = size >= MIN_GROWING_LINK_MESSAGES && lengths.lastIndexOf(size) >= 0.75 * lengths.length;
+    return isGrowing ? [{ actor: table.observer.name, field: 'sent', size }] : [];
+  });
 }
 
 /** Presents the tables of a search in the form that `System.reviewExploration` receives. */

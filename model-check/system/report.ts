@@ -108,7 +108,8 @@ export const Report = z.strictObject({
   /**
    * The fields of actors' states that keep growing during a random walk, and so may be unbounded. Present
    * only for an incomplete check. `field` is a path of member names, in which `[]` stands for the elements of
-   * a list. `size` is the greatest length or amount that the field reached on the walk.
+   * a list. `size` is the greatest length or amount that the field reached on the walk. For a link that keeps growing,
+   * `actor` is `from->to`, and `field` is `sent`.
    */
   growing: z.array(z.strictObject({ actor: z.string(), field: z.string(), size: z.number() })).optional(),
   /** Descriptions of what a verdict of `holds` covers, such as bounds and faults. */

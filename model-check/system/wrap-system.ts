@@ -185,6 +185,7 @@ const SYSTEM_FIELDS: FieldWrappers<System> = {
   describeMessage: unchanged,
   reviewExploration: unchanged,
   show: unchanged,
+  invalidBecause: unchanged,
   // `toPlainSystem` removes the former names. They are listed so that a misspelling of them is still refused.
   readings: unchanged,
   situations: unchanged,
@@ -199,6 +200,8 @@ const SYSTEM_FIELDS: FieldWrappers<System> = {
  * @throws SystemError if a field is missing or has the wrong type, or if `interchangeable` is invalid
  */
 export function toPlainSystem<S, M extends Envelope, E>(system: System<S, M, E>): System<S, M, E> {
+  const mistake = system?.invalidBecause;
+  if (mistake) throw new SystemError(mistake.message, { cause: mistake });
   validateSystemShape(system);
   const fields = Object.keys(SYSTEM_FIELDS) as (keyof System)[];
   const entries = fields.flatMap((field) => {

@@ -59,6 +59,8 @@ export async function loadModule(path: string, mutant: string | null = null): Pr
     );
   }
 
+  const { invalidBecause } = system as AnySystem;
+  if (invalidBecause) throw new InputError(`${path}: ${invalidBecause.message}`);
   const parsed = ModuleSystemSchema.safeParse(system);
   if (!parsed.success) {
     throw new InputError(
