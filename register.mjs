@@ -62,6 +62,19 @@ function translate(path) {
   return output;
 }
 
+/** The entry points of the package. The examples import them by name, which must work without a build. */
+const sources = new Map([
+  ['synod', './src/index.ts'],
+  ['synod/spec', './spec/index.ts'],
+  ['synod/model-check', './model-check/index.ts'],
+]);
+
+export function resolve(specifier, context, nextResolve) {
+  const source = sources.get(specifier);
+  if (source === undefined) return nextResolve(specifier, context);
+  return { url: new URL(source, import.meta.url).href, format: 'module', shortCircuit: true };
+}
+
 export function load(url, context, nextLoad) {
   if (!/^file:[^?#]*\.ts(?:[?#]|$)/.test(url)) return nextLoad(url, context);
   return { format: 'module', shortCircuit: true, source: translate(fileURLToPath(url)) };
@@ -70,6 +83,6 @@ export function load(url, context, nextLoad) {
 // Without registerHooks (Node 20), Node loads this file a second time, in the thread that it keeps for such hooks.
 if (!import.meta.url.endsWith('?hooks')) {
   process.setSourceMapsEnabled(true);
-  if (nodeModule.registerHooks) nodeModule.registerHooks({ load });
+  if (nodeModule.registerHooks) nodeModule.registerHooks({ resolve, load });
   else nodeModule.register(`${import.meta.url}?hooks`);
 }

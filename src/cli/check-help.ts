@@ -96,7 +96,8 @@ function withOwnDescription(option: Option, subject: NamedSystem | 'module'): Op
 function describeForSubject(name: string, subject: NamedSystem | 'module'): string | undefined {
   switch (name) {
     case 'mutant':
-      if (subject === 'module') return 'check the export with this name instead of the default export';
+      if (subject === 'module')
+        return 'check the variant or the export with this name instead of the default export';
       // The actors of the locks cannot be addressed one by one.
       return `check a deliberately broken variant (see synod list) in the smallest configuration that exposes it; use ${subject.name === 'locks' ? '' : '<actor>=<name> to break only one actor, or '}upgrade:<name> for a cluster in a rolling upgrade`;
     case 'symmetry': {
@@ -138,8 +139,9 @@ function appliesTo(name: string, subject: NamedSystem | 'module'): boolean {
       return roles.length > 0;
     case 'vector':
       return systemName === 'paxos' || systemName === 'raft';
-    case 'open':
-      return subject !== 'module';
+    case 'param':
+    case 'variants':
+      return subject === 'module';
     default:
       return true;
   }

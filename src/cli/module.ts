@@ -4,12 +4,21 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { SystemError, SystemSchema, toPlainSystem, withFreshRealm } from '../../model-check/internal.ts';
+import { z } from 'zod';
+import {
+  type Design,
+  type SystemError,
+  SystemSchema,
+  toPlainSystem,
+  withFreshRealm,
+} from '../../model-check/internal.ts';
 import { filterProgramActors } from '../conformance/programs/program.ts';
 import { describeThrownValue, InputError, previewValue, zodToInputError } from '../input-error.ts';
+import { findExport, isDesign, type Parameters, type Selection, selectSystem } from '../select-system.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { createFreshRealm } from '../workers/fresh-realm.ts';
 import { placeInFile } from './files.ts';
+import { parseParameters } from './parameters.ts';
 import { printToStderr } from './report/terminal.ts';
 
 /** Returns whether a system argument is the path of a module, rather than the name of a built-in system. */
@@ -39,26 +48,63 @@ const ModuleSystemSchema = SystemSchema.extend({
   properties: properties.min(1, { error: 'expected at least one property' }),
 });
 
+/** The parameters of a design, as a report, a checkpoint or a file of options records them. */
+export const RecordedParameters = z.record(z.string(), z.json()).optional();
+
 /**
- * Loads the system that a module exports by default, or else under the name `system`.
+ * Loads the system that a module exports by default, or else under the name `system`, or the selected variant or
+ * export. For a design, also returns the values of all its parameters.
  *
- * @param mutant the name of another export to load instead
+ * @param assignments the values of `--param`, and the name under which the user gave that option
  * @throws InputError if the module cannot be loaded or does not export a valid system
  */
-export async function loadModule(path: string, mutant: string | null = null): Promise<AnySystem> {
-  const file = resolve(path);
-  if (!existsSync(file))
-    throw new InputError(`${path}: no such file: expected a module that exports a system`);
-  const moduleExports = await importModule(path, file);
-  const system =
-    mutant === null ? (moduleExports['default'] ?? moduleExports['system']) : moduleExports[mutant];
-  if (system === undefined || system === null) {
+export async function loadModule(
+  path: string,
+  { mutant, parameters: recorded }: Selection,
+  assignments?: { readonly texts: readonly string[]; readonly place: string },
+): Promise<{ readonly system: AnySystem; readonly parameters: Parameters | undefined }> {
+  const moduleExports = await importModule(path);
+  const { exported } = findExport(moduleExports, mutant);
+  if (exported === undefined || exported === null) {
     const exportNames = Object.keys(moduleExports).join(', ') || 'nothing';
+    const { exported: main } = findExport(moduleExports, null);
+    const variantNames = isDesign(main) ? Object.keys(main.variants).join(', ') : '';
     throw new InputError(
-      `${path}: it exports ${exportNames}: expected a System (see synod/model-check) as ${mutant === null ? 'its default export' : `an export named ${mutant}`}`,
+      `${path}: it exports ${exportNames}: expected a System (see synod/model-check) as ${mutant === null ? 'its default export' : `an export named ${mutant}`}${variantNames && `, or one of the variants ${variantNames}`}`,
     );
   }
 
+  let overrides = recorded;
+  if (assignments || recorded) {
+    const design = expectDesign(exported, path, assignments?.place ?? 'parameters');
+    if (assignments)
+      overrides = {
+        ...recorded,
+        ...parseParameters(assignments.texts, design.parameters, assignments.place),
+      };
+  }
+  const selection = { mutant, parameters: overrides };
+  const { system, parameters } = await withModuleErrors(path, () => selectSystem(moduleExports, selection));
+  return { system: validateSystem(system, path, selection), parameters };
+}
+
+/**
+ * Loads the design that a module exports by default.
+ *
+ * @param option names the option that needs a design, for the error message
+ */
+export async function loadDesign(path: string, option: string): Promise<Design> {
+  return expectDesign(findExport(await importModule(path), null).exported, path, option);
+}
+
+function expectDesign(exported: unknown, path: string, option: string): Design {
+  if (isDesign(exported)) return exported;
+  throw new InputError(
+    `${option} cannot be used with ${path}: expected a module that exports design({ parameters, system, variants })`,
+  );
+}
+
+function validateSystem(system: unknown, path: string, selection: Selection): AnySystem {
   const { invalidBecause } = system as AnySystem;
   if (invalidBecause) throw new InputError(`${path}: ${invalidBecause.message}`);
   const parsed = ModuleSystemSchema.safeParse(system);
@@ -77,7 +123,9 @@ export async function loadModule(path: string, mutant: string | null = null): Pr
   // To detect functions that depend on module-level variables, the checker replays its calls in a *fresh
   // realm*: a new thread that loads the module again. A system with external programs does not need that
   // thread, because their calls are repeated in separate processes.
-  return hasPrograms ? plain : withFreshRealm(plain, createFreshRealm(pathToFileURL(file).href, mutant));
+  return hasPrograms
+    ? plain
+    : withFreshRealm(plain, createFreshRealm(pathToFileURL(resolve(path)).href, selection));
 }
 
 /**
@@ -90,10 +138,10 @@ export async function loadModule(path: string, mutant: string | null = null): Pr
 export async function loadModuleFromReport(
   path: string,
   place: string,
-  mutant: string | null,
+  selection: Selection,
 ): Promise<AnySystem> {
   // Let `loadModule` report the missing file.
-  if (!existsSync(path)) return await loadModule(path);
+  if (!existsSync(path)) return (await loadModule(path, selection)).system;
   const relativePath = relative(realpathSync('.'), realpathSync(path));
   const isBelowCurrentFolder = !isAbsolute(relativePath) && relativePath.split(sep)[0] !== '..';
   if (!isBelowCurrentFolder || !statSync(path).isFile())
@@ -101,10 +149,24 @@ export async function loadModuleFromReport(
       `${place}: ${previewValue(path)}: expected a file below the current folder, because loading a module named by a report runs its code`,
     );
   printToStderr(`${place}: running ${relativePath}`);
-  return await loadModule(path, mutant);
+  return (await loadModule(path, selection)).system;
 }
 
-async function importModule(path: string, file: string): Promise<Record<string, unknown>> {
+/** A user's module may load its own copy of the package, whose SystemError is another class. */
+const isSystemError = (error: unknown): error is SystemError =>
+  error instanceof Error && error.name === 'SystemError';
+
+/** Names a module, and the line in it at which an error or its cause arose if a stack trace shows the line. */
+function locateError(path: string, error: unknown): string {
+  const cause = isSystemError(error) ? (error.cause ?? error) : error;
+  const line = findLineInStack(resolve(path), cause);
+  return line === undefined ? path : `${path}: line ${line}`;
+}
+
+async function importModule(path: string): Promise<Record<string, unknown>> {
+  const file = resolve(path);
+  if (!existsSync(file))
+    throw new InputError(`${path}: no such file: expected a module that exports a system`);
   try {
     return (await import(pathToFileURL(file).href)) as Record<string, unknown>;
   } catch (error) {
@@ -113,6 +175,7 @@ async function importModule(path: string, file: string): Promise<Record<string, 
         `${path}: Node ${process.versions.node} does not load TypeScript: expected a .js or .mjs module, or Node 22.18 or newer`,
       );
     }
+    if (isSystemError(error)) throw new InputError(`${locateError(path, error)}: ${error.message}`);
     throw new InputError(
       `${path}: cannot be loaded: ${describeThrownValue(error)}: expected a module that exports a system`,
     );
@@ -130,12 +193,10 @@ export async function withModuleErrors<T>(name: string, task: () => Promise<T> |
     return await task();
   } catch (error) {
     if (!isModulePath(name)) throw error;
-    const cause = error instanceof SystemError ? error.cause : error;
-    const line = findLineInStack(resolve(name), cause);
-    const place = line === undefined ? name : `${name}: line ${line}`;
-    if (error instanceof SystemError) throw new InputError(`${place}: ${error.message}`);
+    const place = locateError(name, error);
+    if (isSystemError(error)) throw new InputError(`${place}: ${error.message}`);
     // An Error whose stack does not pass through the module is not the module's fault.
-    if (error instanceof InputError || (error instanceof Error && line === undefined)) throw error;
+    if (error instanceof InputError || (error instanceof Error && place === name)) throw error;
     throw new InputError(`${place}: ${describeThrownValue(error)}: expected functions that do not throw`);
   }
 }
@@ -143,6 +204,8 @@ export async function withModuleErrors<T>(name: string, task: () => Promise<T> |
 /** Returns the line number of the innermost stack frame of an error that lies in a file, if there is one. */
 function findLineInStack(file: string, error: unknown): string | undefined {
   const frames = error instanceof Error ? (error.stack ?? '').split('\n') : [];
-  const frame = frames.find((text) => text.includes(file) || text.includes(pathToFileURL(file).href));
+  // Node resolves symbolic links when it loads a module.
+  const realFile = existsSync(file) ? realpathSync(file) : file;
+  const frame = frames.find((text) => text.includes(realFile) || text.includes(pathToFileURL(realFile).href));
   return frame?.match(/:(\d+):\d+\)?$/)?.[1];
 }

@@ -42,6 +42,10 @@ export function detectCheckModes(run: RunOptions, isModule: boolean): ModeStates
   const flagIfSet = (name: RunOptionName, text = toFlagName(name)) => (isSet(run[name]) ? text : undefined);
   const externalRole = EXTERNAL_PROGRAM_ROLES.find((role) => run[role] !== undefined);
   return {
+    module: {
+      enabledBy: isModule ? 'a module' : undefined,
+      howToEnable: 'the path of a module that exports a design',
+    },
     randomWalks: { enabledBy: flagIfSet('randomWalks'), howToEnable: '--random-walks' },
     raftServer: { enabledBy: flagIfSet('server'), howToEnable: '--server' },
     checkpoint: { enabledBy: flagIfSet('checkpoint') ?? flagIfSet('resume'), howToEnable: '--checkpoint' },

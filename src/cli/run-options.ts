@@ -9,6 +9,7 @@ import { parseByteSize } from './quantities.ts';
 
 /** A mode of a check that some options turn on, and that other options require or conflict with. */
 export type CheckMode =
+  | 'module'
   | 'randomWalks'
   | 'externalProgram'
   | 'raftServer'
@@ -92,6 +93,10 @@ const programOption = <R extends string>(role: R, exampleActor: string) => ({
   ),
 });
 
+/** The defaults of `--timeout`, in seconds, and of `--max-deliveries`. */
+export const DEFAULT_CALL_LIMITS = { timeout: 10, maxDeliveries: 4 } as const;
+
+const DESIGNS_GROUP = 'Designs (docs/your-own-system.md):';
 const RAFT_SERVERS_GROUP = 'External Raft servers (docs/your-own-raft.md):';
 
 /** Creates the option that bounds an optional capability of external Raft servers. */
@@ -123,6 +128,25 @@ export const runOptions = {
     help: 'check only this property (repeatable)',
     isRepeatable: true,
     schema: z.union([propertyNames, z.string().transform((name) => [name])]).optional(),
+  },
+  param: {
+    group: DESIGNS_GROUP,
+    value: 'name=value',
+    help: 'set a parameter of the design (repeatable); write a list or an object as JSON',
+    isRepeatable: true,
+    schema: z.union([z.array(z.string()), z.string().transform((text) => [text])]).optional(),
+    requires: 'module',
+  },
+  variants: {
+    group: DESIGNS_GROUP,
+    help: 'check the design and each of its variants against the expected verdict',
+    schema: booleanFlag(),
+    requires: 'module',
+    conflicts: {
+      randomWalks: 'random walks cannot show that a variant holds',
+      checkpoint: 'a checkpoint holds a single search',
+      spark: BUILT_IN_ENGINE_ONLY,
+    },
   },
   maxStates: {
     group: 'Limits:',
@@ -316,7 +340,7 @@ export const runOptions = {
   markdown: outputFileOption('append a summary in Markdown to this file (such as $GITHUB_STEP_SUMMARY)'),
   open: {
     group: 'Output:',
-    help: 'open the counterexample in the explorer, and serve it until Ctrl-C',
+    help: 'open the counterexample in the browser, and serve it until Ctrl-C',
     schema: booleanFlag(),
     conflicts: { externalProgram: 'the explorer knows only the roles of Synod' },
     resumes: true,

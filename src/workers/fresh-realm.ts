@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { FreshRealm } from '../../model-check/internal.ts';
+import type { Selection } from '../select-system.ts';
 import { resolveWorkerScript } from './file.ts';
 
 /**
@@ -11,14 +12,13 @@ import { resolveWorkerScript } from './file.ts';
  * all responses match, or if the thread fails.
  *
  * @param module the URL of the module that exports the system
- * @param mutant the name of the export to load, or null for the module's main system
  */
 export const createFreshRealm =
-  (module: string, mutant: string | null): FreshRealm =>
+  (module: string, selection: Selection): FreshRealm =>
   (recording) =>
     new Promise((resolve) => {
       const thread = new Worker(resolveWorkerScript(import.meta.url, 'realm-worker'), {
-        workerData: { module, mutant, recording },
+        workerData: { module, selection, recording },
         argv: process.argv.slice(2),
         // Do not forward the thread's output: the main thread has already shown what the module prints.
         stdout: true,

@@ -4,16 +4,14 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { type CallRecording, findFirstMismatchIndex, type System } from '../../model-check/internal.ts';
+import { type Selection, selectSystem } from '../select-system.ts';
 
-const { module, mutant, recording } = workerData as {
+const { module, selection, recording } = workerData as {
   /** The URL of the module that exports the system. */
   readonly module: string;
-  /** The name of the export to load, or null for the module's main system. */
-  readonly mutant: string | null;
+  readonly selection: Selection;
   readonly recording: CallRecording;
 };
 
-const moduleExports = (await import(module)) as Readonly<Record<string, System | undefined>>;
-const system =
-  mutant === null ? (moduleExports['default'] ?? moduleExports['system']) : moduleExports[mutant];
+const { system } = selectSystem(await import(module), selection);
 parentPort?.postMessage(findFirstMismatchIndex(system as System, recording));

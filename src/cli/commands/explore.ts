@@ -1,8 +1,12 @@
 /**
  * `synod explore` and `synod check --open`. Both serve the explorer on this machine: a web page on which the
- * user steps through the runs of a built-in system.
+ * user steps through the runs of a built-in system. For a user's module, `--open` serves a page that shows the
+ * counterexample instead.
  */
 import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { z } from 'zod';
 import { canonical, type Report } from '../../../model-check/internal.ts';
 import { InputError, previewValue } from '../../input-error.ts';
@@ -11,8 +15,12 @@ import { encodeRun, replay } from '../../runs/stepping.ts';
 import type { AnySystem, Recipe } from '../../systems/registry.ts';
 import { siteFolder } from '../explorer/site.ts';
 import { isModulePath } from '../module.ts';
+import type { AnyReport } from '../report/rows.ts';
 import { print, printToStderr } from '../report/terminal.ts';
 import type { CheckRequest } from '../request.ts';
+
+const EXPLORER_PAGE = 'explorer.html';
+const RUN_PAGE = 'run.html';
 
 const Port = z.coerce.number().int().min(0).max(65_535);
 
@@ -23,7 +31,7 @@ export async function runExplore({ port = '0', open }: { port?: string; open: bo
   if (!parsedPort.success)
     throw new InputError(`--port: ${previewValue(port)}: expected a number from 0 (any free port) to 65535`);
 
-  await serveExplorer(parsedPort.data, (url) => {
+  await servePage(siteFolder(), EXPLORER_PAGE, parsedPort.data, (url) => {
     print(`${url}  (Ctrl-C to stop)`);
     if (open) openInBrowser(url);
   });
@@ -33,29 +41,33 @@ export async function runExplore({ port = '0', open }: { port?: string; open: bo
 /**
  * Rejects `--open` if the explorer could not show the result, so that the user learns this before a check.
  */
-export function rejectUnsupportedOpenOption({ run, recipe, place }: CheckRequest): void {
-  if (!run.open) return;
-  if (isModulePath(recipe.system))
-    throw new InputError(
-      `${place(['open'])} cannot be used with the module ${previewValue(recipe.system)}: the explorer shows only built-in systems (see synod list)`,
-    );
+export function rejectUnsupportedOpenOption({ run, recipe }: CheckRequest): void {
   // Throws if the explorer's files are missing.
-  siteFolder();
+  if (run.open && !isModulePath(recipe.system)) siteFolder();
 }
 
-/** If a report has a counterexample, opens it in the explorer, and serves the explorer until Ctrl-C. */
-export async function openInExplorer(
-  { counterexample }: Pick<Report, 'counterexample'>,
-  system: AnySystem,
-  recipe: Recipe,
-): Promise<void> {
+/** If a report has a counterexample, opens it in the browser, and serves the page until Ctrl-C. */
+export async function openInExplorer(report: AnyReport, system: AnySystem, recipe: Recipe): Promise<void> {
+  const { counterexample } = report;
   if (!counterexample) return printToStderr('--open: there is no counterexample to open');
+  const open = (folder: string, page: string, fragment = '') =>
+    servePage(folder, page, /* any free port */ 0, (url) => {
+      printToStderr(url + fragment, '(Ctrl-C to stop)');
+      openInBrowser(url + fragment);
+    });
+  if (!isModulePath(recipe.system)) {
+    const link = formatLink(createLink(counterexample.steps, system, recipe));
+    return await open(siteFolder(), EXPLORER_PAGE, `#${link}`);
+  }
 
-  const fragment = formatLink(createLink(counterexample.steps, system, recipe));
-  await serveExplorer(/* any free port */ 0, (url) => {
-    printToStderr(`${url}#${fragment}`, '(Ctrl-C to stop)');
-    openInBrowser(`${url}#${fragment}`);
-  });
+  const { renderRunPage } = await import('../report/page.ts');
+  const folder = mkdtempSync(join(tmpdir(), 'synod-page-'));
+  try {
+    writeFileSync(join(folder, RUN_PAGE), renderRunPage(report, counterexample, system));
+    await open(folder, RUN_PAGE);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 /** Creates the link from which the explorer rebuilds a system and replays the steps of a counterexample. */
@@ -84,9 +96,13 @@ function createLink(
   };
 }
 
-/** Serves the explorer until SIGINT or SIGTERM. Calls `onListening` with the explorer's URL. */
-async function serveExplorer(port: number, onListening: (url: string) => void): Promise<void> {
-  const folder = siteFolder();
+/** Serves a folder until SIGINT or SIGTERM. Calls `onListening` with the URL of the page. */
+async function servePage(
+  folder: string,
+  page: string,
+  port: number,
+  onListening: (url: string) => void,
+): Promise<void> {
   // The web server is imported lazily, so that an ordinary check does not wait for it to load.
   const { serveFolder } = await import('../explorer/serve.ts');
   const server = await serveFolder(folder, port).catch(({ code }: NodeJS.ErrnoException) => {
@@ -94,7 +110,7 @@ async function serveExplorer(port: number, onListening: (url: string) => void): 
     throw new InputError(`port ${port} ${problem}: choose a free port with --port`);
   });
 
-  onListening(`${server.url}/explorer.html`);
+  onListening(`${server.url}/${page}`);
   await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   await server.close();
 }

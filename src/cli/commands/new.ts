@@ -19,7 +19,7 @@ import { print } from '../report/terminal.ts';
 const TYPE_SYNTAX_PATTERNS = [/^type .*\n/gm, /<Message>/g, /: string(?=\))/g, / as '[^,\n]*'(?= \})/g];
 
 /** Matches the module specifier with which the example imports the checker. */
-const CHECKER_IMPORT_PATTERN = /(?<=from ')[^']*model-check[^']*/;
+const CHECKER_IMPORT_PATTERN = /(?<=from ')synod(?=')/;
 
 /** Runs `synod new`: writes the example to `path`, and prints how to check it. Returns the exit status. */
 export async function runNew(path: string): Promise<number> {

@@ -36,8 +36,8 @@ import { confirmLivenessViolation } from '../../runs/liveness.ts';
 import { type AnySystem, buildSystem } from '../../systems/registry.ts';
 import { formatCount } from '../../words.ts';
 import { placeInFile } from '../files.ts';
-import { isModulePath, loadModuleFromReport, withModuleErrors } from '../module.ts';
-import { formatCounterexampleLines } from '../report/print.ts';
+import { isModulePath, loadModuleFromReport, RecordedParameters, withModuleErrors } from '../module.ts';
+import { formatCounterexampleLines } from '../report/counterexample.ts';
 import { print, printJson } from '../report/terminal.ts';
 
 /** The fields that a replay needs from the report of a search or of random walks. */
@@ -90,7 +90,7 @@ export async function rebuildReportedSystem(
   report: Omit<ReplayableReport, 'format' | 'counterexample'>,
   locate: PlaceFormatter,
 ): Promise<AnySystem> {
-  const { module } = report.configuration;
+  const { module, parameters } = report.configuration;
   if (module === undefined) {
     // A report has `system` and `mutant` at its top level, and all other options under `configuration`.
     const isTopLevel = (path: readonly PropertyKey[]) => path[0] === 'system' || path[0] === 'mutant';
@@ -104,7 +104,13 @@ export async function rebuildReportedSystem(
       `${locate(['configuration', 'module'])}: ${previewValue(module)}: expected the path of a module`,
     );
   }
-  return await loadModuleFromReport(module, locate(['configuration', 'module']), report.mutant);
+  const selection = {
+    mutant: report.mutant,
+    parameters: parseInput(RecordedParameters, parameters, (path) =>
+      locate(['configuration', 'parameters', ...path]),
+    ),
+  };
+  return await loadModuleFromReport(module, locate(['configuration', 'module']), selection);
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Counterexample, CounterexampleStep } from '../../../model-check/in
 import { toTruncatedJson, truncateText } from '../../brief.ts';
 import { escapeMermaid } from '../../escape.ts';
 import type { AnySystem } from '../../systems/registry.ts';
+import { findCycle } from './counterexample.ts';
 
 /**
  * Renders a counterexample as a Mermaid sequence diagram, with a lane for each actor that takes part. A
@@ -9,7 +10,9 @@ import type { AnySystem } from '../../systems/registry.ts';
  * or that change the state, and a final note describes the violation (`facts`). If the run is too long for
  * Mermaid, its first steps are omitted.
  */
-export function renderMermaidDiagram({ property, steps, facts }: Counterexample, system: AnySystem): string {
+export function renderMermaidDiagram(counterexample: Counterexample, system: AnySystem): string {
+  const { property, steps, facts } = counterexample;
+  const cycle = findCycle(counterexample);
   const involvedActors = new Set(steps.flatMap(({ actor, message }) => [actor, ...senderOf(message)]));
   const lanes = system.actors.map(({ name }) => name).filter((name) => involvedActors.has(name));
   const laneIds = new Map(
@@ -20,7 +23,11 @@ export function renderMermaidDiagram({ property, steps, facts }: Counterexample,
   const outerLanes = [...new Set([...lanes.slice(0, 1), ...lanes.slice(-1)])].map(laneIdOf).join();
 
   const linesByStep = steps.map((step) =>
-    [formatArrow(step, system, laneIdOf), formatNote(step, laneIdOf)].filter((line) => line !== ''),
+    [
+      step.number === cycle?.start ? `Note over ${outerLanes}: ${cycle.text}` : '',
+      formatArrow(step, system, laneIdOf),
+      formatNote(step, laneIdOf),
+    ].filter((line) => line !== ''),
   );
   const shownSteps = keepLastStepsThatFit(linesByStep);
   const omittedCount = linesByStep.length - shownSteps.length;

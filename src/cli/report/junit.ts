@@ -1,7 +1,8 @@
 /** Renders results as JUnit XML (`--junit`), which CI systems display as a list of tests. */
 import { escapeXml } from '../../escape.ts';
-import type { AnySystem } from '../../systems/registry.ts';
-import { formatCounterexampleLines, formatReportHeading } from './print.ts';
+import { formatAssumptions, listWarnings } from './caveats.ts';
+import { formatCounterexampleLines, type PrintedSystem } from './counterexample.ts';
+import { formatReportHeading } from './print.ts';
 import { type AnyReport, buildPropertyRows } from './rows.ts';
 import { renderWithoutColors } from './terminal.ts';
 
@@ -24,8 +25,17 @@ export interface TestCase {
   };
 }
 
-/** Renders a JUnit XML document with one test suite. */
-export function renderJunitXml(name: string, seconds: number, cases: readonly TestCase[]): string {
+/**
+ * Renders a JUnit XML document with one test suite.
+ *
+ * @param notes the lines of the suite's `<system-out>`
+ */
+export function renderJunitXml(
+  name: string,
+  seconds: number,
+  cases: readonly TestCase[],
+  notes: readonly string[] = [],
+): string {
   const countCases = (kind: string) => cases.filter(({ problem }) => problem?.kind === kind).length;
   const attributes = `tests="${cases.length}" failures="${countCases('failure')}" errors="${countCases('error')}" skipped="${countCases('skipped')}" time="${seconds.toFixed(3)}"`;
   return [
@@ -33,6 +43,7 @@ export function renderJunitXml(name: string, seconds: number, cases: readonly Te
     `<testsuites ${attributes}>`,
     `  <testsuite name="${escapeXml(name)}" ${attributes}>`,
     ...cases.map(renderTestCase),
+    ...(notes.length > 0 ? [`    <system-out>${notes.map(escapeXml).join('\n')}</system-out>`] : []),
     '  </testsuite>',
     '</testsuites>',
     '',
@@ -44,7 +55,7 @@ export function renderJunitXml(name: string, seconds: number, cases: readonly Te
  * property that is undecided or not applicable counts as skipped, and so does a violated lemma if the verdict
  * is `holds`.
  */
-export function reportToTestCases(report: AnyReport, system: Pick<AnySystem, 'show'>): TestCase[] {
+export function reportToTestCases(report: AnyReport, system: PrintedSystem): TestCase[] {
   const { counterexample, seconds } = report;
   const groupName = report.mutant ?? report.system;
   const propertyCases = buildPropertyRows(report).map(({ status, name, text, statement }): TestCase => {
@@ -69,6 +80,12 @@ export function reportToTestCases(report: AnyReport, system: Pick<AnySystem, 'sh
     { className: groupName, name: 'explored to the end', seconds, ...getCompletenessResult(report) },
   ];
 }
+
+/** Lists the assumptions and warnings of a report, which a list of test results would otherwise hide. */
+export const listReportNotes = (report: AnyReport): string[] => [
+  ...formatAssumptions(report),
+  ...listWarnings(report),
+];
 
 const markSkipped = (message: string): Pick<TestCase, 'problem'> => ({
   problem: { kind: 'skipped' as const, message },

@@ -3,7 +3,7 @@ import { truncateText } from '../../brief.ts';
 import { escapeMarkdown } from '../../escape.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { renderMermaidDiagram } from './diagram.ts';
-import { formatReportTitle } from './junit.ts';
+import { formatReportTitle, listReportNotes } from './junit.ts';
 import { type AnyReport, buildPropertyRows, formatStepCount } from './rows.ts';
 import { renderWithoutColors } from './terminal.ts';
 
@@ -55,6 +55,8 @@ export function renderMarkdownSummary(
     ),
     '',
   );
+  const notes = listReportNotes(report);
+  if (notes.length > 0) appendIfFits(...renderCodeBlock('text', notes.map(renderWithoutColors).join('\n')));
   if (counterexample)
     appendIfFits(
       `Violated in ${formatStepCount(counterexample.length)}: ${toSafeText(counterexample.property)}`,

@@ -1,4 +1,4 @@
-import type { Counterexample, Report } from '../../../model-check/index.ts';
+import { type Counterexample, NO_EXCEPTION, type Report } from '../../../model-check/internal.ts';
 import { toJsonLine } from '../../escape.ts';
 import { findRecordedInitialState } from '../../runs/follow.ts';
 import { toItfTrace } from '../../runs/itf.ts';
@@ -7,7 +7,7 @@ import { formatCount, formatInteger } from '../../words.ts';
 import { appendToOutputFile, writeOutputFile, writeOutputOrExplain } from '../files.ts';
 import type { RunOptions } from '../run-options.ts';
 import { renderMermaidDiagram } from './diagram.ts';
-import { formatReportTitle, renderJunitXml, reportToTestCases } from './junit.ts';
+import { formatReportTitle, listReportNotes, renderJunitXml, reportToTestCases } from './junit.ts';
 import { getSummaryBudgetBytes, renderMarkdownSummary } from './markdown.ts';
 import { formatReportLines } from './print.ts';
 import type { AnyReport } from './rows.ts';
@@ -45,7 +45,12 @@ export function outputReport(report: AnyReport, system: AnySystem, options: RunO
   if (junit !== undefined)
     writeOutputFile(
       junit,
-      renderJunitXml(formatReportTitle(report), report.seconds, reportToTestCases(report, system)),
+      renderJunitXml(
+        formatReportTitle(report),
+        report.seconds,
+        reportToTestCases(report, system),
+        listReportNotes(report),
+      ),
     );
   if (summaryPath !== undefined)
     appendToOutputFile(
@@ -70,7 +75,14 @@ function formatExpansionPaths({ paths = [] }: Report): string[] {
 /** Serializes a counterexample in the Informal Trace Format (ITF) of Apalache and Quint. */
 function formatItf({ steps, property, initial }: Counterexample, system: AnySystem): string {
   // `initial` holds the actors' initial states, from which the whole initial state is looked up.
-  const itf = toItfTrace(system, steps, `violates ${property}`, findRecordedInitialState(system, initial));
+  // A step that throws leads to no state, so the trace ends before that step.
+  const completedSteps = property === NO_EXCEPTION ? steps.slice(0, -1) : steps;
+  const itf = toItfTrace(
+    system,
+    completedSteps,
+    `violates ${property}`,
+    findRecordedInitialState(system, initial),
+  );
   return `${toJsonLine(itf)}\n`;
 }
 

@@ -11,51 +11,45 @@
  * - `questions`, `foreign`, `passive` and `guiltyAnswers`: the older names of calls, external programs,
  *   receive-only actors and wrong responses.
  */
-import {
-  type Counterexample,
-  type Report,
-  type SimulationReport,
-  selectPropertyToShow,
-  unreached,
-} from '../../../model-check/internal.ts';
+import { type Report, type SimulationReport, selectPropertyToShow } from '../../../model-check/internal.ts';
 import { numberedNames } from '../../../spec/configuration.ts';
 import { describeQuorumCoverage } from '../../../spec/coverage.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
-import { toTruncatedJson } from '../../brief.ts';
 import { escapeInvisible } from '../../escape.ts';
-import type { AnySystem } from '../../systems/registry.ts';
 import { formatCount, formatInteger } from '../../words.ts';
+import { formatAssumptions, formatGrowth, formatSearchEnds, listWarnings } from './caveats.ts';
 import { colors as pc } from './colors.ts';
+import { formatCounterexampleLines, type PrintedSystem } from './counterexample.ts';
 import { getTerminalWidth, wrapAtSpaces } from './fit.ts';
 import {
   type AnyReport,
   buildCoverageRows,
   buildPropertyRows,
   buildRuleRows,
-  formatStepCount,
   formatWalkCount,
   type ReportRow,
 } from './rows.ts';
 
-/**
- * Formats a whole report. Needs only the system's `show`, the function that formats its values, because
- * `synod merge` may not have a full system.
- */
-export function formatReportLines(report: AnyReport, system: Pick<AnySystem, 'show'>): string[] {
+/** Formats a whole report. */
+export function formatReportLines(report: AnyReport, system: PrintedSystem): string[] {
   const { counterexample } = report;
   return [
     formatReportHeading(report),
     ...describeMutantQuorums(report),
-    ...('walked' in report ? formatWalkStatistics(report) : formatSearchStatistics(report)),
+    ...('walked' in report
+      ? formatWalkStatistics(report)
+      : [...formatSearchStatistics(report), ...formatSearchEnds(report, system)]),
     '',
     ...formatTable('properties', buildPropertyRows(report)),
     ...formatTable('coverage', buildCoverageRows(report)),
     ...formatTable('rules', buildRuleRows(report)),
     ...('walked' in report ? [] : [...formatLockChanges(report), ...formatWrongResponses(report)]),
     ...(counterexample
-      ? [...formatCounterexampleLines(counterexample, system, describeMinimality(report)), '']
+      ? [...formatCounterexampleLines(counterexample, system, describeMinimality(report, system)), '']
       : []),
     ...('walked' in report ? formatWalkConclusion(report) : formatSearchConclusion(report)),
+    ...formatAssumptions(report),
+    ...listWarnings(report).map((warning) => `${incompleteSymbol()} ${pc.yellow(warning)}`),
   ];
 }
 
@@ -63,12 +57,17 @@ export function formatReportLines(report: AnyReport, system: Pick<AnySystem, 'sh
  * Returns the remark that says whether the counterexample is a shortest run. For random walks, it also names
  * the counterexample's walk, which is the `first` that violated the property.
  */
-function describeMinimality(report: AnyReport): string {
+function describeMinimality(report: AnyReport, { properties = [] }: PrintedSystem): string {
   if ('walked' in report)
     return ` (walk ${formatInteger(selectPropertyToShow(report.properties)?.first?.walk ?? 0)}; not necessarily the shortest run)`;
   // The property `makes-progress` of external programs is tested in only a few runs, so a shorter
   // counterexample may exist.
   if (report.counterexample?.property === 'makes-progress') return '';
+  // A fair run is not minimized, and a failed scripted run is as long as the part of the script that works.
+  const isScripted = properties.some(
+    ({ name, possibleRun }) => possibleRun && name === report.counterexample?.property,
+  );
+  if (isScripted || report.counterexample?.repeated !== undefined) return '';
   return report.restricted ? ' (the shortest of the runs explored)' : ' (the shortest run)';
 }
 
@@ -80,9 +79,8 @@ export function formatReportHeading({ system, mutant, configuration }: AnyReport
   const options = Object.entries(configuration)
     .filter(([name, value]) => value !== false && !(name === 'learning' && value === 'all'))
     .map(([name, value]) => `${name} ${typeof value === 'object' ? JSON.stringify(value) : value}`);
-  return (
-    pc.bold(`${system}${mutant ? ` with the mutant ${mutant}` : ''}`) + pc.dim(`  ${options.join(', ')}`)
-  );
+  const title = pc.bold(`${system}${mutant ? ` with the mutant ${mutant}` : ''}`);
+  return options.length === 0 ? title : title + pc.dim(`  ${options.join(', ')}`);
 }
 
 /**
@@ -108,15 +106,15 @@ function formatSearchStatistics(report: Report): string[] {
           'search skipped: no response has changed since the lock file was written; the figures are from that check',
         ]
       : []),
-    `${formatInteger(distinctStates)} distinct states, ${formatInteger(transitions)} transitions, ` +
+    `${formatCount(distinctStates, 'distinct state')}, ${formatCount(transitions, 'transition')}, ` +
       (frontier > 0 ? `explored to depth ${diameter}` : `diameter ${diameter}`),
     ...(symmetry
       ? [
-          `one state of each orbit under ${formatCount(symmetry.order, 'symmetry', 'symmetries')}; ${formatInteger(symmetry.represented)} states in total`,
+          `one state of each orbit under ${formatCount(symmetry.order, 'symmetry', 'symmetries')}; ${formatCount(symmetry.represented, 'state')} in total`,
         ]
       : []),
     ...(passive ? [describeReceiveOnly(passive)] : []),
-    `${formatCost(report, report.statesPerSecond, 'states')}, ${formatInteger(report.questions)} transition-function calls`,
+    `${formatCost(report, report.statesPerSecond, 'states')}, ${formatCount(report.questions, 'transition-function call')}`,
     ...(report.engine ? ['explored on Spark, whose memory is not included'] : []),
     ...(report.foreign ?? []).map(describeProgramCalls),
   ];
@@ -127,7 +125,7 @@ function formatWalkStatistics(report: SimulationReport): string[] {
   const finishedWalks =
     deadEnds === walked ? 'all to a final state' : `${formatInteger(deadEnds)} to a final state`;
   return [
-    `${formatWalkCount(walked)} from seed ${seed}, ${finishedWalks}; ${formatInteger(stepsTaken)} steps, at most ${formatInteger(longest)} in a walk`,
+    `${formatWalkCount(walked)} from seed ${seed}, ${finishedWalks}; ${formatCount(stepsTaken, 'step')}, at most ${formatInteger(longest)} in a walk`,
     ...describeShards(report),
     formatCost(report, stepsPerSecond, 'steps'),
   ];
@@ -185,7 +183,7 @@ function describeProgramCalls({
   const otherPathsText = otherWays
     ? `; ${otherWays.asked === otherWays.of ? 'all' : `${formatInteger(otherWays.asked)} of`} ${formatInteger(otherWays.of)} via a different path to the same state`
     : '';
-  return `${command} (${actors.join(', ')}): ${formatInteger(callCount)} calls, ${repeatedText} repeated${otherPathsText}`;
+  return `${command} (${actors.join(', ')}): ${formatCount(callCount, 'call')}, ${repeatedText} repeated${otherPathsText}`;
 }
 
 /**
@@ -194,7 +192,7 @@ function describeProgramCalls({
  */
 function describeReceiveOnly({ actors, represented, undone }: NonNullable<Report['passive']>): string {
   if (actors.length > 0)
-    return `${actors.join(', ')} derived, not explored (receive-only); ${formatInteger(represented)} states in total`;
+    return `${actors.join(', ')} derived, not explored (receive-only); ${formatCount(represented, 'state')} in total`;
   return undone === undefined ? 'no actor is receive-only' : `no actor derived: ${undone}`;
 }
 
@@ -234,8 +232,6 @@ function formatTable(title: string, rows: readonly ReportRow[]): string[] {
 const MAX_NAME_COLUMNS = 50;
 /** Tables are wrapped at this width, even on a wider terminal. */
 const MAX_TABLE_COLUMNS = 110;
-/** Longer JSON values in a counterexample are truncated. */
-const MAX_VALUE_CHARS = 2000;
 
 /** The number of changed responses that are listed. Further changes are only counted. */
 const MAX_LISTED_CHANGES = 10;
@@ -284,46 +280,6 @@ function formatWrongResponses({ guiltyAnswers, counterexample }: Report): string
   );
 }
 
-/**
- * Formats a counterexample as numbered steps in words. Each step lists only the actors' variables that it
- * changes, and the last line gives the facts that violate the property.
- *
- * @param lengthRemark follows the number of steps in the first line, such as " (the shortest run)"
- */
-export function formatCounterexampleLines(
-  { property, statement, length, steps: runSteps, facts, initial }: Counterexample,
-  system: Pick<AnySystem, 'show'>,
-  lengthRemark: string,
-): string[] {
-  const formatValue = (value: unknown) =>
-    value === undefined
-      ? 'nothing'
-      : (system.show?.(value) ?? toTruncatedJson(value, MAX_VALUE_CHARS) ?? 'nothing');
-  // A system's `show` may give different values the same text, such as null and {}. Use JSON in that case.
-  const formatChange = (from: unknown, to: unknown) =>
-    formatValue(from) === formatValue(to)
-      ? `${toTruncatedJson(from, MAX_VALUE_CHARS) ?? 'nothing'} -> ${toTruncatedJson(to, MAX_VALUE_CHARS) ?? 'nothing'}`
-      : `${formatValue(from)} -> ${formatValue(to)}`;
-  const numberWidth = String(length).length;
-
-  return [
-    `${pc.bold(pc.red(`${property} is violated`))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
-    '',
-    ...(initial ? [`starts in ${formatValue(initial)}`, ''] : []),
-    ...runSteps.flatMap(({ number, text, changed }) => [
-      `  ${String(number).padStart(numberWidth)}  ${text}`,
-      // `field` is empty if the actor's state is not an object.
-      ...changed.map(({ actor, field, from, to }) =>
-        pc.dim(
-          `  ${' '.repeat(numberWidth)}    ${field === '' ? actor : `${actor}.${field}`}: ${formatChange(from, to)}`,
-        ),
-      ),
-    ]),
-    '',
-    `  ${pc.bold(pc.red('=>'))} ${facts}`,
-  ];
-}
-
 const listViolatedProperties = ({ properties }: AnyReport) =>
   properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
 
@@ -351,17 +307,6 @@ function describeAssumption({ foreign = [] }: Report): string {
   return `(assuming that the behaviour of ${actorNames} is a function of the reported state) `;
 }
 
-/**
- * Lists the actors' variables that keep growing, which may be why an incomplete search would never finish.
- */
-function formatGrowingFields({ growing = [] }: Report): string[] {
-  if (growing.length === 0) return [];
-  const fields = growing.map(
-    ({ actor, field, size }) => `${field || 'the state'} of ${actor} (up to ${formatInteger(size)})`,
-  );
-  return [`  Possibly unbounded: ${fields.join(', ')}`];
-}
-
 /** Says so if external Raft servers violate no requirement, because an unusual server may still be safe. */
 function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
   const isExternalRaft = system === 'raft' && properties.some(({ name }) => name === 'well-behaved');
@@ -375,10 +320,7 @@ function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
 /** Lists what the check covered, such as the bounds and the faults, as bullet points. */
 const formatScope = ({ covers }: AnyReport) => covers.map((line) => `  - ${line}`);
 
-/**
- * Formats the last lines of a search's report: the verdict, and what the verdict applies to. `unreached`
- * lists the missed coverage goals and the other signs of a vacuous check.
- */
+/** Formats the verdict of a search, and what the verdict applies to. */
 function formatSearchConclusion(report: Report): string[] {
   const { verdict, stopped, frontier, diameter, restricted } = report;
   if (verdict === 'violated') {
@@ -393,18 +335,15 @@ function formatSearchConclusion(report: Report): string[] {
   if (verdict === 'incomplete') {
     return [
       `${incompleteSymbol()} ${pc.bold('incomplete')}: stopped by ${stopped}. No violation up to depth ${diameter}` +
-        `${frontier > 0 ? `; ${formatInteger(frontier)} states left in the queue` : ''}. Covered${restricted ? `: ${restricted}, for` : ''}:`,
+        `${frontier > 0 ? `; ${formatCount(frontier, 'state')} left in the queue` : ''}. Covered${restricted ? `: ${restricted}, for` : ''}:`,
       ...formatScope(report),
-      ...formatGrowingFields(report),
+      ...formatGrowth(report),
     ];
   }
   return [
     `${holdsSymbol()} ${pc.bold('holds')} ${describeAssumption(report)}in every reachable state, for:`,
     ...formatScope(report),
     ...formatViolatedLemmas(report),
-    ...unreached(report).map(
-      (problem) => `${incompleteSymbol()} ${pc.yellow(`warning: possibly vacuous: ${problem}`)}`,
-    ),
   ];
 }
 

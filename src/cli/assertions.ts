@@ -1,0 +1,73 @@
+/** Implements `assertHolds` and `assertVariants`, which src/index.ts loads on their first call. */
+import {
+  type CheckOptions,
+  check,
+  type Design,
+  findCoverageGaps,
+  type Report,
+  SystemError,
+} from '../../model-check/internal.ts';
+import { filterProgramActors } from '../conformance/programs/program.ts';
+import { isDesign } from '../select-system.ts';
+import type { AnySystem } from '../systems/registry.ts';
+import { withGrowingFields } from './growth.ts';
+import { listWarnings } from './report/caveats.ts';
+import { formatReportLines } from './report/print.ts';
+import { printToStderr, renderWithoutColors } from './report/terminal.ts';
+import { DEFAULT_CALL_LIMITS } from './run-options.ts';
+import {
+  formatVariantLines,
+  judgeVariant,
+  listExpectations,
+  listVariantWarnings,
+  selectExpectedProperty,
+  type VariantResult,
+} from './variants.ts';
+
+const createFailure = (lines: readonly string[]) => new Error(lines.map(renderWithoutColors).join('\n'));
+
+async function checkSystem(system: AnySystem, options: CheckOptions): Promise<Report> {
+  if (system?.invalidBecause) throw system.invalidBecause;
+  // Such a system would pass whatever it does.
+  if (system?.properties?.length === 0)
+    throw new SystemError(`${system.name}: properties: expected at least one property`);
+  if (!Array.isArray(system?.actors) || filterProgramActors(system.actors).length === 0)
+    return withGrowingFields(await check(system, options), system);
+  const { checkUserSystem } = await import('../conformance/programs/own-system.ts');
+  return await checkUserSystem(system, DEFAULT_CALL_LIMITS, options);
+}
+
+export async function assertHolds(system: AnySystem, options: CheckOptions): Promise<Report> {
+  const report = await checkSystem(system, options);
+  if (report.verdict !== 'holds' || findCoverageGaps(report).some(({ kind }) => kind === 'unreached-goal'))
+    throw createFailure(formatReportLines(report, system));
+  for (const warning of listWarnings(report)) printToStderr(`${report.system}: ${warning}`);
+  return report;
+}
+
+export async function assertVariants(design: Design, options: CheckOptions): Promise<void> {
+  if (!isDesign(design)) throw new SystemError('assertVariants: expected the result of design()');
+  if (options.properties)
+    throw new SystemError(
+      'assertVariants: the option "properties" is not allowed, because a variant names its own',
+    );
+  const checks = listExpectations(design).map((expectation) => {
+    const parameters =
+      expectation.variant === null ? undefined : design.variants[expectation.variant]?.parameters;
+    const system = (parameters ? design.with(parameters) : design) as AnySystem;
+    return { expectation, system, properties: selectExpectedProperty(expectation, system) };
+  });
+
+  const results: VariantResult[] = [];
+  for (const { expectation, system, properties } of checks) {
+    const report = await checkSystem(system, {
+      ...options,
+      ...(properties && { properties }),
+      mutant: expectation.variant,
+    });
+    results.push({ ...expectation, system, report });
+  }
+  if (results.some((result) => judgeVariant(result) !== 'expected'))
+    throw createFailure(formatVariantLines(results));
+  for (const warning of listVariantWarnings(results)) printToStderr(warning);
+}

@@ -1,0 +1,94 @@
+/** `synod check FILE --variants`: checks a design and each of its variants against the expected verdict. */
+import { InputError } from '../../input-error.ts';
+import type { BuiltSystem } from '../../systems/registry.ts';
+import { writeOutputFile } from '../files.ts';
+import { loadDesign, withModuleErrors } from '../module.ts';
+import { renderJunitXml, type TestCase } from '../report/junit.ts';
+import { EXIT_STATUS_BY_VERDICT } from '../report/output.ts';
+import { print, printJson } from '../report/terminal.ts';
+import type { CheckRequest } from '../request.ts';
+import {
+  describeVariantResult,
+  type Expectation,
+  formatVariantLines,
+  judgeVariant,
+  listExpectations,
+  nameVariant,
+  selectExpectedProperty,
+  type VariantResult,
+} from '../variants.ts';
+import { loadRequestedSystem, runSearch } from './check.ts';
+
+/** The options that apply to one search or to its counterexample. */
+const SINGLE_CHECK_OPTIONS = ['property', 'diagram', 'itf', 'vector', 'markdown', 'open', 'verbose'] as const;
+
+/** Returns the exit status: 0 if all verdicts are as expected, 1 if one is not, and otherwise 3. */
+export async function runVariants(request: CheckRequest): Promise<number> {
+  const { recipe, run, place } = request;
+  const refused = recipe.mutant === null ? SINGLE_CHECK_OPTIONS.find((name) => run[name]) : 'mutant';
+  if (refused)
+    throw new InputError(
+      `${place([refused])} cannot be combined with ${place(['variants'])}: check a single variant with --mutant instead`,
+    );
+
+  const design = await loadDesign(recipe.system, place(['variants']));
+  const results = await withModuleErrors(recipe.system, async () => {
+    // Build all variants first, so that bad input is refused before a long search.
+    const checks: VariantCheck[] = [];
+    for (const expectation of listExpectations(design)) {
+      const variantRequest = { ...request, recipe: { ...recipe, mutant: expectation.variant } };
+      const built = await loadRequestedSystem(variantRequest);
+      const property = selectExpectedProperty(expectation, built.system);
+      checks.push({ expectation, built, request: { ...variantRequest, run: { ...run, property } } });
+    }
+    return await runChecks(checks);
+  });
+
+  if (run.json) printJson({ variants: results.map(toJson) });
+  else print(formatVariantLines(results));
+  if (run.junit !== undefined) {
+    const seconds = results.reduce((sum, { report }) => sum + report.seconds, 0);
+    const cases = results.map((result) => toTestCase(design.name, result));
+    writeOutputFile(run.junit, renderJunitXml(design.name, seconds, cases));
+  }
+
+  const outcomes = results.map(judgeVariant);
+  if (outcomes.includes('unexpected')) return EXIT_STATUS_BY_VERDICT.violated;
+  return EXIT_STATUS_BY_VERDICT[outcomes.includes('incomplete') ? 'incomplete' : 'holds'];
+}
+
+interface VariantCheck {
+  readonly expectation: Expectation;
+  readonly built: BuiltSystem;
+  readonly request: CheckRequest;
+}
+
+async function runChecks(checks: readonly VariantCheck[]): Promise<VariantResult[]> {
+  // Each search handles a signal by itself. This controller makes the signal stop the later searches as well.
+  const controller = new AbortController();
+  const abort = () => controller.abort();
+  process.once('SIGINT', abort).once('SIGTERM', abort);
+  try {
+    const results: VariantResult[] = [];
+    for (const { expectation, built, request } of checks) {
+      const report = await runSearch(built, request, undefined, controller.signal);
+      results.push({ ...expectation, system: built.system, report });
+    }
+    return results;
+  } finally {
+    process.off('SIGINT', abort).off('SIGTERM', abort);
+  }
+}
+
+function toJson(result: VariantResult) {
+  const { variant, violates, report } = result;
+  return { variant, violates, outcome: judgeVariant(result), report };
+}
+
+function toTestCase(className: string, result: VariantResult): TestCase {
+  const outcome = judgeVariant(result);
+  const testCase = { className, name: nameVariant(result), seconds: result.report.seconds };
+  if (outcome === 'expected') return testCase;
+  const kind = outcome === 'unexpected' ? 'failure' : 'error';
+  return { ...testCase, problem: { kind, message: describeVariantResult(result) } };
+}

@@ -1,0 +1,63 @@
+/** Formats the parts of a search's report that qualify its verdict. */
+import { type Report, unreached } from '../../../model-check/internal.ts';
+import { formatCount, formatInteger } from '../../words.ts';
+import type { PrintedSystem } from './counterexample.ts';
+import { type AnyReport, formatStepCount } from './rows.ts';
+
+/** Says how many states have no successor, and how many lie beyond a constraint. */
+export function formatSearchEnds(report: Report, system: PrintedSystem): string[] {
+  const { deadEnds, beyondConstraints, frontier, configuration } = report;
+  const lines: string[] = [];
+  if (deadEnds?.states === 0) lines.push(`no state without a successor${frontier > 0 ? ' so far' : ''}`);
+  else if (deadEnds) {
+    const isUsersSystem = 'module' in configuration || system.describeMessage !== undefined;
+    const needsHint = isUsersSystem && !system.properties?.some(({ finalStates }) => finalStates);
+    lines.push(
+      `${formatCount(deadEnds.states, 'state')} without a successor${frontier > 0 ? ' so far' : ''}` +
+        (deadEnds.nearest === undefined ? '' : `, the nearest after ${formatStepCount(deadEnds.nearest)}`) +
+        (needsHint ? ' (to check for deadlocks, add deadlockFree)' : ''),
+    );
+  }
+  if (beyondConstraints)
+    lines.push(`${formatCount(beyondConstraints, 'state')} beyond the constraints, checked but not expanded`);
+  return lines;
+}
+
+/** Lists the assumptions of the liveness verdicts. Properties with equal assumptions share their lines. */
+export function formatAssumptions(report: AnyReport): string[] {
+  if ('walked' in report) return [];
+  const groups = new Map<string, { names: string[]; assumptions: readonly string[] }>();
+  for (const { name, assumptions } of report.properties) {
+    if (!assumptions?.length) continue;
+    const key = JSON.stringify(assumptions);
+    groups.set(key, { names: [...(groups.get(key)?.names ?? []), `"${name}"`], assumptions });
+  }
+  return [...groups.values()].flatMap(({ names, assumptions }) => [
+    `  ${names.length === 1 ? 'The verdict on' : 'The verdicts on'} ${names.join(', ')} ${names.length === 1 ? 'assumes' : 'assume'}:`,
+    ...assumptions.map((assumption) => `  - ${assumption}`),
+  ]);
+}
+
+/** Lists the likely mistakes in the system, and the signs that a verdict of `holds` is vacuous. */
+export function listWarnings(report: AnyReport): string[] {
+  if ('walked' in report) return [];
+  const gaps = report.verdict === 'holds' ? unreached(report) : [];
+  return [...(report.warnings ?? []), ...gaps.map((gap) => `possibly vacuous: ${gap}`)].map(
+    (warning) => `warning: ${warning}`,
+  );
+}
+
+/** Lists the variables and links that keep growing, which may be why an incomplete search would never finish. */
+export function formatGrowth({ growing = [] }: Report): string[] {
+  if (growing.length === 0) return [];
+  const isLink = ({ actor, field }: (typeof growing)[number]) => field === 'sent' && actor.includes('->');
+  const parts = growing.map((part) =>
+    isLink(part)
+      ? `the link ${part.actor} (up to ${formatCount(part.size, 'message')})`
+      : `${part.field || 'the state'} of ${part.actor} (up to ${formatInteger(part.size)})`,
+  );
+  return [
+    `  Possibly unbounded: ${parts.join(', ')}`,
+    ...(growing.some(isLink) ? ['  To bound a link, give it a capacity, as in links: { capacity: 3 }.'] : []),
+  ];
+}

@@ -1,0 +1,104 @@
+/** Explains the steps of a counterexample, for the text report and for the page of `--open`. */
+import { type Counterexample, type CounterexampleStep, canonical } from '../../../model-check/internal.ts';
+import type { AnySystem } from '../../systems/registry.ts';
+import { formatChanges, formatValue } from './changes.ts';
+import { colors as pc } from './colors.ts';
+import { formatStepCount } from './rows.ts';
+
+/** The parts of a system that printing needs. All are optional, because `synod merge` may have no system. */
+export type PrintedSystem = Partial<Pick<AnySystem, 'show' | 'describeMessage' | 'properties'>>;
+
+export interface ExplainedStep extends CounterexampleStep {
+  /** Marks a delivery that is a duplicate or has no effect, as in ` (duplicate)`. Otherwise empty. */
+  readonly remark: string;
+  /** The step's changes, followed by its sends. */
+  readonly details: readonly string[];
+  /** For each message that the step receives, the step that sent it. */
+  readonly sources: readonly CounterexampleStep[];
+  readonly isDuplicate: boolean;
+}
+
+type Message = Parameters<NonNullable<PrintedSystem['describeMessage']>>[0];
+
+export function explainSteps(steps: readonly CounterexampleStep[], system: PrintedSystem): ExplainedStep[] {
+  const sendsByMessage = new Map<string, CounterexampleStep[]>();
+  const deliveryCounts = new Map<string, number>();
+  const findSends = (message: unknown) => sendsByMessage.get(canonical(message)) ?? [];
+
+  return steps.map((step) => {
+    const { actor, message, event, rule, changed, sent } = step;
+    let isDuplicate = false;
+    // A `gather` handler reads several messages, and does not use them up.
+    const gathered = (event as { messages?: unknown } | null)?.messages;
+    const sources = Array.isArray(gathered) ? gathered.flatMap((each) => findSends(each).slice(0, 1)) : [];
+    if (message !== null) {
+      const key = canonical([actor, message]);
+      const earlierDeliveries = deliveryCounts.get(key) ?? 0;
+      deliveryCounts.set(key, earlierDeliveries + 1);
+      const sends = findSends(message);
+      const source = sends[earlierDeliveries] ?? sends.at(-1);
+      if (source) sources.push(source);
+      // Without `describeMessage`, the report does not say whether the message was sent again.
+      isDuplicate = system.describeMessage !== undefined && earlierDeliveries >= sends.length;
+    }
+
+    // A message to several actors may be new on a link, and already be in the default network.
+    const sentKeys = new Set(sent.map((each) => canonical(each)));
+    const resent = (step.resent ?? []).filter((each) => !sentKeys.has(canonical(each)));
+    for (const each of [...sent, ...resent]) sendsByMessage.set(canonical(each), [...findSends(each), step]);
+
+    const describeSends = (verb: string, messages: readonly unknown[]) =>
+      system.describeMessage
+        ? messages.map((each) => `${verb} ${system.describeMessage?.(each as Message)}`)
+        : [];
+    const isIgnored = system.describeMessage !== undefined && message !== null && rule === null;
+    const remarks = [...(isDuplicate ? ['duplicate'] : []), ...(isIgnored ? ['ignored'] : [])];
+    return {
+      ...step,
+      remark: remarks.length > 0 ? ` (${remarks.join(', ')})` : '',
+      details: [
+        ...formatChanges(changed, system.show),
+        ...describeSends('sends', sent),
+        ...describeSends('resends', resent),
+      ],
+      sources,
+      isDuplicate,
+    };
+  });
+}
+
+/** Returns the number of the first step of the cycle, and a caption. Returns undefined if there is no cycle. */
+export function findCycle({ length, repeated }: Counterexample): { start: number; text: string } | undefined {
+  if (!repeated) return undefined;
+  const start = length - repeated + 1;
+  const subject = repeated === 1 ? `step ${start} repeats` : `steps ${start} to ${length} repeat`;
+  return { start, text: `cycle: ${subject} forever` };
+}
+
+/**
+ * Formats a counterexample as numbered steps in words. The last line gives the facts that violate the property.
+ *
+ * @param lengthRemark follows the number of steps in the first line, such as " (the shortest run)"
+ */
+export function formatCounterexampleLines(
+  counterexample: Counterexample,
+  system: PrintedSystem,
+  lengthRemark: string,
+): string[] {
+  const { property, statement, length, steps, facts, initial } = counterexample;
+  const numberWidth = String(length).length;
+  const cycle = findCycle(counterexample);
+
+  return [
+    `${pc.bold(pc.red(`${property} is violated`))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
+    '',
+    ...(initial ? [`starts in ${formatValue(initial, system.show)}`, ''] : []),
+    ...explainSteps(steps, system).flatMap(({ number, text, remark, details }) => [
+      ...(number === cycle?.start ? [`  ${pc.yellow(`-- ${cycle.text} --`)}`] : []),
+      `  ${String(number).padStart(numberWidth)}  ${text}${remark && pc.yellow(remark)}`,
+      ...details.map((detail) => pc.dim(`  ${' '.repeat(numberWidth)}    ${detail}`)),
+    ]),
+    '',
+    `  ${pc.bold(pc.red('=>'))} ${facts}`,
+  ];
+}
