@@ -48,6 +48,10 @@ describe('the exports of the package', () => {
     expect(await synod.check(build() as synod.System)).toMatchObject({ system: name, verdict: 'holds' });
   });
 
+  test('synod has the functions for designs and test suites', () => {
+    expect(Object.keys(synod)).toEqual(expect.arrayContaining(['design', 'assertHolds', 'assertVariants']));
+  });
+
   test('internal.ts gives no published name another meaning', () => {
     const published = Object.entries(checker);
     expect(published.length).toBeGreaterThan(20);

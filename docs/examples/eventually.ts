@@ -2,7 +2,7 @@
  * Two-phase commit: does every participant come to know the outcome? Run it:
  *   node --import ./register.mjs docs/examples/eventually.ts
  */
-import { eventually } from '../../model-check/index.ts';
+import { eventually } from 'synod';
 import repaired from './two-phase-commit.ts';
 import unrepaired from './two-phase-commit-unrepaired.ts';
 

@@ -2,7 +2,7 @@
  * The lock server that `synod new` writes, with its bug fixed: a client accepts `granted` only while it is
  * waiting. The tutorial docs/first-bug.md explains the model and the fix.
  */
-import { protocol } from '../../model-check/index.ts';
+import { protocol } from 'synod';
 
 const { actor, always, sometimes, system } = protocol();
 

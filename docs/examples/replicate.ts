@@ -9,7 +9,7 @@ import {
   replicaOf,
   type StateMachine,
   step,
-} from '../../spec/index.ts';
+} from 'synod/spec';
 
 /** The machine: an account that is never overdrawn. */
 const account: StateMachine<number> = {

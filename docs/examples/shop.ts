@@ -2,8 +2,8 @@
  * A system in which a program in Python plays an actor. Run it:
  *   npm run -s synod -- check docs/examples/shop.ts
  */
-import type { Actor, Fact, System } from '../../model-check/index.ts';
-import { program } from '../../src/index.ts';
+import type { Actor, Fact, System } from 'synod';
+import { program } from 'synod';
 
 interface Message {
   readonly from: string;

@@ -2,7 +2,7 @@
  * A system of one's own for the checker: two-phase commit, with a coordinator that may crash. Run it:
  *   npm run -s synod -- check docs/examples/two-phase-commit.ts
  */
-import type { Actor, Fact, Observer, System } from '../../model-check/index.ts';
+import type { Actor, Fact, Observer, System } from 'synod';
 
 type Message =
   | { readonly from: string; readonly to: readonly string[]; readonly type: 'vote'; readonly yes: boolean }

@@ -3,7 +3,7 @@
  * request is the oldest and all others have acknowledged it. The example shows what an acknowledgement proves: its sender has no
  * older request on the way, but only if messages arrive in order.
  */
-import { protocol } from '../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 type Message = { type: 'request'; clock: number } | { type: 'acknowledgement' } | { type: 'release' };
 const { actor, always, sometimes, system, view } = protocol<Message>();
@@ -71,7 +71,11 @@ const parts = {
   ],
 };
 
-export default system('Lamport mutex', { ...parts, links: 'ordered' });
-
-/** Messages may overtake one another. */
-export const mutant = system('Lamport mutex', parts);
+export default design({
+  parameters: { isOrdered: true },
+  system: ({ isOrdered }) => system('Lamport mutex', { ...parts, links: { ordered: isOrdered } }),
+  variants: {
+    // Messages may overtake one another.
+    mutant: { parameters: { isOrdered: false }, violates: 'one at a time' },
+  },
+});

@@ -3,7 +3,7 @@
  * its own. The lease may expire while its holder is paused, so each new lease has a higher token, and the storage refuses
  * tokens lower than the highest it has seen. The example shows that it must do so for reads, too, and not only for writes.
  */
-import { protocol } from '../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 type Message =
   | { type: 'acquire' }
@@ -89,7 +89,11 @@ const lease = (fencesReads: boolean) => {
   });
 };
 
-export default lease(true);
-
-/** The storage checks the tokens of writes only. */
-export const mutant = lease(false);
+export default design({
+  parameters: { fencesReads: true },
+  system: ({ fencesReads }) => lease(fencesReads),
+  variants: {
+    // The storage checks the tokens of writes only.
+    mutant: { parameters: { fencesReads: false }, violates: 'no entry is lost' },
+  },
+});

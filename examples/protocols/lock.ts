@@ -2,7 +2,7 @@
  * A lock server with two clients. Both can hold the lock: `synod check` shows the shortest run. A message may arrive late or
  * twice, and the clients trust it. The fix is one condition, in `granted`: `if (self.phase === 'waiting')`.
  */
-import { protocol } from '../../model-check/index.ts';
+import { protocol } from 'synod';
 
 type Message = { type: 'acquire' } | { type: 'granted' } | { type: 'release' };
 const { actor, always, sometimes, system } = protocol<Message>();

@@ -3,7 +3,7 @@
  * an instance of Paxos, stored by a majority of the acceptors, and a backup can end an instance in which nothing happens by an
  * abort. The example shows why the backup must first ask a majority: it has to repeat a vote that may already count.
  */
-import { protocol } from '../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 type Vote = 'prepared' | 'aborted';
 type Message =
@@ -127,7 +127,11 @@ const paxosCommit = (repeatsVote: boolean) =>
     ],
   });
 
-export default paxosCommit(true);
-
-/** A backup always proposes to abort. */
-export const mutant = paxosCommit(false);
+export default design({
+  parameters: { repeatsVote: true },
+  system: ({ repeatsVote }) => paxosCommit(repeatsVote),
+  variants: {
+    // A backup always proposes to abort.
+    mutant: { parameters: { repeatsVote: false }, violates: 'all commit or none' },
+  },
+});

@@ -3,7 +3,7 @@
  * read returns the latest version that a majority knows. The example shows why a read may have to write: where the replicas
  * disagree, the next read may ask others and find an older version, unless this one first stores the latest on a majority.
  */
-import { protocol } from '../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 type Message =
   | { type: 'read'; number: number }
@@ -99,7 +99,14 @@ const register = (writesBack: boolean) => {
   });
 };
 
-export default register(true);
-
-/** A read returns the latest version without storing it. */
-export const mutant = register(false);
+export default design({
+  parameters: { writesBack: true },
+  system: ({ writesBack }) => register(writesBack),
+  variants: {
+    // A read returns the latest version without storing it.
+    mutant: {
+      parameters: { writesBack: false },
+      violates: 'no read returns an older version than the one before',
+    },
+  },
+});

@@ -3,9 +3,9 @@
  * candidate with a smaller number drops it. The example shows that this does more than save messages: where one can overtake another,
  * a number might come back although a smaller one is on its way.
  */
-import { protocol } from '../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
-const { action, actor, always, eventually, sometimes, system, view } = protocol();
+const { action, actor, always, choose, eventually, sometimes, system, view } = protocol();
 
 const numbers = [1, 2, 3];
 
@@ -36,25 +36,25 @@ const begin = ring.map(({ own, pair }) =>
 );
 
 const receive = (dropsLarger: boolean) =>
-  ring.flatMap(({ own, pair }) =>
-    numbers.map((number) =>
-      action(`receive ${number}`, pair, (self, next) => {
-        if (!self.hasBegun || !self.inbox[number]) return;
-        delete self.inbox[number];
-        if (self.status !== 'lost') {
-          if (number === own) self.status = 'won';
-          if (number < own) self.status = 'lost';
-          if (number === own || (number > own && dropsLarger)) return;
-        }
-        next.inbox[number] = true;
-      }),
-    ),
+  ring.map(({ own, pair }) =>
+    action('receive', pair, (self, next) => {
+      if (!self.hasBegun) return;
+      const number = choose(numbers.filter((candidate) => self.inbox[candidate]));
+      delete self.inbox[number];
+      if (self.status !== 'lost') {
+        if (number === own) self.status = 'won';
+        if (number < own) self.status = 'lost';
+        if (number === own || (number > own && dropsLarger)) return;
+      }
+      next.inbox[number] = true;
+    }),
   );
 
 const election = (dropsLarger: boolean) =>
   system('ring election', {
     actors: [n1, n2, n3],
     actions: [...begin, ...receive(dropsLarger)],
+    fairness: { weak: ['begin', 'receive'] },
     properties: [
       always(
         'when one has won, the others have lost',
@@ -66,13 +66,16 @@ const election = (dropsLarger: boolean) =>
         [n1, n2, n3],
         (...states) =>
           states.some(({ status }) => status === 'won') || states.every((state) => !state.isCandidate),
-        ['begin', ...numbers.map((number) => `receive ${number}`)],
       ),
       sometimes('the last node wins', [n3], ({ status }) => status === 'won'),
     ],
   });
 
-export default election(true);
-
-/** A candidate passes on larger numbers, too. */
-export const mutant = election(false);
+export default design({
+  parameters: { dropsLarger: true },
+  system: ({ dropsLarger }) => election(dropsLarger),
+  variants: {
+    // A candidate passes on larger numbers, too.
+    mutant: { parameters: { dropsLarger: false }, violates: 'when one has won, the others have lost' },
+  },
+});

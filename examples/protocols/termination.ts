@@ -3,7 +3,7 @@
  * from the last to the first, which knows that all have finished when the token returns white and it is white itself. The example
  * shows why a node becomes black when it wakes a later one: the token may have passed that one.
  */
-import { protocol } from '../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 const { action, actor, always, sometimes, system } = protocol();
 
@@ -68,7 +68,11 @@ const termination = (blackens: boolean) =>
     ],
   });
 
-export default termination(true);
-
-/** No node becomes black. */
-export const mutant = termination(false);
+export default design({
+  parameters: { blackens: true },
+  system: ({ blackens }) => termination(blackens),
+  variants: {
+    // No node becomes black.
+    mutant: { parameters: { blackens: false }, violates: 'all have finished when the first node says so' },
+  },
+});

@@ -3,7 +3,7 @@
  * example shows what a vote is worth: a participant that has not prepared may still abort on its own, so a majority of votes,
  * which is enough to elect a leader, is not enough to commit.
  */
-import { protocol } from '../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 type Message = { type: 'prepared' } | { type: 'commit' } | { type: 'abort' };
 const { actor, always, eventually, sometimes, system, view } = protocol<Message>();
@@ -60,23 +60,25 @@ const coordinator = (votesNeeded: number) =>
 const twoPhaseCommit = (votesNeeded: number) =>
   system('two-phase commit', {
     actors: [coordinator(votesNeeded), ...participants],
+    fairness: { weak: ['prepare', 'commit', 'abort'] },
     properties: [
       always(
         'all commit or none',
         states,
         (...all) => !(all.includes('committed') && all.includes('aborted')),
       ),
-      eventually(
-        'all learn the outcome',
-        states,
-        (...all) => all.every((state) => state === 'committed' || state === 'aborted'),
-        ['prepare', 'commit', 'abort'],
+      eventually('all learn the outcome', states, (...all) =>
+        all.every((state) => state === 'committed' || state === 'aborted'),
       ),
       sometimes('all have committed', states, (...all) => all.every((state) => state === 'committed')),
     ],
   });
 
-export default twoPhaseCommit(names.length);
-
-/** The coordinator commits with the votes of a majority. */
-export const mutant = twoPhaseCommit(2);
+export default design({
+  parameters: { votesNeeded: names.length },
+  system: ({ votesNeeded }) => twoPhaseCommit(votesNeeded),
+  variants: {
+    // The coordinator commits with the votes of a majority.
+    mutant: { parameters: { votesNeeded: 2 }, violates: 'all commit or none' },
+  },
+});

@@ -28,13 +28,13 @@ test('synod new explains how to load the file in a CommonJS package', async () =
   expect(stdout).toMatch(/npm pkg set type=module .*\n {2}npx synod check lock\.js\n$/);
 });
 
-test('--mutant selects a named export of a module', async () => {
+test('--mutant selects a variant of an example protocol', async () => {
   const path = join(root, 'examples/protocols/lease.ts');
   const found = await synod('check', path, '--mutant', 'mutant', '--json');
   expect(reportIn(found)).toMatchObject({ verdict: 'violated', mutant: 'mutant' });
   expect((await synod('check', path, '--json')).status).toBe(0);
   expect(refusal(await synod('check', path, '--mutant', 'nobody'))).toMatch(
-    /expected a System .* as an export named nobody$/,
+    /expected a System .* as an export named nobody, or one of the variants mutant$/,
   );
 });
 

@@ -91,7 +91,7 @@ export async function startBusy(args: readonly string[]): Promise<ReturnType<typ
 export function synodOnPath(folder: string): string {
   const bin = mkdtempSync(join(folder, 'bin-'));
   const exec = (words: readonly string[]) => `exec ${words.map((word) => `'${word}'`).join(' ')} "$@"`;
-  const script = `case "$*" in *.ts* | replay*) ${exec(commandWithTypeScript)} ;; *) ${exec(command)} ;; esac`;
+  const script = `case "$*" in *.ts* | *docs/examples/*.mjs* | replay*) ${exec(commandWithTypeScript)} ;; *) ${exec(command)} ;; esac`;
   writeFileSync(join(bin, 'synod'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   return `${bin}:${process.env['PATH']}`;
 }

@@ -18,7 +18,7 @@ function run(text: string, steps: number): string {
 }
 
 test('the page shows the program, as a user of the package writes it', () => {
-  const code = program.slice(program.indexOf('import {')).replace("'../../spec/index.ts'", "'synod/spec'");
+  const code = program.slice(program.indexOf('import {'));
   expect(readFileSync(join(root, 'docs/your-own-server.md'), 'utf8')).toContain(`\`\`\`ts\n${code}\`\`\``);
 });
 

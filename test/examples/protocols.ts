@@ -1,7 +1,7 @@
 /** Compares the table of `examples/protocols/README.md` with what the checker finds. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { check, type System, unreached } from '../../model-check/index.ts';
+import { check, type Design, unreached } from '../../model-check/index.ts';
 
 const folder = new URL('../../examples/protocols/', import.meta.url);
 
@@ -31,17 +31,20 @@ export const files = readdirSync(folder)
 export function testProtocols(chosen: readonly Row[]): void {
   describe.each(chosen)('$file', ({ file, states, published, steps }) => {
     const load = async () =>
-      (await import(new URL(file, folder).href)) as { readonly default: System; readonly mutant: System };
+      ((await import(new URL(file, folder).href)) as { readonly default: Design }).default;
 
     test('holds, in as many states as the table says', async () => {
-      const report = await check((await load()).default);
+      const report = await check(await load());
       expect(report).toMatchObject({ verdict: 'holds', distinctStates: states });
       expect(unreached(report)).toEqual([]);
       if (!Number.isNaN(published)) expect(states).toBe(published);
     });
 
     test('the mutant violates it, in as many steps as the table says', async () => {
-      const { verdict, counterexample } = await check((await load()).mutant);
+      const design = await load();
+      const { parameters = {}, violates } = design.variants['mutant'] ?? {};
+      const { verdict, counterexample } = await check(design.with(parameters));
+      expect(counterexample?.property).toBe(violates);
       expect({ verdict, steps: counterexample?.length }).toEqual({ verdict: 'violated', steps });
     });
   });
