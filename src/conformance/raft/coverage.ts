@@ -70,6 +70,7 @@ export const HINT_BY_GOAL: Readonly<Record<string, string>> = {
   'caught-up': 'does a leader retry after a refused append?',
   'follower-commits': 'does a follower take over the commit index of an append?',
   repaired: 'does a follower replace an entry that conflicts with an append?',
+  'elected-ahead': 'does a server vote for a candidate whose log is longer than its own?',
   compacted: 'does the state report the snapshot after the event compact?',
   installed: 'does a leader send its snapshot to a follower that lacks a compacted entry?',
 };
@@ -82,7 +83,7 @@ export function createServerCoverageGoals(
   scenario: ServerScenario,
   cluster: Cluster,
 ): CoverageGoal<RaftServerState, ServerMessage, ExternalServerEvent>[] {
-  const { servers, campaigns, entries } = raftTopologyOf(scenario.configuration);
+  const { servers, campaigns, entries, crashes } = raftTopologyOf(scenario.configuration);
   const hasRivals = servers.length > 2 && servers.filter((id) => campaigns[id] !== 0).length > 1;
   const inSomeServer = (name: string, holds: (state: RaftServerState) => boolean) =>
     predicate([viewsOf(name, servers, ({ state }: ServerLocalState) => holds(state))], (results) =>
@@ -90,6 +91,13 @@ export function createServerCoverageGoals(
     );
   const logsOf = ({ actor, before, after }: ServerLocalStep) =>
     [cluster.logOf(actor, before.state), cluster.logOf(actor, after.state)] as const;
+  // A leader campaigns again only after it has crashed, or has seen the later term of a rival.
+  const canLeadTwice = Object.values(campaigns).some((limit) => limit > 1) && (hasRivals || crashes > 0);
+  const logTerms = viewsOf('log terms', servers, ({ state }: ServerLocalState, server) => {
+    const { snapshot, entries: log } = cluster.logOf(server, state);
+    const terms = [...Array<number>(snapshot.index).fill(0), ...log.map(({ term }) => term)];
+    return { terms, leads: state.role === 'leader' ? state.term : 0 };
+  });
   const snapshotServers = listServersWith(cluster, 'snapshots');
 
   const snapshotGoals = [
@@ -162,6 +170,21 @@ export function createServerCoverageGoals(
           oldLog.entries.some(({ term }, position) => isRemoved(term, oldLog.snapshot.index + position + 1))
         );
       },
+    },
+    {
+      name: 'elected-ahead',
+      statement: 'A server is elected with an entry that its voters lack.',
+      notApplicable: notApplicableUnless(
+        canLeadTwice && entries > 0,
+        'an entry, and a server that can lead twice',
+      ),
+      state: predicate([logTerms], (logs) => {
+        const isOnlyCopy = (term: number, position: number) =>
+          logs.filter(({ terms }) => terms[position] === term).length === 1;
+        return logs.some(({ terms, leads }) =>
+          terms.some((term, position) => term > 0 && term < leads && isOnlyCopy(term, position)),
+        );
+      }),
     },
     ...(snapshotServers.length > 0 ? snapshotGoals : []),
   ];

@@ -41,5 +41,5 @@ export function listLostKinds(configuration: RaftConfiguration): MessageKind[] {
   const elections = limits.reduce((sum, limit) => sum + limit, 0);
   const isSmall = servers.length <= 3 && elections <= 2 && entries <= (limits.length === 1 ? 1 : 0);
   if (!isSmall) return [REFUSED_VOTES, PAST_TERM_REFUSALS, EMPTY_APPENDS];
-  return crashes === 0 ? [] : [PAST_TERM_REFUSALS, EMPTY_APPENDS];
+  return crashes === 0 ? [] : [EMPTY_APPENDS];
 }

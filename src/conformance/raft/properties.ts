@@ -25,6 +25,7 @@ import {
   lastIndexOf,
   type ServerLocalState,
   type ServerLocalStep,
+  type ServerLogEntry,
   type ServerMessage,
 } from './cluster.ts';
 import {
@@ -50,6 +51,10 @@ const listVotes = (messages: readonly ServerMessage[]) =>
     return type === 'vote' && granted !== false ? to.map((candidate) => [term, candidate] as const) : [];
   });
 
+/** Returns whether a log has an entry at an index. A snapshot counts as having all entries up to its index. */
+const hasEntry = (log: CompactedLog, index: number, entry: ServerLogEntry) =>
+  index <= log.snapshot.index || isSameEntry(entryAt(log, index), entry);
+
 /** Returns the requirement and the lemmas for a cluster. */
 export function createServerProperties(cluster: Cluster): ServerProperty[] {
   const { servers } = cluster;
@@ -65,11 +70,12 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
     servers,
     ({ state }: ServerLocalState, server) => cluster.logOf(server, state).snapshot,
   );
+  const ledTerms = viewsOf('led terms', servers, ({ state }: ServerLocalState) =>
+    state.role === 'leader' ? state.term : null,
+  );
   const votes = viewsOf('votes', servers, ({ sent }: ServerLocalState) => listVotes(sent));
   const countCopies = (entry: CommittedEntry, serverLogs: readonly CompactedLog[]) =>
-    serverLogs.filter(
-      (log) => entry.index <= log.snapshot.index || isSameEntry(entryAt(log, entry.index), entry),
-    ).length;
+    serverLogs.filter((log) => hasEntry(log, entry.index, entry)).length;
 
   return [
     {
@@ -148,7 +154,8 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
     {
       name: 'votes-by-log',
       kind: 'lemma',
-      statement: 'A server votes only for a candidate whose log is at least as up-to-date as its own.',
+      statement:
+        'A server votes only for a candidate whose term and log are at least as up-to-date as its own.',
       step: (step) => checkVoteRespectsLog(cluster, step),
     },
     {
@@ -189,6 +196,14 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
       step: (step) => checkLogIsInOrder(cluster, step),
     },
     {
+      name: 'leader-has-entries',
+      kind: 'lemma',
+      statement: 'Every entry of the term of a leader is in the log of that leader.',
+      clauses: [
+        clause([ledTerms, logs], (terms, serverLogs) => findForeignEntry(servers, terms, serverLogs)),
+      ],
+    },
+    {
       name: 'restart-adds-nothing',
       kind: 'lemma',
       statement: 'A restart brings back no entry that the server has removed.',
@@ -213,6 +228,22 @@ function checkSnapshot(
   return `the snapshot of ${server} up to index ${index} has the commands ${canonical(commands)}, but ${committedCommands} are committed`;
 }
 
+/** Describes an entry that has the term of a current leader, but is not in the log of that leader. */
+function findForeignEntry(
+  servers: readonly string[],
+  ledTerms: readonly (number | null)[],
+  logs: readonly CompactedLog[],
+): string | undefined {
+  for (const [leader, leaderLog] of logs.entries())
+    for (const [holder, { snapshot, entries }] of logs.entries())
+      for (const [position, entry] of entries.entries()) {
+        const index = snapshot.index + position + 1;
+        if (entry.term === ledTerms[leader] && !hasEntry(leaderLog, index, entry))
+          return `${servers[holder]} has ${showEntry(entry)} at index ${index}, but ${servers[leader]}, the leader of that term, has not`;
+      }
+  return undefined;
+}
+
 const parseMessage = memoize((message: ServerMessage) => parseStandardMessages([message]));
 const parseReceived = ({ event }: ServerLocalStep) =>
   event.type === 'receive' ? parseMessage(event.message)[0] : undefined;
@@ -225,6 +256,9 @@ function checkVoteRespectsLog(cluster: Cluster, step: ServerLocalStep): string |
     listVotes(messages).some(([term, candidate]) => term === request.term && candidate === request.from);
   const isGranted = cluster.sentIn(step).some(({ type, granted }) => type === 'vote' && granted !== false);
   if (!isGranted || grantsRequest(step.before.sent)) return undefined;
+  // The log that a request of a past term describes may have been replaced since.
+  if (request.term < step.before.state.term)
+    return `${step.actor}, in term ${step.before.state.term}, grants the request of ${request.from} from term ${request.term}`;
 
   const log = cluster.logOf(step.actor, step.before.state);
   const lastIndex = lastIndexOf(log);
