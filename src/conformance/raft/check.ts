@@ -59,7 +59,7 @@ export function checkServers(
     });
     const draft = withWrongServerResponses(markIncompleteIfVacuous(decided, results), last.roles);
     const report = finishConformanceReport(withTotalTime(draft, limits));
-    const covers = [...report.covers, ...listWarnings(roles)];
+    const covers = [...report.covers, ...(report.verdict === 'holds' ? listWarnings(roles) : [])];
     const foreign = mergeProgramReports(report.foreign ?? []);
     return { report: { ...report, covers, foreign }, system: last.system, roles: servers.started };
   });

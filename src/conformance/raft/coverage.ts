@@ -71,6 +71,7 @@ export const HINT_BY_GOAL: Readonly<Record<string, string>> = {
   'follower-commits': 'does a follower take over the commit index of an append?',
   repaired: 'does a follower replace an entry that conflicts with an append?',
   'elected-ahead': 'does a server vote for a candidate whose log is longer than its own?',
+  'majority-commits': 'does a leader wait for more than a majority?',
   compacted: 'does the state report the snapshot after the event compact?',
   installed: 'does a leader send its snapshot to a follower that lacks a compacted entry?',
 };
@@ -96,7 +97,7 @@ export function createServerCoverageGoals(
   const logTerms = viewsOf('log terms', servers, ({ state }: ServerLocalState, server) => {
     const { snapshot, entries: log } = cluster.logOf(server, state);
     const terms = [...Array<number>(snapshot.index).fill(0), ...log.map(({ term }) => term)];
-    return { terms, leads: state.role === 'leader' ? state.term : 0 };
+    return { terms, leads: state.role === 'leader' ? state.term : 0, commits: state.commit > 0 };
   });
   const snapshotServers = listServersWith(cluster, 'snapshots');
 
@@ -137,6 +138,15 @@ export function createServerCoverageGoals(
       statement: 'An entry is committed.',
       notApplicable: notApplicableUnless(entries > 0, 'a command'),
       state: inSomeServer('commits', ({ commit }) => commit > 0),
+    },
+    {
+      name: 'majority-commits',
+      statement: 'An entry is committed while a server has none.',
+      notApplicable: notApplicableUnless(servers.length > 2 && entries > 0, '3 servers and an entry'),
+      state: predicate(
+        [logTerms],
+        (logs) => logs.some(({ commits }) => commits) && logs.some(({ terms }) => terms.length === 0),
+      ),
     },
     {
       name: 'follower-commits',

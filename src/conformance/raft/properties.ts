@@ -190,9 +190,16 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
           : `the commit index of ${actor} falls from ${previousState.commit} to ${state.commit}`,
     },
     {
+      name: 'restart-adds-nothing',
+      kind: 'lemma',
+      statement: 'A restart brings back no entry that the server has removed.',
+      step: (step) => checkRestartAddsNothing(cluster, step),
+    },
+    {
       name: 'log-in-order',
       kind: 'lemma',
-      statement: 'The terms in a log never fall, and a log reaches up to the commit index.',
+      statement:
+        'The terms in a log never fall or exceed the current term, and a log reaches up to the commit index.',
       step: (step) => checkLogIsInOrder(cluster, step),
     },
     {
@@ -202,12 +209,6 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
       clauses: [
         clause([ledTerms, logs], (terms, serverLogs) => findForeignEntry(servers, terms, serverLogs)),
       ],
-    },
-    {
-      name: 'restart-adds-nothing',
-      kind: 'lemma',
-      statement: 'A restart brings back no entry that the server has removed.',
-      step: (step) => checkRestartAddsNothing(cluster, step),
     },
   ];
 }
@@ -296,6 +297,7 @@ function checkLogIsInOrder(
   for (const [position, { term }] of log.entries.entries()) {
     const index = log.snapshot.index + position + 1;
     const previousTerm = findTermAt(log, index - 1) as number;
+    if (term > state.term) return `${actor} is in term ${state.term}, but has an entry of term ${term}`;
     if (term < previousTerm)
       return `in the log of ${actor}, an entry of term ${term} at index ${index} follows an entry of term ${previousTerm}`;
   }

@@ -1,9 +1,11 @@
 /** Judges the recorded responses of Raft servers as a whole, where no single run can show what is wrong. */
+import { uniqueBy } from '../../collections.ts';
 import { InputError, previewValue } from '../../input-error.ts';
-import type { LocalState } from '../programs/local-state.ts';
+import { inputKey, type LocalState } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import type { ServerMessage } from './cluster.ts';
+import { showInput } from './show.ts';
 
 /** Unwraps the state that the server reported from the checker's record of a local state. */
 export const serverStateOf = ({ state }: LocalState) => (state as { readonly state: RaftServerState }).state;
@@ -45,7 +47,7 @@ export function refuseShiftedIndices(roles: readonly ExternalRole[]): void {
  * but Figure 2 forbids it. A single response proves nothing, because a server never sees the response to a
  * call that has already ended.
  */
-export function listWarnings(roles: readonly ExternalRole[]): string[] {
+function warnOfIgnoredTerms(roles: readonly ExternalRole[]): string[] {
   const receipts = roles.flatMap((role) =>
     role.successfulTransitions().flatMap(({ localState, transition: { input, result } }) => {
       if (input === 'restart' || input.type !== 'receive' || result.kind !== 'answer') return [];
@@ -60,4 +62,48 @@ export function listWarnings(roles: readonly ExternalRole[]): string[] {
     ({ command }) => !receipts.some((other) => other.command === command && other.stepsDown),
   );
   return ignored ? [ignored.text] : [];
+}
+
+/** The number of states of each leader in which a response of a past term is tried. */
+const MAX_PROBED_STATES = 20;
+
+/**
+ * Returns a warning if a leader commits an entry because of a response of a past term. Such a run needs five
+ * servers and three terms, which is beyond a search. So a leader's state from one run is given a response from
+ * another run, which a correct leader ignores in any case.
+ */
+function warnOfCountedPastResponses(role: ExternalRole, actor: string): string[] {
+  const transitions = role.successfulTransitions().filter(({ localState }) => localState.actor === actor);
+  const confirmations = uniqueBy(
+    transitions.flatMap(({ transition: { input } }) => {
+      const { type, success }: Partial<ServerMessage> = Object(input).message ?? {};
+      return type === 'appended' && success === true ? [input] : [];
+    }),
+    inputKey,
+  );
+  const probes = [...new Set(transitions.map(({ localState }) => localState))].flatMap((localState) => {
+    const { role: serverRole, term, log, commit } = serverStateOf(localState);
+    if (serverRole !== 'leader' || commit >= log.length || log.at(-1)?.term !== term) return [];
+    const input = confirmations.find((candidate) => {
+      const { message } = Object(candidate);
+      return message.term < term && message.index === log.length;
+    });
+    return input ? [{ localState, input, term, commit }] : [];
+  });
+  const counted = probes.slice(0, MAX_PROBED_STATES).find(({ localState, input, commit }) => {
+    const result = role.getResult(actor, localState.state, input);
+    return result.kind === 'answer' && serverStateOf(result.to).commit > commit;
+  });
+  if (!counted) return [];
+  return [
+    `warning: ${actor}, as the leader of term ${counted.term}, commits an entry when it is given ${showInput(counted.input)}; counting a response of a past term loses committed entries in longer runs of five servers`,
+  ];
+}
+
+/** Returns the warnings about servers that hold within the bounds, at most one of each kind. */
+export function listWarnings(roles: readonly ExternalRole[]): string[] {
+  const counted = roles.flatMap((role) =>
+    role.actors.flatMap((actor) => warnOfCountedPastResponses(role, actor)),
+  );
+  return [...warnOfIgnoredTerms(roles), ...counted.slice(0, 1)];
 }

@@ -49,11 +49,13 @@ export const QUICK_SCENARIOS: readonly ServerScenario[] = [
 export const DEFAULT_SCENARIOS: readonly ServerScenario[] = [
   ...QUICK_SCENARIOS,
   ...[
+    { servers: 4, campaigns: [1, 0, 0, 0], entries: 1 },
     { servers: 5, campaigns: [1, 1, 0, 0, 0], entries: 0 },
     { campaigns: [1, 1, 0], entries: 0, timers: 1 },
     { campaigns: [2, 0, 0], entries: 1, crashes: 1 },
     { campaigns: [1, 0, 0], entries: 2, crashes: 1, failedCalls: 1, compactions: 1 },
     { campaigns: [1, 1, 0], entries: 1, crashes: 1 },
+    { servers: 5, campaigns: [2, 1, 0, 0, 0], entries: 0 },
     { campaigns: [2, 1, 0], entries: 1 },
     { servers: 5, campaigns: [1, 0, 0, 0, 0], entries: 2 },
     { campaigns: [1, 1, 0], entries: 2, crashes: 1, compactions: 1 },
