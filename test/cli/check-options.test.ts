@@ -200,6 +200,8 @@ describe('options', () => {
       // The tests in test/conformance/programs/ give these.
       ...['acceptor', 'proposer', 'learner', 'leader', 'replica', 'server'],
       ...['patience', 'maxDeliveries', 'lock'],
+      // The tests in test/conformance/raft/ give these.
+      ...['quick', 'timers', 'failedCalls', 'compactions'],
       // results.test.ts, itf.test.ts and explore.test.ts give these.
       ...['junit', 'markdown', 'itf', 'open'],
       // answers/guilty.test.ts gives this.
