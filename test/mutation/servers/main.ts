@@ -18,7 +18,7 @@ const synod: RunSynod = async (...args) => {
     encoding: 'utf8',
     maxBuffer: 2 ** 26,
   });
-  return { status: status ?? -1, stdout };
+  return { status, stdout };
 };
 
 const { values, positionals } = parseArgs({
@@ -32,7 +32,7 @@ const folder = mkdtempSync(join(tmpdir(), 'synod-variants-'));
 const counts: Record<string, number> = {};
 try {
   for (const variant of variants) {
-    const { outcome, detail } = await judgeVariant(variant, synod, folder, values.quick);
+    const { outcome, detail } = await judgeVariant(variant, synod, folder, { isQuickOnly: values.quick });
     const isListed = Object.hasOwn(HARMLESS_VARIANTS, variant.name);
     const isExpected = outcome === 'undecided' ? values.quick : isCaught(outcome) !== isListed;
     if (!isExpected) process.exitCode = 1;

@@ -42,7 +42,9 @@ export const isCaught = (outcome: Outcome) =>
   ['violated', 'incomplete', 'warned', 'refused'].includes(outcome);
 
 /** Runs the command `synod` with some arguments. */
-export type RunSynod = (...args: string[]) => Promise<{ readonly status: number; readonly stdout: string }>;
+export type RunSynod = (
+  ...args: string[]
+) => Promise<{ readonly status: number | null; readonly stdout: string }>;
 
 export interface Judgement {
   readonly outcome: Outcome;
@@ -63,17 +65,23 @@ function toJudgement(report: Report): Judgement {
   return { outcome: lock?.unchanged ? 'unchanged' : 'holds', detail: '' };
 }
 
+interface JudgeOptions {
+  /** Whether to leave a variant `undecided` if `--quick` does not settle it. */
+  readonly isQuickOnly?: boolean | undefined;
+  /** Whether to check the example first, so that its lock file spares an unchanged variant the search. */
+  readonly usesLock?: boolean;
+}
+
 /**
  * Judges a variant, first with `--quick`, whose scenarios are the first of the default check.
  *
- * @param folder holds the variant, and the lock file of the example, which spares an unchanged variant the search
- * @param isQuickOnly whether to leave a variant `undecided` if `--quick` does not settle it
+ * @param folder holds the variant and the lock files
  */
 export async function judgeVariant(
   { source }: Variant,
   synod: RunSynod,
   folder: string,
-  isQuickOnly = false,
+  { isQuickOnly = false, usesLock = true }: JudgeOptions = {},
 ): Promise<Judgement> {
   const variantFile = join(folder, 'variant.py');
   writeFileSync(variantFile, source);
@@ -100,6 +108,8 @@ export async function judgeVariant(
   );
   if (report.verdict === 'violated' || isIdle) return toJudgement(report);
   if (isQuickOnly) return { outcome: 'undecided', detail: `--quick: ${report.verdict}` };
+
+  if (!usesLock) return toJudgement(JSON.parse((await check(variantFile)).stdout));
 
   const exampleLock = join(folder, 'example.lock');
   const variantLock = join(folder, 'variant.lock');

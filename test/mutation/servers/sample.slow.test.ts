@@ -1,0 +1,79 @@
+/** A sample of the variants of the example Raft server. main.ts checks all of them. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { atNight, nightly, testEach } from '../../budget.ts';
+import { synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
+import { checkServer, hasPython, python } from '../../conformance/raft/python.ts';
+import { HARMLESS_VARIANTS } from './harmless.ts';
+import { isCaught, judgeVariant, listVariants, type Variant } from './variants.ts';
+
+describe.skipIf(!hasPython)('the variants of the example server', () => {
+  let variants: Variant[] = [];
+  beforeAll(() => {
+    variants = listVariants();
+  });
+  const find = (name: string) => variants.find((variant) => variant.name === name) as Variant;
+  const judge = (name: string) => judgeVariant(find(name), synod, temporaryFolder(), { usesLock: false });
+  const commandOf = (name: string) => python(`'${temporaryFile('variant.py', find(name).source)}'`);
+
+  test('are at least 150, differ from one another, and include all that are listed as harmless', () => {
+    expect(new Set(variants.map(({ source }) => source)).size).toBeGreaterThanOrEqual(150);
+    expect(variants.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(HARMLESS_VARIANTS)));
+  });
+
+  // The rows of the long suite need the configurations beyond `--quick`.
+  testEach([
+    ['the own vote is not on disk', 'violated', 'one-vote'],
+    ['a leader commits its whole log with one entry', 'violated', 'majority-keeps'],
+    ['a follower appends without looking for duplicates', 'violated', 'leader-has-entries'],
+    ['the term of an append is not adopted', 'violated', 'log-in-order'],
+    ...atNight(
+      ['half of the servers commit', 'violated', 'majority-keeps with --servers 4'],
+      ['counts duplicate votes', 'violated', 'one-leader'],
+      ['an append clears the vote', 'violated', 'one-vote'],
+      ['the log is not on disk', 'violated', 'majority-keeps'],
+      ['a replaced entry is not written to disk', 'violated', 'restart-adds-nothing'],
+      ['a candidate keeps the votes of its last election', 'violated', 'one-leader with --servers 5'],
+      ['the longer log wins', 'violated', 'votes-by-log'],
+      ['any new entry counts as a copy', 'violated', 'majority-keeps with --servers 5'],
+      ['only the last terms are compared', 'violated', 'votes-by-log'],
+    ),
+  ])('%s: %s %s', async (name, outcome, detail) => {
+    expect(await judge(name)).toEqual({ outcome, detail: expect.stringContaining(detail) });
+  });
+
+  test.each([
+    ['the term of a response is not adopted', '--campaigns 1,1,0 --entries 0', 'stays leader'],
+    [
+      "count_copy: message['term'] != server['term'] => False",
+      '--campaigns 2,0,0 --entries 1 --crashes 1',
+      'a response of a past term',
+    ],
+  ])('%s: holds with a warning', async (name, flags, warning) => {
+    const { verdict, covers } = await checkServer(commandOf(name), flags);
+    expect([verdict, covers.filter((line) => line.startsWith('warning: '))]).toEqual([
+      'holds',
+      [expect.stringContaining(warning)],
+    ]);
+  });
+
+  test.each([
+    ['count_copy: copies >= majority => copies > majority', '--campaigns 1,0,0', 'majority-commits'],
+    [
+      "answer_leader: max(server['commit'], min(message['commit'], index)) => server['commit']",
+      '--campaigns 1,0,0 --entries 2',
+      'follower-commits',
+    ],
+  ])('%s: misses a coverage goal', async (name, flags, goal) => {
+    expect((await checkServer(commandOf(name), flags)).stopped).toContain(`"${goal}"`);
+  });
+
+  test.runIf(nightly)('none that --quick rejects is listed as harmless, and most are rejected', async () => {
+    const sample = variants.filter((_, index) => index % 8 === 0);
+    const caught: string[] = [];
+    for (const variant of sample)
+      if (isCaught((await judgeVariant(variant, synod, temporaryFolder(), { isQuickOnly: true })).outcome))
+        caught.push(variant.name);
+    expect(caught.filter((name) => name in HARMLESS_VARIANTS)).toEqual([]);
+    expect(caught.length).toBeGreaterThan(sample.length / 3);
+  });
+});
