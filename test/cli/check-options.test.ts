@@ -206,6 +206,8 @@ describe('options', () => {
       ...['junit', 'markdown', 'itf', 'open'],
       // answers/guilty.test.ts gives this.
       'vector',
+      // designs.test.ts gives these.
+      ...['param', 'variants'],
       // spark.test.ts gives this.
       'engine',
     ]);

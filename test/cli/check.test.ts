@@ -151,7 +151,7 @@ describe('the report', () => {
     const spoiled: Record<string, unknown> = {
       ...Object.fromEntries(
         Object.keys(good)
-          .filter((key) => !['counterexample', 'guiltyAnswers', 'paths'].includes(key))
+          .filter((key) => !['counterexample', 'guiltyAnswers', 'paths', 'deadEnds'].includes(key))
           .map((key) => [`without ${key}`, { ...good, [key]: undefined }]),
       ),
       'another format': { ...good, format: 'synod-report/2' },

@@ -46,6 +46,15 @@ async function opened(): Promise<string> {
 }
 
 describe.skipIf(process.platform !== 'linux')('in a browser', () => {
+  test('check --open serves a page with the run of a module, without the site', async () => {
+    site.folder = '';
+    const { status } = await serving(['check', 'examples/protocols/lock.ts', '--open'], async () => {
+      const page = await (await fetch(await opened())).text();
+      expect(page).toContain('<b>6</b> alice receives granted from server<em> (duplicate)</em>');
+    });
+    expect(status).toBe(1);
+  });
+
   test('explore opens the explorer', async () => {
     const { status, stdout } = await serving(['explore'], async () => {
       const url = await opened();
@@ -100,10 +109,6 @@ test.each([
   ['explore --port 70000', '--port: "70000": expected a number from 0'],
   ['explore --port many', '--port: "many": expected a number from 0'],
   ['explore --port ', '--port: "": expected a number from 0'],
-  [
-    'check docs/reading/duel.ts --open',
-    '--open cannot be used with the module "docs/reading/duel.ts": the explorer shows only built-in systems',
-  ],
   [
     'check paxos --acceptor python3 --open',
     '--open: true: cannot be combined with --acceptor: the explorer knows only the roles of Synod',

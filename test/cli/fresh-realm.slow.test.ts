@@ -46,3 +46,22 @@ test.each([
   );
   expect(status).toBe(2);
 });
+
+test('the fresh realm builds a design with the same variant and parameters', async () => {
+  const source = `import { cached } from './cache.mjs';
+    const build = ({ step, keys }) => ({ name: 'memo', covers: [],
+      actors: [{ name: 'a', role: 'a', initial: { x: 0 }, internal: ({ x }) => (x < 20 ? [{ type: 'inc' }] : []),
+        transition: ({ x }) => ({ rule: 'inc', state: { x: cached(x % keys, () => x + step) }, send: [] }) }],
+      properties: [{ name: 'any', kind: 'requirement', statement: '', step: () => undefined }] });
+    const parameters = { step: 1, keys: 100 };
+    export default { ...build(parameters), parameters, variants: { fast: { parameters: { step: 2 } } }, with: build };`;
+  const file = temporaryFile('memo.mjs', source);
+  writeFileSync(join(dirname(file), 'cache.mjs'), cache);
+  for (const options of [
+    ['--mutant', 'fast'],
+    ['--param', 'step=3'],
+  ])
+    expect(await spawnSynod(['check', file, ...options])).toMatchObject({ status: 0, stderr: '' });
+  const { stderr } = await spawnSynod(['check', file, '--param', 'keys=7']);
+  expect(stderr).toContain('the result differs after the module is loaded again');
+});

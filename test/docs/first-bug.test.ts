@@ -53,7 +53,7 @@ test('the tutorial shows the model that synod new writes', async () => {
 });
 
 test('the tutorial shows docs/examples/lock-fixed.mjs, which is the first model with the diff applied', () => {
-  expect(shownFixedModel).toBe(dropOpeningComment(readAsInstalled(fixedPath)));
+  expect(shownFixedModel).toBe(dropOpeningComment(readFileSync(fixedPath, 'utf8')));
   expect(shownFixedModel).toBe(dropOpeningComment(applyShownFix(shownModel)));
 });
 

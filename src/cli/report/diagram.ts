@@ -24,7 +24,7 @@ export function renderMermaidDiagram(counterexample: Counterexample, system: Any
 
   const linesByStep = steps.map((step) =>
     [
-      step.number === cycle?.start ? `Note over ${outerLanes}: ${cycle.text}` : '',
+      cycle && step.number === cycle.start ? `Note over ${outerLanes}: ${cycle.text}` : '',
       formatArrow(step, system, laneIdOf),
       formatNote(step, laneIdOf),
     ].filter((line) => line !== ''),
