@@ -103,6 +103,7 @@ describe('--markdown', () => {
         transition: ({ pages }) => ({ rule: 'write', state: { pages: [...pages, 'é'.repeat(200)] }, send: [] }) };
       const pages = { name: 'pages', of: ['w'], view: ({ state }) => state.pages.length, combine: ([n]) => n };
       export default { name: 'notes', covers: ['one writer'], actors: [writer], coverageGoals: [], rules: ['write'], describe: () => 'a page is written',
+        show: (value) => JSON.stringify(value).slice(0, 2000),
         properties: [{ name: 'short', kind: 'requirement', statement: 'Fewer than 100 pages.',
           clauses: [{ facts: [pages], check: (n) => (n >= 100 ? n + ' pages' : undefined) }] }] };`,
     );
