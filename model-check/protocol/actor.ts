@@ -46,6 +46,7 @@ export function createActor<S, M extends Typed>(
     crash,
   } = behaviour;
   const drafts = new Drafts<S>();
+  const stepEvents = listHandlerNames(steps).map(createEvent);
 
   /** Runs the handler once. The caller determines the results of `choose`. */
   const handle = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
@@ -81,10 +82,32 @@ export function createActor<S, M extends Typed>(
     return alternatives;
   };
 
+  // The checker takes the steps of a state right after it has asked for them, so the latest outcomes are kept. Only
+  // a frozen state cannot have changed in between.
+  let listedState: S | undefined;
+  const listedSteps = new Map<string, Alternative<S>[]>();
+
+  /** Returns the events of the steps that have an effect in a state. */
+  const internal = (state: S): HandlerEvent[] => {
+    const events: HandlerEvent[] = [];
+    listedState = undefined;
+    for (const event of stepEvents) {
+      const alternatives = listAlternatives(state, event);
+      listedSteps.set(handlerNameOf(event), alternatives);
+      for (const { choice, outcome } of alternatives)
+        if (outcome instanceof Error || outcome.rule !== null)
+          events.push(choice.length === 0 ? event : { ...event, choice });
+    }
+    if (Object.isFrozen(state)) listedState = state;
+    return events;
+  };
+
   const transition = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
     const ignored = { rule: null, state, send: [] };
     if (event.choice) return runAlternative(event.choice, () => handle(state, event)) ?? ignored;
-    const alternatives = listAlternatives(state, event);
+    const isJustListed = state === listedState && !event.message && !event.messages;
+    const alternatives =
+      (isJustListed && listedSteps.get(handlerNameOf(event))) || listAlternatives(state, event);
     const [first] = alternatives;
     if (!first) return ignored;
     if (first.choice.length > 0)
@@ -93,7 +116,6 @@ export function createActor<S, M extends Typed>(
     return first.outcome;
   };
 
-  const stepEvents = listHandlerNames(steps).map(createEvent);
   const gatherStep = createGatherStep<S>(name, gather, listAlternatives);
   const actor: ProtocolActor<S> = {
     name,
@@ -104,13 +126,7 @@ export function createActor<S, M extends Typed>(
     transition,
     gathers: gatherStep ? [gatherStep] : [],
     rules: [receive, gather, steps].flatMap(listHandlerNames),
-    // A step is enabled in the states in which its handler has an effect.
-    internal: (state) =>
-      stepEvents.flatMap((event) =>
-        listAlternatives(state, event)
-          .filter(({ outcome }) => outcome instanceof Error || outcome.rule !== null)
-          .map(({ choice }) => (choice.length === 0 ? event : { ...event, choice })),
-      ),
+    internal,
     ...(accepts && { accepts }),
     ...(crash && {
       restart: (state) => {

@@ -73,6 +73,28 @@ export function forEachAlternative<T>(
   visit: (result: T, choice: Choice) => void,
   needsChoice: boolean,
 ): void {
+  // Most handlers never call `choose`. Find that out with a first run that needs no bookkeeping.
+  const outerHasAsked = hasAsked;
+  hasAsked = false;
+  const plainResult = runWith(noteAsking, run);
+  const needsAlternatives = hasAsked;
+  hasAsked = outerHasAsked;
+  if (needsAlternatives) enumerateAlternatives(run, visit, needsChoice);
+  else if (plainResult !== undefined) visit(plainResult, NO_CHOICE);
+}
+
+const NO_CHOICE: Choice = [];
+let hasAsked = false;
+const noteAsking = () => {
+  hasAsked = true;
+  return -1;
+};
+
+function enumerateAlternatives<T>(
+  run: () => T | undefined,
+  visit: (result: T, choice: Choice) => void,
+  needsChoice: boolean,
+): void {
   // For each call of `choose` in the current run: the index to return, and the number of options.
   const calls: { index: number; count: number }[] = [];
   let choice: Choice[number][] = [];

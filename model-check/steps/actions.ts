@@ -1,23 +1,35 @@
+import { IntArray } from '../containers/int-array.ts';
 import { EntryKind } from '../system/replay-log.ts';
 import type { Action, Envelope, System } from '../system/system.ts';
 import { TupleInterner } from '../tables/interner.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
 import type { MultiActorStepVisitor } from './finder.ts';
 
-/** The tabulated results of one action. */
-interface ActionTable<S> {
-  readonly action: Action<S>;
-  /** The indexes of the actors that the action reads and may write. */
+/** The ways to take an action. A way lists the transition ids of the actors that it changes. */
+type Ways = readonly (readonly number[])[];
+
+const NO_WAYS: Ways = [];
+
+/** The actions that read the same actors in the same order. They share the look-up of these actors' states. */
+interface ActionGroup {
+  /** The indexes of the actors that the actions read and may write. */
   readonly actorIndexes: readonly number[];
   /** Interns the combinations of these actors' local states. */
   readonly combinations: TupleInterner;
-  /** A buffer for the combination that is being looked up. */
-  readonly scratch: Int32Array;
-  /**
-   * The ways to take the action, indexed by combination id. A way lists the transition ids of the actors that
-   * it changes.
-   */
-  readonly ways: (readonly (readonly number[])[])[];
+  /** The combination that was looked up last, and its id, or -1 before the first look-up. */
+  readonly latest: Int32Array;
+  latestId: number;
+}
+
+/** The tabulated results of one action. */
+interface ActionTable<S> {
+  readonly action: Action<S>;
+  readonly group: ActionGroup;
+  readonly actorIndexes: readonly number[];
+  /** The index in `Actions.wayLists`, indexed by combination id. It is 0 if the entry is not tabulated yet. */
+  readonly wayListIndexes: IntArray;
+  /** The id of the event, indexed by the number of the way, or by 0 if there is only one way. */
+  readonly eventIds: IntArray;
 }
 
 /**
@@ -30,6 +42,8 @@ interface ActionTable<S> {
 export class Actions<S, M extends Envelope, E> {
   private readonly tables: readonly ActionTable<S>[];
   private readonly tabulation: Tabulation<S, M, E>;
+  /** The tabulated lists of ways. Index 0 is unused, and all actions that are not enabled share index 1. */
+  private readonly wayLists: Ways[] = [NO_WAYS, NO_WAYS];
 
   /**
    * The hook of the symmetry check. It is called after an action has been tabulated for a new combination of
@@ -39,13 +53,20 @@ export class Actions<S, M extends Envelope, E> {
 
   constructor({ actions = [] }: System<S, M, E>, tabulation: Tabulation<S, M, E>) {
     this.tabulation = tabulation;
-    this.tables = actions.map((action) => ({
-      action,
-      actorIndexes: action.of.map((name) => tabulation.actorIndex(name, `the action "${action.name}"`)),
-      combinations: new TupleInterner(action.of.length),
-      scratch: new Int32Array(action.of.length),
-      ways: [],
-    }));
+    const groups = new Map<string, ActionGroup>();
+    this.tables = actions.map((action) => {
+      const actorIndexes = action.of.map((name) =>
+        tabulation.actorIndex(name, `the action "${action.name}"`),
+      );
+      const group = groups.get(actorIndexes.join()) ?? {
+        actorIndexes,
+        combinations: new TupleInterner(actorIndexes.length),
+        latest: new Int32Array(actorIndexes.length),
+        latestId: -1,
+      };
+      groups.set(actorIndexes.join(), group);
+      return { action, group, actorIndexes, wayListIndexes: new IntArray(), eventIds: new IntArray() };
+    });
   }
 
   /** The indexes of the actors that each action reads, indexed by action. */
@@ -63,20 +84,18 @@ export class Actions<S, M extends Envelope, E> {
   }
 
   /** Returns the ways to take an action in a global state. Each way is a list of transition ids. */
-  findWays(actionIndex: number, locals: Int32Array): readonly (readonly number[])[] {
-    const { actorIndexes, combinations, scratch, ways } = this.tables[actionIndex] as ActionTable<S>;
-    for (let index = 0; index < actorIndexes.length; index++)
-      scratch[index] = locals[actorIndexes[index] as number] as number;
-    const combinationId = combinations.id(scratch);
-    let tabulatedWays = ways[combinationId];
-    if (tabulatedWays === undefined) {
-      // A resumed search rebuilds its tables by repeating the operations in the replay log.
-      this.tabulation.replayLog?.append(EntryKind.act, [actionIndex], locals);
-      tabulatedWays = this.tabulate(actionIndex, locals);
-      ways[combinationId] = tabulatedWays;
-      this.onNewCombination?.(actionIndex, locals);
-    }
-    return tabulatedWays;
+  findWays(actionIndex: number, locals: Int32Array): Ways {
+    const table = this.tables[actionIndex] as ActionTable<S>;
+    const combinationId = lookUpCombination(table.group, locals);
+    const wayListIndex = table.wayListIndexes.get(combinationId);
+    if (wayListIndex !== 0) return this.wayLists[wayListIndex] as Ways;
+
+    // A resumed search rebuilds its tables by repeating the operations in the replay log.
+    this.tabulation.replayLog?.append(EntryKind.act, [actionIndex], locals);
+    const ways = this.tabulate(table, locals);
+    table.wayListIndexes.put(combinationId, ways.length === 0 ? 1 : this.wayLists.push(ways) - 1);
+    this.onNewCombination?.(actionIndex, locals);
+    return ways;
   }
 
   nameOf(actionIndex: number): string {
@@ -103,23 +122,31 @@ export class Actions<S, M extends Envelope, E> {
    * Calls an action on the states of its actors, and records each resulting way as transitions. A way that
    * changes no actor is left out, unless an observer, a property or a coverage goal notices it.
    */
-  private tabulate(actionIndex: number, locals: Int32Array): readonly (readonly number[])[] {
-    const { actors } = this.tabulation;
-    const { action, actorIndexes } = this.tables[actionIndex] as ActionTable<S>;
-    const actorTables = actorIndexes.map((actor) => actors[actor] as (typeof actors)[number]);
+  private tabulate(table: ActionTable<S>, locals: Int32Array): Ways {
+    const { tabulation } = this;
+    const { action, actorIndexes } = table;
     // An action reads only the `state` of each local state: the actor's variables, without its sent messages.
+    const states: S[] = [];
+    for (const actor of actorIndexes) states.push(tabulation.localOf(actor, locals[actor] as number).state);
+    const results = action.next(states);
+    if (results.length === 0) return NO_WAYS;
+
+    const actorTables = actorIndexes.map(
+      (actor) => tabulation.actors[actor] as (typeof tabulation.actors)[number],
+    );
     const stateIdsBefore = actorIndexes.map(
       (actor, index) => actorTables[index]?.locals[locals[actor] as number]?.state as number,
     );
-    const states = stateIdsBefore.map((state, index) => actorTables[index]?.states.values[state] as S);
-    const ways = action.next(states).map((way) =>
-      // Most actions leave most of their actors unchanged, so skip interning a state that is the same object.
-      way.map((state, index) =>
-        state === states[index]
-          ? (stateIdsBefore[index] as number)
-          : (actorTables[index]?.states.id(state) as number),
-      ),
-    );
+    const ways: number[][] = [];
+    // Most actions leave most of their actors unchanged, so skip interning a state that is the same object.
+    for (const result of results)
+      ways.push(
+        actorTables.map((actorTable, index) =>
+          result[index] === states[index]
+            ? (stateIdsBefore[index] as number)
+            : actorTable.states.id(result[index] as S),
+        ),
+      );
 
     // Remove duplicate ways, and sort the rest by their text so that their order does not depend on ids.
     const toWayKey = (way: readonly number[]) =>
@@ -131,32 +158,47 @@ export class Actions<S, M extends Envelope, E> {
             .sort(([a], [b]) => (a < b ? -1 : 1))
             .map(([, way]) => way);
 
-    // `isListed` is true for a transition that changes its actor or is noticed, as described above.
-    return distinctWays
-      .map((way, wayIndex) => {
-        const event = this.internEvent(action, distinctWays.length > 1 ? { way: wayIndex + 1 } : {});
-        const changedIndexes = way.flatMap((state, index) =>
-          state === stateIdsBefore[index] ? [] : [index],
+    const listed: number[][] = [];
+    distinctWays.forEach((way, wayIndex) => {
+      const event = this.eventIdOf(table, distinctWays.length > 1 ? wayIndex + 1 : 0);
+      const transitionOf = (index: number) => {
+        const actor = actorIndexes[index] as number;
+        return tabulation.actionTransition(
+          actor,
+          locals[actor] as number,
+          way[index] as number,
+          event,
+          action.name,
         );
-        // A way that changes no actor is recorded as a self-loop of the first actor.
-        return (changedIndexes.length > 0 ? changedIndexes : [0]).map((index) => {
-          const actor = actorIndexes[index] as number;
-          return this.tabulation.actionTransition(
-            actor,
-            locals[actor] as number,
-            way[index] as number,
-            event,
-            action.name,
-          );
-        });
-      })
-      .filter((taken) => taken.some((id) => this.tabulation.isListed(id)));
+      };
+      const taken: number[] = [];
+      for (let index = 0; index < way.length; index++)
+        if (way[index] !== stateIdsBefore[index]) taken.push(transitionOf(index));
+      // A way that changes no actor is recorded as a self-loop of the first actor.
+      if (taken.length === 0) taken.push(transitionOf(0));
+      // `isListed` is true for a transition that changes its actor or is noticed, as described above.
+      if (taken.some((id) => tabulation.isListed(id))) listed.push(taken);
+    });
+    return listed;
   }
 
-  /**
-   * Returns the event id for an action. `way` counts from 1, and is present only if there are several ways.
-   */
-  private internEvent({ name, of: actorNames }: Action<S>, way: { readonly way?: number }): number {
-    return this.tabulation.internEvent({ type: 'action', name, actors: actorNames, ...way } as E);
+  /** Returns the event id for an action. `way` counts from 1, and is 0 if there is only one way. */
+  private eventIdOf({ action: { name, of: actors }, eventIds }: ActionTable<S>, way: number): number {
+    return eventIds.getOrCompute(way, () =>
+      this.tabulation.internEvent({ type: 'action', name, actors, ...(way > 0 && { way }) } as E),
+    );
   }
+}
+
+/** Returns the id of the combination of local states that a group reads in a global state. */
+function lookUpCombination(group: ActionGroup, locals: Int32Array): number {
+  const { actorIndexes, latest } = group;
+  let isLatest = group.latestId !== -1;
+  for (let index = 0; index < actorIndexes.length; index++) {
+    const localId = locals[actorIndexes[index] as number] as number;
+    isLatest &&= latest[index] === localId;
+    latest[index] = localId;
+  }
+  if (!isLatest) group.latestId = group.combinations.id(latest);
+  return group.latestId;
 }

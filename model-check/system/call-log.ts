@@ -36,6 +36,13 @@ export interface RecordedCall {
 const CALLS_BEFORE_SAMPLING = 64;
 const SAMPLE_INTERVAL = 128;
 /**
+ * The calls of all other functions are all recorded until the log has this many calls. After that, one call of each
+ * function in every `LONG_LOG_INTERVAL` is recorded, because repeating them all would double the time of a check
+ * whose states are mostly distinct local states.
+ */
+const CALLS_BEFORE_LONG_LOG = 1 << 14;
+const LONG_LOG_INTERVAL = 16;
+/**
  * A short call log is repeated in several passes, until this many calls have been repeated or
  * `EXTRA_PASSES_TIMEOUT_MS` has elapsed.
  */
@@ -90,12 +97,13 @@ export class CallLog {
     this.callees.push(callee);
     return (args, response) => {
       count += 1;
-      if (
-        this.isClosed ||
-        (callee.isSampled && count > CALLS_BEFORE_SAMPLING && count % SAMPLE_INTERVAL !== 0)
-      )
-        return;
-      this.calls.push(callee, args, response);
+      if (this.isClosed) return;
+      const interval = callee.isSampled
+        ? SAMPLE_INTERVAL
+        : this.calls.length < 3 * CALLS_BEFORE_LONG_LOG
+          ? 1
+          : LONG_LOG_INTERVAL;
+      if (count <= CALLS_BEFORE_SAMPLING || count % interval === 0) this.calls.push(callee, args, response);
     };
   }
 

@@ -47,7 +47,7 @@ export function assertJson(value: unknown): void {
     return;
   }
   // A value that the checker has frozen has been validated before.
-  if (deeplyFrozen.has(value)) return;
+  if (DeeplyFrozen.has(value)) return;
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index++) assertJson(value[index]);
     return;
@@ -98,19 +98,51 @@ export function canonicalSet(values: readonly unknown[]): string {
   return values.map(canonical).sort().join();
 }
 
-/** Objects that this module has frozen deeply. `Object.isFrozen` says nothing about nested objects. */
-const deeplyFrozen = new WeakSet<object>();
+/** A base class whose constructor returns its argument, so that a subclass adds its fields to that object. */
+class FieldTarget {
+  constructor(target: object) {
+    // biome-ignore lint/correctness/noConstructorReturn: this is what lets a subclass mark any object
+    return target;
+  }
+}
 
-export const isDeepFrozen = (value: unknown): value is object => deeplyFrozen.has(value as object);
+/**
+ * Marks the objects that this module has frozen deeply, since `Object.isFrozen` says nothing about nested objects.
+ * The mark is a private field, which no other code can see. A `WeakSet` would do the same, but with hundreds of
+ * thousands of members it takes much of the garbage collector's time.
+ */
+class DeeplyFrozen extends FieldTarget {
+  // biome-ignore lint/correctness/noUnusedPrivateClassMembers: only its presence is tested
+  readonly #mark = true;
+
+  static has(value: object): boolean {
+    return #mark in value;
+  }
+
+  /** Marks and freezes an object that is still extensible. */
+  static freeze<T extends object>(value: T): T {
+    return Object.freeze(new DeeplyFrozen(value)) as unknown as T;
+  }
+}
+
+/** The deeply frozen objects that could not be marked, because the user had already frozen them. */
+const frozenByUser = new WeakSet<object>();
+
+const EMPTY_LIST = DeeplyFrozen.freeze([]);
+
+export const isDeepFrozen = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && DeeplyFrozen.has(value);
 
 /** Freezes a value and everything in it, in place. */
 export function deepFreeze<T>(value: T): T {
-  if (value === null || typeof value !== 'object' || deeplyFrozen.has(value)) return value;
+  if (value === null || typeof value !== 'object' || DeeplyFrozen.has(value) || frozenByUser.has(value))
+    return value;
   if (value instanceof Map || value instanceof Set)
     Object.assign(value, { set: refuseChange, add: refuseChange, delete: refuseChange, clear: refuseChange });
-  Object.freeze(value);
   const items = Object.values(partsOf(value));
-  if (items.length > 0) deeplyFrozen.add(value);
+  if (!Object.isExtensible(value)) frozenByUser.add(Object.freeze(value));
+  else if (items.length > 0) DeeplyFrozen.freeze(value);
+  else Object.freeze(value);
   for (const item of items) deepFreeze(item);
   return value;
 }
@@ -126,23 +158,11 @@ function refuseChange(): never {
  * place.
  */
 export function frozenCopy<T>(value: T): T {
-  const copy = copyAndFreeze(value, frozenCopy);
-  if (copy !== value) deeplyFrozen.add(copy as object);
-  return copy;
-}
-
-/**
- * Works like `frozenCopy`, but skips the cost of registering the copy as frozen. Use it for short-lived
- * values.
- */
-export function shortLivedFrozenCopy<T>(value: T): T {
-  return copyAndFreeze(value, shortLivedFrozenCopy);
-}
-
-function copyAndFreeze<T>(value: T, copyPart: <P>(part: P) => P): T {
-  if (value === null || typeof value !== 'object' || deeplyFrozen.has(value)) return value;
-  if (!Array.isArray(value) && !isPlainObject(value)) return deepFreeze(mapParts(value, copyPart) as T);
-  return Object.freeze(mapParts(value, copyPart)) as T;
+  if (value === null || typeof value !== 'object' || DeeplyFrozen.has(value)) return value;
+  // Most actions are not enabled, and most transitions send nothing.
+  if (Array.isArray(value) && value.length === 0) return EMPTY_LIST as T;
+  if (!Array.isArray(value) && !isPlainObject(value)) return deepFreeze(mapParts(value, frozenCopy) as T);
+  return DeeplyFrozen.freeze(mapParts(value, frozenCopy)) as T;
 }
 
 /** Copies that were made before, keyed by the original. */

@@ -79,7 +79,8 @@ export function findFirstMismatchIndex<S, M extends Envelope, E>(
   original: System<S, M, E>,
   { properties: names, hasCoverageGoals, calls }: CallRecording,
 ): number | undefined {
-  const { coverageGoals = [], ...system } = toPlainSystem(original);
+  // The initial states are not needed to repeat calls, and copying many of them takes long.
+  const { coverageGoals = [], initials: _, ...system } = toPlainSystem(original);
   const properties = names.map(
     (name) => system.properties.find((property) => property.name === name) as Property<S, M, E>,
   );

@@ -58,6 +58,16 @@ const Property = z.looseObject({
   possibleRun: z.looseObject({ steps: z.array(name), ends: Predicate.optional() }).optional(),
 });
 
+const InitialState = z.record(z.string(), json);
+/** There may be very many initial states, so only an element that fails a quick test is passed to its schema. */
+const Initials = z.custom<Record<string, unknown>[]>().check(({ value, issues }) => {
+  const isValid = (state: unknown) =>
+    typeof state === 'object' && state?.constructor === Object && !Object.values(state).includes(undefined);
+  if (Array.isArray(value) && value.length > 0 && value.every(isValid)) return;
+  const schema = z.array(InitialState).min(1, { error: 'expected an initial state' });
+  issues.push(...((schema.safeParse(value, { reportInput: true }).error?.issues ?? []) as typeof issues));
+});
+
 const JointSteps = z
   .array(
     z.looseObject({
@@ -89,7 +99,7 @@ export const SystemSchema = z.looseObject({
   actors: z.array(Actor),
   jointSteps: JointSteps,
   actions: z.array(z.looseObject({ name, of: names, next: method })).optional(),
-  initials: z.array(z.record(z.string(), json)).min(1, { error: 'expected an initial state' }).optional(),
+  initials: Initials.optional(),
   links: z
     .union([z.literal('ordered'), z.array(Link)], { error: 'expected "ordered" or a list of links' })
     .optional(),

@@ -109,6 +109,10 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   private readonly listener: TransitionListener<S, M, E>;
   /** 1 if step lists include the transition, or else 0, indexed by transition id. */
   private readonly listed = new IntArray();
+  /** The effect of an actor's part in an action, indexed by event id. */
+  private readonly actionEffects: Effect<M>[] = [];
+  /** A reusable buffer for lookups in `actionParts`. */
+  private readonly actionKey = new Int32Array(3);
 
   constructor(system: System<S, M, E>, listener: TransitionListener<S, M, E>, replayLog: ReplayLog | null) {
     super(system);
@@ -238,11 +242,16 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
    */
   actionTransition(actor: number, localId: number, state: number, event: number, rule: string): number {
     const { actionParts, actionTransitions } = this.memoOf(actor);
-    const outcome = { ...SENDS_NOTHING, rule, action: true, state, choiceEvents: undefined };
-    const to = this.applyOutcome(actor, localId, outcome);
-    const id = actionParts.id(Int32Array.of(localId, event, to));
-    if (id === actionTransitions.length)
-      actionTransitions.push(this.addTransition(actor, localId, to, event, outcome));
+    const to = this.localAfter(actor, localId, state, NO_MESSAGES);
+    const { actionKey } = this;
+    actionKey[0] = localId;
+    actionKey[1] = event;
+    actionKey[2] = to;
+    const id = actionParts.id(actionKey);
+    if (id === actionTransitions.length) {
+      this.actionEffects[event] ??= { ...SENDS_NOTHING, rule, action: true };
+      actionTransitions.push(this.addTransition(actor, localId, to, event, this.actionEffects[event]));
+    }
     return actionTransitions.data[id] as number;
   }
 
@@ -310,6 +319,11 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
 
   /** Returns the id of the local state that results from an outcome. */
   private applyOutcome(actor: number, localId: number, { state, messages }: InternedOutcome<M>): number {
+    return this.localAfter(actor, localId, state, messages);
+  }
+
+  /** Returns the id of the local state after a step that leads to `state` and sends `messages`. */
+  private localAfter(actor: number, localId: number, state: number, messages: readonly number[]): number {
     const table = this.tableOf(actor);
     const record = this.recordOf(actor, localId);
     let { sent } = record;
@@ -370,7 +384,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     this.targetLocals.push(to);
     this.eventIds.push(event);
     this.effects.push(effect);
-    this.memoOf(actor).transitionIds.set(from, event, id);
+    if (!effect.action) this.memoOf(actor).transitionIds.set(from, event, id);
     this.listed.push(this.listener(this.transitionOf(id)) || from !== to ? 1 : 0);
     return id;
   }
