@@ -143,8 +143,10 @@ function drawFairness(
   const strong: FairnessEntry[] = [];
   for (const entry of entries) if (dice.chance(90)) (dice.chance(50) ? weak : strong).push(entry);
 
-  const values: Delivery[] = ['reliable', 'fair-loss', 'fair-loss', 'lossy'];
-  if (!links) values.push('retransmitted', 'retransmitted');
+  const values: Delivery[] = ['reliable'];
+  // `protocol` refuses a `delivery` that allows loss if no link is lossy.
+  if (!links || links.lossy) values.push('fair-loss', 'lossy');
+  if (!links) values.push('retransmitted');
   if (dice.chance(15)) return { weak, strong };
   if (dice.chance(75)) return { weak, strong, delivery: dice.pick(values) };
   const listed = messages.filter(() => dice.chance(75));
@@ -155,13 +157,13 @@ function drawDesign(dice: Dice): DesignData {
   const sizes = range(dice.pick([1, 2, 2, 2, 2, 3])).map((actor) =>
     dice.pick(actor === 0 ? [2, 3, 3, 4] : [2, 2, 2, 3]),
   );
-  const network = {
-    messages: drawMessages(dice, sizes.length),
-    crashes: dice.chance(20) ? 1 : 0,
-    ...(dice.chance(40)
-      ? { links: { ordered: dice.chance(50), lossy: dice.chance(50), capacity: dice.pick([1, 2]) } }
-      : {}),
-  };
+  const messages = drawMessages(dice, sizes.length);
+  const links = dice.chance(40)
+    ? { ordered: dice.chance(50), lossy: dice.chance(50), capacity: dice.pick([1, 2]) }
+    : undefined;
+  // The comment on `Link` does not say whether a crash lets the link from an actor to itself break.
+  const hasOrderedLoop = links?.ordered && messages.some(({ from, to }) => to.includes(from));
+  const network = { messages, crashes: !hasOrderedLoop && dice.chance(20) ? 1 : 0, ...(links && { links }) };
   const actors = sizes.map((size, index) => drawActor(dice, index, size, network));
   const actions = range(sizes.length)
     .filter(() => dice.chance(15))
