@@ -1,0 +1,75 @@
+/** Checks the rewrites of public specifications against their published numbers of states and expected verdicts. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { check, type Design, unreached } from '../../../model-check/index.ts';
+import { atNight, testEach } from '../../budget.ts';
+
+const folder = new URL('../../../examples/protocols/public/', import.meta.url);
+
+interface Specification {
+  readonly file: string;
+  /** The number of states of the default. The folder's README names the sources. */
+  readonly states: number;
+  /** The known numbers of states of variants. */
+  readonly variantStates?: Readonly<Record<string, number>>;
+  /** Selects the variants that only the long suite checks. */
+  readonly slowVariants?: RegExp;
+}
+
+const SPECIFICATIONS: readonly Specification[] = [
+  {
+    file: 'blocking-queue.ts',
+    states: 1_600,
+    variantStates: { deadlock: 10_524 },
+    slowVariants: /ignored|unfair/,
+  },
+  { file: 'dining-philosophers.ts', states: 67 },
+  { file: 'ping-pong-messages.ts', states: 12 },
+  { file: 'ping-pong.ts', states: 11, variantStates: { duplicating: 11, lossy: 4_094, 'beyond-max': 11 } },
+  { file: 'readers-writers.ts', states: 21_527, slowVariants: /^unfair/ },
+  { file: 'simple-allocator.ts', states: 400 },
+  { file: 'token-ring.ts', states: 46_656, slowVariants: /^unfair$/ },
+];
+
+const loaded = await Promise.all(
+  SPECIFICATIONS.map(async (specification) => {
+    const module = (await import(new URL(specification.file, folder).href)) as { readonly default: Design };
+    return { ...specification, design: module.default };
+  }),
+);
+
+test('every specification in the folder is checked', () => {
+  const files = readdirSync(folder).filter((name) => name.endsWith('.ts'));
+  expect(files.sort()).toEqual(SPECIFICATIONS.map(({ file }) => file));
+});
+
+describe.each(loaded)('$file', ({ file, states, variantStates = {}, slowVariants, design }) => {
+  const variants = Object.entries(design.variants).map(([name, variant]) => ({ name, ...variant }));
+
+  test('the default holds, with the expected number of states', async () => {
+    const report = await check(design);
+    expect(report).toMatchObject({ verdict: 'holds', distinctStates: states });
+    expect(unreached(report)).toEqual([]);
+  });
+
+  testEach(variants.flatMap((variant) => (slowVariants?.test(variant.name) ? atNight(variant) : [variant])))(
+    'the variant $name gets its expected verdict',
+    async ({ name, parameters, violates }) => {
+      const report = await check(design.with(parameters));
+      expect(report.verdict).toBe(violates ? 'violated' : 'holds');
+      if (violates)
+        expect(report.properties).toContainEqual(
+          expect.objectContaining({ name: violates, verdict: 'violated' }),
+        );
+      if (name in variantStates) expect(report.distinctStates).toBe(variantStates[name]);
+    },
+  );
+
+  test('the README has the number of states and the verdict of each variant', () => {
+    const lines = readFileSync(new URL('README.md', folder), 'utf8').split('\n');
+    const cells = lines.find((line) => line.includes(`](${file})`))?.split(' | ') ?? [];
+    expect(cells[2]).toBe(states.toLocaleString('en-US'));
+    const [violated = '', holding = ''] = cells[4]?.split('Holds:') ?? [];
+    for (const { name, violates } of variants) expect(violates ? violated : holding).toContain(`\`${name}\``);
+  });
+});
