@@ -6,7 +6,7 @@
  * forever without being unfair (fair.ts), and without satisfying the property.
  */
 
-import { Graph } from '../graph/graph.ts';
+import { type GlobalState, Graph } from '../graph/graph.ts';
 import type { StopReason } from '../system/stop-reason.ts';
 import type { Envelope, Liveness, LocalStep, Property, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -41,7 +41,7 @@ export interface FairRun<S, M, E> extends UntakenSteps<S, M, E> {
   readonly cycle: readonly LocalStep<S, M, E>[];
 }
 
-/** The result of `searchEventually`: an `Eventuality` whose counterexample is a `Lasso`. */
+/** The result of `LivenessSearch.decide`: an `Eventuality` whose counterexample is a `Lasso`. */
 export interface LivenessResult<S, M, E> extends Omit<Eventuality<S, M, E>, 'counterexample'> {
   readonly lasso?: Lasso<S, M, E>;
   /** Why the verdict is `incomplete`. */
@@ -95,7 +95,7 @@ export function eventually<S, M extends Envelope, E>(
   >;
   const wrapped = wrapWithProperties(system, [property]);
 
-  const search = searchEventually(wrapped.system, maxStates);
+  const search = new LivenessSearch(wrapped.system, maxStates).decide(/* propertyIndex */ 0);
   for (;;) {
     const { done, value } = search.next();
     if (!done) continue;
@@ -107,49 +107,72 @@ export function eventually<S, M extends Envelope, E>(
   }
 }
 
-/**
- * Decides the `eventually` property of a system. After each expanded state it yields the number of states found
- * so far, so that the caller can pause or abandon the search.
- *
- * @param system a result of `wrapWithProperties` that has this one property only
- */
-export function* searchEventually<S, M extends Envelope, E>(
-  system: System<S, M, E>,
-  maxStates = DEFAULT_MAX_LIVENESS_STATES,
-): Generator<number, LivenessResult<S, M, E>> {
-  // The negated comparison also rejects NaN.
-  if (!(maxStates >= 0))
-    throw new SystemError(`maximum number of states: ${maxStates}: expected a non-negative number`);
-  const claim = system.properties[0]?.eventually as Liveness<S, M, E>;
-  // A step that only sends a message again leaves the state unchanged, but a delivery is then owed again.
-  const graph = new Graph(system, ({ event }, sendsMessages) => {
-    const { type, message } = event as Partial<Receive<M>>;
-    return sendsMessages || (type === 'receive' && claim.delivery?.(message as M) === 'fair-loss');
-  });
-  const fairness = new Fairness(graph, claim);
-  const isGoal = graph.createStateTest(claim);
-  const isTerminal = claim.whenever || claim.recurrence ? () => false : isGoal;
+/** Decides liveness properties that have the same fairness, on one graph. */
+export class LivenessSearch<S, M extends Envelope, E> {
+  private readonly system: System<S, M, E>;
+  private readonly maxStates: number;
+  private readonly graph: Graph<S, M, E>;
+  private readonly fairness: Fairness<S, M, E>;
+  private readonly isTerminal: (state: GlobalState) => boolean;
+  /** The graphs that have been started, keyed by their limit on owed deliveries. */
+  private readonly runGraphs = new Map<number, RunGraph<S, M, E>>();
 
-  let distinctStates = 0;
-  const summarize = () => ({ distinctStates, assumptions: describeAssumptions(system, claim, fairness) });
-  const stop = (stopped: StopReason) => ({ verdict: 'incomplete' as const, stopped, ...summarize() });
-  for (const maxOwed of OWED_LIMITS) {
-    const runs = new RunGraph(graph, fairness, { maxOwed, isTerminal });
-    while (!runs.isComplete && runs.nodeCount <= maxStates) {
-      runs.expandNext();
-      yield runs.nodeCount;
-    }
-    distinctStates = runs.nodeCount;
-    // Nothing is known about the runs beyond the state limit, or about those that a restricted system omits.
-    if (distinctStates > maxStates) return stop({ kind: 'liveness-state-limit', maxStates });
-    if (system.restricted !== undefined) return stop({ kind: 'restricted' });
-
-    const violations = new ViolationSearch(graph, runs, claim);
-    const violation = violations.findLasso();
-    if (!violation && violations.isCutShort()) return stop({ kind: 'liveness-beyond-constraint' });
-    if (!violation) return { verdict: 'holds', triviality: violations.explainTriviality(), ...summarize() };
-    const lasso = buildLasso(graph, fairness, violation);
-    if (lasso) return { verdict: 'violated', lasso, ...summarize() };
+  /** @param system a result of `wrapWithProperties` whose properties are liveness properties with the same
+   * fairness. A property that `isSatisfiedOnce` must be the only one. */
+  constructor(system: System<S, M, E>, maxStates = DEFAULT_MAX_LIVENESS_STATES) {
+    // The negated comparison also rejects NaN.
+    if (!(maxStates >= 0))
+      throw new SystemError(`maximum number of states: ${maxStates}: expected a non-negative number`);
+    this.system = system;
+    this.maxStates = maxStates;
+    const claim = system.properties[0]?.eventually as Liveness<S, M, E>;
+    // A step that only sends a message again leaves the state unchanged, but a delivery is then owed again.
+    this.graph = new Graph(system, ({ event }, sendsMessages) => {
+      const { type, message } = event as Partial<Receive<M>>;
+      return sendsMessages || (type === 'receive' && claim.delivery?.(message as M) === 'fair-loss');
+    });
+    this.fairness = new Fairness(this.graph, claim);
+    this.isTerminal = isSatisfiedOnce(claim) ? this.graph.createStateTest(claim) : () => false;
   }
-  return stop({ kind: 'liveness-owed-limit', maxOwed: OWED_LIMITS.at(-1) as number });
+
+  /**
+   * Decides the property with this index. After each expanded state it yields the number of states found so far, so
+   * that the caller can pause or abandon the search.
+   */
+  *decide(propertyIndex: number): Generator<number, LivenessResult<S, M, E>> {
+    const { system, graph, fairness, maxStates, isTerminal } = this;
+    const claim = system.properties[propertyIndex]?.eventually as Liveness<S, M, E>;
+    let distinctStates = 0;
+    const summarize = () => ({ distinctStates, assumptions: describeAssumptions(system, claim, fairness) });
+    const stop = (stopped: StopReason) => ({ verdict: 'incomplete' as const, stopped, ...summarize() });
+
+    for (const maxOwed of OWED_LIMITS) {
+      const runs = this.runGraphs.get(maxOwed) ?? new RunGraph(graph, fairness, { maxOwed, isTerminal });
+      this.runGraphs.set(maxOwed, runs);
+      while (!runs.isComplete && runs.nodeCount <= maxStates) {
+        runs.expandNext();
+        yield runs.nodeCount;
+      }
+      distinctStates = runs.nodeCount;
+      // Nothing is known about the runs beyond the state limit, or about those that a restricted system omits.
+      if (distinctStates > maxStates) return stop({ kind: 'liveness-state-limit', maxStates });
+      if (system.restricted !== undefined) return stop({ kind: 'restricted' });
+
+      const violations = new ViolationSearch(graph, runs, claim);
+      const violation = violations.findLasso();
+      const lasso = violation && buildLasso(graph, fairness, violation);
+      if (lasso) return { verdict: 'violated', lasso, ...summarize() };
+      if (violation) continue;
+      if (violations.isCutShort()) return stop({ kind: 'liveness-beyond-constraint' });
+      // Only fair loss on a link can demand something that a run is unable to do.
+      const mayBeImpossible = fairness.routes.some(({ link, delivery }) => link && delivery === 'fair-loss');
+      if (mayBeImpossible && violations.hasUnfairTrap()) return stop({ kind: 'impossible-fairness' });
+      return { verdict: 'holds', triviality: violations.explainTriviality(), ...summarize() };
+    }
+    return stop({ kind: 'liveness-owed-limit', maxOwed: OWED_LIMITS.at(-1) as number });
+  }
 }
+
+/** Returns whether a run satisfies the claim as soon as it has reached the goal, so that its rest need not be seen. */
+export const isSatisfiedOnce = <S, M, E>({ whenever, recurrence }: Liveness<S, M, E>): boolean =>
+  !whenever && !recurrence;

@@ -9,9 +9,9 @@ import type { DraftReport } from '../system/draft-report.ts';
 import { verifyPurity } from '../system/fresh-realm.ts';
 import type { Counterexample, Report } from '../system/report.ts';
 import type { StopReason } from '../system/stop-reason.ts';
-import type { Envelope, Property, System } from '../system/system.ts';
-import { type WrappedSystem, wrapWithProperties } from '../system/wrap-system.ts';
-import { type LivenessResult, searchEventually } from './eventually.ts';
+import type { Envelope, Liveness, Property, System } from '../system/system.ts';
+import { wrapWithProperties } from '../system/wrap-system.ts';
+import { isSatisfiedOnce, type LivenessResult, LivenessSearch } from './eventually.ts';
 import type { Lasso } from './lasso.ts';
 import { findImpossibleStep } from './possible-run.ts';
 import { describeLivenessViolation } from './untaken-steps.ts';
@@ -47,86 +47,112 @@ export async function addRunResults<S, M extends Envelope, E>(
   checkLimits: (stateCount: number) => StopReason | null,
 ): Promise<DraftReport> {
   let report = baseReport;
-  for (const property of runProperties) {
-    const { name, kind, statement } = property;
-    const { row, warning, ...fields }: Decision =
-      report.verdict === 'holds'
-        ? await decide(system, property, checkLimits)
-        : { row: { verdict: 'incomplete' } };
-    report = {
-      ...report,
-      ...fields,
-      verdict: report.verdict === 'holds' ? row.verdict : report.verdict,
-      properties: [...report.properties, { name, kind, statement, ...row }],
-      ...(warning !== undefined && { warnings: [...(report.warnings ?? []), warning] }),
-    };
+  for (const group of groupByFairness(runProperties)) {
+    const decisions = report.verdict === 'holds' ? await decideGroup(system, group, checkLimits) : [];
+    for (const [index, { name, kind, statement }] of group.entries()) {
+      const { row, warning, ...fields }: Decision = decisions[index] ?? { row: { verdict: 'incomplete' } };
+      report = {
+        ...report,
+        ...fields,
+        verdict: report.verdict === 'holds' ? row.verdict : report.verdict,
+        properties: [...report.properties, { name, kind, statement, ...row }],
+        ...(warning !== undefined && { warnings: [...(report.warnings ?? []), warning] }),
+      };
+    }
   }
   return report;
 }
 
-async function decide<S, M extends Envelope, E>(
-  system: System<S, M, E>,
-  property: Property<S, M, E>,
-  checkLimits: (stateCount: number) => StopReason | null,
-): Promise<Decision> {
-  // `notApplicable` says why this configuration is too small for the property, which then holds trivially.
-  const { name, notApplicable, possibleRun } = property;
-  if (notApplicable !== undefined) return { row: { verdict: 'holds', notApplicable } };
-  const wrapped = wrapWithProperties(system, [property]);
-  if (possibleRun) {
-    const counterexample = findImpossibleStep(
-      wrapped.system,
-      wrapped.system.properties[0] as typeof property,
+/** Groups consecutive properties that can be decided on one graph. */
+function groupByFairness<S, M extends Envelope, E>(
+  properties: readonly Property<S, M, E>[],
+): Property<S, M, E>[][] {
+  const needsWholeGraph = ({ eventually, notApplicable }: Property<S, M, E>) =>
+    eventually !== undefined && notApplicable === undefined && !isSatisfiedOnce(eventually);
+  // A method may depend on the object that it is called on, so `isDue` and methods of classes are never shared.
+  const haveSameFairness = (first?: Liveness<S, M, E>, second?: Liveness<S, M, E>) =>
+    !first?.isDue &&
+    !second?.isDue &&
+    (['fairness', 'delivery'] as const).every(
+      (key) => first?.[key] === second?.[key] && !first?.[key]?.toString().includes('this'),
     );
-    return counterexample
-      ? { row: { verdict: 'violated', length: counterexample.length }, counterexample }
-      : { row: { verdict: 'holds' } };
+  const groups: Property<S, M, E>[][] = [];
+  for (const property of properties) {
+    const group = groups.at(-1);
+    const leader = group?.[0];
+    if (
+      leader &&
+      needsWholeGraph(leader) &&
+      needsWholeGraph(property) &&
+      haveSameFairness(leader.eventually, property.eventually)
+    )
+      group.push(property);
+    else groups.push([property]);
   }
-
-  const result = await decideLiveness(wrapped, checkLimits);
-  // Only a stop reason has a `kind`.
-  if ('kind' in result) return { row: { verdict: 'incomplete' }, stopped: result };
-  const { lasso, triviality } = result;
-  const assumptions = [...result.assumptions];
-  if (!lasso)
-    return {
-      row: { verdict: 'holds', assumptions },
-      warning: triviality && `property "${name}" is trivially true, because ${triviality}`,
-    };
-  const counterexample = describeLasso(system, property, lasso);
-  return { row: { verdict: 'violated', length: counterexample.length, assumptions }, counterexample };
+  return groups;
 }
 
-/** Runs the liveness search for the system's one property. Returns its result, or why it stopped early. */
-async function decideLiveness<S, M extends Envelope, E>(
-  { gateway, system }: WrappedSystem<S, M, E>,
+/** Decides the properties of a group in order, up to the first that does not hold. */
+async function decideGroup<S, M extends Envelope, E>(
+  declaredSystem: System<S, M, E>,
+  group: readonly Property<S, M, E>[],
   checkLimits: (stateCount: number) => StopReason | null,
-): Promise<LivenessResult<S, M, E> | StopReason> {
-  const search = searchEventually(system);
-  const throttledYield = createThrottledYield();
-  for (;;) {
-    // `value` is the number of states so far while the search runs, and the result once it is done.
-    const { done, value } = search.next();
-    if (done) {
-      const getStopReason = () => checkLimits(value.distinctStates);
-      // Repeat the calls to detect impure functions: first here, and then in a worker thread that loads the
-      // system's module again, if one is set up. `isViolated` would skip that worker. It is false even after
-      // a violation, because a liveness violation depends on all calls, not only on those in its run.
-      const isRepetitionComplete = await verifyPurity(
-        gateway,
-        throttledYield,
-        () => getStopReason() !== null,
-        /* isViolated */ false,
-      );
-      // `holds` needs the complete repetition. A limit that has cut it short stays exceeded, so this returns
-      // the stop reason, and `?? value` only satisfies the type checker.
-      if (!isRepetitionComplete && value.verdict === 'holds') return getStopReason() ?? value;
-      return value.stopped ?? value;
-    }
-    await throttledYield();
-    const reason = checkLimits(value);
-    if (reason !== null) return reason;
+): Promise<Decision[]> {
+  // `notApplicable` says why this configuration is too small for the property, which then holds trivially.
+  const { notApplicable, possibleRun } = group[0] as Property<S, M, E>;
+  if (notApplicable !== undefined) return [{ row: { verdict: 'holds', notApplicable } }];
+  const { gateway, system } = wrapWithProperties(declaredSystem, group);
+  if (possibleRun) {
+    const counterexample = findImpossibleStep(system, system.properties[0] as Property<S, M, E>);
+    if (!counterexample) return [{ row: { verdict: 'holds' } }];
+    return [{ row: { verdict: 'violated', length: counterexample.length }, counterexample }];
   }
+
+  const search = new LivenessSearch(system);
+  const throttledYield = createThrottledYield();
+  const decisions: Decision[] = [];
+  for (const [index, property] of group.entries()) {
+    const task = search.decide(index);
+    // `value` is the number of states so far while the search runs, and the result once it is done.
+    let progress = task.next();
+    for (let count = 1; !progress.done; progress = task.next(), count++) {
+      const stopped = checkLimits(progress.value);
+      if (stopped !== null) return [{ row: { verdict: 'incomplete' }, stopped }];
+      if (count % STATES_PER_YIELD === 0) await throttledYield();
+    }
+    decisions.push(toDecision(declaredSystem, property, progress.value));
+    if (progress.value.verdict !== 'holds') break;
+  }
+
+  // Repeat the calls to detect impure functions: first here, and then in a worker thread that loads the system's
+  // module again, if one is set up. `isViolated` would skip that worker. It is false even after a violation,
+  // because a liveness violation depends on all calls, not only on those in its run.
+  const getStopReason = () => checkLimits(/* stateCount */ 0);
+  const isRepetitionComplete = await verifyPurity(
+    gateway,
+    throttledYield,
+    () => getStopReason() !== null,
+    /* isViolated */ false,
+  );
+  // `holds` needs the complete repetition. A limit that has cut it short stays exceeded.
+  const stopped = isRepetitionComplete ? null : getStopReason();
+  const isViolated = decisions.some(({ counterexample }) => counterexample);
+  return stopped === null || isViolated ? decisions : [{ row: { verdict: 'incomplete' }, stopped }];
+}
+
+/** The search lets timers and signals run at most once for this many states. */
+const STATES_PER_YIELD = 16;
+
+function toDecision<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  property: Property<S, M, E>,
+  { stopped, lasso, triviality, assumptions: [...assumptions] }: LivenessResult<S, M, E>,
+): Decision {
+  if (stopped) return { row: { verdict: 'incomplete' }, stopped };
+  const warning = triviality && `property "${property.name}" is trivially true, because ${triviality}`;
+  if (!lasso) return { row: { verdict: 'holds', assumptions }, warning };
+  const counterexample = describeLasso(system, property, lasso);
+  return { row: { verdict: 'violated', length: counterexample.length, assumptions }, counterexample };
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Looks for a fair run of a complete `RunGraph` that violates a liveness property. */
 
 import { upTo } from '../containers/int-array.ts';
+import { ComponentFinder } from '../graph/components.ts';
 import type { GlobalState, Graph } from '../graph/graph.ts';
 import type { Envelope, Liveness } from '../system/system.ts';
 import { type FairComponent, findFairComponents, findFairCycle } from './fair.ts';
@@ -67,6 +68,29 @@ export class ViolationSearch<S, M extends Envelope, E> {
     const { runs, claim, parents } = this;
     if (claim.recurrence) return runs.cuts.length > 0;
     return runs.cuts.some(({ node, next }) => parents[2 * node + 1] !== UNREACHED && !this.isGoalState(next));
+  }
+
+  /**
+   * Returns whether a run can get into a part of the graph that it can neither leave nor stay in fairly. No fair run
+   * goes there, so a verdict of `holds` would say nothing about those states.
+   */
+  hasUnfairTrap(): boolean {
+    const { runs } = this;
+    const nodes = upTo(runs.nodeCount);
+    const exits = new Set([
+      ...findFairComponents(runs, nodes).flatMap((component) => component.nodes),
+      ...runs.cuts.map(({ node }) => node),
+    ]);
+    const successorsOf = (node: number) =>
+      upTo(runs.firstEdgeOf(node + 1) - runs.firstEdgeOf(node)).map((index) =>
+        runs.targetOf(runs.firstEdgeOf(node) + index),
+      );
+    return new ComponentFinder(runs.nodeCount).find(nodes, successorsOf).some((members) => {
+      const memberSet = new Set(members);
+      return members.every(
+        (node) => !exits.has(node) && successorsOf(node).every((next) => memberSet.has(next)),
+      );
+    });
   }
 
   /** Returns why the property holds without any fairness, if no run is ever pending. */

@@ -10,6 +10,7 @@ import { describeMessage, describeProtocolStep } from './events.ts';
 import { withSortedGatherEvents } from './gather.ts';
 import { readOperations } from './linearizable.ts';
 import {
+  ANY_STEP,
   deliveryOfType,
   type FairnessOptions,
   refuseUnknownFairness,
@@ -306,7 +307,9 @@ function withFairness(
     refuseUnknownFairness(
       place,
       declared,
-      steps.flatMap(([actor, step]) => [`${step}`, `${actor}: ${step}`]),
+      steps.flatMap(([actor, step]) =>
+        [step as string, ANY_STEP].flatMap((entry) => [entry, `${actor}: ${entry}`]),
+      ),
       [...new Set(types)],
     );
   }

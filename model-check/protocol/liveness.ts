@@ -14,6 +14,7 @@ import type { Any, AnyMessage, StateTest, View } from './types.ts';
  *
  * - the name of a step or action, which makes it fair for each actor separately;
  * - `actor: name`, which makes it fair for that actor only;
+ * - `*` or `actor: *`, which stand for all names;
  * - a list of such entries, which form one condition: some step of the list must be taken.
  */
 export interface FairnessOptions {
@@ -24,6 +25,8 @@ export interface FairnessOptions {
   /** What the network promises, for all messages or keyed by message type. */
   readonly delivery?: Delivery | Readonly<Record<string, Delivery>>;
 }
+
+export const ANY_STEP = '*';
 
 const STRENGTHS = ['weak', 'strong'] as const;
 
@@ -125,9 +128,21 @@ export const toOptions = (fairness: FairnessOptions | readonly string[]): Fairne
 export const deliveryOfType = ({ delivery }: FairnessOptions, type: string): Delivery | undefined =>
   typeof delivery === 'string' ? delivery : getOwn(delivery, type);
 
-/** Returns the fields of a `Liveness` that stand for the declared fairness. */
-export function translateFairness(declared: FairnessOptions | readonly string[]) {
-  const options = toOptions(declared);
+const translations = new WeakMap<object, ReturnType<typeof createTranslation>>();
+
+/**
+ * Returns the fields of a `Liveness` that stand for the declared fairness. Properties that share their declaration
+ * get the same functions, by which the checker knows that it can decide them on one graph.
+ */
+export function translateFairness(
+  declared: FairnessOptions | readonly string[],
+): ReturnType<typeof createTranslation> {
+  const translation = translations.get(declared) ?? createTranslation(toOptions(declared));
+  translations.set(declared, translation);
+  return translation;
+}
+
+function createTranslation(options: FairnessOptions) {
   const fairness = (step: LocalStep<unknown, AnyMessage, Any>): FairnessCondition[] => {
     const event = step.event as HandlerEvent;
     if (event.message || isFault(step)) return [];
@@ -139,7 +154,8 @@ export function translateFairness(declared: FairnessOptions | readonly string[])
     }
 
     const actors = actionEventOf(step)?.actors ?? [step.actor];
-    const isNamedBy = (entry: string) => entry === step.rule || entry === `${actors[0]}: ${step.rule}`;
+    const isNamedBy = (entry: string) =>
+      [step.rule, ANY_STEP].some((name) => entry === name || entry === `${actors[0]}: ${name}`);
     return STRENGTHS.flatMap((strength) =>
       (options[strength] ?? [])
         .filter((entry) => [entry].flat().some(isNamedBy))
@@ -176,7 +192,9 @@ export function refuseUnknownFairness(
     .flat()
     .find((name) => !known.includes(name));
   if (unknownStep !== undefined) {
-    const plainNames = stepNames.filter((name) => !stepNames.some((other) => name.endsWith(`: ${other}`)));
+    const plainNames = stepNames.filter(
+      (name) => name !== ANY_STEP && !stepNames.some((other) => name.endsWith(`: ${other}`)),
+    );
     const hint = messageTypes.includes(unknownStep) ? '; fairness for messages is set with "delivery"' : '';
     throw new SystemError(
       `${place}: no step or action is named "${unknownStep}": expected one of ${[...new Set(plainNames)].join(', ') || 'none'}${hint}`,

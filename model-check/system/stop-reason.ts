@@ -14,6 +14,8 @@ export type StopReason =
   | { readonly kind: 'liveness-state-limit'; readonly maxStates: number }
   /** Every violation of a liveness property that was found leaves too many sends of one message undelivered. */
   | { readonly kind: 'liveness-owed-limit'; readonly maxOwed: number }
+  /** From some reachable state, no run is fair. */
+  | { readonly kind: 'impossible-fairness' }
   /** A liveness property is undecided in some run at the point where the run leaves a state constraint. */
   | { readonly kind: 'liveness-beyond-constraint' }
   /** The distributed search cannot decide these properties. */
@@ -42,6 +44,8 @@ export function describeStopReason(reason: StopReason): string {
       return `the bound of ${reason.maxStates} states for what happens eventually`;
     case 'liveness-owed-limit':
       return `the bound of ${reason.maxOwed} undelivered copies of a message for what happens eventually`;
+    case 'impossible-fairness':
+      return 'an assumption that cannot be met: under fair loss, a message is sent again and again, but can never be received';
     case 'liveness-beyond-constraint':
       return 'a constraint, which cuts off runs in which a liveness property is still undecided';
     case 'unsupported-properties':

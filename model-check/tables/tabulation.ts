@@ -31,6 +31,8 @@ interface Effect<M> {
   readonly rule: string | null;
   /** The ids of the sent messages, without duplicates. Messages that only ordered links carry are omitted. */
   readonly messages: readonly number[];
+  /** The same ids with their duplicates. Undefined if no message is sent twice. */
+  readonly repeatedMessages?: readonly number[] | undefined;
   /** The messages that are sent over ordered links, in order. */
   readonly queued: readonly M[];
   /** Whether the transition is part of a crash. */
@@ -161,7 +163,8 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
 
   /** Returns the messages that a transition sends on the unordered network, whether they are new or not. */
   messagesSentBy(id: number): M[] {
-    return this.effectOf(id).messages.map((message) => this.messages.values[message] as M);
+    const { messages, repeatedMessages = messages } = this.effectOf(id);
+    return repeatedMessages.map((message) => this.messages.values[message] as M);
   }
 
   /** Returns the messages that a transition sends and that the actor had not sent before. */
@@ -352,13 +355,16 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const sent = outcome.send.map((message) => this.internMessage(actor.name, message));
     const isQueued = (to: string) => this.isLinked(actor.name, to);
     const messageOf = (id: number) => this.messages.values[id] as M;
+    // A message without recipients is kept, since facts and joint steps may read it.
+    const unlinked = sent.filter((id) => {
+      const { to } = messageOf(id);
+      return to.length === 0 || !to.every(isQueued);
+    });
+    const messages = unlinked.length < 2 ? unlinked : [...new Set(unlinked)];
     const interned = {
       rule: outcome.rule,
-      // A message without recipients is kept, since facts and joint steps may read it.
-      messages: [...new Set(sent)].filter((id) => {
-        const { to } = messageOf(id);
-        return to.length === 0 || !to.every(isQueued);
-      }),
+      messages,
+      repeatedMessages: messages.length < unlinked.length ? unlinked : undefined,
       queued: sent.map(messageOf).filter(({ to }) => to.some(isQueued)),
       crash: false,
       action: false,

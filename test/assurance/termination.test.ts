@@ -26,7 +26,7 @@ describe('with a distinguished proposer every fair run chooses a value, and lear
   testEach([
     ['it is told when it is refused', { ...bounds, nacks: false }, isDue, 3],
     ...atNight(['the other proposer comes to an end', { ...bounds, ballots: 2 }, isDue, 6]),
-    ['it has a ballot left after a crash', { ...bounds, crashes: 1 }, isDue, 9],
+    ['it has a ballot left after a crash', { ...bounds, crashes: 1 }, isDue, 8],
     ['messages arrive', bounds, withoutDeliveries, 1],
     ['learners hear of votes', bounds, withoutLearning, 4],
   ])('fails unless %s', (_, configuration, due, length) => {

@@ -130,7 +130,7 @@ test('a replay does not confirm a cycle that is longer than the run', async () =
 test('the counterexample names the steps that may be postponed forever or have no effect', async () => {
   const { counterexample } = await check(lamps());
   expect(counterexample.facts).toBe(
-    'the goal has not been reached, and the run may end here, because fairness requires no further step. May be postponed forever (not due, see isDue): lamp a: switch on {"type":"switch"}',
+    'the goal has not been reached, and the run may end here, because fairness requires no further step. Fairness does not force these steps: lamp a: switch on {"type":"switch"}',
   );
   const system = lamps(({ event }) => event.type !== 'crash');
   const [a, b] = system.actors;

@@ -2,23 +2,15 @@
 /** What happens in every fair run, on random systems: decided by the engine, and from the definition. */
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
+import { ComponentFinder } from '../../model-check/graph/components.ts';
 import { Graph } from '../../model-check/graph/graph.ts';
 import { eventually } from '../../model-check/index.ts';
 import { budget } from '../budget.ts';
 import { eventuallyByDefinition } from './by-definition.ts';
 import { build, Spec } from './random-system.ts';
 
-const fault = vi.hoisted(() => ({ components: undefined }));
-vi.mock('../../model-check/graph/components.ts', async (original) => {
-  const real = await original();
-  return {
-    findStronglyConnectedComponents: (...given) =>
-      (fault.components ?? real.findStronglyConnectedComponents)(...given),
-  };
-});
 afterEach(() => {
   vi.restoreAllMocks();
-  fault.components = undefined;
 });
 
 /** The goal that the first actor reaches the given state. */
@@ -48,7 +40,9 @@ test('eventually() agrees with the definition on random systems', () => {
 });
 
 test('the comparison detects components that are not strongly connected', () => {
-  fault.components = (nodes) => (nodes.size > 0 ? [[...nodes]] : []);
+  vi.spyOn(ComponentFinder.prototype, 'find').mockImplementation((nodes) =>
+    nodes.length > 0 ? [[...nodes]] : [],
+  );
   expect(differing()).not.toEqual([]);
 });
 

@@ -42,7 +42,10 @@ const winner = async (from: readonly (readonly string[])[]) => {
 };
 
 test('gather receives the messages of its type that a group has sent to the actor', async () => {
-  expect(await winner(pairs)).toEqual(['y', ['a: vote', 'b: vote', 'counter has received vote from a, b']]);
+  expect(await winner(pairs)).toEqual([
+    'y',
+    ['a: vote', 'b: vote', 'counter has received vote from a, b: {"for":"y"}, {"for":"y"}'],
+  ]);
 });
 
 test('gather ignores messages from groups that are not listed', async () => {

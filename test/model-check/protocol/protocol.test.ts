@@ -90,7 +90,7 @@ test('a fair run delivers every message, but may postpone a step that is not dec
   };
   expect(await checkWithFairSteps([])).toMatchObject({
     verdict: 'violated',
-    counterexample: { length: 0, facts: expect.stringMatching(/May be postponed forever .*pinger: ping$/) },
+    counterexample: { length: 0, facts: expect.stringMatching(/Fairness does not force .*pinger: ping$/) },
   });
   expect((await checkWithFairSteps(['ping'])).verdict).toBe('holds');
 });
