@@ -1,0 +1,166 @@
+// @ts-nocheck: tests need no annotations.
+import { describe, expect, test } from 'vitest';
+import { check } from '../../../model-check/index.ts';
+import { action, actor, alone, always, counter, leadsTo, linearizable, system, view } from './helpers.ts';
+
+const warningsOf = async (design) => (await check(design)).warnings;
+const yes = () => true;
+
+describe('a warning names', () => {
+  const elected = { state: { isLeader: false }, steps: { elect: (self) => (self.isLeader = true) } };
+
+  test('a misspelt field in a property', async () => {
+    expect(await warningsOf(alone(elected, (self) => !self.isLeadr))).toEqual([
+      '"safe" reads "isLeadr" of node, which never has a value; did you mean "isLeader"?',
+    ]);
+  });
+
+  test('a misspelt field in the guard of a step that is never enabled', async () => {
+    const resign = (self) => {
+      if (self.isLeadr) self.isLeader = false;
+    };
+    expect(await warningsOf(alone({ ...elected, steps: { ...elected.steps, resign } }))).toEqual([
+      'a handler of node reads "isLeadr" of node, which never has a value; did you mean "isLeader"?',
+    ]);
+  });
+
+  test('a misspelt field that is written', async () => {
+    expect(
+      await warningsOf(alone({ ...elected, steps: { elect: (self) => (self.isLeadr = true) } })),
+    ).toEqual(['"isLeadr" of node is written, but is not in its initial state; did you mean "isLeader"?']);
+  });
+
+  test('a misspelt field of a message', async () => {
+    const design = alone({
+      state: { isBig: null },
+      steps: { offer: (_, send) => send('node', { type: 'offer', amount: 9 }) },
+      receive: { offer: (self, message) => (self.isBig = message.amont > 5) },
+    });
+    expect(await warningsOf(design)).toEqual([
+      expect.stringMatching(/reads "amont" of the message "offer".*did you mean "amount"/),
+    ]);
+  });
+
+  test('a sender that no group includes', async () => {
+    const voter = actor('voter', { state: {}, steps: { vote: (_, send) => send('box', { type: 'vote' }) } });
+    const box = actor('box', { state: {}, gather: { vote: { from: [['clock']], handle() {} } } });
+    const clock = counter('clock', 1);
+    const properties = [always('safe', [clock], yes)];
+    expect(await warningsOf(system('s', { actors: [voter, box, clock], properties }))).toEqual([
+      'box gathers "vote" from no group that includes its sender voter',
+    ]);
+  });
+
+  test('a property that no system lists', async () => {
+    const clock = counter('clock', 1);
+    always('forgotten', [clock], () => false);
+    expect(
+      await warningsOf(system('s', { actors: [clock], properties: [always('safe', [clock], yes)] })),
+    ).toEqual([`the property "forgotten" is defined, but is not in the system's "properties"`]);
+  });
+
+  test('a property that reads only constants', async () => {
+    const [clock, stopped] = [counter('clock', 1), counter('stopped', 0)];
+    const properties = [always('safe', [stopped], yes)];
+    expect(await warningsOf(system('s', { actors: [clock, stopped], properties }))).toEqual([
+      'property "safe" is trivially true, because nothing that it reads ever changes',
+    ]);
+  });
+
+  test('a leads-to property whose condition is never true', async () => {
+    const clock = counter('clock', 1);
+    const properties = [
+      leadsTo(
+        'p',
+        [clock],
+        ({ count }) => count === 5,
+        () => false,
+      ),
+    ];
+    expect(await warningsOf(system('s', { actors: [clock], properties }))).toEqual([
+      'property "p" is trivially true, because its condition is never true',
+    ]);
+  });
+
+  test('an operation that never gets an output', async () => {
+    const start = ({ operations }) => operations.length === 0 && operations.push({ input: 'read' });
+    const client = actor('client', { state: { operations: [] }, steps: { start } });
+    const properties = [
+      linearizable('p', [view(client, (self) => self.operations)], { state: {}, apply: yes }),
+    ];
+    expect(await warningsOf(system('s', { actors: [client], properties }))).toEqual([
+      'property "p" says nothing about the operation "read" of client, which never gets an output',
+    ]);
+  });
+});
+
+describe('there is neither a warning nor an error for', () => {
+  async function expectClean(design) {
+    const { verdict, warnings, distinctStates } = await check(design);
+    expect({ verdict, warnings }).toEqual({ verdict: 'holds', warnings: undefined });
+    expect(distinctStates).toBeGreaterThan(1);
+  }
+
+  test.each([
+    ['an assignment of a number', (self) => (self.count = 1)],
+    ['an assignment of an object', (self) => (self.last = { id: 3 })],
+    ['shift', (self) => self.queue.shift()],
+    ['splice', (self) => self.queue.splice(0, 1)],
+    ['reverse', (self) => self.queue.reverse()],
+    ['filter', (self) => (self.queue = self.queue.filter(({ id }) => id > 1))],
+    ['Object.assign', (self) => Object.assign(self, { count: 1 })],
+    ['delete', (self) => delete self.last],
+    ['a guard', (self) => self.count < 2 && self.count++],
+  ])('a short arrow handler that returns the value of %s', async (_, go) => {
+    await expectClean(
+      alone({ state: { count: 0, last: null, queue: [{ id: 1 }, { id: 2 }] }, steps: { go } }),
+    );
+  });
+
+  test('a handler that stores or forwards its message', async () => {
+    await expectClean(
+      alone({
+        state: { last: null },
+        steps: { ping: (_, send) => send('node', { type: 'ping' }) },
+        receive: {
+          ping: (_, message, send) => send('node', { ...message, type: 'pong' }),
+          pong: (self, message) => (self.last = message),
+        },
+      }),
+    );
+  });
+
+  test('optional fields, also with a name like that of another field', async () => {
+    const steps = { vote: (self) => (self.voted ??= 'ann'), count: (self) => self.voted && (self.votes = 1) };
+    await expectClean(
+      alone({ state: { votes: 0 }, steps }, ({ votes, voted }) => votes === 0 || voted === 'ann'),
+    );
+  });
+
+  test('maps that are keyed by names or numbers, and a broadcast that includes its sender', async () => {
+    const sender = actor('node1', {
+      state: {},
+      steps: { greet: (_, send) => send(['node1', 'node2'], { type: 'hello' }) },
+    });
+    const receiver = actor('node2', {
+      state: { heard: {}, slots: {} },
+      receive: {
+        hello(self, { from }) {
+          self.heard[from] = true;
+          self.slots[1] = from;
+        },
+      },
+    });
+    const properties = [always('safe', [receiver], ({ heard, slots }) => !heard.node2 && !slots[2])];
+    await expectClean(system('s', { actors: [sender, receiver], properties }));
+  });
+
+  test('an action that only another system uses', async () => {
+    const clock = counter('clock', 1);
+    const reset = action('reset', [clock], (self) => (self.count = 0));
+    const options = { actors: [clock], properties: [always('safe', [clock], yes)] };
+    const withoutReset = system('without', options);
+    await expectClean(system('with', { ...options, actions: [reset] }));
+    await expectClean(withoutReset);
+  });
+});
