@@ -240,7 +240,7 @@ describe('mistakes that passed in silence', () => {
       },
       ({ winner }) => winner !== 'ben',
     );
-    await expect(check(design)).rejects.toThrow(/order of (the )?keys/);
+    await expect(check(design)).rejects.toThrow("depends on the order of an object's keys");
   });
 
   test('receive as one function is refused', () => {
