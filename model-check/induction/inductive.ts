@@ -57,7 +57,7 @@ export interface CounterexampleToInduction<S, M, E> {
  * 2. every step from *any* state that satisfies the invariant, reachable or not, leads to another such state;
  * 3. the clauses and step conditions of the system's properties hold in all those states and steps.
  *
- * Only `clauses` and `step` are decided. Properties of other forms, such as `eventually`, are ignored.
+ * Only `clauses` and `step` are decided. `globalStep` is refused, and properties of other forms are ignored.
  *
  * @param locals the possible local states of each actor and each ordered link (named `from->to`). They act as
  *   a type invariant: a step to any other local state is a counterexample.
@@ -70,6 +70,13 @@ export function inductive<S, M extends Envelope, E>(
   locals: Readonly<Record<string, readonly Local<S, M>[]>>,
   invariant: readonly Property<S, M, E>[],
 ): Induction<S, M, E> {
+  const aboutSeveralActors = [...invariant, ...declaredSystem.properties].find(
+    ({ globalStep }) => globalStep,
+  );
+  if (aboutSeveralActors)
+    throw new SystemError(
+      `${aboutSeveralActors.name} is about the steps of several actors, which inductive() cannot check`,
+    );
   const { gateway, system } = wrapWithProperties(declaredSystem, [
     ...invariant,
     ...declaredSystem.properties,

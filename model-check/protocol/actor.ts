@@ -4,7 +4,7 @@ import type { Action, Outcome } from '../system/system.ts';
 import { type Choice, forEachAlternative, runAlternative } from './choices.ts';
 import { copyJson, type Draft, Drafts } from './drafts.ts';
 import { createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
-import { isHandlerException } from './exceptions.ts';
+import { isHandlerException } from '../system/exceptions.ts';
 import { createGatherStep } from './gather.ts';
 import { callHandler, createSend } from './handlers.ts';
 import { expectFunction, expectName, expectThat, expectViews, validateBehaviour } from './misuse.ts';
@@ -188,7 +188,11 @@ export function createAction(
       values[index] = (sources[index] as Drafts<unknown>).close(drafts[index] as Draft<unknown>);
       isChanged ||= values[index] !== states[index];
     }
-    return isChanged ? values : undefined;
+    if (!isChanged) return undefined;
+    // The handler may have put a part of an untouched draft, which will be reused, into another actor's state.
+    return values.length === 1
+      ? values
+      : values.map((value, index) => (value === states[index] ? value : copyJson(value)));
   };
 
   const next = (states: readonly unknown[]) => {

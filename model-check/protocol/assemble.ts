@@ -3,7 +3,7 @@ import { addFormerNames } from '../system/former-names.ts';
 import { createSymmetries } from '../system/interchangeable.ts';
 import { linksOf } from '../system/links.ts';
 import type { Action, Link, System } from '../system/system.ts';
-import { SystemError } from '../system/system-error.ts';
+import { SystemError, withErrorContext } from '../system/system-error.ts';
 import { listHandlerNames, type ProtocolAction } from './actor.ts';
 import { type AnyConstraint, type AnyGoal, type AnyProperty, SOURCE } from './claims.ts';
 import { describeMessage, describeProtocolStep } from './events.ts';
@@ -237,10 +237,15 @@ function validateOptions(name: string, options: SystemOptions): void {
     crashes,
     'the maximum number of crashes in a run, such as 1',
   );
-  const areActors =
-    isNameList(interchangeable) &&
-    interchangeable.every((member) => actors.some((actor) => actor.name === member));
-  expectThat(areActors, `${name}: interchangeable`, interchangeable, "a list of actors' names");
+  const isActor = (member: string) => actors.some((actor) => actor.name === member);
+  expectThat(
+    isNameList(interchangeable),
+    `${name}: interchangeable`,
+    interchangeable,
+    "a list of actors' names",
+  );
+  for (const member of interchangeable)
+    expectThat(isActor(member), `${name}: interchangeable`, member, 'the name of an actor');
   if (fairness !== undefined) validateFairness(`${name}: fairness`, fairness);
 }
 
@@ -275,7 +280,12 @@ function refuseConflicts(
       // A hand-written view may also name a link or the number of crashes.
       if (!actor && !view.name.includes('->') && !view.name.startsWith('#'))
         refuse(`"${property}" reads ${view.name}, which is not in "actors"`);
-      if (source?.observer && actor?.initials?.some((state) => readOperations(view, state).length > 0))
+      const hasOperations = (state: unknown) =>
+        withErrorContext(
+          () => `${name}: "${property}"`,
+          () => readOperations(view, state).length > 0,
+        );
+      if (source?.observer && actor?.initials?.some(hasOperations))
         refuse(`"${property}": ${view.name} must start with an empty list of operations`);
     }
 }

@@ -40,7 +40,7 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
     if (actorNames.includes(field) || /^-?\d/.test(field)) return [];
     const existing = listFields(valuesOf(owner), path);
     if (existing.has(field)) return [];
-    const similar = [...existing].find((name) => isSimilarName(field, name));
+    const similar = [...existing].find((name) => isMisspelling(field, name));
     if (!similar && (path.length > 0 || !explored.isComplete)) return [];
     const hint = similar ? `; did you mean "${similar}"?` : '';
     return [`${reader} reads "${[...path, field].join('.')}" of ${owner}, which never has a value${hint}`];
@@ -52,7 +52,7 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
     return [...listFields(explored.statesOf(name), [])].flatMap((field) => {
       if (declared.has(field) || topLevelReads.has(`${name} ${field}`) || actorNames.includes(field))
         return [];
-      const similar = [...declared].find((candidate) => isSimilarName(field, candidate));
+      const similar = [...declared].find((candidate) => isMisspelling(field, candidate));
       return similar
         ? [`"${field}" of ${name} is written, but is not in its initial state; did you mean "${similar}"?`]
         : [];
@@ -60,6 +60,10 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
   });
   return [...unknownReads, ...unknownWrites];
 }
+
+/** Swapped letters count as a misspelling even in a short name. */
+const isMisspelling = (name: string, meant: string) =>
+  isSimilarName(name, meant) || [...name].sort().join() === [...meant].sort().join();
 
 const messageOwner = (type: string) => `the message "${type}"`;
 

@@ -16,7 +16,7 @@ import type { Any, AnyMessage, Behaviour, Typed } from './types.ts';
 const MAX_MESSAGES = 18;
 
 /** Up to this many messages are tried in every order. More are tried with each message first, and last. */
-const MAX_PERMUTED_MESSAGES = 4;
+export const MAX_PERMUTED_MESSAGES = 4;
 
 /** A step, and a text that is equal for steps with the same result. */
 interface Result {

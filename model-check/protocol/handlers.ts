@@ -3,7 +3,7 @@ import { assertJson, canonical, isPlainObject } from '../system/canonical.ts';
 import type { Envelope } from '../system/system.ts';
 import { NO_OPTION } from './choices.ts';
 import { copyJson, type Draft } from './drafts.ts';
-import { markAsHandlerException } from './exceptions.ts';
+import { markAsHandlerException } from '../system/exceptions.ts';
 import { isNameList, isRecord, ProtocolMisuse, preview } from './misuse.ts';
 import type { AnyMessage, Send } from './types.ts';
 

@@ -21,7 +21,7 @@ export function expandLinks(
 ): 'ordered' | readonly Link[] {
   if (links === 'ordered') return links;
   if (Array.isArray(links)) {
-    for (const link of links) expectFields(place, link, ['from', 'to', ...SETTINGS]);
+    for (const link of links) validateSettings(place, link, ['from', 'to', ...SETTINGS]);
     return links;
   }
   const settings = links === 'unordered' ? { ordered: false, lossy: true } : links;
@@ -31,8 +31,22 @@ export function expandLinks(
     links,
     "'ordered', 'unordered', settings such as { capacity: 2 }, or a list of links",
   );
-  expectFields(place, settings, SETTINGS);
+  validateSettings(place, settings as Partial<Link>, SETTINGS);
   return names.flatMap((from) => names.map((to) => ({ from, to, ...settings })));
+}
+
+function validateSettings(place: string, settings: Partial<Link>, fields: readonly string[]): void {
+  expectFields(place, settings, fields);
+  const { ordered = true, lossy = false, capacity = 1, breaks = 0 } = settings;
+  expectThat(typeof ordered === 'boolean', `${place}: ordered`, ordered, 'true or false');
+  expectThat(typeof lossy === 'boolean', `${place}: lossy`, lossy, 'true or false');
+  expectThat(
+    Number.isInteger(capacity) && capacity > 0,
+    `${place}: capacity`,
+    capacity,
+    'a positive integer',
+  );
+  expectThat(Number.isInteger(breaks) && breaks >= 0, `${place}: breaks`, breaks, 'a non-negative integer');
 }
 
 export const DEFAULT_NETWORK = 'every order, delay, duplication and loss of messages';

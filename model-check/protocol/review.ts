@@ -8,6 +8,7 @@ import type { Explored, Link } from '../system/system.ts';
 import type { ProtocolParts } from './assemble.ts';
 import { SOURCE } from './claims.ts';
 import { findMisspeltFields } from './field-use.ts';
+import { MAX_PERMUTED_MESSAGES } from './gather.ts';
 import { hasEnded, readOperations } from './linearizable.ts';
 import { DEFAULT_NETWORK, describeLink } from './network.ts';
 import type { Any, AnyMessage, View } from './types.ts';
@@ -23,8 +24,8 @@ export function reviewProtocol(
 ): { covers: string[]; warnings: string[] } {
   // "Never" can be said only of a complete search.
   const checks = explored.isComplete ? [findStillSystem, findForgottenDefinitions, findTrivialClaims] : [];
-  const warnings = [findUnhandledMessages, findMisspeltFields, ...checks].flatMap((check) =>
-    check(parts, explored),
+  const warnings = [findUnhandledMessages, findOversizedSteps, findMisspeltFields, ...checks].flatMap(
+    (check) => check(parts, explored),
   );
   return { covers: describeCoverage(parts, explored), warnings: [...new Set(warnings)] };
 }
@@ -52,6 +53,7 @@ function describeCoverage(
     `actors: ${actors.map(({ name }) => name).join(', ')}`,
     ...(initialCount > 1 ? [`${initialCount} initial states`] : []),
     ...networks.sort(),
+    ...describeGatherOrders(actors, messages),
     crashes > 0
       ? `crashes in one run: at most ${crashes}`
       : `no crashes${mayCrash ? ' (set `crashes` to allow them)' : ''}`,
@@ -60,6 +62,42 @@ function describeCoverage(
       : []),
     ...constraints.map(({ name }) => `only runs within the constraint: ${name}`),
   ];
+}
+
+/** Says so if a gather handler may have got more messages at once than the checker tries in every order. */
+function describeGatherOrders(actors: ProtocolParts['actors'], messages: readonly AnyMessage[]): string[] {
+  const names = actors.flatMap(({ name, behaviour }) => {
+    const countFrom = (group: readonly string[], type: string) =>
+      messages.filter(
+        (message) => message.type === type && message.to.includes(name) && group.includes(message.from),
+      ).length;
+    const hasMany = Object.entries(behaviour?.gather ?? {}).some(([type, gatherer]) =>
+      gatherer?.from.some((group) => countFrom(group, type) > MAX_PERMUTED_MESSAGES),
+    );
+    return hasMany ? [name] : [];
+  });
+  if (names.length === 0) return [];
+  return [
+    `gather in ${names.join(', ')}: sets of more than ${MAX_PERMUTED_MESSAGES} messages in only some orders, with each message first once`,
+  ];
+}
+
+/** Finds the steps that send more messages to one recipient than the link can ever hold. */
+function findOversizedSteps({ links }: ProtocolParts, explored: Search): string[] {
+  if (links.every(({ capacity }) => capacity === undefined)) return [];
+  return explored
+    .sampleSteps(Infinity)
+    .flatMap(({ actor, rule, queued = [] }) =>
+      links
+        .filter(
+          ({ from, to, capacity = Infinity }) =>
+            from === actor && queued.filter((message) => message.to.includes(to)).length > capacity,
+        )
+        .map(
+          ({ to }) =>
+            `"${rule}" of ${actor} sends more messages to ${to} than the link's capacity, and is then never enabled`,
+        ),
+    );
 }
 
 function findUnhandledMessages({ actors }: ProtocolParts, { messages }: Search): string[] {

@@ -8,6 +8,7 @@ import { Limits } from '../search/limits.ts';
 import { createAdaptiveBatchSize, createThrottledYield } from '../search/pacing.ts';
 import { SystemTables } from '../search/system-tables.ts';
 import { declaredRules } from '../system/declaration.ts';
+import { isHandlerException, withExceptionsAsViolations } from '../system/exceptions.ts';
 import { verifyPurity } from '../system/fresh-realm.ts';
 import { getOwn } from '../system/get-own.ts';
 import { refuseUnknownOptions, WALK_OPTIONS } from '../system/options.ts';
@@ -98,6 +99,22 @@ interface WalkCounts {
 export async function simulate<S, M extends Envelope, E>(
   system: System<S, M, E>,
   options: SimulationOptions = {},
+): Promise<SimulationReport> {
+  try {
+    return await takeWalks(system, options);
+  } catch (error) {
+    if (!isHandlerException(error)) throw error;
+    // The same seed gives the same walks, which now record the exception as a violation.
+    const { properties: _, ...otherOptions } = options;
+    const report = await takeWalks(withExceptionsAsViolations(system), otherOptions);
+    if (report.verdict !== 'violated') throw error;
+    return report;
+  }
+}
+
+async function takeWalks<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  options: SimulationOptions,
 ): Promise<SimulationReport> {
   const startTime = performance.now();
   refuseUnknownOptions('simulate', WALK_OPTIONS satisfies Record<keyof SimulationOptions, unknown>, options);

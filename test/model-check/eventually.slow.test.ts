@@ -39,11 +39,11 @@ test('eventually() agrees with the definition on random systems', () => {
   expect(differing()).toEqual([]);
 });
 
-test('the comparison detects components that are not strongly connected', () => {
+test('a component that is not strongly connected yields no counterexample', () => {
   vi.spyOn(ComponentFinder.prototype, 'find').mockImplementation((nodes) =>
     nodes.length > 0 ? [[...nodes]] : [],
   );
-  expect(differing()).not.toEqual([]);
+  expect(differing).toThrow('a fair component has no fair cycle');
 });
 
 test('the comparison detects an omitted step', () => {

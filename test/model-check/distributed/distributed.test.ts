@@ -115,7 +115,9 @@ describe('the distributed search: a counter', () => {
     { restricted: 'some' },
     { rules: ['count', 'x'], idleRules: { x: 'off' } },
   ])('has the report of the built-in engine: %#', async (more) => {
-    expect(timeless(await checked(counter(more)))).toEqual(timeless(await check(counter(more))));
+    // The distributed search does not count the states without a successor.
+    const { deadEnds: _, ...expected } = await check(counter(more));
+    expect(timeless(await checked(counter(more)))).toEqual(timeless(expected));
   });
 
   test.each<[string, Partial<System>]>([

@@ -83,7 +83,7 @@ test.each([
   ['crashes: -1: expected', { crashes: -1 }],
   ['crashes: true: expected', { crashes: true }],
   ['no actor has a crash handler', { crashes: 1 }],
-  ["a list of actors' names", { interchangeable: ['clock', 'watch'] }],
+  ['the name of an actor', { interchangeable: ['clock', 'watch'] }],
   ['links: "fifo": expected', { links: 'fifo' }],
   ['unknown field "size"', { links: { size: 1 } }],
   ['capacity', { links: { capacity: 0 } }],

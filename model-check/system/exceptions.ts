@@ -2,8 +2,8 @@
  * Turns the exceptions of a protocol's handlers into violations. An exception first ends the search like any
  * other error. The search is then repeated on `withExceptionsAsViolations(system)`, which finds the shortest run.
  */
-import type { Envelope, Property, System } from '../system/system.ts';
-import { toPlainSystem } from '../system/wrap-system.ts';
+import type { Envelope, Property, System } from './system.ts';
+import { toPlainSystem } from './wrap-system.ts';
 
 /** The name of the property that a run to an exception violates. */
 export const NO_EXCEPTION = 'no handler throws';
@@ -90,5 +90,6 @@ export function withExceptionsAsViolations<S, M extends Envelope, E>(
       })),
     }),
     properties: [property],
+    coverageGoals: [],
   };
 }
