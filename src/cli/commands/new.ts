@@ -5,10 +5,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, extname, relative, resolve, sep } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { InputError } from '../../input-error.ts';
 import { shellQuote } from '../../shell-quote.ts';
 import { assertWritable, writeOutputFile } from '../files.ts';
+import { findPackageFile } from '../package-file.ts';
 import { print } from '../report/terminal.ts';
 
 /**
@@ -87,14 +88,3 @@ function chooseCheckerSpecifier(path: string): string {
 }
 
 const readExample = () => readFileSync(findPackageFile('examples/protocols/lock.ts') ?? '', 'utf8');
-
-/**
- * Returns the absolute path of a file of the Synod package. Several ancestor folders are tried, because this
- * code runs at different depths in the sources and in dist/.
- */
-function findPackageFile(name: string): string | undefined {
-  const candidates = ['../../../', '../../', '../'].map((ancestor) =>
-    fileURLToPath(new URL(`${ancestor}${name}`, import.meta.url)),
-  );
-  return candidates.find(existsSync);
-}

@@ -1,0 +1,187 @@
+//go:build go1.25
+
+package synod
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// probeElections makes the leader's term larger than any index, so that the two cannot be confused.
+	probeElections = 5
+	probeTick      = 5 * time.Millisecond
+	// maxProbeWait is how long an election or a commitment may take. The lab's tests allow 2 seconds.
+	maxProbeWait = 3 * time.Second
+	// idleTime is how long the leader's heartbeats are observed.
+	idleTime = 1500 * time.Millisecond
+	// minLeaderPeriod covers the timers that the probe cannot observe. The lab suggests 100 ms for heartbeats.
+	minLeaderPeriod = 100 * time.Millisecond
+	// maxProbeRounds ends the exchange with a solution that sends a new request after every reply.
+	maxProbeRounds = 20
+)
+
+// probeSummary is what `synod lab` learns about the solution before the search.
+type probeSummary struct {
+	Log      string `json:"log"`
+	Commit   string `json:"commit"`
+	Persists bool   `json:"persists"`
+	// Unread lists the standard messages whose fields the adapter cannot name.
+	Unread []string `json:"unread"`
+	// WithoutSnapshots is the reason why snapshots are not checked, if there is one.
+	WithoutSnapshots string `json:"withoutSnapshots"`
+}
+
+// cluster is three servers on a network that loses nothing. Only the clock of the first server runs, so that
+// server becomes the leader.
+type cluster struct {
+	leader  *server
+	servers map[string]*server
+	now     time.Duration
+	// delivered has the RPCs to the second server, and deliveredAt has their times.
+	delivered   []exchange
+	deliveredAt []time.Duration
+	// lastVote is the last RPC that the first server made as a candidate. Any pre-votes come before it.
+	lastVote exchange
+}
+
+// probe elects a leader and commits two commands. That run shows where the solution keeps its log, how it
+// numbers its entries, what its RPCs look like, and how often its timers fire.
+func (lab *solution) probe() probeSummary {
+	names := []string{"s1", "s2", "s3"}
+	c := &cluster{servers: map[string]*server{}}
+	for _, name := range names {
+		c.servers[name] = startServer(lab, identity{name, names}, lab.newDisk())
+	}
+	c.leader = c.servers["s1"]
+	fresh := startServer(lab, identity{"s1", names}, lab.newDisk())
+
+	term, voteDelay := c.elect()
+	firstDelay := c.commit("first")
+	appendsStart := len(c.delivered)
+	secondDelay := c.commit("second")
+	lab.layout = findLayout(fresh.raft, c.leader.raft, c.servers["s2"].raft, "second", term)
+
+	idleStart := len(c.delivered) - 1
+	end := c.now + idleTime
+	c.runUntil(func() bool { return c.now >= end })
+	period := max(minLeaderPeriod, firstDelay, secondDelay)
+	for index := idleStart + 1; index < len(c.deliveredAt); index++ {
+		period = max(period, c.deliveredAt[index]-c.deliveredAt[index-1])
+	}
+	// The margin allows for timers with a random part. The odd microsecond keeps the end of a period from
+	// coinciding with one of the solution's timers.
+	lab.leaderPeriod = period + period/4 + time.Microsecond
+	if voteDelay > 0 {
+		lab.votePeriod = max(2*voteDelay, 4*probeTick) + time.Microsecond
+	}
+
+	lab.vote = findVoteFormat(c.lastVote, term)
+	for _, rpc := range c.delivered[appendsStart:] {
+		if strings.Contains(toJSON(rpc.args), `"second"`) {
+			lab.append = findAppendFormat(rpc, lab.readLog(c.leader.raft))
+			break
+		}
+	}
+	for _, rpc := range c.delivered {
+		if lab.append != nil && rpc.method == lab.append.method {
+			rememberOwnCommands(lab.append.entries, rpc.args)
+		}
+	}
+	// The requests so far were described without the formats.
+	clear(requestsByEncoding)
+
+	summary := probeSummary{
+		Log:      lab.log.list.path,
+		Commit:   lab.commit.path,
+		Persists: len(readDisk(c.leader.disk)) > 0,
+		Unread:   lab.listUnreadMessages(),
+	}
+	c.leader.do(func() { lab.snapshots, summary.WithoutSnapshots = findSnapshotLayout(c.leader) })
+	return summary
+}
+
+// elect returns the leader's term, and the time that the candidate took to count its votes.
+func (c *cluster) elect() (term int, delay time.Duration) {
+	leader := c.leader
+	leader.do(func() {
+		for range probeElections {
+			leader.sent = nil
+			leader.timeOut()
+			if len(leader.waiting) == 0 {
+				giveUp("a server that hears nothing sends no RPC within %v: expected it to start an election. "+
+					"Finish the lab's leader election first", maxElectionTimeout)
+			}
+		}
+	})
+	isElected := c.runUntil(func() (isLeader bool) {
+		leader.do(func() { term, isLeader = leader.getState() })
+		return isLeader
+	})
+	if !isElected || c.lastVote.method == "" {
+		giveUp("no leader is elected although no message is lost. Finish the lab's leader election first")
+	}
+	return term, c.now
+}
+
+// commit submits a command, and returns the time between the last RPC and the leader's applying the command.
+func (c *cluster) commit(command string) time.Duration {
+	c.leader.do(func() { c.leader.submit(command) })
+	if !c.runUntil(func() bool { return slices.Contains(c.leader.applied, any(command)) }) {
+		giveUp("the leader does not send a command on applyCh within %v although no message is lost. "+
+			"Finish the lab's log replication first", maxProbeWait)
+	}
+	return c.now - c.deliveredAt[len(c.deliveredAt)-1]
+}
+
+// runUntil alternates between the network and the leader's clock. It returns false if the wait is too long.
+func (c *cluster) runUntil(isDone func() bool) bool {
+	for end := c.now + maxProbeWait; c.now < end; c.now += probeTick {
+		for round := 0; round < maxProbeRounds && len(c.leader.waiting) > 0; round++ {
+			c.deliverAll()
+		}
+		if isDone() {
+			return true
+		}
+		c.leader.do(func() { sleep(probeTick) })
+	}
+	return false
+}
+
+func (c *cluster) deliverAll() {
+	for _, call := range c.leader.take(func(*rpc) bool { return true }) {
+		request, recipient := call.request, c.servers[call.request.To]
+		handlerType := recipient.findHandler(request.Method).Type()
+		rpc := exchange{method: request.Method, args: decodeArgs(call.encodedArgs, handlerType.In(0))}
+		// The handler gets its own copy, which it may change.
+		args := decodeArgs(call.encodedArgs, handlerType.In(0))
+		recipient.do(func() { rpc.reply = recipient.handleRequest(request, args) })
+		if request.To == "s2" {
+			c.delivered, c.deliveredAt = append(c.delivered, rpc), append(c.deliveredAt, c.now)
+		}
+		c.leader.do(func() {
+			if !c.leader.isLeader() {
+				c.lastVote = rpc
+			}
+			call.succeed(encodeReply(toJSON(rpc.reply), handlerType.In(1).Elem()))
+		})
+	}
+}
+
+func (f *formats) listUnreadMessages() []string {
+	unread := []string{}
+	if f.vote == nil {
+		unread = append(unread, "request-vote")
+	}
+	if f.vote == nil || f.vote.granted == nil {
+		unread = append(unread, "vote")
+	}
+	if f.append == nil {
+		unread = append(unread, "append")
+	}
+	if f.append == nil || f.append.success == nil {
+		unread = append(unread, "appended")
+	}
+	return unread
+}

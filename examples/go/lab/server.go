@@ -1,0 +1,278 @@
+//go:build go1.25
+
+package synod
+
+import (
+	"math/rand"
+	"reflect"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+const (
+	// maxElectionTimeout is how long a server may take to start an election. The lab's tests allow 5 seconds.
+	maxElectionTimeout = 5 * time.Second
+	// maxHandlerTime is how long an RPC handler may sleep before it returns.
+	maxHandlerTime = 100 * time.Millisecond
+)
+
+// timing says how long the clock must run until the solution's timers have done their work.
+type timing struct {
+	// leaderPeriod is long enough for each of a leader's periodic timers to fire.
+	leaderPeriod time.Duration
+	// votePeriod is not zero if a candidate counts its votes periodically instead of at once.
+	votePeriod time.Duration
+}
+
+// server is one Raft peer from Make until its crash. It lives in its own synctest bubble, whose clock stands
+// still unless the adapter lets it run. All methods but do must be called inside the bubble.
+type server struct {
+	network
+	service
+	self identity
+	raft reflect.Value
+	disk reflect.Value
+	jobs chan func()
+	done chan struct{}
+
+	// replies has what the RPC handlers have returned during the current step.
+	replies []message
+	// campaignTerm is the term in which the server is a candidate, or -1.
+	campaignTerm int
+	// votes has the replies that the candidate has received, because it may count them in a local variable.
+	votes []string
+}
+
+// startServer calls Make with the given persister.
+func startServer(lab *solution, self identity, disk reflect.Value) *server {
+	// These channels are made outside the bubble. The clock does not advance while the bubble waits for them.
+	s := &server{self: self, disk: disk, campaignTerm: -1, jobs: make(chan func()), done: make(chan struct{})}
+	s.lab = lab
+	go synctest.Test(lab.t, func(*testing.T) {
+		for job := range s.jobs {
+			job()
+			s.done <- struct{}{}
+		}
+	})
+	s.do(s.boot)
+	return s
+}
+
+// do runs a function inside the server's bubble.
+func (s *server) do(job func()) {
+	s.jobs <- job
+	<-s.done
+}
+
+func (s *server) boot() {
+	rand.Seed(1)
+	s.activity = make(chan struct{}, 1)
+	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, s.lab.make.Type().In(3).Elem()), 0)
+	s.restoreService()
+	go s.readApplied(applyCh)
+	me := reflect.ValueOf(slices.Index(s.self.Servers, s.self.ID))
+	raft := dereference(s.lab.make.Call([]reflect.Value{s.connect(s.self.Servers), me, s.disk, applyCh})[0])
+	if raft.Kind() != reflect.Struct || !raft.CanAddr() {
+		giveUp("Make returns %v: expected a pointer to the Raft struct", raft.Type())
+	}
+	s.raft, raftType = raft.Addr(), raft.Type()
+	close(s.isMade)
+	synctest.Wait()
+	// The response to a start cannot have messages, so the requests of an immediate election are lost.
+	fail(s.take(func(*rpc) bool { return true }))
+}
+
+func (s *server) getState() (term int, isLeader bool) {
+	raft, ok := s.raft.Interface().(interface{ GetState() (int, bool) })
+	if !ok {
+		giveUp("%v has no method GetState() (int, bool), which the lab requires", s.raft.Type())
+	}
+	return raft.GetState()
+}
+
+func (s *server) isLeader() bool {
+	_, isLeader := s.getState()
+	return isLeader
+}
+
+func (s *server) isCandidate() bool {
+	term, isLeader := s.getState()
+	return !isLeader && term == s.campaignTerm
+}
+
+// runClock advances the clock until isDone returns true, but not beyond the limit. The condition is tested
+// whenever the server has sent, returned or applied something.
+func (s *server) runClock(limit time.Duration, isDone func() bool) {
+	deadline := time.NewTimer(limit)
+	defer deadline.Stop()
+	for end := time.Now().Add(limit); !isDone() && time.Now().Before(end); synctest.Wait() {
+		select {
+		case <-s.activity:
+		case <-deadline.C:
+		}
+	}
+}
+
+func sleep(duration time.Duration) {
+	time.Sleep(duration)
+	synctest.Wait()
+}
+
+// step handles one event of the checker, and returns the messages that the server sends.
+func (s *server) step(e event) []message {
+	s.sent, s.replies, s.applied = nil, nil, nil
+	// Times are not part of the state, so the steps must not depend on how long ago something happened.
+	setPastTimes(s.raft, time.Now(), 0)
+	switch {
+	case e.Type == "time-out":
+		s.timeOut()
+	case e.Type == "command":
+		s.submit(e.Command)
+		s.runLeaderTimers()
+	case e.Type == "compact":
+		s.compact(e.Index)
+		s.runLeaderTimers()
+	case e.Type == "fail":
+		fail(s.take(func(call *rpc) bool { return call.id() == e.Call }))
+		s.runLeaderTimers()
+	case e.Message.Call != "":
+		s.handleRequest(e.Message, s.lab.parseArgs(e.Message, s.findHandler(e.Message.Method).Type().In(0)))
+	case s.deliverReply(e.Message):
+		s.runLeaderTimers()
+	}
+	if !s.isCandidate() {
+		s.campaignTerm, s.votes = -1, nil
+	}
+	s.checkApplied()
+
+	messages := append([]message{}, s.replies...)
+	isListed := map[[3]string]bool{}
+	for _, call := range s.sent {
+		m := call.request
+		if key := [3]string{m.To, m.Method, m.Raw}; !isListed[key] {
+			isListed[key] = true
+			messages = append(messages, m)
+		}
+	}
+	return messages
+}
+
+// timeOut runs the clock until the server starts an election.
+func (s *server) timeOut() {
+	termBefore, _ := s.getState()
+	earlierCalls := s.listWaiting()
+	s.runClock(maxElectionTimeout, func() bool {
+		return slices.ContainsFunc(s.sent, func(call *rpc) bool { return !slices.Contains(earlierCalls, call.id()) })
+	})
+	if term, _ := s.getState(); term != termBefore {
+		s.campaignTerm, s.votes = term, nil
+	}
+}
+
+func (s *server) submit(command string) {
+	start := s.raft.MethodByName("Start")
+	if !start.IsValid() {
+		giveUp("%v has no method Start, which the lab requires", s.raft.Type())
+	}
+	go start.Call([]reflect.Value{reflect.ValueOf(command)})
+	synctest.Wait()
+}
+
+func (s *server) findHandler(method string) reflect.Value {
+	handler := s.raft.MethodByName(method)
+	if !handler.IsValid() || handler.Type().NumIn() != 2 || handler.Type().In(1).Kind() != reflect.Pointer {
+		giveUp("the solution calls the RPC Raft.%s: expected a handler %[1]s(args, reply) with that name", method)
+	}
+	return handler
+}
+
+// handleRequest calls an RPC handler, and returns the handler's reply.
+func (s *server) handleRequest(request message, args reflect.Value) reflect.Value {
+	if request.Type != "append" {
+		// A server may refuse to vote while it has recently heard from a leader. That time has always passed.
+		setPastTimes(s.raft, time.Now().Add(-time.Hour), 0)
+	}
+	handler := s.findHandler(request.Method)
+	reply := reflect.New(handler.Type().In(1).Elem())
+	hasReturned := false
+	go func() {
+		handler.Call([]reflect.Value{args, reply})
+		s.replies = append(s.replies, s.lab.describeReply(request, reply))
+		hasReturned = true
+		s.signalActivity()
+	}()
+	synctest.Wait()
+	if !hasReturned {
+		setPastTimes(s.raft, time.Now(), 0)
+		s.runClock(maxHandlerTime, func() bool { return hasReturned })
+	}
+	if request.Type == "append" && *request.Term >= s.campaignTerm {
+		s.campaignTerm = -1
+	}
+	return reply
+}
+
+// deliverReply completes the call that a reply belongs to. It returns false if no such call is waiting.
+func (s *server) deliverReply(reply message) bool {
+	id := reply.From + ":" + reply.Of
+	calls := s.take(func(call *rpc) bool { return call.id() == id })
+	if len(calls) == 0 {
+		return false
+	}
+	request := calls[0].request
+	termBefore, _ := s.getState()
+	calls[0].succeed(encodeReply(reply.Raw, s.findHandler(request.Method).Type().In(1).Elem()))
+	// The number of repetitions depends on how long the clock has run, so only one of them gets the reply.
+	fail(calls[1:])
+
+	if term, _ := s.getState(); term > termBefore && len(s.sent) > 0 {
+		// The reply was a pre-vote, which has started the election.
+		s.campaignTerm, s.votes = term, nil
+	} else if s.isCandidate() && request.Type != "append" {
+		// In a cluster of three, a late vote that is counted at all decides the election at once.
+		if request.Term == nil || *request.Term == term || len(s.self.Servers) > 3 {
+			s.votes = append(s.votes, id+reply.Raw)
+			slices.Sort(s.votes)
+			if s.lab.votePeriod > 0 {
+				sleep(s.lab.votePeriod)
+			}
+		}
+	}
+	return true
+}
+
+// runLeaderTimers lets every periodic timer of a leader fire: heartbeats, replication and commitment. The
+// result is then the same wherever the timers stood before, so they need not be part of the state.
+func (s *server) runLeaderTimers() {
+	if !s.isLeader() {
+		return
+	}
+	// Code that waits for one call before it makes the next would wait forever for an idle call.
+	fail(s.take(func(call *rpc) bool { return call.request.isIdle() }))
+	immediateCount := len(s.sent)
+	commitBefore := s.lab.readCommit(s.raft)
+	sleep(s.lab.leaderPeriod)
+	if s.lab.readCommit(s.raft) == commitBefore || !s.isLeader() {
+		return
+	}
+
+	// A timer has advanced the commit index. Whether a heartbeat came before that is chance, so the requests
+	// of this period are lost, and the leader sends them again.
+	delayed := slices.Clone(s.sent[immediateCount:])
+	s.sent = s.sent[:immediateCount]
+	fail(s.take(func(call *rpc) bool { return slices.Contains(delayed, call) }))
+	setPastTimes(s.raft, time.Now(), 0)
+	sleep(s.lab.leaderPeriod)
+}
+
+// listWaiting returns the sorted ids of the calls that have not returned.
+func (s *server) listWaiting() []string {
+	ids := []string{}
+	for _, call := range s.waiting {
+		ids = append(ids, call.id())
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}

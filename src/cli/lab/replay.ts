@@ -1,0 +1,83 @@
+/** Replays a counterexample on a lab solution, and collects what the solution prints in each step. */
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Counterexample, type CounterexampleStep, describeStep } from '../../../model-check/internal.ts';
+import type { RaftConfiguration } from '../../../spec/raft/configuration.ts';
+import { ChildProgram } from '../../conformance/programs/child.ts';
+import { PROTOCOL_VERSION } from '../../conformance/programs/protocol.ts';
+import { withRunningServers } from '../../conformance/raft/programs.ts';
+import { createScenario } from '../../conformance/raft/scenarios.ts';
+import { createExternalRaftSystem } from '../../conformance/raft/system.ts';
+import { findViolationAfterStep, followRecordedSteps } from '../../runs/follow.ts';
+import { SERVER_COMMAND } from './build.ts';
+
+const CALL_TIMEOUT_SECONDS = 10;
+
+export interface Replay {
+  /** The steps that the solution takes as recorded. They end at the first step that is no longer possible. */
+  readonly steps: readonly CounterexampleStep[];
+  /** The description of the violation, or undefined if the run no longer violates the property. */
+  readonly facts: string | undefined;
+}
+
+/** Takes the steps of a counterexample on the built server, and evaluates the property again. */
+export function followCounterexample(
+  configuration: RaftConfiguration,
+  { steps, property: propertyName }: Counterexample,
+): Promise<Replay> {
+  const callOptions = { timeout: CALL_TIMEOUT_SECONDS, maxDeliveries: steps.length };
+  return withRunningServers({ commands: [SERVER_COMMAND], callOptions, checkOptions: {} }, async (servers) => {
+    // A report does not record the bounds of the optional capabilities, and no run needs more than these.
+    const bound = steps.length;
+    const scenario = createScenario({ ...configuration, timers: bound, failedCalls: bound, compactions: bound });
+    const system = createExternalRaftSystem(scenario, servers.getRoles(scenario));
+    const taken = [...followRecordedSteps(system, steps)];
+    const last = taken.length === steps.length ? taken.at(-1) : undefined;
+    const property = system.properties.find(({ name }) => name === propertyName);
+    return {
+      steps: taken.map((step, index) => describeStep(system, step, index + 1)),
+      facts: last && property && findViolationAfterStep(property, last.next, last),
+    };
+  });
+}
+
+/** The lines that the servers print: while they start, and then in each step. */
+export interface Logs {
+  readonly start: readonly string[];
+  readonly steps: readonly (readonly string[])[];
+}
+
+/**
+ * Gives each server a process of its own and exactly its steps of a run. The checker's processes cannot
+ * supply the output, because they also try the steps that the run does not take.
+ */
+export async function collectLogs(
+  folder: string,
+  servers: readonly string[],
+  steps: readonly CounterexampleStep[],
+): Promise<Logs> {
+  const logFile = join(folder, 'replay.log');
+  writeFileSync(logFile, '');
+  const programs = new Map(
+    servers.map((id) => [id, new ChildProgram(`${SERVER_COMMAND} replay.log`, CALL_TIMEOUT_SECONDS)]),
+  );
+  const call = (server: string, request: object): string[] => {
+    programs.get(server)?.exchange([JSON.stringify({ id: 0, ...request })]);
+    const output = readFileSync(logFile, 'utf8');
+    truncateSync(logFile);
+    return output === '' ? [] : output.replace(/\r?\n$/, '').split(/\r?\n/);
+  };
+  try {
+    return {
+      start: servers.flatMap((id) => [
+        ...call(id, { type: 'hello', protocol: PROTOCOL_VERSION, role: 'server' }),
+        ...call(id, { type: 'reset', self: { role: 'server', id, servers } }),
+      ]),
+      steps: steps.map(({ actor, event }) =>
+        call(actor, Object(event).type === 'crash' ? { type: 'restart' } : { type: 'step', event }),
+      ),
+    };
+  } finally {
+    await Promise.all([...programs.values()].map((program) => program.stop()));
+  }
+}

@@ -1,0 +1,93 @@
+/** Finds a solution of the Raft lab of MIT 6.5840, and works out how Go can import it. See docs/mit-lab.md. */
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { InputError } from '../../input-error.ts';
+
+/** The places of the lab's Raft package, relative to a folder that a student is likely to name. */
+const RAFT_FOLDERS = ['.', 'raft', 'raft1', 'src/raft', 'src/raft1'];
+
+const MAKE_DECLARATION = /^func Make\s*\(/m;
+const LABRPC_IMPORT = /^\s*(?:import\s*\(?\s*)?(?:\w+\s+)?"((?:[^"\n]*\/)?labrpc)"/m;
+const MODULE_DIRECTIVE = /^\s*module\s+"?([^\s"]+)/m;
+
+/** How the Go command resolves the imports of a solution. */
+export type ImportStyle =
+  /** The lab of 2021 and later has a go.mod. */
+  | { readonly kind: 'module' }
+  /** The imports name a module whose go.mod is missing, and belongs into `folder`. */
+  | { readonly kind: 'missing-module'; readonly folder: string; readonly name: string }
+  /** The lab of 2020 imports "../labrpc". */
+  | { readonly kind: 'relative' }
+  /** Earlier labs import "labrpc" from the folder `src` of a GOPATH. */
+  | { readonly kind: 'gopath'; readonly folder: string };
+
+export interface Solution {
+  /** The Raft package's folder as the user would write it. */
+  readonly folder: string;
+  /** The same folder as an absolute path without symbolic links, which is how Go sees it. */
+  readonly realFolder: string;
+  /** The text of each Go file that is not a test, by its name. */
+  readonly sources: ReadonlyMap<string, string>;
+  /** The path by which a package in a subfolder imports the Raft package. */
+  readonly importPath: string;
+  readonly importStyle: ImportStyle;
+}
+
+/**
+ * Returns the solution in a folder, which may also be the lab's top folder or its `src`.
+ *
+ * @throws InputError if there is no solution, or more than one
+ */
+export function findSolution(path: string): Solution {
+  if (!existsSync(path) || !statSync(path).isDirectory())
+    throw new InputError(`${path}: no such folder: expected the folder of raft.go, such as src/raft1`);
+  const [solution, another] = RAFT_FOLDERS.flatMap((name) => readSolution(join(path, name)) ?? []);
+  if (!solution)
+    throw new InputError(
+      `${path}: no Go file here declares func Make and imports labrpc: expected the folder of the lab's raft.go, such as src/raft1`,
+    );
+  if (another)
+    throw new InputError(`${path} has two solutions: name either ${solution.folder} or ${another.folder}`);
+  return solution;
+}
+
+function readSolution(folder: string): Solution | undefined {
+  const sources = readSources(folder);
+  const mainSource = [...sources.values()].find((text) => MAKE_DECLARATION.test(text));
+  const labrpcPath = mainSource && LABRPC_IMPORT.exec(mainSource)?.[1];
+  if (!labrpcPath) return undefined;
+  const realFolder = realpathSync(folder);
+  return { folder, realFolder, sources, ...resolveImports(realFolder, labrpcPath) };
+}
+
+function readSources(folder: string): Map<string, string> {
+  if (!existsSync(folder) || !statSync(folder).isDirectory()) return new Map();
+  try {
+    // Go ignores files whose names start with a dot or an underscore, such as the lock files of editors.
+    const names = readdirSync(folder).filter((name) => /^[^._].*(?<!_test)\.go$/.test(name));
+    return new Map(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+  } catch (error) {
+    throw new InputError(`cannot read the Go files in ${folder}: ${(error as NodeJS.ErrnoException).code}`);
+  }
+}
+
+function resolveImports(folder: string, labrpcPath: string): Pick<Solution, 'importPath' | 'importStyle'> {
+  if (labrpcPath.startsWith('.')) return { importPath: '..', importStyle: { kind: 'relative' } };
+  const parent = dirname(folder);
+  if (labrpcPath === 'labrpc')
+    return { importPath: basename(folder), importStyle: { kind: 'gopath', folder: dirname(parent) } };
+
+  for (let root = folder; root !== dirname(root); root = dirname(root)) {
+    const file = join(root, 'go.mod');
+    const name = existsSync(file) ? MODULE_DIRECTIVE.exec(readFileSync(file, 'utf8'))?.[1] : undefined;
+    if (name === undefined) continue;
+    const importPath = [name, ...relative(root, folder).split(sep)].filter((part) => part !== '').join('/');
+    return { importPath, importStyle: { kind: 'module' } };
+  }
+  // The packages labrpc and raft are in the same parent folder in every year.
+  const name = labrpcPath.slice(0, -'/labrpc'.length);
+  return {
+    importPath: `${name}/${basename(folder)}`,
+    importStyle: { kind: 'missing-module', folder: parent, name },
+  };
+}
