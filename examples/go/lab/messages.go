@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"regexp"
+	"strings"
 )
 
 // message is a request or a reply on its way through the checker. The checker reads the standard fields of
@@ -43,10 +43,13 @@ func (m *message) UnmarshalJSON(text []byte) error {
 	}{plain: (*plain)(m)})
 }
 
-// isIdle reports whether a request is an append of nothing to an empty log. The checker delivers such a
-// request only within its smallest bounds.
-func (m *message) isIdle() bool {
-	return m.Type == "append" && len(m.Entries) == 0 && *m.PrevIndex == 0 && *m.Commit == 0
+func (m *message) isHeartbeat() bool { return m.Type == "append" && len(m.Entries) == 0 }
+
+// isCoveredBy reports whether both requests are appends of one leader to one follower, and the other request
+// reaches at least as far into the log.
+func (m *message) isCoveredBy(other message) bool {
+	return m.Type == "append" && other.Type == "append" && m.To == other.To && *m.Term == *other.Term &&
+		*m.PrevIndex+len(m.Entries) <= *other.PrevIndex+len(other.Entries)
 }
 
 // formats says where the solution's RPCs have the fields of Figure 2. If a format is nil, its messages are
@@ -95,7 +98,7 @@ func (f *formats) describeRequest(method string, args reflect.Value) message {
 		m.Commit = pointerTo(max(a.commit.read(args), 0))
 		// Appends that differ only in the commit index get the same reply, so they count as one call. That
 		// saves most of the states.
-		content = regexp.MustCompile(`"`+a.commit.name+`":-?\d+`).ReplaceAllString(content, "")
+		content = strings.Replace(content, fmt.Sprintf("%q:%d", a.commit.name, a.commit.intIn(args)), "", 1)
 	}
 	// A call is named by its content. With a counter, the order of calls would make equal states different.
 	m.Call = fmt.Sprintf("%s#%.4x", method, sha256.Sum256([]byte(content)))

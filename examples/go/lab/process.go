@@ -20,8 +20,9 @@ import (
 
 const (
 	// The buffered input must fit into an environment variable when the process is replaced.
-	inputBufferBytes = 32 << 10
-	maxMemoryBytes   = 256 << 20
+	inputBufferBytes  = 32 << 10
+	outputBufferBytes = 64 << 10
+	maxMemoryBytes    = 256 << 20
 	// A call counts as stuck after this time, which is less than the checker's default --timeout.
 	maxCallSeconds = 5
 )
@@ -124,13 +125,15 @@ func openInput() io.Reader {
 	return io.MultiReader(unreadInput, os.Stdin)
 }
 
-// replaceProcessIfLarge starts the program anew under the same process id. The goroutines of abandoned
-// servers cannot be ended, because many solutions ignore Kill, so nothing else frees their memory.
-func replaceProcessIfLarge(currentLine []byte, input *bufio.Reader) {
+func isMemoryFull() bool {
 	memory := []metrics.Sample{{Name: "/memory/classes/total:bytes"}}
-	if metrics.Read(memory); memory[0].Value.Uint64() < maxMemoryBytes {
-		return
-	}
+	metrics.Read(memory)
+	return memory[0].Value.Uint64() >= maxMemoryBytes
+}
+
+// replaceProcess starts the program anew under the same process id. The goroutines of abandoned
+// servers cannot be ended, because many solutions ignore Kill, so nothing else frees their memory.
+func replaceProcess(currentLine []byte, input *bufio.Reader) {
 	buffered, _ := input.Peek(input.Buffered())
 	inherited, _ := io.ReadAll(unreadInput)
 	must(os.Setenv("SYNOD_LAB_UNREAD", string(currentLine)+string(buffered)+string(inherited)))

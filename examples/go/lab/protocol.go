@@ -56,6 +56,9 @@ type solution struct {
 	make reflect.Value
 	// emptyDisk is a persister to which nothing is ever saved.
 	emptyDisk reflect.Value
+	// isQuick is set by --quick. A leader then gets each follower's replies in order, and the service compacts
+	// only its first command.
+	isQuick bool
 	timing
 	layout
 	formats
@@ -65,18 +68,24 @@ type solution struct {
 // which leaves standard output to the solution's own logging.
 func serve(t *testing.T, makeRaft any) {
 	configureRuntime()
-	responses := json.NewEncoder(responseFile)
+	output := bufio.NewWriterSize(responseFile, outputBufferBytes)
+	responses := json.NewEncoder(output)
 	lab := newSolution(t, makeRaft)
 	var summary probeSummary
 	watch(func() { withoutOutput(func() { summary = lab.probe() }) })
 	if os.Getenv("SYNOD_LAB_DESCRIBE") != "" {
 		must(responses.Encode(summary))
+		must(output.Flush())
 		os.Exit(0)
 	}
 
 	input := bufio.NewReaderSize(openInput(), inputBufferBytes)
 	var current *session
 	for {
+		// The checker sends calls in batches, and saves much time if the responses arrive in batches too.
+		if input.Buffered() == 0 {
+			must(output.Flush())
+		}
 		line, err := input.ReadBytes('\n')
 		if err != nil {
 			// Returning would make the test wait for goroutines that never end.
@@ -84,8 +93,9 @@ func serve(t *testing.T, makeRaft any) {
 		}
 		var c call
 		must(json.Unmarshal(line, &c))
-		if c.Type == "reset" {
-			replaceProcessIfLarge(line, input)
+		if c.Type == "reset" && isMemoryFull() {
+			must(output.Flush())
+			replaceProcess(line, input)
 		}
 
 		response := object{"id": c.ID}
@@ -121,7 +131,12 @@ func newSolution(t *testing.T, makeRaft any) *solution {
 	if _, ok := disk.Interface().(persister); !ok || !disk.MethodByName("Copy").IsValid() {
 		giveUp("%v lacks ReadRaftState or Copy: expected the lab's original persister", disk.Type())
 	}
-	return &solution{t: t, make: reflect.ValueOf(makeRaft), emptyDisk: disk}
+	return &solution{
+		t:         t,
+		make:      reflect.ValueOf(makeRaft),
+		emptyDisk: disk,
+		isQuick:   os.Getenv("SYNOD_LAB_QUICK") == "on",
+	}
 }
 
 // must ends the adapter after an error that the solution's algorithm is not to blame for.

@@ -129,6 +129,8 @@ func (s *server) step(e event) []message {
 	case e.Type == "time-out":
 		s.timeOut()
 	case e.Type == "command":
+		// The votes that a leader did not need are lost from here on, which halves the leader's states.
+		s.take(func(call *rpc) bool { return call.request.Type == "request-vote" })
 		s.submit(e.Command)
 		s.runLeaderTimers()
 	case e.Type == "compact":
@@ -199,7 +201,9 @@ func (s *server) handleRequest(request message, args reflect.Value) reflect.Valu
 	hasReturned := false
 	go func() {
 		handler.Call([]reflect.Value{args, reply})
-		s.replies = append(s.replies, s.lab.describeReply(request, reply))
+		if m := s.lab.describeReply(request, reply); !s.confirmsOwnTerm(request, m) {
+			s.replies = append(s.replies, m)
+		}
 		hasReturned = true
 		s.signalActivity()
 	}()
@@ -214,6 +218,16 @@ func (s *server) handleRequest(request message, args reflect.Value) reflect.Valu
 	return reply
 }
 
+// confirmsOwnTerm reports whether a reply rightly confirms a heartbeat that follows an entry of the leader's
+// own term. Such replies are lost: the reply to the entry itself says the same, and they multiply the states.
+func (s *server) confirmsOwnTerm(request, reply message) bool {
+	if !request.isHeartbeat() || reply.Success == nil || !*reply.Success || *request.PrevTerm != *request.Term {
+		return false
+	}
+	log, position := s.lab.readLog(s.raft), *request.PrevIndex-s.lab.readSnapshotIndex(s.raft)
+	return position <= 0 || (position <= len(log) && log[position-1].Term == *request.Term)
+}
+
 // deliverReply completes the call that a reply belongs to. It returns false if no such call is waiting.
 func (s *server) deliverReply(reply message) bool {
 	id := reply.From + ":" + reply.Of
@@ -222,6 +236,9 @@ func (s *server) deliverReply(reply message) bool {
 		return false
 	}
 	request := calls[0].request
+	if s.lab.isQuick {
+		s.take(func(call *rpc) bool { return call.request.isCoveredBy(request) })
+	}
 	termBefore, _ := s.getState()
 	calls[0].succeed(encodeReply(reply.Raw, s.findHandler(request.Method).Type().In(1).Elem()))
 	// The number of repetitions depends on how long the clock has run, so only one of them gets the reply.
@@ -249,11 +266,20 @@ func (s *server) runLeaderTimers() {
 	if !s.isLeader() {
 		return
 	}
-	// Code that waits for one call before it makes the next would wait forever for an idle call.
-	fail(s.take(func(call *rpc) bool { return call.request.isIdle() }))
 	immediateCount := len(s.sent)
 	commitBefore := s.lab.readCommit(s.raft)
 	sleep(s.lab.leaderPeriod)
+
+	// Code that waits for one call before it makes the next would wait forever for a lost heartbeat.
+	blocking := s.take(func(call *rpc) bool {
+		isSameRecipient := func(other *rpc) bool { return other.request.To == call.request.To }
+		return call.request.isHeartbeat() && !slices.ContainsFunc(s.sent, isSameRecipient)
+	})
+	if len(blocking) > 0 {
+		setPastTimes(s.raft, time.Now(), 0)
+		fail(blocking)
+		sleep(s.lab.leaderPeriod)
+	}
 	if s.lab.readCommit(s.raft) == commitBefore || !s.isLeader() {
 		return
 	}

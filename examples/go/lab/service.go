@@ -144,14 +144,17 @@ func (s *server) compact(index int) {
 	}
 	lastCommand, _ := commands[index-1].(string)
 	appliedIndex, isApplied := s.appliedIndices[lastCommand]
-	if !isApplied {
-		return
+	hasEarlierCommand := slices.ContainsFunc(commands[:index-1], func(command any) bool { return command != nil })
+	if isApplied && !(s.lab.isQuick && hasEarlierCommand) {
+		s.takeSnapshot(snapshot{appliedIndex, commands})
 	}
-	made := snapshot{appliedIndex, commands}
+}
+
+func (s *server) takeSnapshot(made snapshot) {
 	data, err := json.Marshal(made)
 	must(err)
 	s.base = made
-	go s.raft.Interface().(compactor).Snapshot(appliedIndex, data)
+	go s.raft.Interface().(compactor).Snapshot(made.Index, data)
 	synctest.Wait()
 }
 

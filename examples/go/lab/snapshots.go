@@ -43,7 +43,7 @@ func findSnapshotLayout(leader *server) (*snapshotLayout, string) {
 	for _, f := range listFields(raft) {
 		before[f.path] = f.intIn(raft)
 	}
-	leader.compact(index)
+	leader.takeSnapshot(snapshot{leader.lastApplied, leader.listCommands(index)})
 	remaining := listElements(lab.log.list.in(raft))
 	if len(remaining) > 1 || readSavedSnapshot(leader.disk).Index == 0 {
 		return nil, "Snapshot does not trim the log and persist the snapshot at once"

@@ -42,7 +42,8 @@ export async function runLabCheck(
 ): Promise<number> {
   const request = buildCheckRequest('raft', { ...options, server: [SERVER_COMMAND] });
   const solution = findSolution(path);
-  const buildOptions = { enableDebug: false, allowCrashes: !withoutPersistence };
+  const isQuick = request.run.quick === true;
+  const buildOptions = { enableDebug: false, allowCrashes: !withoutPersistence, isQuick };
   return await withBuiltServer(solution, buildOptions, async ({ probe, assertNoProblem }) => {
     if (!probe.persists && !withoutPersistence)
       throw new InputError(
@@ -53,7 +54,7 @@ export async function runLabCheck(
       assertNoProblem();
       assertStateIsVisible(solution, report);
       isViolated = report.verdict === 'violated';
-      return { ...report, covers: [...report.covers, ...describeAssumptions(solution, probe)] };
+      return { ...report, covers: [...report.covers, ...describeAssumptions(solution, probe, isQuick)] };
     }).catch((error: unknown) => {
       // The adapter's own explanation is better than the checker's, which only saw a process end.
       assertNoProblem();
@@ -83,11 +84,13 @@ function assertStateIsVisible({ folder }: Solution, report: AnyReport): void {
 }
 
 /** Returns the lines that the adapter adds to what a verdict covers. */
-function describeAssumptions(solution: Solution, { log, commit, unread, withoutSnapshots }: ProbeSummary): string[] {
+function describeAssumptions(solution: Solution, { log, commit, unread, withoutSnapshots }: ProbeSummary, isQuick: boolean): string[] {
   const changedFiles = listChangedFiles(solution);
   return [
     `the lab adapter reads the log from rf.${log}, and the commit index from rf.${commit}`,
-    "one order of goroutines within a step, so no data races; a leader's periodic timers fire after each command and reply; of equal calls, one gets a reply",
+    "one order of goroutines within a step, so no data races; a leader's periodic timers fire after each command and reply",
+    `lost by the adapter: replies to all but one of equal calls, confirmations of heartbeats that follow an entry of the leader's term, votes that reach a leader after a command`,
+    ...(isQuick ? ['with --quick: no reply to an append overtakes another, and a snapshot ends at the first command'] : []),
     ...(withoutSnapshots === '' ? [] : [`no snapshots: ${withoutSnapshots}`]),
     ...(unread.length === 0
       ? []
@@ -115,7 +118,7 @@ export async function runLabReplay(path: string, file: string): Promise<number> 
   const { configuration, counterexample } = parseInput(LabReport, readJson(file), locate);
   const { servers } = raftTopologyOf(configuration);
 
-  return await withBuiltServer(solution, { enableDebug: true, allowCrashes: true }, async (server) => {
+  return await withBuiltServer(solution, { enableDebug: true, allowCrashes: true, isQuick: false }, async (server) => {
     const { steps, facts } = await followCounterexample(configuration, counterexample);
     const logs = await collectLogs(server.folder, servers, steps);
     server.assertNoProblem();

@@ -26,10 +26,11 @@ const PROBE_TIMEOUT_MS = 120_000;
 export const SERVER_COMMAND = '"$SYNOD_LAB/server"';
 
 /**
- * The script behind `SERVER_COMMAND`. The adapter responds on file descriptor 3. The solution's own output is
+ * Returns the script behind `SERVER_COMMAND`. The adapter responds on file descriptor 3. The solution's own output is
  * dropped unless an argument names a file for it, and any log files that it creates stay out of the way.
  */
-const SERVER_SCRIPT = `#!/bin/sh
+const renderServerScript = (settings: string) => `#!/bin/sh
+export ${settings}
 cd "$SYNOD_LAB" || exit
 if [ -n "$1" ]; then exec ./raft.test 3>&1 >>"$1" 2>&1; fi
 exec ./raft.test 3>&1 >/dev/null
@@ -52,6 +53,8 @@ export interface BuildOptions {
   /** Whether to build the solution with its constant `Debug` switched on. */
   readonly enableDebug: boolean;
   readonly allowCrashes: boolean;
+  /** Whether the adapter explores fewer orders of replies and fewer snapshots, which saves many states. */
+  readonly isQuick: boolean;
 }
 
 export interface BuiltServer {
@@ -65,7 +68,7 @@ export interface BuiltServer {
 /** Builds the server, and calls `use`, during which `SERVER_COMMAND` works. */
 export async function withBuiltServer<T>(
   solution: Solution,
-  { enableDebug, allowCrashes }: BuildOptions,
+  { enableDebug, allowCrashes, isQuick }: BuildOptions,
   use: (server: BuiltServer) => Promise<T>,
 ): Promise<T> {
   assertRecentGo(solution);
@@ -74,15 +77,14 @@ export async function withBuiltServer<T>(
     const file = join(folder, 'problem.txt');
     if (existsSync(file)) throw new InputError(`${solution.folder}: ${readFileSync(file, 'utf8')}`);
   };
+  const settings = `SYNOD_LAB_CRASHES=${allowCrashes ? 'on' : 'off'} SYNOD_LAB_QUICK=${isQuick ? 'on' : 'off'}`;
   process.env['SYNOD_LAB'] = folder;
-  process.env['SYNOD_LAB_CRASHES'] = allowCrashes ? 'on' : 'off';
   try {
     compile(solution, folder, enableDebug);
-    writeFileSync(join(folder, 'server'), SERVER_SCRIPT, { mode: 0o700 });
+    writeFileSync(join(folder, 'server'), renderServerScript(settings), { mode: 0o700 });
     return await use({ folder, probe: runProbe(solution, folder, assertNoProblem), assertNoProblem });
   } finally {
     delete process.env['SYNOD_LAB'];
-    delete process.env['SYNOD_LAB_CRASHES'];
     rmSync(folder, { recursive: true, force: true });
   }
 }
