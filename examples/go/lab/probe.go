@@ -4,6 +4,7 @@ package synod
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -24,9 +25,10 @@ const (
 
 // probeSummary is what `synod lab` learns about the solution before the search.
 type probeSummary struct {
-	Log      string `json:"log"`
-	Commit   string `json:"commit"`
-	Persists bool   `json:"persists"`
+	Log           string `json:"log"`
+	Commit        string `json:"commit"`
+	Persists      bool   `json:"persists"`
+	AbandonsCalls bool   `json:"abandonsCalls"`
 	// Unread lists the standard messages whose fields the adapter cannot name.
 	Unread []string `json:"unread"`
 	// WithoutSnapshots is the reason why snapshots are not checked, if there is one.
@@ -70,9 +72,6 @@ func (lab *solution) probe() probeSummary {
 	for index := idleStart + 1; index < len(c.deliveredAt); index++ {
 		period = max(period, c.deliveredAt[index]-c.deliveredAt[index-1])
 	}
-	// The margin allows for timers with a random part. The odd microsecond keeps the end of a period from
-	// coinciding with one of the solution's timers.
-	lab.leaderPeriod = period + period/4 + time.Microsecond
 	if voteDelay > 0 {
 		lab.votePeriod = max(2*voteDelay, 4*probeTick) + time.Microsecond
 	}
@@ -89,8 +88,6 @@ func (lab *solution) probe() probeSummary {
 			rememberOwnCommands(lab.append.entries, rpc.args)
 		}
 	}
-	// The requests so far were described without the formats.
-	clear(requestsByEncoding)
 
 	summary := probeSummary{
 		Log:      lab.log.list.path,
@@ -99,6 +96,14 @@ func (lab *solution) probe() probeSummary {
 		Unread:   lab.listUnreadMessages(),
 	}
 	c.leader.do(func() { lab.snapshots, summary.WithoutSnapshots = findSnapshotLayout(c.leader) })
+
+	retryPeriod, abandonsCalls := c.withholdReplies("third")
+	lab.abandonsCalls, summary.AbandonsCalls = abandonsCalls, abandonsCalls
+	// The margin allows for timers with a random part. The odd microsecond keeps the end of a period from
+	// coinciding with one of the solution's timers.
+	lab.leaderPeriod = max(period, retryPeriod)*5/4 + time.Microsecond
+	// The first requests were described without the formats.
+	clear(requestsByEncoding)
 	return summary
 }
 
@@ -135,11 +140,47 @@ func (c *cluster) commit(command string) time.Duration {
 	return c.now - c.deliveredAt[len(c.deliveredAt)-1]
 }
 
+// withholdReplies submits a command, and delivers only the first requests for it, and only after a long time.
+// It returns the longest time between two requests, and whether the leader ignores the late replies.
+func (c *cluster) withholdReplies(command string) (retryPeriod time.Duration, abandonsCalls bool) {
+	leader := c.leader
+	waitFor := func(duration time.Duration, afterTick func(now time.Duration)) {
+		leader.do(func() {
+			for now := probeTick; now <= duration; now += probeTick {
+				// A leader may step down if it hears from nobody.
+				leader.refreshTimes()
+				sleep(probeTick)
+				afterTick(now)
+			}
+		})
+	}
+	leader.do(func() { leader.submit(command) })
+	var lastSentAt time.Duration
+	waitFor(idleTime, func(now time.Duration) {
+		if slices.ContainsFunc(leader.sent, func(call *rpc) bool { return call.request.To == "s2" }) {
+			retryPeriod, lastSentAt = max(retryPeriod, now-lastSentAt), now
+		}
+		leader.sent = nil
+	})
+
+	first := slices.IndexFunc(leader.waiting, func(call *rpc) bool {
+		return strings.Contains(call.request.Raw, strconv.Quote(command))
+	})
+	if first < 0 {
+		return retryPeriod, false
+	}
+	c.deliver(leader.waiting[first])
+	waitFor(idleTime/3, func(time.Duration) {})
+	return retryPeriod, !slices.Contains(leader.applied, any(command))
+}
+
 // runUntil alternates between the network and the leader's clock. It returns false if the wait is too long.
 func (c *cluster) runUntil(isDone func() bool) bool {
 	for end := c.now + maxProbeWait; c.now < end; c.now += probeTick {
 		for round := 0; round < maxProbeRounds && len(c.leader.waiting) > 0; round++ {
-			c.deliverAll()
+			for _, call := range c.leader.take(func(*rpc) bool { return true }) {
+				c.deliver(call)
+			}
 		}
 		if isDone() {
 			return true
@@ -149,24 +190,23 @@ func (c *cluster) runUntil(isDone func() bool) bool {
 	return false
 }
 
-func (c *cluster) deliverAll() {
-	for _, call := range c.leader.take(func(*rpc) bool { return true }) {
-		request, recipient := call.request, c.servers[call.request.To]
-		handlerType := recipient.findHandler(request.Method).Type()
-		rpc := exchange{method: request.Method, args: decodeArgs(call.encodedArgs, handlerType.In(0))}
-		// The handler gets its own copy, which it may change.
-		args := decodeArgs(call.encodedArgs, handlerType.In(0))
-		recipient.do(func() { rpc.reply = recipient.handleRequest(request, args) })
-		if request.To == "s2" {
-			c.delivered, c.deliveredAt = append(c.delivered, rpc), append(c.deliveredAt, c.now)
-		}
-		c.leader.do(func() {
-			if !c.leader.isLeader() {
-				c.lastVote = rpc
-			}
-			call.succeed(encodeReply(toJSON(rpc.reply), handlerType.In(1).Elem()))
-		})
+// deliver hands a request of the leader to its recipient, and the reply back to the leader.
+func (c *cluster) deliver(call *rpc) {
+	request, recipient := call.request, c.servers[call.request.To]
+	handlerType := recipient.findHandler(request.Method).Type()
+	rpc := exchange{method: request.Method, args: decodeArgs(call.encodedArgs, handlerType.In(0))}
+	// The handler gets its own copy, which it may change.
+	args := decodeArgs(call.encodedArgs, handlerType.In(0))
+	recipient.do(func() { rpc.reply = recipient.handleRequest(request, args) })
+	if request.To == "s2" {
+		c.delivered, c.deliveredAt = append(c.delivered, rpc), append(c.deliveredAt, c.now)
 	}
+	c.leader.do(func() {
+		if !c.leader.isLeader() {
+			c.lastVote = rpc
+		}
+		call.succeed(encodeReply(toJSON(rpc.reply), handlerType.In(1).Elem()))
+	})
 }
 
 func (f *formats) listUnreadMessages() []string {

@@ -8,6 +8,7 @@
 //	protocol.go  reads the checker's calls, and writes the responses
 //	session.go   reports the state of a server, and restarts the server after a crash
 //	server.go    runs one Raft peer on a fake clock, one event at a time
+//	clock.go     decides how long the clock runs after an event
 //	service.go   plays the service above Raft, which reads applyCh and makes snapshots
 //	network.go   takes the place of labrpc's network
 //	messages.go  names the fields of an RPC as in Figure 2 of the Raft paper

@@ -18,14 +18,6 @@ const (
 	maxHandlerTime = 100 * time.Millisecond
 )
 
-// timing says how long the clock must run until the solution's timers have done their work.
-type timing struct {
-	// leaderPeriod is long enough for each of a leader's periodic timers to fire.
-	leaderPeriod time.Duration
-	// votePeriod is not zero if a candidate counts its votes periodically instead of at once.
-	votePeriod time.Duration
-}
-
 // server is one Raft peer from Make until its crash. It lives in its own synctest bubble, whose clock stands
 // still unless the adapter lets it run. All methods but do must be called inside the bubble.
 type server struct {
@@ -102,29 +94,10 @@ func (s *server) isCandidate() bool {
 	return !isLeader && term == s.campaignTerm
 }
 
-// runClock advances the clock until isDone returns true, but not beyond the limit. The condition is tested
-// whenever the server has sent, returned or applied something.
-func (s *server) runClock(limit time.Duration, isDone func() bool) {
-	deadline := time.NewTimer(limit)
-	defer deadline.Stop()
-	for end := time.Now().Add(limit); !isDone() && time.Now().Before(end); synctest.Wait() {
-		select {
-		case <-s.activity:
-		case <-deadline.C:
-		}
-	}
-}
-
-func sleep(duration time.Duration) {
-	time.Sleep(duration)
-	synctest.Wait()
-}
-
 // step handles one event of the checker, and returns the messages that the server sends.
 func (s *server) step(e event) []message {
 	s.sent, s.replies, s.applied = nil, nil, nil
-	// Times are not part of the state, so the steps must not depend on how long ago something happened.
-	setPastTimes(s.raft, time.Now(), 0)
+	s.refreshTimes()
 	switch {
 	case e.Type == "time-out":
 		s.timeOut()
@@ -168,6 +141,9 @@ func (s *server) timeOut() {
 	s.runClock(maxElectionTimeout, func() bool {
 		return slices.ContainsFunc(s.sent, func(call *rpc) bool { return !slices.Contains(earlierCalls, call.id()) })
 	})
+	if s.lab.abandonsCalls {
+		s.forgetEarlierCalls()
+	}
 	if term, _ := s.getState(); term != termBefore {
 		s.campaignTerm, s.votes = term, nil
 	}
@@ -209,7 +185,7 @@ func (s *server) handleRequest(request message, args reflect.Value) reflect.Valu
 	}()
 	synctest.Wait()
 	if !hasReturned {
-		setPastTimes(s.raft, time.Now(), 0)
+		s.refreshTimes()
 		s.runClock(maxHandlerTime, func() bool { return hasReturned })
 	}
 	if request.Type == "append" && *request.Term >= s.campaignTerm {
@@ -235,14 +211,15 @@ func (s *server) deliverReply(reply message) bool {
 	if len(calls) == 0 {
 		return false
 	}
-	request := calls[0].request
+	newest, repetitions := calls[len(calls)-1], calls[:len(calls)-1]
+	request := newest.request
 	if s.lab.isQuick {
 		s.take(func(call *rpc) bool { return call.request.isCoveredBy(request) })
 	}
 	termBefore, _ := s.getState()
-	calls[0].succeed(encodeReply(reply.Raw, s.findHandler(request.Method).Type().In(1).Elem()))
+	newest.succeed(encodeReply(reply.Raw, s.findHandler(request.Method).Type().In(1).Elem()))
 	// The number of repetitions depends on how long the clock has run, so only one of them gets the reply.
-	fail(calls[1:])
+	fail(repetitions)
 
 	if term, _ := s.getState(); term > termBefore && len(s.sent) > 0 {
 		// The reply was a pre-vote, which has started the election.
@@ -258,39 +235,6 @@ func (s *server) deliverReply(reply message) bool {
 		}
 	}
 	return true
-}
-
-// runLeaderTimers lets every periodic timer of a leader fire: heartbeats, replication and commitment. The
-// result is then the same wherever the timers stood before, so they need not be part of the state.
-func (s *server) runLeaderTimers() {
-	if !s.isLeader() {
-		return
-	}
-	immediateCount := len(s.sent)
-	commitBefore := s.lab.readCommit(s.raft)
-	sleep(s.lab.leaderPeriod)
-
-	// Code that waits for one call before it makes the next would wait forever for a lost heartbeat.
-	blocking := s.take(func(call *rpc) bool {
-		isSameRecipient := func(other *rpc) bool { return other.request.To == call.request.To }
-		return call.request.isHeartbeat() && !slices.ContainsFunc(s.sent, isSameRecipient)
-	})
-	if len(blocking) > 0 {
-		setPastTimes(s.raft, time.Now(), 0)
-		fail(blocking)
-		sleep(s.lab.leaderPeriod)
-	}
-	if s.lab.readCommit(s.raft) == commitBefore || !s.isLeader() {
-		return
-	}
-
-	// A timer has advanced the commit index. Whether a heartbeat came before that is chance, so the requests
-	// of this period are lost, and the leader sends them again.
-	delayed := slices.Clone(s.sent[immediateCount:])
-	s.sent = s.sent[:immediateCount]
-	fail(s.take(func(call *rpc) bool { return slices.Contains(delayed, call) }))
-	setPastTimes(s.raft, time.Now(), 0)
-	sleep(s.lab.leaderPeriod)
 }
 
 // listWaiting returns the sorted ids of the calls that have not returned.

@@ -45,14 +45,17 @@ func findSnapshotLayout(leader *server) (*snapshotLayout, string) {
 	}
 	leader.takeSnapshot(snapshot{leader.lastApplied, leader.listCommands(index)})
 	remaining := listElements(lab.log.list.in(raft))
-	if len(remaining) > 1 || readSavedSnapshot(leader.disk).Index == 0 {
-		return nil, "Snapshot does not trim the log and persist the snapshot at once"
+	if len(remaining) > 1 {
+		return nil, "Snapshot does not trim the log"
 	}
 
 	var indices, terms []*counter
 	for _, f := range listFields(raft) {
 		if c := (&counter{f, -before[f.path]}); c.read(raft) == index {
 			indices = append(indices, c)
+		} else if f.intIn(raft) == index && before[f.path] < 0 {
+			// The field is -1 until there is a snapshot.
+			indices = append(indices, &counter{f, 0})
 		} else if f.intIn(raft) == term && before[f.path] != term {
 			terms = append(terms, &counter{f, 0})
 		}

@@ -84,13 +84,14 @@ function assertStateIsVisible({ folder }: Solution, report: AnyReport): void {
 }
 
 /** Returns the lines that the adapter adds to what a verdict covers. */
-function describeAssumptions(solution: Solution, { log, commit, unread, withoutSnapshots }: ProbeSummary, isQuick: boolean): string[] {
+function describeAssumptions(solution: Solution, { log, commit, unread, withoutSnapshots, abandonsCalls }: ProbeSummary, isQuick: boolean): string[] {
   const changedFiles = listChangedFiles(solution);
   return [
     `the lab adapter reads the log from rf.${log}, and the commit index from rf.${commit}`,
     "one order of goroutines within a step, so no data races; a leader's periodic timers fire after each command and reply",
     `lost by the adapter: replies to all but one of equal calls, confirmations of heartbeats that follow an entry of the leader's term, votes that reach a leader after a command`,
     ...(isQuick ? ['with --quick: no reply to an append overtakes another, and a snapshot ends at the first command'] : []),
+    ...(abandonsCalls ? ['no replies to calls that the leader has replaced by newer ones, because it ignores late replies'] : []),
     ...(withoutSnapshots === '' ? [] : [`no snapshots: ${withoutSnapshots}`]),
     ...(unread.length === 0
       ? []

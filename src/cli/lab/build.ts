@@ -39,11 +39,18 @@ exec ./raft.test 3>&1 >/dev/null
 /** Matches the switch of the lab's DPrintf: `const Debug = false`, or `const Debug = 0` in 2020. */
 const DEBUG_SWITCH = /^((?:const|var) +debug(?: +\w+)? *= *|\tDebug *= *(?=false))(false|0)\b(?!\.)/gim;
 
+/**
+ * Matches the calls whose duration the build makes one nanosecond longer. A real timer is always late, but the
+ * fake clock is exact, so a loop that sleeps until a deadline has passed would spin at the deadline forever.
+ */
+const TIMER_START = /\btime\.(?:Sleep|After|NewTimer)\((?!\))/g;
+
 /** What the adapter has learned from a run without failures. See examples/go/lab/probe.go. */
 const ProbeSummary = z.object({
   log: z.string(),
   commit: z.string(),
   persists: z.boolean(),
+  abandonsCalls: z.boolean(),
   unread: z.array(z.string()),
   withoutSnapshots: z.string(),
 });
@@ -110,11 +117,12 @@ function listOverlayFiles(solution: Solution, enableDebug: boolean): Map<string,
   // The lab's own go.mod has this version. From 1.22 on, a loop variable would mean something else.
   if (importStyle.kind === 'missing-module')
     files.set(join(importStyle.folder, 'go.mod'), `module ${JSON.stringify(importStyle.name)}\n\ngo 1.15\n`);
-  if (enableDebug)
-    for (const [name, text] of sources) {
-      const enabled = text.replace(DEBUG_SWITCH, (_, start, value) => start + (value === '0' ? '1' : 'true'));
-      if (enabled !== text) files.set(join(realFolder, name), enabled);
-    }
+  for (const [name, text] of sources) {
+    let edited = text.replace(TIMER_START, '$&1+');
+    if (enableDebug)
+      edited = edited.replace(DEBUG_SWITCH, (_, start, value) => start + (value === '0' ? '1' : 'true'));
+    if (edited !== text) files.set(join(realFolder, name), edited);
+  }
   return files;
 }
 

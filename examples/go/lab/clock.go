@@ -1,0 +1,92 @@
+//go:build go1.25
+
+package synod
+
+import (
+	"slices"
+	"testing/synctest"
+	"time"
+)
+
+// timing says how long the clock must run until the solution's timers have done their work.
+type timing struct {
+	// leaderPeriod is long enough for each of a leader's periodic timers to fire.
+	leaderPeriod time.Duration
+	// votePeriod is not zero if a candidate counts its votes periodically instead of at once.
+	votePeriod time.Duration
+	// abandonsCalls is true if the solution stops waiting for a reply after some time.
+	abandonsCalls bool
+}
+
+// runClock advances the clock until isDone returns true, but not beyond the limit. The condition is tested
+// whenever the server has sent, returned or applied something.
+func (s *server) runClock(limit time.Duration, isDone func() bool) {
+	deadline := time.NewTimer(limit)
+	defer deadline.Stop()
+	for end := time.Now().Add(limit); !isDone() && time.Now().Before(end); synctest.Wait() {
+		select {
+		case <-s.activity:
+		case <-deadline.C:
+		}
+	}
+}
+
+func sleep(duration time.Duration) {
+	time.Sleep(duration)
+	synctest.Wait()
+}
+
+// refreshTimes moves the past times in the Raft struct to the present. Times are not part of the state, so a
+// step must not depend on how long ago something happened. Raft is safe whatever the clocks show.
+func (s *server) refreshTimes() {
+	setPastTimes(s.raft, time.Now().Add(-time.Nanosecond), 0)
+}
+
+func (s *server) runOnePeriod() {
+	s.refreshTimes()
+	sleep(s.lab.leaderPeriod)
+}
+
+// runLeaderTimers lets every periodic timer of a leader fire: heartbeats, replication and commitment. The
+// result is then the same wherever the timers stood before, so they need not be part of the state.
+func (s *server) runLeaderTimers() {
+	if !s.isLeader() {
+		return
+	}
+	immediateCount := len(s.sent)
+	commitBefore := s.lab.readCommit(s.raft)
+	s.runOnePeriod()
+
+	// Code that waits for one call before it makes the next would wait forever for a lost heartbeat.
+	blocking := s.take(func(call *rpc) bool {
+		hasSameRecipient := func(other *rpc) bool { return other.request.To == call.request.To }
+		return call.request.isHeartbeat() && !slices.ContainsFunc(s.sent, hasSameRecipient)
+	})
+	if len(blocking) > 0 && s.isLeader() {
+		fail(blocking)
+		s.runOnePeriod()
+	}
+
+	// If a timer has advanced the commit index, it is chance whether a heartbeat came before that. So the
+	// requests of that period are lost, and the leader sends them again.
+	if s.lab.readCommit(s.raft) != commitBefore && s.isLeader() {
+		delayed := slices.Clone(s.sent[immediateCount:])
+		s.sent = s.sent[:immediateCount]
+		fail(s.take(func(call *rpc) bool { return slices.Contains(delayed, call) }))
+		s.runOnePeriod()
+	}
+
+	if s.lab.abandonsCalls && s.isLeader() {
+		// The clock stops right after a request, so that the leader is still waiting for the reply.
+		sentCount := len(s.sent)
+		s.refreshTimes()
+		s.runClock(s.lab.leaderPeriod, func() bool { return len(s.sent) > sentCount })
+		s.forgetEarlierCalls()
+	}
+}
+
+// forgetEarlierCalls loses the replies to the calls of earlier steps. If the solution abandons calls, it
+// depends on the clock whether such a reply would still count.
+func (s *server) forgetEarlierCalls() {
+	s.take(func(call *rpc) bool { return !slices.Contains(s.sent, call) })
+}
