@@ -48,7 +48,10 @@ export function addLabCommands(synod: Command, lazy: LazyAction): void {
     .command('check')
     .description('build a solution with the adapter, and model-check it')
     .argument('[folder]', FOLDER_HELP, '.')
-    .option('--without-persistence', 'let no server crash, for a solution that does not persist its state yet')
+    .option(
+      '--without-persistence',
+      'let no server crash, for a solution that does not persist its state yet',
+    )
     .addHelpText('after', CHECK_EXAMPLES)
     .action(lazy(load, 'runLabCheck'));
   for (const option of checkOptions)

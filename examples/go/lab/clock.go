@@ -76,13 +76,20 @@ func (s *server) runLeaderTimers() {
 		s.runOnePeriod()
 	}
 
-	if s.lab.abandonsCalls && s.isLeader() {
-		// The clock stops right after a request, so that the leader is still waiting for the reply.
-		sentCount := len(s.sent)
-		s.refreshTimes()
-		s.runClock(s.lab.leaderPeriod, func() bool { return len(s.sent) > sentCount })
+	if s.lab.abandonsCalls {
 		s.forgetEarlierCalls()
 	}
+}
+
+// takeCalls removes the waiting calls with an id, and returns them, oldest first. A leader that abandons calls
+// may have given up on all of them, so the clock first runs until the leader repeats the call.
+func (s *server) takeCalls(id string) []*rpc {
+	hasID := func(call *rpc) bool { return call.id() == id }
+	if s.lab.abandonsCalls && s.isLeader() && slices.ContainsFunc(s.waiting, hasID) {
+		s.runClock(s.lab.leaderPeriod, func() bool { return slices.ContainsFunc(s.sent, hasID) })
+		s.sent = nil
+	}
+	return s.take(hasID)
 }
 
 // forgetEarlierCalls loses the replies to the calls of earlier steps. If the solution abandons calls, it

@@ -45,13 +45,6 @@ func (m *message) UnmarshalJSON(text []byte) error {
 
 func (m *message) isHeartbeat() bool { return m.Type == "append" && len(m.Entries) == 0 }
 
-// isCoveredBy reports whether both requests are appends of one leader to one follower, and the other request
-// reaches at least as far into the log.
-func (m *message) isCoveredBy(other message) bool {
-	return m.Type == "append" && other.Type == "append" && m.To == other.To && *m.Term == *other.Term &&
-		*m.PrevIndex+len(m.Entries) <= *other.PrevIndex+len(other.Entries)
-}
-
 // formats says where the solution's RPCs have the fields of Figure 2. If a format is nil, its messages are
 // still delivered, but the lemmas about them are not checked.
 type formats struct {

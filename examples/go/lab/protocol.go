@@ -12,6 +12,7 @@
 //	service.go   plays the service above Raft, which reads applyCh and makes snapshots
 //	network.go   takes the place of labrpc's network
 //	messages.go  names the fields of an RPC as in Figure 2 of the Raft paper
+//	quick.go     leaves out some runs, if the check is to be quick
 //	probe.go     runs a cluster without failures, to learn the conventions of the solution
 //	layout.go    finds the log and the commit index in the Raft struct
 //	snapshots.go finds out how the solution trims its log
@@ -57,8 +58,7 @@ type solution struct {
 	make reflect.Value
 	// emptyDisk is a persister to which nothing is ever saved.
 	emptyDisk reflect.Value
-	// isQuick is set by --quick. A leader then gets each follower's replies in order, and the service compacts
-	// only its first command.
+	// isQuick is set by --quick. See quick.go.
 	isQuick bool
 	timing
 	layout

@@ -97,6 +97,7 @@ func (s *server) isCandidate() bool {
 // step handles one event of the checker, and returns the messages that the server sends.
 func (s *server) step(e event) []message {
 	s.sent, s.replies, s.applied = nil, nil, nil
+	earlierCalls := s.listWaiting()
 	s.refreshTimes()
 	switch {
 	case e.Type == "time-out":
@@ -110,7 +111,7 @@ func (s *server) step(e event) []message {
 		s.compact(e.Index)
 		s.runLeaderTimers()
 	case e.Type == "fail":
-		fail(s.take(func(call *rpc) bool { return call.id() == e.Call }))
+		fail(s.takeCalls(e.Call))
 		s.runLeaderTimers()
 	case e.Message.Call != "":
 		s.handleRequest(e.Message, s.lab.parseArgs(e.Message, s.findHandler(e.Message.Method).Type().In(0)))
@@ -126,7 +127,7 @@ func (s *server) step(e event) []message {
 	isListed := map[[3]string]bool{}
 	for _, call := range s.sent {
 		m := call.request
-		if key := [3]string{m.To, m.Method, m.Raw}; !isListed[key] {
+		if key := [3]string{m.To, m.Method, m.Raw}; !isListed[key] && !s.isSkippedRepetition(call, earlierCalls) {
 			isListed[key] = true
 			messages = append(messages, m)
 		}
@@ -207,15 +208,13 @@ func (s *server) confirmsOwnTerm(request, reply message) bool {
 // deliverReply completes the call that a reply belongs to. It returns false if no such call is waiting.
 func (s *server) deliverReply(reply message) bool {
 	id := reply.From + ":" + reply.Of
-	calls := s.take(func(call *rpc) bool { return call.id() == id })
+	calls := s.takeCalls(id)
 	if len(calls) == 0 {
 		return false
 	}
 	newest, repetitions := calls[len(calls)-1], calls[:len(calls)-1]
 	request := newest.request
-	if s.lab.isQuick {
-		s.take(func(call *rpc) bool { return call.request.isCoveredBy(request) })
-	}
+	s.loseOvertakenReplies(request)
 	termBefore, _ := s.getState()
 	newest.succeed(encodeReply(reply.Raw, s.findHandler(request.Method).Type().In(1).Elem()))
 	// The number of repetitions depends on how long the clock has run, so only one of them gets the reply.

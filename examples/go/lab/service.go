@@ -144,8 +144,7 @@ func (s *server) compact(index int) {
 	}
 	lastCommand, _ := commands[index-1].(string)
 	appliedIndex, isApplied := s.appliedIndices[lastCommand]
-	hasEarlierCommand := slices.ContainsFunc(commands[:index-1], func(command any) bool { return command != nil })
-	if isApplied && !(s.lab.isQuick && hasEarlierCommand) {
+	if isApplied && !s.isSkippedSnapshot(commands) {
 		s.takeSnapshot(snapshot{appliedIndex, commands})
 	}
 }

@@ -84,14 +84,24 @@ function assertStateIsVisible({ folder }: Solution, report: AnyReport): void {
 }
 
 /** Returns the lines that the adapter adds to what a verdict covers. */
-function describeAssumptions(solution: Solution, { log, commit, unread, withoutSnapshots, abandonsCalls }: ProbeSummary, isQuick: boolean): string[] {
+function describeAssumptions(
+  solution: Solution,
+  { log, commit, unread, withoutSnapshots, abandonsCalls }: ProbeSummary,
+  isQuick: boolean,
+): string[] {
   const changedFiles = listChangedFiles(solution);
   return [
     `the lab adapter reads the log from rf.${log}, and the commit index from rf.${commit}`,
     "one order of goroutines within a step, so no data races; a leader's periodic timers fire after each command and reply",
     `lost by the adapter: replies to all but one of equal calls, confirmations of heartbeats that follow an entry of the leader's term, votes that reach a leader after a command`,
-    ...(isQuick ? ['with --quick: no reply to an append overtakes another, and a snapshot ends at the first command'] : []),
-    ...(abandonsCalls ? ['no replies to calls that the leader has replaced by newer ones, because it ignores late replies'] : []),
+    ...(isQuick
+      ? [
+          "with --quick: a leader gets each follower's replies in order; entries that are sent again are lost; only the first command is compacted, and not by the last server",
+        ]
+      : []),
+    ...(abandonsCalls
+      ? ['no replies to calls that the leader has replaced by newer ones, because it ignores late replies']
+      : []),
     ...(withoutSnapshots === '' ? [] : [`no snapshots: ${withoutSnapshots}`]),
     ...(unread.length === 0
       ? []
@@ -119,36 +129,44 @@ export async function runLabReplay(path: string, file: string): Promise<number> 
   const { configuration, counterexample } = parseInput(LabReport, readJson(file), locate);
   const { servers } = raftTopologyOf(configuration);
 
-  return await withBuiltServer(solution, { enableDebug: true, allowCrashes: true, isQuick: false }, async (server) => {
-    const { steps, facts } = await followCounterexample(configuration, counterexample);
-    const logs = await collectLogs(server.folder, servers, steps);
-    server.assertNoProblem();
+  return await withBuiltServer(
+    solution,
+    { enableDebug: true, allowCrashes: true, isQuick: false },
+    async (server) => {
+      const { steps, facts } = await followCounterexample(configuration, counterexample);
+      const logs = await collectLogs(server.folder, servers, steps);
+      server.assertNoProblem();
 
-    const numberWidth = String(steps.length).length;
-    const quote = (lines: readonly string[] = []) =>
-      lines.map((line) => `  ${' '.repeat(numberWidth)}    | ${line.replaceAll('\t', '    ')}`);
-    print(
-      `${servers.map((name, index) => `${name} is peer ${index}`).join(', ')}. Lines with | are the solution's own output.`,
-      '',
-      quote(logs.start),
-      steps.flatMap((step, index) => [
-        ...formatStepLines(step, numberWidth, {}),
-        ...quote(logs.steps[index]),
-      ]),
-      '',
-    );
+      const numberWidth = String(steps.length).length;
+      const quote = (lines: readonly string[] = []) =>
+        lines.map((line) => `  ${' '.repeat(numberWidth)}    | ${line.replaceAll('\t', '    ')}`);
+      print(
+        `${servers.map((name, index) => `${name} is peer ${index}`).join(', ')}. Lines with | are the solution's own output.`,
+        '',
+        quote(logs.start),
+        steps.flatMap((step, index) => [
+          ...formatStepLines(step, numberWidth, {}),
+          ...quote(logs.steps[index]),
+        ]),
+        '',
+      );
 
-    const { property, length } = counterexample;
-    const impossibleStep = counterexample.steps[steps.length];
-    if (impossibleStep)
-      throw new InputError(
-        `${locate(['counterexample', 'steps', steps.length])}: ${previewValue(impossibleStep.text)}: expected a step that this solution can take. If you have changed the code, run synod lab check again`,
+      const { property, length } = counterexample;
+      const impossibleStep = counterexample.steps[steps.length];
+      if (impossibleStep)
+        throw new InputError(
+          `${locate(['counterexample', 'steps', steps.length])}: ${previewValue(impossibleStep.text)}: expected a step that this solution can take. If you have changed the code, run synod lab check again`,
+        );
+      if (facts === undefined)
+        throw new InputError(
+          `${property} is not violated after ${formatCount(length, 'step')}. If you have changed the code, run synod lab check again`,
+        );
+      print(
+        `  => ${facts}`,
+        '',
+        `replayed ${formatCount(length, 'step')} on ${solution.folder}: ${property} is violated`,
       );
-    if (facts === undefined)
-      throw new InputError(
-        `${property} is not violated after ${formatCount(length, 'step')}. If you have changed the code, run synod lab check again`,
-      );
-    print(`  => ${facts}`, '', `replayed ${formatCount(length, 'step')} on ${solution.folder}: ${property} is violated`);
-    return 1;
-  });
+      return 1;
+    },
+  );
 }

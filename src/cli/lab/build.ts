@@ -113,7 +113,8 @@ function listOverlayFiles(solution: Solution, enableDebug: boolean): Map<string,
   const { realFolder, importStyle, sources } = solution;
   const files = new Map<string, string>();
   if (!isInstalled(solution))
-    for (const [name, text] of renderAdapter(solution)) files.set(join(realFolder, ADAPTER_FOLDER, name), text);
+    for (const [name, text] of renderAdapter(solution))
+      files.set(join(realFolder, ADAPTER_FOLDER, name), text);
   // The lab's own go.mod has this version. From 1.22 on, a loop variable would mean something else.
   if (importStyle.kind === 'missing-module')
     files.set(join(importStyle.folder, 'go.mod'), `module ${JSON.stringify(importStyle.name)}\n\ngo 1.15\n`);

@@ -26,19 +26,27 @@ export function followCounterexample(
   { steps, property: propertyName }: Counterexample,
 ): Promise<Replay> {
   const callOptions = { timeout: CALL_TIMEOUT_SECONDS, maxDeliveries: steps.length };
-  return withRunningServers({ commands: [SERVER_COMMAND], callOptions, checkOptions: {} }, async (servers) => {
-    // A report does not record the bounds of the optional capabilities, and no run needs more than these.
-    const bound = steps.length;
-    const scenario = createScenario({ ...configuration, timers: bound, failedCalls: bound, compactions: bound });
-    const system = createExternalRaftSystem(scenario, servers.getRoles(scenario));
-    const taken = [...followRecordedSteps(system, steps)];
-    const last = taken.length === steps.length ? taken.at(-1) : undefined;
-    const property = system.properties.find(({ name }) => name === propertyName);
-    return {
-      steps: taken.map((step, index) => describeStep(system, step, index + 1)),
-      facts: last && property && findViolationAfterStep(property, last.next, last),
-    };
-  });
+  return withRunningServers(
+    { commands: [SERVER_COMMAND], callOptions, checkOptions: {} },
+    async (servers) => {
+      // A report does not record the bounds of the optional capabilities, and no run needs more than these.
+      const bound = steps.length;
+      const scenario = createScenario({
+        ...configuration,
+        timers: bound,
+        failedCalls: bound,
+        compactions: bound,
+      });
+      const system = createExternalRaftSystem(scenario, servers.getRoles(scenario));
+      const taken = [...followRecordedSteps(system, steps)];
+      const last = taken.length === steps.length ? taken.at(-1) : undefined;
+      const property = system.properties.find(({ name }) => name === propertyName);
+      return {
+        steps: taken.map((step, index) => describeStep(system, step, index + 1)),
+        facts: last && property && findViolationAfterStep(property, last.next, last),
+      };
+    },
+  );
 }
 
 /** The lines that the servers print: while they start, and then in each step. */

@@ -1,0 +1,186 @@
+/**
+ * Runs `synod lab check` and `synod lab replay` on the example server behind the lab's interface (fixture/).
+ * Each new folder costs a compilation, so the styles and mistakes share one folder for each layout.
+ */
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { getOrAdd } from '../../../src/collections.ts';
+import { atNight, nightly, testEachIf } from '../../budget.ts';
+import { matches } from '../../docs/documents.ts';
+import { command, type Ended, folderForAll, reportIn, root, start, synod, temporaryFolder } from '../run.ts';
+import { hasRecentGo, type LayoutName, writeLab } from './layouts.ts';
+
+const folder = folderForAll();
+const labs = new Map<LayoutName, string>();
+const labOf = (layout: LayoutName) => getOrAdd(labs, layout, () => writeLab(join(folder, layout), layout));
+const testEach = testEachIf(hasRecentGo);
+const testAtNight = test.runIf(hasRecentGo && nightly);
+
+/** Runs `synod lab`. The words of `settings` are environment variables, such as `STYLE=placeholder`. */
+function lab(settings: string, ...args: string[]): Promise<Ended> {
+  return start(['env', ...settings.split(' ').filter(Boolean), ...command, 'lab', ...args]).ended;
+}
+
+const check = (settings: string, raft: string, options: string) =>
+  lab(settings, 'check', raft, '--workers', '1', ...options.split(' '));
+
+/** Returns the error of a solution that cannot be checked, after asserting that no verdict was printed. */
+function problemIn({ status, stdout, stderr }: Ended): string {
+  expect({ status, stdout, stderr }).toMatchObject({ status: 2, stdout: '' });
+  return stderr;
+}
+
+const ELECTIONS = '--campaigns 1,1,0 --entries 0 --crashes 1 --failed-calls 0';
+const ONE_ENTRY = '--campaigns 1,0,0 --entries 1 --failed-calls 0';
+
+describe('a correct solution holds', () => {
+  testEach<[LayoutName, string, string]>([
+    ['2020', 'from-0,one-in-flight,commit-ticker', ONE_ENTRY],
+    ['2025', 'placeholder,call-timeouts,vote-ticker,snapshots', ONE_ENTRY],
+    ...atNight<[LayoutName, string, string]>(
+      ['gopath', 'placeholder', ONE_ENTRY],
+      ['2021 without go.mod', 'placeholder', ELECTIONS],
+      ['2021', 'placeholder,snapshots', '--quick'],
+      ['2023', 'one-in-flight', '--quick'],
+      ['2020', 'from-0,commit-ticker', '--quick'],
+      ['2025', 'placeholder,no-op,call-timeouts,vote-ticker', '--quick'],
+    ),
+  ])('in the layout %s, with the style %s and %s', async (layout, style, options) => {
+    const raft = labOf(layout);
+    const filesBefore = readdirSync(join(raft, '..'), { recursive: true });
+    const ended = await check(`STYLE=${style}`, raft, `${options} --json`);
+    expect(ended).toMatchObject({ status: 0, stderr: '' });
+
+    const covers = reportIn(ended).covers.join('\n');
+    expect(covers).toContain('reads the log from rf.log, and the commit index from rf.commitIndex');
+    expect(covers).not.toContain('no lemmas about');
+    expect(covers.includes('no snapshots: Snapshot does not trim the log')).toBe(
+      !style.includes('snapshots'),
+    );
+    expect(covers.includes('it ignores late replies')).toBe(style.includes('call-timeouts'));
+    expect(readdirSync(join(raft, '..'), { recursive: true })).toEqual(filesBefore);
+  });
+});
+
+describe('a planted bug is found', () => {
+  type Row = [mistake: string, style: string, options: string, property: string, facts: string];
+  const TWO_ENTRIES = '--campaigns 1,0,0 --entries 2 --failed-calls 0';
+  testEach<Row>([
+    ['counts-failed-calls', 'placeholder', '--campaigns 1,0,0 --entries 1', 'majority-keeps', '1 of 3 logs'],
+    ['forgets-snapshot', 'snapshots', `${ONE_ENTRY} --crashes 1`, 'well-behaved', 'persisted no snapshot'],
+    ...atNight<Row>(
+      ['votes-twice', 'from-0', '--quick', 'one-vote', 'votes for'],
+      ['counts-late-votes', 'vote-ticker', '--campaigns 2,0,1 --entries 0', 'one-leader', 'the same term'],
+      ['ignores-logs', 'one-in-flight', '--campaigns 1,1,0 --entries 1', 'votes-by-log', 'whose log ends'],
+      ['truncates-always', 'placeholder,commit-ticker', TWO_ENTRIES, '', ''],
+      ['applies-uncommitted', 'call-timeouts', ONE_ENTRY, 'well-behaved', 'not among its committed entries'],
+    ),
+  ])('%s, with the style %s', async (mistake, style, options, property, facts) => {
+    const ended = await check(`STYLE=${style} MISTAKE=${mistake}`, labOf('2025'), `${options} --json`);
+    expect(ended).toMatchObject({ status: 1 });
+    const { counterexample } = reportIn(ended);
+    expect(counterexample?.property).toContain(property);
+    expect(counterexample?.facts).toContain(facts);
+  });
+});
+
+describe.runIf(hasRecentGo)('synod lab replay', () => {
+  const WRONG = 'STYLE=placeholder MISTAKE=forgets-vote';
+  const found = join(folder, 'found.json');
+  beforeAll(async () => {
+    const ended = await check(WRONG, labOf('2025'), '--quick --json');
+    expect(ended.status).toBe(1);
+    writeFileSync(found, ended.stdout);
+  });
+
+  test("shows the solution's own output under each step, as in docs/mit-lab.md", async () => {
+    const { status, stdout } = await lab(WRONG, 'replay', labOf('2025'), found);
+    expect(status).toBe(1);
+    const withoutTimes = (text: string) =>
+      text
+        .replace(/ \d\d:\d\d:\d\d /g, ' ')
+        .trimEnd()
+        .split('\n');
+    const printed = withoutTimes(stdout.replace(labOf('2025'), 'src/raft1'));
+    const [, shown = ''] =
+      /```text\n(s1 is peer[\s\S]*?)```/.exec(readFileSync(join(root, 'docs/mit-lab.md'), 'utf8')) ?? [];
+    expect(matches(withoutTimes(shown), printed), stdout).toBe(true);
+
+    // DPrintf is switched on. The probe and the adapter's other private runs print nothing.
+    expect(stdout).toMatch(/\| 2000\/01\/01 \S+ peer \d starts an election\n/);
+    expect(stdout.match(/\| peer \d starts in term/g)).toHaveLength(4);
+    expect(readFileSync(join(labOf('2025'), 'raft.go'), 'utf8')).toContain('const Debug = false');
+  });
+
+  test('does not confirm a bug that is fixed', async () => {
+    const { status, stderr } = await lab('STYLE=placeholder', 'replay', labOf('2025'), found);
+    expect(status).toBe(2);
+    expect(stderr).toContain('one-vote is not violated after');
+  });
+});
+
+describe('a solution that cannot be checked gets an explanation instead of a verdict', () => {
+  testEach([
+    ['STYLE=no-persistence', '--without-persistence'],
+    ['STYLE=no-elections', "Finish the lab's leader election first"],
+    ['STYLE=hidden-state', 'depends on something that the adapter cannot see'],
+    ...atNight(
+      ['MISTAKE=panics-at-once', 'panic: Start is not written yet'],
+      ['MISTAKE=forgets-unlock', 'a goroutine waits for a mutex at rpc.go:'],
+    ),
+  ])('%s', async (settings, explanation) => {
+    expect(problemIn(await check(settings, labOf('2025'), ELECTIONS))).toContain(explanation);
+  });
+
+  test.runIf(hasRecentGo)('code that does not compile', async () => {
+    const raft = writeLab(temporaryFolder(), '2021', (source) =>
+      source.replace('rf.persist()', 'rf.persist('),
+    );
+    expect(problemIn(await check('', raft, '--quick'))).toMatch(/raft\.go:\d+.*does not compile/s);
+  });
+
+  testAtNight('a commit index with another name, until the field is tagged', async () => {
+    const rename = (source: string) =>
+      source.replaceAll('commitIndex', 'safe').replace(/\bCommit\b/g, 'Safe');
+    const lab = temporaryFolder();
+    const raft = writeLab(lab, '2021', rename);
+    expect(problemIn(await check('', raft, ONE_ENTRY))).toContain('found no commit index');
+    writeLab(lab, '2021', (source) => rename(source).replace('safe int', 'safe int `synod:"commit"`'));
+    expect((await check('', raft, ONE_ENTRY)).stdout).toContain('the commit index from rf.safe');
+  });
+
+  testAtNight('a log with another name, until the field is tagged', async () => {
+    const rename = (source: string) =>
+      source.replaceAll('rf.log', 'rf.story').replace(/\tlog +\[/, '\tstory [');
+    const lab = temporaryFolder();
+    const raft = writeLab(lab, '2021', rename);
+    expect(problemIn(await check('', raft, ONE_ENTRY))).toContain('found no log');
+    writeLab(lab, '2021', (source) => rename(source).replace('story []LogEntry', '$& `synod:"log"`'));
+    expect((await check('', raft, ONE_ENTRY)).stdout).toContain('reads the log from rf.story');
+  });
+});
+
+testAtNight(
+  '--without-persistence checks an unfinished solution, and says that no server crashes',
+  async () => {
+    const { status, stdout } = await check(
+      'STYLE=no-persistence',
+      labOf('2025'),
+      `${ELECTIONS} --without-persistence`,
+    );
+    expect(status).toBe(0);
+    expect(stdout).toContain('no crash of s1, s2, s3');
+  },
+);
+
+testAtNight('an installed adapter is used, and the verdict says if it was edited', async () => {
+  const raft = writeLab(join(temporaryFolder(), "Ann's $lab"), '2021');
+  await synod('lab', 'install', raft);
+  appendFileSync(join(raft, 'synod/clock.go'), '// edited\n');
+  const { status, stdout } = await check('', raft, ONE_ENTRY);
+  expect(status).toBe(0);
+  expect(stdout).toContain('an edited or outdated adapter');
+  appendFileSync(join(raft, 'synod/clock.go'), 'nonsense\n');
+  expect(problemIn(await check('', raft, ONE_ENTRY))).toContain("which is not this version's adapter");
+});
