@@ -44,7 +44,10 @@ func (s *server) refreshTimes() {
 
 func (s *server) runOnePeriod() {
 	s.refreshTimes()
+	sentCount := len(s.sent)
 	sleep(s.lab.leaderPeriod)
+	// A loop that polls the time of the last heartbeat may need up to twice as long after a refresh.
+	s.runClock(s.lab.leaderPeriod, func() bool { return len(s.sent) > sentCount })
 }
 
 // runLeaderTimers lets every periodic timer of a leader fire: heartbeats, replication and commitment. The
@@ -76,6 +79,7 @@ func (s *server) runLeaderTimers() {
 		s.runOnePeriod()
 	}
 
+	s.forgetEarlierHeartbeats()
 	if s.lab.abandonsCalls {
 		s.forgetEarlierCalls()
 	}

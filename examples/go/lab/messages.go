@@ -45,6 +45,9 @@ func (m *message) UnmarshalJSON(text []byte) error {
 
 func (m *message) isHeartbeat() bool { return m.Type == "append" && len(m.Entries) == 0 }
 
+// isOwnTermHeartbeat reports whether a request is a heartbeat that follows an entry of the leader's own term.
+func (m *message) isOwnTermHeartbeat() bool { return m.isHeartbeat() && *m.PrevTerm == *m.Term }
+
 // formats says where the solution's RPCs have the fields of Figure 2. If a format is nil, its messages are
 // still delivered, but the lemmas about them are not checked.
 type formats struct {

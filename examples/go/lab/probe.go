@@ -101,7 +101,7 @@ func (lab *solution) probe() probeSummary {
 	lab.abandonsCalls, summary.AbandonsCalls = abandonsCalls, abandonsCalls
 	// The margin allows for timers with a random part. The odd microsecond keeps the end of a period from
 	// coinciding with one of the solution's timers.
-	lab.leaderPeriod = max(period, retryPeriod)*5/4 + time.Microsecond
+	lab.leaderPeriod = max(period, retryPeriod)*3/2 + time.Microsecond
 	// The first requests were described without the formats.
 	clear(requestsByEncoding)
 	return summary

@@ -27,6 +27,19 @@ func (s *server) isSkippedRepetition(call *rpc, earlierCalls []string) bool {
 	return s.lab.isQuick && len(call.request.Entries) > 0 && slices.Contains(earlierCalls, call.id())
 }
 
+// isSkippedReply reports whether a reply is lost because it answers a heartbeat after an entry of the leader's
+// term. A confirmation is kept, since the lemmas must see it if it is wrong.
+func (s *server) isSkippedReply(request, reply message) bool {
+	return s.lab.isQuick && request.isOwnTermHeartbeat() && (reply.Success == nil || !*reply.Success)
+}
+
+// forgetEarlierHeartbeats removes the calls of earlier steps whose replies isSkippedReply loses.
+func (s *server) forgetEarlierHeartbeats() {
+	if s.lab.isQuick {
+		s.take(func(call *rpc) bool { return call.request.isOwnTermHeartbeat() && !slices.Contains(s.sent, call) })
+	}
+}
+
 // isSkippedSnapshot reports whether the service makes no snapshot of these commands. Only the first command is
 // compacted, and not by the last server, whose runs mirror those of the other followers.
 func (s *server) isSkippedSnapshot(commands []any) bool {

@@ -178,7 +178,7 @@ func (s *server) handleRequest(request message, args reflect.Value) reflect.Valu
 	hasReturned := false
 	go func() {
 		handler.Call([]reflect.Value{args, reply})
-		if m := s.lab.describeReply(request, reply); !s.confirmsOwnTerm(request, m) {
+		if m := s.lab.describeReply(request, reply); !s.confirmsOwnTerm(request, m) && !s.isSkippedReply(request, m) {
 			s.replies = append(s.replies, m)
 		}
 		hasReturned = true
@@ -198,7 +198,7 @@ func (s *server) handleRequest(request message, args reflect.Value) reflect.Valu
 // confirmsOwnTerm reports whether a reply rightly confirms a heartbeat that follows an entry of the leader's
 // own term. Such replies are lost: the reply to the entry itself says the same, and they multiply the states.
 func (s *server) confirmsOwnTerm(request, reply message) bool {
-	if !request.isHeartbeat() || reply.Success == nil || !*reply.Success || *request.PrevTerm != *request.Term {
+	if !request.isOwnTermHeartbeat() || reply.Success == nil || !*reply.Success {
 		return false
 	}
 	log, position := s.lab.readLog(s.raft), *request.PrevIndex-s.lab.readSnapshotIndex(s.raft)

@@ -141,9 +141,9 @@ function getGoEnvironment({ importStyle }: Solution, buildFolder: string): NodeJ
 
 function compile(solution: Solution, buildFolder: string, enableDebug: boolean): void {
   const replacements = [...listOverlayFiles(solution, enableDebug)].map(([path, text], index) => {
-    const copy = join(buildFolder, `overlay-${index}`);
+    const copy = join(buildFolder, `overlay-${index}.go`);
     writeFileSync(copy, text);
-    return [path, copy];
+    return [path, copy] as const;
   });
   const overlay = join(buildFolder, 'overlay.json');
   writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
@@ -159,7 +159,8 @@ function compile(solution: Solution, buildFolder: string, enableDebug: boolean):
     },
   );
   if (status === 0 && existsSync(program)) return;
-  printOutput(stderr);
+  // Go names the copy in which it has found an error, but the student knows only the original.
+  printOutput(replacements.reduce((text, [path, copy]) => text.replaceAll(copy, () => path), stderr));
   const adapterHint =
     isInstalled(solution) && (status === 0 || listChangedFiles(solution).length > 0)
       ? `, or delete ${join(solution.folder, ADAPTER_FOLDER)}, which is not this version's adapter`
