@@ -43,7 +43,7 @@ const DEBUG_SWITCH = /^((?:const|var) +debug(?: +\w+)? *= *|\tDebug *= *(?=false
  * Matches the calls whose duration the build makes one nanosecond longer. A real timer is always late, but the
  * fake clock is exact, so a loop that sleeps until a deadline has passed would spin at the deadline forever.
  */
-const TIMER_START = /\btime\.(?:Sleep|After|NewTimer)\((?!\))/g;
+const TIMER_START = /\btime\.(?:Sleep|After)\((?!\))/g;
 
 /** What the adapter has learned from a run without failures. See examples/go/lab/probe.go. */
 const ProbeSummary = z.object({
