@@ -15,7 +15,8 @@ import { ADAPTER_FOLDER, installAdapter, listChangedFiles } from '../lab/adapter
 import { type ProbeSummary, SERVER_COMMAND, withBuiltServer } from '../lab/build.ts';
 import { collectLogs, followCounterexample } from '../lab/replay.ts';
 import { findSolution, type Solution } from '../lab/solution.ts';
-import { formatStepLines } from '../report/print.ts';
+import { colors } from '../report/colors.ts';
+import { explainSteps } from '../report/counterexample.ts';
 import type { AnyReport } from '../report/rows.ts';
 import { print, printToStderr } from '../report/terminal.ts';
 import { buildCheckRequest } from '../request.ts';
@@ -138,14 +139,16 @@ export async function runLabReplay(path: string, file: string): Promise<number> 
       server.assertNoProblem();
 
       const numberWidth = String(steps.length).length;
+      const indent = ' '.repeat(numberWidth + 6);
       const quote = (lines: readonly string[] = []) =>
-        lines.map((line) => `  ${' '.repeat(numberWidth)}    | ${line.replaceAll('\t', '    ')}`);
+        lines.map((line) => `${indent}| ${line.replaceAll('\t', '    ')}`);
       print(
         `${servers.map((name, index) => `${name} is peer ${index}`).join(', ')}. Lines with | are the solution's own output.`,
         '',
         quote(logs.start),
-        steps.flatMap((step, index) => [
-          ...formatStepLines(step, numberWidth, {}),
+        explainSteps(steps, {}).flatMap(({ number, text, details }, index) => [
+          `  ${String(number).padStart(numberWidth)}  ${text}`,
+          ...details.map((detail) => colors.dim(`${indent}${detail}`)),
           ...quote(logs.steps[index]),
         ]),
         '',
