@@ -39,6 +39,10 @@ const writer = actor('writer', {
       send(names, { type: 'write', version: 1 });
     },
   },
+  receive: {
+    // The writer writes only once, so it need not wait for a majority.
+    stored() {},
+  },
 });
 
 /** Reads twice. */
