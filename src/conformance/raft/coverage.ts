@@ -158,12 +158,11 @@ export function createServerCoverageGoals(
     },
     {
       name: 'caught-up',
-      statement: 'A follower receives a missing entry from a later leader.',
+      statement: 'A follower with an empty log receives an entry from a later leader.',
       notApplicable: notApplicableUnless(hasRivals && entries > 1, '3 servers, 2 candidates and 2 entries'),
       step(step) {
         const [oldLog, log] = logsOf(step);
-        const added = log.entries.slice(Math.max(0, lastIndexOf(oldLog) - log.snapshot.index));
-        return added.some(({ term }) => term < step.after.state.term);
+        return lastIndexOf(oldLog) === 0 && log.entries.some(({ term }) => term < step.after.state.term);
       },
     },
     {
