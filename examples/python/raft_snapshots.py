@@ -23,8 +23,7 @@ def restart(server):
 def step(me, server, event):
     snapshot = server.pop("snapshot")
     # raft.py counts from the start of the log, so the snapshot is padded to its length. Only the last term is read.
-    is_forgotten = MISTAKE == "votes-without-snapshot" and event.get("message", {}).get("type") == "request-vote"
-    padding = [{"term": 0 if is_forgotten else snapshot["term"], "command": each} for each in snapshot["commands"]]
+    padding = [{"term": snapshot["term"], "command": each} for each in snapshot["commands"]]
     server["log"] = padding + server["log"]
     message = event.get("message", {})
 
@@ -35,6 +34,9 @@ def step(me, server, event):
         server, snapshot, send = install(server, snapshot, message)
     elif message.get("type") == "append":
         server, send = raft.step(me, server, {**event, "message": skip_compacted(snapshot, message)})
+    elif message.get("type") == "request-vote" and MISTAKE == "votes-without-snapshot" and server["log"] == padding:
+        # Compared with a log that seems empty, every candidate is up to date.
+        server, send = raft.step(me, server, {**event, "message": {**message, "lastTerm": message["term"]}})
     else:
         server, send = raft.step(me, server, event)
 

@@ -58,6 +58,7 @@ export const DEFAULT_SCENARIOS: readonly ServerScenario[] = [
     { servers: 5, campaigns: [2, 1, 0, 0, 0], entries: 0 },
     { campaigns: [2, 1, 0], entries: 1 },
     { servers: 5, campaigns: [1, 0, 0, 0, 0], entries: 2 },
+    { campaigns: [1, 0, 0], entries: 3, compactions: 1 },
     { campaigns: [1, 1, 0], entries: 2, crashes: 1, compactions: 1 },
     { campaigns: [2, 2, 0], entries: 1 },
     { campaigns: [2, 1, 0], entries: 2 },

@@ -74,10 +74,10 @@ describe.skipIf(!hasPython)('snapshots', () => {
     ['forgets-snapshot', 'majority-keeps', `${PAIR} --crashes 1`],
     ['compacts-uncommitted', 'majority-keeps', ONE_LEADER],
     ...atNight(
-      ['install-drops-log', 'majority-keeps', ''],
-      ['installs-older-snapshot', 'commit-grows', ''],
-      ['install-keeps-log', 'log-in-order', ''],
-      ['votes-without-snapshot', 'votes-by-log', ''],
+      ['install-drops-log', 'majority-keeps', '--campaigns 1,0,0 --entries 3'],
+      ['installs-older-snapshot', 'commit-grows', '--campaigns 1,0,0 --entries 3'],
+      ['install-keeps-log', 'log-in-order', '--campaigns 1,1,0 --entries 2'],
+      ['votes-without-snapshot', 'votes-by-log', '--campaigns 1,1,0'],
     ),
   ])('%s violates %s', async (mistake, property, flags) => {
     const { counterexample } = await checkServer(example('raft_snapshots', mistake), flags);
