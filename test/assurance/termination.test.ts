@@ -3,8 +3,9 @@
 import { describe, expect, test } from 'vitest';
 import { canonical, endless, eventually } from '../../model-check/index.ts';
 import { chosenAndLearnedPredicate, isDue, withPatientProposers } from '../../spec/distinguished-proposer.ts';
-import { paxos, topologyOf } from '../../spec/index.ts';
+import { logTopologyOf, multiPaxos, paxos, raft, topologyOf } from '../../spec/index.ts';
 import { raiseRounds } from '../../spec/proof/duel.ts';
+import { allSlotsAppliedPredicate } from '../../spec/proof/termination.ts';
 import { atNight, budget, testEach } from '../budget.ts';
 
 const bounds = { acceptors: 1, proposers: 2, learners: 1, ballots: [2, 1], nacks: true };
@@ -86,5 +87,39 @@ describe('the livelock of two duelling proposers', () => {
     expect(
       endless(withPatientProposers(paxos(alone)), chosenAndLearnedPredicate(topologyOf(alone)), raiseRounds),
     ).toBeUndefined();
+  });
+});
+
+describe('the assumptions of the termination claims', () => {
+  /** Replaces the strong fairness of each due step by weak fairness, and sets what the network promises. */
+  const weakly = (system, goal, due, delivery) =>
+    eventually(
+      system,
+      {
+        ...goal,
+        delivery: () => delivery,
+        fairness: (step) =>
+          step.event.type !== 'receive' && due(step)
+            ? [{ name: canonical([step.actor, step.event]), strength: 'weak' }]
+            : [],
+      },
+      (step) => step.event.type === 'receive' && due(step),
+    ).verdict;
+  const timelyRaft = raft({ servers: 2, campaigns: 2, entries: 2, crashes: 1, election: 'timely' });
+  const { facts, holds } = timelyRaft.properties.at(-1).eventually;
+  const log = { acceptors: 1, leaders: 2, replicas: 1, slots: 1, commands: 1, ballots: [2, 1], nacks: true };
+
+  test.each([
+    ['Paxos', withPatientProposers(paxos(bounds)), chosenAndLearnedPredicate(topologyOf(bounds)), isDue],
+    [
+      'the log',
+      multiPaxos({ ...log, election: 'timely' }),
+      allSlotsAppliedPredicate(logTopologyOf(log)),
+      () => true,
+    ],
+    ['Raft', timelyRaft, { facts, holds }, () => true],
+  ])('%s needs only weak fairness, but does not survive the loss of a message', (_, system, goal, due) => {
+    expect(weakly(system, goal, due, 'reliable')).toBe('holds');
+    expect(weakly(system, goal, due, 'fair-loss')).toBe('violated');
   });
 });
