@@ -18,6 +18,11 @@ export interface CheckOptions {
    * if it sends nothing and no other actor reads it. The result is exact, and takes far fewer states.
    */
   readonly passive?: boolean;
+  /**
+   * Whether to use every exact reduction that applies to the system: forgetting dead messages, symmetry, and
+   * receive-only actors. `symmetry: false` and `passive: false` each rule one out. The report says which ran.
+   */
+  readonly reduce?: boolean;
   /** Stops the check once it has found more than this number of distinct states. */
   readonly maxStates?: number;
   /** Stops the check after this number of seconds. */
@@ -82,4 +87,6 @@ export interface InternalCheckOptions extends CheckOptions {
    * search. Only a search without workers and without checkpoints reads this option.
    */
   readonly alwaysKeptStates?: number;
+  /** Whether to forget dead messages. `reduce` sets this option if the system allows it. */
+  readonly forgetsDeadMessages?: boolean;
 }

@@ -19,15 +19,43 @@ export type RoleLocal = Local<RoleState, Message>;
 export type PaxosFact<Value = unknown> = Fact<RoleState, Message, Value>;
 
 /** The part of a local state that records the messages sent. */
-interface Sender<M> {
-  readonly sent: readonly M[];
-}
+type Sender<M> = Omit<Local<unknown, M>, 'state'>;
 interface HasType {
   readonly type: string;
 }
 
+/** Returns the function that selects the messages of one type. The checker needs the same function each time. */
+const selectorOfType = (type: string) => {
+  const select =
+    selectorsByType.get(type) ?? ((message: HasType) => (message.type === type ? message : undefined));
+  selectorsByType.set(type, select);
+  return select;
+};
+const selectorsByType = new Map<string, (message: HasType) => HasType | undefined>();
+
+/**
+ * Returns the distinct strings or numbers that `select` returns for an actor's sent messages, in no particular
+ * order. A search that forgets dead messages keeps only these values, so `select` should return as little as it can.
+ */
+export function sentValues<M, T extends string | number>(
+  local: Sender<M>,
+  select: (message: M) => T | undefined,
+): T[] {
+  if (local.selectSent) return [...local.selectSent(select)];
+  const values: T[] = [];
+  for (let index = 0; index < local.sent.length; index++) {
+    const value = select(local.sent[index] as M);
+    if (value !== undefined && !values.includes(value)) values.push(value);
+  }
+  return values;
+}
+
+const selectAny = () => 'sent';
+
 /** Returns the messages of one type that an actor has ever sent. */
 export function sent<M extends HasType, T extends M['type']>(local: Sender<M>, type: T) {
+  // A search that forgets dead messages must be told what is read, or it has to keep every message.
+  if (local.selectSent) return [...local.selectSent(selectorOfType(type))] as Extract<M, { type: T }>[];
   // `filter` is slow on the checker's frozen arrays, and properties call this function millions of times.
   const found: Extract<M, { type: T }>[] = [];
   for (let index = 0; index < local.sent.length; index++)
@@ -42,7 +70,7 @@ export function newlySent<M extends HasType, T extends M['type']>(
   type: T,
 ) {
   // The set of sent messages only grows, so equal sizes mean that nothing was added.
-  if (after.sent.length === before.sent.length) return [];
+  if (!after.selectSent && after.sent.length === before.sent.length) return [];
   const earlier = sent(before, type);
   const all = sent(after, type);
   if (all.length === earlier.length) return [];
@@ -155,7 +183,7 @@ export function createPaxosFacts(topology: Topology) {
   const inputs: PaxosFact<string[]> = {
     name: 'inputs',
     of: proposers,
-    view: (local, id) => (local.sent.length === 0 ? [] : [topology.values[id]]),
+    view: (local, id) => (sentValues(local, selectAny).length === 0 ? [] : [topology.values[id]]),
     combine: (views) => [...new Set((views as string[][]).flat())].sort(),
   };
 

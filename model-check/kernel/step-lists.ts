@@ -11,6 +11,7 @@
  * separately because the result depends on the observer's record.
  */
 
+import type { Observation } from '../tables/observers.ts';
 import type { LookUp } from './look-ups.ts';
 import { KernelPairTable } from './pairs.ts';
 import type { SearchTables } from './search.ts';
@@ -25,6 +26,8 @@ export class StepLists {
   private readonly search: SearchTables;
   /** A table for each observer, which maps a label and the observer's record to the next record. */
   private readonly observerTables: readonly KernelPairTable[];
+  /** A table for each channel of live messages, which maps the recipient's local state and a record to the next. */
+  private readonly sweepTables: readonly (KernelPairTable | undefined)[];
   /** The reused buffer for the bits that a step flips in a packed state. */
   private readonly flips: Int32Array;
 
@@ -32,16 +35,15 @@ export class StepLists {
     this.space = space;
     this.search = search;
     this.observerTables = search.observers.map(() => new KernelPairTable(space));
+    this.sweepTables = search.observers.map(({ sweeps }) => sweeps && new KernelPairTable(space));
     this.flips = new Int32Array(search.layout.words);
   }
 
   /** Copies the entries that the observers' tables have gained since the last update. */
   update(): void {
-    this.search.observers.forEach(({ entries }, observer) => {
-      const table = this.observerTables[observer] as KernelPairTable;
-      // The entries are copied in order, so the table's size is the index of the first new entry.
-      for (let entry = entries[table.size]; entry; entry = entries[table.size])
-        table.add(entry.label, entry.record, entry.next);
+    this.search.observers.forEach(({ entries, sweeps }, observer) => {
+      copyNewEntries(entries, this.observerTables[observer] as KernelPairTable);
+      if (sweeps) copyNewEntries(sweeps, this.sweepTables[observer] as KernelPairTable);
     });
   }
 
@@ -111,19 +113,28 @@ export class StepLists {
    * observer's table. The observers' fields come directly before the field that counts crashes.
    */
   private effectsOf(transitions: readonly number[]): number[] {
-    const { observers, crashField } = this.search;
+    const { observers, crashField, actorByTransition, nextLocalByTransition } = this.search;
     const effects: number[] = [];
-    observers.forEach(({ labelIds }, observerIndex) => {
+    observers.forEach(({ labelIds, recipient }, observerIndex) => {
+      const field = crashField - observers.length + observerIndex;
       for (const id of transitions) {
         const label = labelIds.data[id] as number;
-        if (label !== 0)
-          effects.push(
-            crashField - observers.length + observerIndex,
-            label,
-            (this.observerTables[observerIndex] as KernelPairTable).address,
-          );
+        if (label === 0) continue;
+        effects.push(field, label, (this.observerTables[observerIndex] as KernelPairTable).address);
+        if (recipient === undefined) continue;
+        // A sweep needs the recipient's local state after the step. Unless the recipient takes the step, the kernel
+        // reads that state from the field that the complemented label names.
+        const sweepLabel =
+          actorByTransition.data[id] === recipient ? (nextLocalByTransition.data[id] as number) : ~recipient;
+        effects.push(field, sweepLabel, (this.sweepTables[observerIndex] as KernelPairTable).address);
       }
     });
     return effects;
   }
+}
+
+/** The entries are copied in order, so the table's size is the index of the first new entry. */
+function copyNewEntries(entries: readonly Observation[], table: KernelPairTable): void {
+  for (let entry = entries[table.size]; entry; entry = entries[table.size])
+    table.add(entry.label, entry.record, entry.next);
 }

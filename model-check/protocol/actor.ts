@@ -70,7 +70,7 @@ export function createActor<S, M extends Typed>(
       try {
         return handle(state, event);
       } catch (error) {
-        if (isHandlerException(error)) return error;
+        if (isHandlerException(error)) return error as Error;
         throw error;
       }
     };

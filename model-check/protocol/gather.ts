@@ -6,6 +6,7 @@
  * selection that symmetry reduction can rename.
  */
 import { canonical, canonicalSet } from '../system/canonical.ts';
+import { selectSent } from '../system/select-sent.ts';
 import type { JointStep, Symmetries } from '../system/system.ts';
 import type { Alternative } from './actor.ts';
 import { createEvent, type HandlerEvent } from './events.ts';
@@ -43,6 +44,9 @@ export function createGatherStep<S>(
   if (groupsByType.length === 0) return undefined;
   const types = groupsByType.map(([type]) => type);
   const of = [...new Set(groupsByType.flatMap(([, groups]) => groups.flat()))];
+
+  const selectGathered = (message: AnyMessage) =>
+    types.includes(message.type) && message.to.includes(actor) ? message : undefined;
 
   // The checker asks for the same subsets again and again as the senders go on. A frozen state cannot change.
   const caches = new WeakMap<object, Map<string, SubsetResults>>();
@@ -98,7 +102,7 @@ export function createGatherStep<S>(
     name: `${actor}: ${types.join(', ')} from ${of.join(', ')}`,
     actor,
     of,
-    view: ({ sent }) => sent.filter(({ type, to }) => types.includes(type) && to.includes(actor)),
+    view: (local) => selectSent(local, selectGathered),
     events: ({ state }, views) => listEvents(state, views.flat() as AnyMessage[]),
   };
 }

@@ -10,6 +10,7 @@
  * *crash budget* is the limit on that number.
  */
 
+import { selectSent } from '../system/select-sent.ts';
 import { CRASHES, type Envelope, type Fact, type System } from '../system/system.ts';
 import { Interner } from '../tables/interner.ts';
 import type { Closure, ReceiveOnlyActor } from './receive-only-actor.ts';
@@ -70,9 +71,13 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
       .map(({ name }) => name)
       .filter((name) => !this.actorNames.includes(name));
     this.readNames = [...(this.crashBudget > 0 ? [CRASHES] : []), ...this.actorNames, ...exploredNames];
-    this.view = ({ state, sent }, actor) => {
+    const selectors = this.actorNames.map(
+      (name) => (message: M) => (message.to.includes(name) ? message : undefined),
+    );
+    this.view = (local, actor) => {
+      const { state } = local;
       if (actor === CRASHES) return state;
-      return this.actorNames.map((name) => sent.filter(({ to }) => to.includes(name)));
+      return selectors.map((select) => selectSent(local, select));
     };
   }
 

@@ -35,9 +35,17 @@ export function buildCounterexample<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   property: TrackedProperty,
 ): Counterexample {
+  return describePath(search, property, findPathToViolation(search, property));
+}
+
+/** Returns the path of the counterexample that `buildCounterexample` builds. */
+export function findPathToViolation<S, M extends Envelope, E>(
+  search: BreadthFirstSearch<S, M, E>,
+  property: TrackedProperty,
+): Path {
   const { checker, globalChecks } = search;
   const { step, globalStep } = checker.definitionOf(property);
-  const path = findShortestPath(search, {
+  return findShortestPath(search, {
     depth: property.depth,
     // Before the last level, visit only the expanded states, since only their steps have been tabulated.
     forEachState: (depth, visit) =>
@@ -52,7 +60,6 @@ export function buildCounterexample<S, M extends Envelope, E>(
       },
     }),
   });
-  return describePath(search, property, path);
 }
 
 /** Finds the tabulated transitions that violate a step property, with which a counterexample may end. */

@@ -3,6 +3,7 @@ import { Command, ControlBlock } from '../kernel/control-block.ts';
 import { type KernelWorkers, Rounds } from '../kernel/rounds.ts';
 import type { WorkerMessage, WorkerPool } from '../kernel/worker-pool.ts';
 import type { Envelope, System } from '../system/system.ts';
+import type { Forgetting } from '../tables/live-channel.ts';
 import { BreadthFirstSearch } from './breadth-first-search.ts';
 
 /**
@@ -39,8 +40,9 @@ export class ParallelSearch<S, M extends Envelope, E> extends BreadthFirstSearch
     symmetric: boolean,
     pool: WorkerPool,
     onSingleThread?: (reason: string) => void,
+    forgetting?: Forgetting<S, M, E>,
   ) {
-    super(system, { symmetry: symmetric, keepLevels: false });
+    super(system, { symmetry: symmetric, keepLevels: false, forgetting });
     this.onSingleThread = onSingleThread;
     this.pool = pool;
     // `words` is the shared memory for synchronization, and `desks` holds an error buffer for each worker.

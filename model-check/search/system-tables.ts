@@ -11,16 +11,19 @@ import type { ReplayLog } from '../system/replay-log.ts';
 import type { Envelope, System } from '../system/system.ts';
 import { wrapSystem } from '../system/wrap-system.ts';
 import { Fields } from '../tables/fields.ts';
+import { type Forgetting, LiveChannel } from '../tables/live-channel.ts';
 import { ObserverTable } from '../tables/observers.ts';
 import { createOrderedLinks } from '../tables/ordered-link.ts';
 import { Tabulation, type Transition } from '../tables/tabulation.ts';
 import { GlobalChecks } from './global-checks.ts';
 
-export interface TableOptions {
+export interface TableOptions<S, M extends Envelope, E> {
   /** Whether to build the tables for symmetry reduction. The default is false. */
   readonly symmetry?: boolean;
   /** Records the calls that fill the tables, so that a checkpoint can repeat them. */
   readonly replayLog?: ReplayLog | null;
+  /** Makes the tables forget dead messages. It cannot be combined with a replay log. */
+  readonly forgetting?: Forgetting<S, M, E> | undefined;
 }
 
 /**
@@ -47,7 +50,9 @@ export class SystemTables<S, M extends Envelope, E> {
   readonly checker: PropertyChecker<S, M, E>;
   /** Decides what depends on all steps of a global state: deadlocks, `globalStep` properties and constraints. */
   readonly globalChecks: GlobalChecks<S, M, E>;
-  /** The ordered links, followed by the observers that the system declares. */
+  /** Present if the tables forget dead messages. */
+  readonly forgetting: Forgetting<S, M, E> | undefined;
+  /** The ordered links and the channels of live messages, followed by the observers that the system declares. */
   readonly observers: readonly ObserverTable<S, M, E>[];
   /** The initial states, in the order of their declaration. */
   readonly initials: readonly Int32Array[];
@@ -74,7 +79,10 @@ export class SystemTables<S, M extends Envelope, E> {
   protected readonly expansion: Expansion;
 
   /** @throws SystemError if the system is invalid */
-  constructor(declared: System<S, M, E>, { symmetry = false, replayLog = null }: TableOptions = {}) {
+  constructor(
+    declared: System<S, M, E>,
+    { symmetry = false, replayLog = null, forgetting }: TableOptions<S, M, E> = {},
+  ) {
     const { gateway, system } = wrapSystem(declared, replayLog);
     this.gateway = gateway;
     this.system = system;
@@ -82,9 +90,19 @@ export class SystemTables<S, M extends Envelope, E> {
     const declaredObservers = (system.observers ?? []).map(
       (observer, index) => new ObserverTable(observer, links.length + index, replayLog),
     );
-    this.observers = [...links, ...declaredObservers];
-    this.tabulation = new Tabulation(system, (transition) => this.recordTransition(transition), replayLog);
+    this.forgetting = forgetting;
+    this.tabulation = new Tabulation(
+      system,
+      (transition) => this.recordTransition(transition),
+      replayLog,
+      forgetting,
+    );
+    const channels =
+      forgetting?.channels.map((pair) => new LiveChannel(pair, this.tabulation, forgetting)) ?? [];
+    this.observers = [...links, ...channels, ...declaredObservers];
     this.steps = new Steps(system, this.tabulation, links);
+    for (const [index, channel] of channels.entries())
+      this.steps.addLiveChannel(channel, system.actors.length + links.length + index);
     this.fields = new Fields(system, this.tabulation, this.observers);
     this.checker = new PropertyChecker<S, M, E>(system, this.fields, replayLog);
     this.globalChecks = new GlobalChecks(this);
@@ -155,9 +173,11 @@ export class SystemTables<S, M extends Envelope, E> {
    * reaches a coverage goal.
    */
   private recordTransition(transition: Transition<S, M, E>): boolean {
+    this.forgetting?.noteTransition(transition, /* id */ this.checksAfter.length);
     const observerFields: number[] = [];
-    for (const [index, observer] of this.observers.entries())
-      if (observer.addTransition(transition.step)) observerFields.push(this.fields.actorCount + index);
+    for (let index = 0; index < this.observers.length; index++)
+      if (this.observers[index]?.addTransition(transition.step))
+        observerFields.push(this.fields.actorCount + index);
     const isObserved = observerFields.length > 0;
 
     // With symmetry reduction, check that the renamed actors take the renamed step.

@@ -13,6 +13,7 @@
 import type { IntArray } from '../containers/int-array.ts';
 import type { Layout } from '../states/layout.ts';
 import type { Envelope } from '../system/system.ts';
+import type { LiveChannel } from '../tables/live-channel.ts';
 import type { ObserverTable } from '../tables/observers.ts';
 import type { Actions } from './actions.ts';
 import type { EnabledSteps, MultiActorStepVisitor, StepFinder } from './finder.ts';
@@ -42,10 +43,11 @@ export interface ExpansionTables {
    */
   readonly crashField: number;
   /** The observers, including the ordered links, in the order of their fields. */
-  readonly observers: readonly Pick<
+  readonly observers: readonly (Pick<
     ObserverTable<unknown, Envelope, unknown>,
     'afterTransition' | 'labelIds' | 'entries'
-  >[];
+  > &
+    Partial<Pick<LiveChannel<unknown, Envelope, unknown>, 'recipient' | 'sweeps'>>)[];
   /**
    * Null without symmetry reduction. `canonicalize` writes the representative of a state's orbit to `into`,
    * and returns the size of the orbit.
@@ -129,7 +131,8 @@ export class Expansion implements MultiActorStepVisitor {
       // Each step has two words: its transition id, and the sleep set of its successor.
       const transition = steps[2 * index] as number;
       if (isBlocked?.(locals, transition)) continue;
-      if (this.changesObserver(transition)) this.addObservedStep(transition);
+      if (this.changesObserver(transition))
+        this.addSuccessor(this.tables.checksAfter.data[transition] as number);
       else this.addLocalStep(record, transition, steps[2 * index + 1] as number);
     }
     finder.visitCrashes(locals, locals[crashField] as number, this);
@@ -178,6 +181,7 @@ export class Expansion implements MultiActorStepVisitor {
         after[field] = (observers[index] as (typeof observers)[number]).afterTransition(
           after[field] as number,
           id,
+          after,
         );
       }
     }
@@ -205,20 +209,18 @@ export class Expansion implements MultiActorStepVisitor {
     this.finishRecord(offset, sleepSet, checksAfter.data[transition] as number);
   }
 
-  /** Returns whether a transition changes the field of any observer in the state that is being expanded. */
+  /**
+   * Returns whether a transition changes the field of any observer in the state that is being expanded. If so, the
+   * successor is in `successorLocals`.
+   */
   private changesObserver(transition: number): boolean {
     const { observers, crashField } = this.tables;
-    for (let index = 0; index < observers.length; index++) {
-      const observerRecord = this.locals[crashField - observers.length + index] as number;
-      if (observers[index]?.afterTransition(observerRecord, transition) !== observerRecord) return true;
-    }
+    if (observers.length === 0) return false;
+    const { locals, successorLocals } = this;
+    this.applyTransitions(locals, [transition], /* isCrash */ false, successorLocals);
+    for (let field = crashField - observers.length; field < crashField; field++)
+      if (successorLocals[field] !== locals[field]) return true;
     return false;
-  }
-
-  /** Adds the successor for a step that changes an observer as well. */
-  private addObservedStep(transition: number): void {
-    this.applyTransitions(this.locals, [transition], /* isCrash */ false, this.successorLocals);
-    this.addSuccessor(this.tables.checksAfter.data[transition] as number);
   }
 
   /**

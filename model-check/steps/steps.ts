@@ -22,6 +22,7 @@ import { SystemError } from '../system/system-error.ts';
 import { Bijection, type Renaming } from '../tables/bijection.ts';
 import type { DeliveryTables } from '../tables/channel.ts';
 import { TupleInterner } from '../tables/interner.ts';
+import type { LiveChannel } from '../tables/live-channel.ts';
 import { listReceivable, type OrderedLink } from '../tables/ordered-link.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
 import type { ViewTable } from '../tables/view.ts';
@@ -146,6 +147,16 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     const receiver = tabulation.actorIndex(table.link.to, 'a link');
     return listReceivable(table.link, table.messagesIn(locals[field] as number)).filter((message) =>
       tabulation.accepts(receiver, locals[receiver] as number, message),
+    );
+  }
+
+  /** Adds the step source that delivers the messages of a channel, which has this field. */
+  addLiveChannel(channel: LiveChannel<S, M, E>, field: number): void {
+    const { recipient } = channel;
+    // The view of the empty record is the first, so it has id 0, which is the empty outbox and offers no steps.
+    const { ids, interner } = channel.addView(({ state }) => state);
+    this.addSource(recipient, { sender: field, outboxes: ids, lists: new PairTable() }, (local, outbox) =>
+      this.tabulation.buildLiveDeliveryList(recipient, local, interner.values[outbox] as number[]),
     );
   }
 

@@ -16,6 +16,7 @@ import type { Steps } from '../steps/steps.ts';
 import { canonicalSet } from '../system/canonical.ts';
 import type { Envelope, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
+import { LiveChannel } from '../tables/live-channel.ts';
 import type { ObserverTable } from '../tables/observers.ts';
 import { OrderedLink } from '../tables/ordered-link.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
@@ -45,7 +46,9 @@ export function createCheckedSymmetry<S, M extends Envelope, E>(
   initials: readonly Int32Array[],
 ): Symmetry<S, M, E> {
   const { system, tabulation, checker, steps, tally, observers } = tables;
-  const links = observers.filter((observer) => observer instanceof OrderedLink);
+  const links = observers.filter(
+    (observer) => observer instanceof OrderedLink || observer instanceof LiveChannel,
+  );
   const symmetry = new Symmetry(system, tabulation, links, /* fieldCount */ initials[0]?.length ?? 0);
   const refuse = (subject: string): never => {
     throw new SystemError(`${subject} is not symmetric; use --symmetry off`);

@@ -21,7 +21,7 @@ export function markAsHandlerException(thrown: unknown): Error {
 }
 
 /** Returns whether an error is, or was caused by, an exception in a handler. */
-export function isHandlerException(error: unknown): error is Error {
+export function isHandlerException(error: unknown): boolean {
   return error instanceof Error && (MARK in error || (error.cause instanceof Error && MARK in error.cause));
 }
 
@@ -39,7 +39,7 @@ export function withExceptionsAsViolations<S, M extends Envelope, E>(
     try {
       return run();
     } catch (error) {
-      if (!isHandlerException(error)) throw error;
+      if (!(error instanceof Error) || !isHandlerException(error)) throw error;
       const [, file, line] = error.stack?.match(/\n\s+at .*?([^/\\(]+):(\d+):\d+\)?$/m) ?? [];
       if (file) positions.set(error.message, ` (${file}, line ${line})`);
       return toResult({ ...state, [EXCEPTION_FIELD]: error.message });

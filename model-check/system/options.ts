@@ -28,6 +28,7 @@ export const CHECK_OPTIONS = {
   ...common,
   symmetry: flag,
   passive: flag,
+  reduce: flag,
   maxStates: amount(),
   maxMemory: amount(),
   spill: object,

@@ -145,6 +145,27 @@ export const Report = z.strictObject({
       undone: z.string().optional(),
     })
     .optional(),
+  /** Each reduction that the option `reduce` has considered. `skipped` is the reason why it did not run. */
+  reductions: z
+    .array(
+      z.strictObject({
+        name: z.enum(['dead-messages', 'symmetry', 'receive-only']),
+        skipped: z.string().optional(),
+      }),
+    )
+    .optional(),
+  /**
+   * Present if dead messages were forgotten. States that differ only in such messages then count as one, in all
+   * figures of the report, and the length of a run to a coverage goal may be longer than the shortest.
+   */
+  deadMessages: z
+    .strictObject({
+      /** The number of times that the search ran to its end. All but the last dropped a message too early. */
+      passes: count,
+      /** The actors whose sent messages were all kept, because some function reads the list `sent` itself. */
+      keptInFull: z.array(z.string()),
+    })
+    .optional(),
   /** Statistics and findings for each external program. Present if external programs play some actors. */
   foreign: z
     .array(

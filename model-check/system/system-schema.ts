@@ -27,6 +27,7 @@ const Actor = z.looseObject({
   transition: method.optional(),
   internal: method.optional(),
   accepts: method.optional(),
+  canProbe: method.optional(),
   restart: method.optional(),
 });
 const Link = z.looseObject({

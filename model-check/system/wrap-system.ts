@@ -82,6 +82,8 @@ const actorFields = (system: System): FieldWrappers<AnyActor> => ({
       `whether ${name} accepts ${canonical(message)} in state ${canonical(state)}`,
     validate: results.validateBoolean,
   }),
+  // No verdict depends on the result, which only decides how much the reduction can forget.
+  canProbe: (_, canProbe, actor) => canProbe.bind(actor),
   restart: wrapCall({
     describeCall: ({ name }, state) => `the restart of ${name} from ${canonical(state)}`,
     validate: results.validateJson,

@@ -6,11 +6,14 @@ import type { Actor, Crash, Envelope, Local, Receive, System } from '../system/s
 import { SystemError } from '../system/system-error.ts';
 import { Channel, type ChannelPart } from './channel.ts';
 import { Interner, TupleInterner } from './interner.ts';
+import type { SentHistory } from './sent-history.ts';
 import { ViewTable } from './view.ts';
 
 /** One local state of an actor, and the ids of its components. */
 interface LocalRecord<S, M> {
   readonly local: Local<S, M>;
+  /** The messages in the set `sent`, sorted by canonical JSON. */
+  readonly messages: readonly M[];
   /** The id of the actor's variables in `ActorTable.states`. */
   readonly state: number;
   /** The id of the set of sent messages in `ActorTable.sentSets`. */
@@ -22,6 +25,7 @@ interface LocalRecord<S, M> {
 /** The interned states and local states of one actor. */
 interface ActorTable<S, M extends Envelope, E> {
   readonly actor: Actor<S, M, E>;
+  readonly index: number;
   /** The values of the actor's variables. */
   readonly states: Interner<S>;
   /** The local states, indexed by id. */
@@ -65,28 +69,36 @@ export class LocalStates<S, M extends Envelope, E> {
   totalLocalStates = 0;
   /** Called once for each part of a channel, but not before the channel has a message in some outbox. */
   onPartOpened: ((recipient: number, part: ChannelPart) => void) | null = null;
-  readonly messages = new Interner<M>();
-  protected readonly events = new Interner<E | Receive<M> | Crash>();
+  readonly messages: Interner<M>;
+  protected readonly events: Interner<E | Receive<M> | Crash>;
   /** The id of the event that receives a message, indexed by the id of the message. */
-  protected readonly receiveEventIds = new IntArray();
+  protected readonly receiveEventIds: IntArray;
+  /** Present if dead messages are forgotten. Local states then keep only some sent messages, and have no outboxes. */
+  private readonly history: SentHistory<M> | undefined;
   /** A reusable buffer for lookups in `localIds`. */
   private readonly scratchTuple = new Int32Array(3);
   private readonly indexByName: Map<string, number>;
   /** The names of the ordered links, as `from->to`. */
   private readonly links: ReadonlySet<string>;
 
-  constructor(system: System<S, M, E>) {
+  /** @param previous tables of the same actors, whose ids of states, messages and events stay valid */
+  constructor(system: System<S, M, E>, history?: SentHistory<M>, previous?: LocalStates<S, M, E>) {
+    this.history = history;
+    this.messages = previous?.messages ?? new Interner();
+    this.events = previous?.events ?? new Interner();
+    this.receiveEventIds = previous?.receiveEventIds ?? new IntArray();
     this.links = new Set(linksOf(system).map(({ from, to }) => `${from}->${to}`));
     this.indexByName = new Map(system.actors.map((actor, index) => [actor.name, index]));
     this.actors = system.actors.map((actor, sender) => ({
       actor,
-      states: new Interner<S>(),
+      index: sender,
+      states: previous?.tableOf(sender).states ?? new Interner<S>(),
       locals: [],
       sentSets: new IntSetInterner(),
       firstLocalBySentSet: new Map(),
       localIds: new TupleInterner(/* width */ 3),
       views: [],
-      channels: system.actors.map(() => new Channel(sender)),
+      channels: history ? [] : system.actors.map(() => new Channel(sender)),
     }));
   }
 
@@ -150,6 +162,11 @@ export class LocalStates<S, M extends Envelope, E> {
     return this.recordOf(actor, localId).local;
   }
 
+  /** Returns the id of the actor's variables in a local state. */
+  stateIdOf(actor: number, localId: number): number {
+    return this.recordOf(actor, localId).state;
+  }
+
   nameOf(actor: number): string {
     return this.tableOf(actor).actor.name;
   }
@@ -163,26 +180,13 @@ export class LocalStates<S, M extends Envelope, E> {
   }
 
   /** Renames a local state of `actor`, and returns the id of the result as a local state of `targetActor`. */
-  renameLocal(
-    actor: number,
-    localId: number,
-    targetActor: number,
-    { rename, messages, states }: RenamingCache,
-  ): number {
-    const source = this.tableOf(actor);
+  renameLocal(actor: number, localId: number, targetActor: number, cache: RenamingCache): number {
     const target = this.tableOf(targetActor);
     const { state, sent: sentSetId, unsynced } = this.recordOf(actor, localId);
-    const renameMessage = (id: number) =>
-      messages.getOrCompute(id, () =>
-        this.internMessage(target.actor.name, rename(this.messages.values[id] as M)),
-      );
-    const renameState = (id: number) =>
-      (states[actor] as IntArray).getOrCompute(id, () =>
-        target.states.id(rename(source.states.values[id] as S)),
-      );
+    const renameState = (id: number) => this.renameState(actor, id, targetActor, cache);
     let sent = 0;
-    for (const id of source.sentSets.members[sentSetId] as readonly number[])
-      sent = target.sentSets.with(sent, renameMessage(id));
+    for (const id of this.tableOf(actor).sentSets.members[sentSetId] as readonly number[])
+      sent = this.withMessage(target, sent, this.renameMessage(id, targetActor, cache));
     return this.internComponents(
       target,
       renameState(state),
@@ -191,9 +195,30 @@ export class LocalStates<S, M extends Envelope, E> {
     );
   }
 
+  /** Renames the variables of `actor`, and returns the id of the result as a state of `targetActor`. */
+  renameState(actor: number, state: number, targetActor: number, { rename, states }: RenamingCache): number {
+    return (states[actor] as IntArray).getOrCompute(state, () =>
+      this.tableOf(targetActor).states.id(rename(this.tableOf(actor).states.values[state] as S)),
+    );
+  }
+
+  /** Renames a message, and returns the id of the result, which `targetSender` sends. */
+  renameMessage(message: number, targetSender: number, { rename, messages }: RenamingCache): number {
+    return messages.getOrCompute(message, () =>
+      this.internMessage(this.nameOf(targetSender), rename(this.messages.values[message] as M)),
+    );
+  }
+
   /** Returns whether there is an ordered link from one actor to another. */
   isLinked(from: string, to: string): boolean {
     return this.links.size > 0 && this.links.has(`${from}->${to}`);
+  }
+
+  /** Returns the id of an actor's set of sent messages after it has sent one more. */
+  protected withMessage(table: ActorTable<S, M, E>, sent: number, message: number): number {
+    const kept =
+      this.history?.representativeOf(table.index, message, this.messages.values[message] as M) ?? message;
+    return kept === -1 ? sent : table.sentSets.with(sent, kept);
   }
 
   protected tableOf(actor: number): ActorTable<S, M, E> {
@@ -208,7 +233,7 @@ export class LocalStates<S, M extends Envelope, E> {
    * Validates and interns a message. A new message is added to the channel to each recipient, except for the
    * recipients that an ordered link connects to the sender.
    */
-  protected internMessage(sender: string, message: M): number {
+  internMessage(sender: string, message: M): number {
     checkEnvelope(sender, message);
     const id = this.messages.id(message);
     // Each known message already has its receive event, and is in its channels.
@@ -217,8 +242,8 @@ export class LocalStates<S, M extends Envelope, E> {
     const context = `a message of ${sender}`;
     const { channels, locals } = this.tableOf(this.actorIndex(sender, context));
     for (const name of message.to) {
-      const channel = channels[this.actorIndex(name, context)] as Channel;
-      if (!this.isLinked(sender, name)) channel.add(id, locals.length);
+      const channel = channels[this.actorIndex(name, context)];
+      if (!this.isLinked(sender, name)) channel?.add(id, locals.length);
     }
     this.receiveEventIds.push(this.events.id({ type: 'receive', message: this.messages.values[id] as M }));
     return id;
@@ -250,16 +275,17 @@ export class LocalStates<S, M extends Envelope, E> {
       for (const { parts } of table.channels)
         for (const { outboxes } of parts) outboxes.push(outboxes.data[firstWithSameSet] as number);
 
+    const messages =
+      firstWithSameSet === undefined
+        ? this.addSentSet(table, sent)
+        : (table.locals[firstWithSameSet] as LocalRecord<S, M>).messages;
+    const variables = table.states.values[state] as S;
     // A shallow freeze is enough, because the state and the messages are already frozen.
-    const local = Object.freeze({
-      state: table.states.values[state] as S,
-      sent:
-        firstWithSameSet === undefined
-          ? this.addSentSet(table, sent)
-          : (table.locals[firstWithSameSet] as LocalRecord<S, M>).local.sent,
-    });
+    const local =
+      this.history?.createLocal(table.index, variables, messages) ??
+      Object.freeze({ state: variables, sent: messages });
     this.totalLocalStates += 1;
-    table.locals.push({ local, state, sent, unsynced });
+    table.locals.push({ local, messages, state, sent, unsynced });
     for (const view of table.views) view.add(local);
   }
 

@@ -67,13 +67,17 @@ export class ObserverTable<S, M extends Envelope, E> {
    */
   addTransition(step: LocalStep<S, M, E>): boolean {
     const label = this.observer.label(step);
-    const id = label === undefined ? 0 : this.labels.id([label]);
+    const id = label === undefined ? 0 : this.internLabel(label);
     this.labelIds.push(id);
     return id !== 0;
   }
 
-  /** Returns the id of the record after a transition. */
-  afterTransition(record: number, transition: number): number {
+  protected internLabel(label: unknown): number {
+    return this.labels.id([label]);
+  }
+
+  /** Returns the id of the record after a transition. Only a `LiveChannel` needs the global state. */
+  afterTransition(record: number, transition: number, _locals?: Int32Array): number {
     const label = this.labelIds.data[transition] as number;
     return label === 0 ? record : this.afterLabel(record, label);
   }

@@ -63,6 +63,12 @@ export class OrderedLink<S, M extends Envelope, E> extends ObserverTable<S, M, E
     return this.localOf(this.records.values[record]).sent;
   }
 
+  /** Returns the id of the record that holds the renamed messages of a record of another link. */
+  internRenamed(source: OrderedLink<S, M, E>, record: number, rename: (message: M) => M): number {
+    const { state, sent } = source.localOf(source.records.values[record]);
+    return this.internRecord({ state, sent: arrangeMessages(this.link, sent.map(rename)) });
+  }
+
   /** Returns whether a transition would put more messages into the link than its capacity allows. */
   wouldOverflow(record: number, transition: number): boolean {
     const { capacity } = this.link;
@@ -73,7 +79,7 @@ export class OrderedLink<S, M extends Envelope, E> extends ObserverTable<S, M, E
 }
 
 /** Returns the messages in transit in the order in which the link stores them. */
-export function arrangeMessages<M>({ ordered = true }: Link, messages: readonly M[]): readonly M[] {
+function arrangeMessages<M>({ ordered = true }: Link, messages: readonly M[]): readonly M[] {
   return ordered ? messages : messages.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
 }
 

@@ -1,10 +1,12 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
+import { isSameJson } from '../system/equality.ts';
 import type { ReplayLog } from '../system/replay-log.ts';
-import type { Break, Crash, Envelope, LocalStep, Receive, System } from '../system/system.ts';
+import type { Break, Crash, Envelope, LocalStep, Outcome, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
+import type { Forgetting } from './live-channel.ts';
 import { LocalStates } from './local-states.ts';
 
 /** A local step as the tables store it. */
@@ -58,6 +60,8 @@ interface ActorMemo<M> {
   /** The index into `outcomes`, keyed by the ids of a state and an event. */
   readonly outcomeIds: PairTable;
   readonly outcomes: InternedOutcome<M>[];
+  /** Has an entry for the ids of a state and a message if `findIdleDeliveries` has found that it has an effect. */
+  readonly probedEffects: PairTable;
   /** The transition id, keyed by the ids of a local state and an event. */
   readonly transitionIds: PairTable;
   /**
@@ -116,15 +120,23 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   /** A reusable buffer for lookups in `actionParts`. */
   private readonly actionKey = new Int32Array(3);
 
-  constructor(system: System<S, M, E>, listener: TransitionListener<S, M, E>, replayLog: ReplayLog | null) {
-    super(system);
+  constructor(
+    system: System<S, M, E>,
+    listener: TransitionListener<S, M, E>,
+    replayLog: ReplayLog | null,
+    forgetting?: Forgetting<S, M, E>,
+  ) {
+    super(system, forgetting?.history, forgetting?.previous);
     this.listener = listener;
     // Store the empty list at offset 0.
     this.lists.push(0);
     this.replayLog = replayLog;
-    this.memos = system.actors.map(() => ({
+    this.memos = system.actors.map((_, actor) => ({
       outcomeIds: new PairTable(),
       outcomes: [],
+      probedEffects: new PairTable(),
+      // An outcome depends only on a state and an event, so it stays valid from pass to pass.
+      ...forgetting?.previous?.memoOf(actor),
       transitionIds: new PairTable(),
       actionParts: new TupleInterner(/* width */ 3),
       actionTransitions: new IntArray(),
@@ -147,6 +159,10 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       crash,
       action,
     };
+  }
+
+  changesLocal(id: number): boolean {
+    return this.sourceLocals.data[id] !== this.targetLocals.data[id];
   }
 
   effectOf(id: number): Effect<M> {
@@ -199,6 +215,50 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       if (transitions.length === countBefore) part.ignore?.(localId, message);
     }
     return this.storeList(transitions);
+  }
+
+  /** Builds the step list in which `actor` receives one of the messages with these ids. */
+  buildLiveDeliveryList(actor: number, localId: number, messages: readonly number[]): number {
+    return this.storeListed(
+      messages.flatMap((message) =>
+        this.deliveriesFor(actor, localId, this.receiveEventIds.data[message] as number),
+      ),
+    );
+  }
+
+  /**
+   * Returns the events and rules of all ways to receive a message in a state, if none of them changes the state or
+   * sends anything, and otherwise null. No run need contain the step, so nothing that it produces is interned.
+   */
+  findIdleDeliveries(
+    actorIndex: number,
+    state: number,
+    message: number,
+  ): { event: number; rule: string | null }[] | null {
+    const { outcomeIds, outcomes, probedEffects } = this.memoOf(actorIndex);
+    const { actor, states } = this.tableOf(actorIndex);
+    const variables = states.values[state] as S;
+    if (probedEffects.get(state, message) !== -1) return null;
+
+    const idle: { event: number; rule: string | null }[] = [];
+    // The list grows during the loop if the actor has a choice.
+    const events = [this.receiveEventIds.data[message] as number];
+    for (const event of events) {
+      let outcome = outcomes[outcomeIds.get(state, event)];
+      if (!outcome) {
+        const canProbe = actor.canProbe?.(variables, this.messages.values[message] as M) ?? true;
+        const probed = canProbe ? actor.transition(variables, this.eventOf(event) as Receive<M>) : undefined;
+        if (probed?.send.length === 0 && isSameJson(probed.state, variables))
+          outcome = this.internOutcome(actorIndex, state, event, probed);
+      }
+      if (outcome?.state !== state || outcome.messages.length > 0 || outcome.queued.length > 0) {
+        probedEffects.set(state, message, 1);
+        return null;
+      }
+      if (outcome.choiceEvents) events.push(...outcome.choiceEvents);
+      else idle.push({ event, rule: outcome.rule });
+    }
+    return idle;
   }
 
   /** Builds the step list in which `actor` receives one of these messages from a link, if it is ready. */
@@ -330,7 +390,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const table = this.tableOf(actor);
     const record = this.recordOf(actor, localId);
     let { sent } = record;
-    for (const message of messages) sent = table.sentSets.with(sent, message);
+    for (const message of messages) sent = this.withMessage(table, sent, message);
     const changed = state !== record.state;
     if (!changed && sent === record.sent) return localId;
     // With `writeBehind`, a crash may undo the last write, so `unsynced` keeps the id of the state before
@@ -352,6 +412,17 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
 
     const { actor, states } = this.tableOf(actorIndex);
     const outcome = actor.transition(states.values[state] as S, this.events.values[event] as E | Receive<M>);
+    return this.internOutcome(actorIndex, state, event, outcome);
+  }
+
+  private internOutcome(
+    actorIndex: number,
+    state: number,
+    event: number,
+    outcome: Outcome<S, M>,
+  ): InternedOutcome<M> {
+    const { outcomeIds, outcomes } = this.memoOf(actorIndex);
+    const { actor, states } = this.tableOf(actorIndex);
     const sent = outcome.send.map((message) => this.internMessage(actor.name, message));
     const isQueued = (to: string) => this.isLinked(actor.name, to);
     const messageOf = (id: number) => this.messages.values[id] as M;

@@ -2,6 +2,7 @@
  * The properties and coverage goals for heartbeats and leader election (election.ts), and the coverage goals
  * for catch-up. Each `check...` function returns a description of the violation in a step, or undefined.
  */
+import { sent } from '../facts.ts';
 import type { Predicate } from '../../model-check/index.ts';
 import { compareBallots, showBallot } from '../ballot.ts';
 import type { Proposal } from '../proposal.ts';
@@ -147,7 +148,7 @@ export function catchUpGoals({ catchUp, snapshots }: LogTopology): LogCoverageGo
       notApplicable,
       step: ({ rule, before, after }) =>
         rule === 'learn-decision' &&
-        before.sent.some(({ type }) => type === 'ask') &&
+        sent(before, 'ask').length > 0 &&
         'applied' in before.state &&
         'applied' in after.state &&
         after.state.applied > before.state.applied,

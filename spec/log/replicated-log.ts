@@ -3,6 +3,7 @@
  * mechanism that chooses the value of each slot (see deciders/). The same properties are checked for a single
  * server, for one instance of single-decree Paxos per slot, and for Multi-Paxos.
  */
+import { sent } from '../facts.ts';
 import { z } from 'zod';
 import type { CoverageGoal, Property, System } from '../../model-check/index.ts';
 import { clause, notApplicableUnless, predicate } from '../clause.ts';
@@ -248,7 +249,7 @@ function coverageGoals(
       statement: `a process that has taken part in a decision crashes${unrepaired ? ', and is never repaired' : ''}`,
       notApplicable: notApplicableUnless(crashes >= 1, 'at least 1 crash'),
       step: ({ event, before }) =>
-        event.type === 'crash' && before.sent.some(({ type }) => type === 'accepted' || type === 'decision'),
+        event.type === 'crash' && sent(before, 'accepted').length + sent(before, 'decision').length > 0,
     },
   ];
 }

@@ -5,7 +5,7 @@
 import type { Fact, Local, LocalStep, Property } from '../../model-check/index.ts';
 import type { ActorId } from '../ballot.ts';
 import { clause, notApplicableUnless, viewsOf } from '../clause.ts';
-import { sent } from '../facts.ts';
+import { sent, sentValues } from '../facts.ts';
 import type { RaftTopology } from './configuration.ts';
 import { type Entry, isSameEntry, showEntry } from './log.ts';
 import type { RaftMessage } from './message.ts';
@@ -28,6 +28,8 @@ export const perServerFact = <View>(
   view: (local: Local<ServerState, RaftMessage>) => View,
 ) => viewsOf(name, servers, view);
 
+const selectTermOfAppend = ({ type, term }: RaftMessage) => (type === 'append' ? term : undefined);
+
 /**
  * Returns the facts that the properties read. Commits are derived from the replies sent to clients, because
  * those messages survive a crash of the leader.
@@ -38,7 +40,7 @@ export function raftFactsOf({ servers }: RaftTopology) {
    */
   const led = perServerFact('led', servers, (local) => {
     const { role, term } = local.state;
-    const terms = sent(local, 'append').map((message) => message.term);
+    const terms = sentValues(local, selectTermOfAppend);
     return [...new Set(role === 'leader' ? [...terms, term] : terms)].sort((a, b) => a - b);
   });
 

@@ -34,12 +34,12 @@ test('the random systems are not trivial', async () => {
   }
 });
 
-test('an "eventually" property is incomplete beyond a million states', async () => {
-  const system = counters([1_100, 1_000], 0);
+test('an "eventually" property is incomplete beyond five million states', async () => {
+  const system = counters([2_600, 2_000], 0);
   const [{ clauses, ...property } = {}] = system.properties;
   const facts = clauses?.[0]?.facts ?? [];
   const eventually = { facts, holds: () => false };
   const report = await check({ ...system, properties: [{ ...property, eventually }] } as never);
   expect(report).toMatchObject({ verdict: 'incomplete', properties: [{ verdict: 'incomplete' }] });
-  expect(report.stopped).toMatch(/^the bound of 1000000 states/);
+  expect(report.stopped).toMatch(/^the bound of 5000000 states/);
 });

@@ -47,7 +47,8 @@ export let skippedSteps: u32 = 0;
  */
 @unmanaged class Effect {
   field: u32;
-  label: u32;
+  /** A negative value is the complement of a field, whose value in the expanded state serves as the label. */
+  label: i32;
   table: Pairs;
 }
 
@@ -141,7 +142,8 @@ function applyEffects(step: StoredStep, lane: usize, successor: usize): bool {
     const effect = changetype<Effect>(address);
     if (effect.field != field) record = load<u32>(lane + COLUMN_BYTES * effect.field, FIELDS);
     field = effect.field;
-    const next = lookUp(effect.table, effect.label, record);
+    const label = effect.label < 0 ? load<u32>(lane + COLUMN_BYTES * <u32>~effect.label, FIELDS) : <u32>effect.label;
+    const next = lookUp(effect.table, label, record);
     if (next == UNKNOWN) return false;
     replaceField(successor, field, record, next);
     record = next;

@@ -1,0 +1,183 @@
+/**
+ * The search that forgets dead messages (docs/decisions/0024-dead-messages.md).
+ *
+ * A message stays in the default network forever, so most states differ only in messages that nobody will act on
+ * again. A message is *dead* in a state of its recipient if the recipient ignores it there, and in every state that
+ * the known transitions lead to, restarts included. A *pass* is a search that drops each message as soon as it is
+ * dead. At its end, every dropped message is verified against the transitions that are known by then. If one has
+ * come alive, another pass follows.
+ *
+ * The last pass is exact. Follow any run of the full system in it: a step that delivers a dropped message happens
+ * in a state that known transitions lead to from where the message was dropped, and so changes nothing. Every other
+ * step is a step of the pass. The same combinations of the actors' states are therefore reached at the same depths.
+ */
+import type { BreadthFirstSearch } from '../search/breadth-first-search.ts';
+import type { Path } from '../search/counterexample.ts';
+import { summarizeCoverageGoals } from '../search/report-parts.ts';
+import { SystemTables } from '../search/system-tables.ts';
+import type { Report } from '../system/report.ts';
+import type { StopReason } from '../system/stop-reason.ts';
+import type { Envelope, System } from '../system/system.ts';
+import { wrapSystem } from '../system/wrap-system.ts';
+import type { Forgetting } from '../tables/live-channel.ts';
+import { SentHistory } from '../tables/sent-history.ts';
+import { DeadMessages, Knowledge } from './forgetting.ts';
+
+/** How the caller creates and runs the search of one pass. `Result` says how the search ended. */
+export interface PassRunner<
+  S,
+  M extends Envelope,
+  E,
+  Result extends { readonly stopped: StopReason | null },
+> {
+  readonly usesSymmetry: boolean;
+  create(system: System<S, M, E>, forgetting: Forgetting<S, M, E>): BreadthFirstSearch<S, M, E>;
+  /** Runs a search until it ends, or until `shouldAbandon`, which is called after each batch, returns true. */
+  run(search: BreadthFirstSearch<S, M, E>, shouldAbandon: () => boolean): Promise<Result>;
+}
+
+export interface ReducedSearch<S, M extends Envelope, E, Result> {
+  /** The search of the last pass for the properties, and how it ended. */
+  readonly search: BreadthFirstSearch<S, M, E>;
+  readonly result: Result;
+  /** The results of the coverage goals, and the limit that stopped the search for them, if one did. */
+  readonly reached: Report['reached'];
+  readonly goalsStopped: StopReason | null;
+  /** The number of passes that ran to their end. */
+  readonly passes: number;
+  /** The actors that had to keep all their sent messages, because some function reads `sent` itself. */
+  readonly keptInFull: readonly string[];
+}
+
+/** The search for coverage goals restarts without the goals that it has reached once it has this many states. */
+const FIRST_GOAL_RESTART_STATES = 2000;
+
+export async function searchWithoutDeadMessages<
+  S,
+  M extends Envelope,
+  E,
+  Result extends { readonly stopped: StopReason | null },
+>(declared: System<S, M, E>, runner: PassRunner<S, M, E, Result>): Promise<ReducedSearch<S, M, E, Result>> {
+  const { gateway, system } = wrapSystem(declared);
+  const knowledge = new Knowledge(system);
+  const histories: SentHistory<M>[] = [];
+  let passes = 0;
+
+  /**
+   * Repeats passes until one is exact, a limit stops one, or `isEnough` says that the caller has seen what it needs.
+   * The functions of `part` are already wrapped.
+   */
+  const searchPart = async (
+    part: System<S, M, E>,
+    isEnough: (search: BreadthFirstSearch<S, M, E>) => boolean,
+  ) => {
+    const history = new SentHistory<M>(system.actors.length);
+    histories.push(history);
+    for (;;) {
+      history.isStale = false;
+      const pass = new DeadMessages(part, knowledge, history, runner.usesSymmetry);
+      let search: BreadthFirstSearch<S, M, E> | undefined;
+      try {
+        const created = runner.create(gateway.register(part), pass);
+        search = created;
+        pass.attach(created);
+        let isExact: boolean | undefined;
+        const verifyOnce = () => {
+          isExact ??= pass.verify();
+          return isExact && !pass.isVoid;
+        };
+        const result = await runner.run(
+          created,
+          () => pass.isVoid || isEnough(created) || (created.done && !verifyOnce()),
+        );
+        // A violation is real in any pass, but only an exact pass has found the shortest run to it.
+        const hasEnded = created.done || result.stopped?.kind === 'violation';
+        if (hasEnded && !pass.isVoid && part.properties.length > 0) passes += 1;
+        if (!pass.isVoid && (isEnough(created) || !hasEnded || verifyOnce()))
+          return { search: created, result };
+      } catch (error) {
+        // A function that has read a forgotten message may throw because of it.
+        if (!pass.isVoid) throw error;
+      }
+      search?.release();
+    }
+  };
+
+  // Coverage goals often read messages or watch deliveries that no property cares about. They get a search of their
+  // own, which ends as soon as they are all reached, so that they do not keep those messages alive.
+  const goals = system.coverageGoals ?? [];
+  const reached = new Map<string, Report['reached'][number]>();
+  let goalsStopped: StopReason | null = null;
+  const searchGoals = async () => {
+    for (let restartStates = FIRST_GOAL_RESTART_STATES; ; restartStates *= 8) {
+      const coverageGoals = goals.filter(
+        ({ name, notApplicable }) => notApplicable === undefined && !reached.has(name),
+      );
+      if (coverageGoals.length === 0) return;
+      const { tally: _, ...rest } = system;
+      const { search, result } = await searchPart(
+        { ...rest, properties: [], coverageGoals },
+        ({ checker, size }) => {
+          const reachedCount = checker.coverageGoals.filter(({ depth }) => depth !== -1).length;
+          return reachedCount === coverageGoals.length || (reachedCount > 0 && size > restartStates);
+        },
+      );
+      const newlyReached = summarizeCoverageGoals(search).filter((goal) => goal.reached);
+      for (const goal of newlyReached) reached.set(goal.name, goal);
+      const isOver = newlyReached.length === 0 || (search.done && search.size <= restartStates);
+      search.release();
+      goalsStopped = result.stopped;
+      if (isOver || goalsStopped) return;
+    }
+  };
+
+  const { search, result } = await searchPart({ ...system, coverageGoals: [] }, () => false);
+  if (search.done && search.violated.length === 0) await searchGoals();
+  for (const history of histories) history.close();
+  return {
+    search,
+    result,
+    reached: goals.map(
+      ({ name, statement, notApplicable }) =>
+        reached.get(name) ?? {
+          name,
+          statement,
+          reached: false,
+          ...(notApplicable !== undefined && { notApplicable }),
+        },
+    ),
+    goalsStopped,
+    passes: Math.max(1, passes),
+    keptInFull: system.actors.flatMap(({ name }, actor) => (histories[0]?.keepsAll(actor) ? [name] : [])),
+  };
+}
+
+/**
+ * Takes the steps of a reduced search's path in the full system, in whose terms a counterexample is described.
+ * Returns the new tables and the path in them.
+ */
+export function followInFullSystem<S, M extends Envelope, E>(
+  { system, tabulation, initials }: SystemTables<S, M, E>,
+  path: Path,
+): { readonly tables: SystemTables<S, M, E>; readonly path: Path } {
+  const tables = new SystemTables(system);
+  const initial = tables.initials[initials.indexOf(path.initial)] as Int32Array;
+  let from = initial;
+  const steps = path.steps.map(({ taken: [first = 0] }, index) => {
+    const taken = tables
+      .stepsFrom(from)
+      .find(
+        ([candidate = 0]) =>
+          tables.tabulation.actorIndexes.data[candidate] === tabulation.actorIndexes.data[first] &&
+          tables.tabulation.sortKeyOf(candidate) === tabulation.sortKeyOf(first),
+      );
+    if (!taken)
+      throw new Error(
+        `step ${index + 1} of the reduced search's counterexample is not a step of the full system`,
+      );
+    const step = { from, taken };
+    from = tables.successor(from, taken);
+    return step;
+  });
+  return { tables, path: { initial, steps } };
+}

@@ -1,0 +1,70 @@
+/** Implements the option `reduce`: chooses the exact reductions that apply to a check, and reports the choice. */
+import type { InternalCheckOptions } from './check-options.ts';
+import type { DraftReport } from './system/draft-report.ts';
+import { isHandlerException } from './system/exceptions.ts';
+import { linksOf } from './system/links.ts';
+import type { Envelope, System } from './system/system.ts';
+import { SystemError } from './system/system-error.ts';
+
+const SWITCHED_OFF = 'it is switched off';
+const CHECKPOINTS = 'checkpoints do not support it';
+
+/** @param checkWith checks the system with the given options */
+export async function checkWithReductions<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  options: InternalCheckOptions,
+  checkWith: (options: InternalCheckOptions) => Promise<DraftReport>,
+): Promise<DraftReport> {
+  const hasCheckpoints = options.checkpoints !== undefined || options.resume !== undefined;
+  const deadMessages = hasCheckpoints ? CHECKPOINTS : explainNoDeadMessages(system);
+  const receiveOnly = options.passive === false ? SWITCHED_OFF : hasCheckpoints ? CHECKPOINTS : undefined;
+  let symmetry = explainNoSymmetry(system, options);
+  const run = () =>
+    checkWith({
+      ...options,
+      forgetsDeadMessages: !deadMessages,
+      passive: !receiveOnly,
+      symmetry: options.symmetry === true || !symmetry,
+    });
+
+  const report = await run().catch((error: unknown) => {
+    // A selected property may not be symmetric. Any other mistake in the system is thrown again.
+    if (symmetry || options.symmetry || !(error instanceof SystemError) || isHandlerException(error))
+      throw error;
+    symmetry = error.message.replace('; use --symmetry off', '');
+    return run();
+  });
+
+  const { passive, ...rest } = report;
+  const noReceiveOnly = passive?.actors.length ? undefined : (passive?.undone ?? 'no actor is receive-only');
+  const reasons = [
+    ['dead-messages', deadMessages],
+    ['symmetry', report.symmetry ? undefined : symmetry],
+    ['receive-only', receiveOnly ?? noReceiveOnly],
+  ] as const;
+  return {
+    ...rest,
+    ...(passive && !noReceiveOnly && { passive }),
+    reductions: reasons.map(([name, skipped]) => ({ name, ...(skipped !== undefined && { skipped }) })),
+  };
+}
+
+function explainNoDeadMessages<S, M extends Envelope, E>(system: System<S, M, E>): string | undefined {
+  if (linksOf(system).length === system.actors.length ** 2) return 'all messages travel over links';
+  // Sending a dead message is a step of the full system, which can postpone a deadlock.
+  if (system.properties.some(({ finalStates }) => finalStates)) return 'a property is about deadlocks';
+  return undefined;
+}
+
+function explainNoSymmetry<S, M extends Envelope, E>(
+  { symmetry, observers = [] }: System<S, M, E>,
+  options: InternalCheckOptions,
+): string | undefined {
+  if (options.symmetry === false) return SWITCHED_OFF;
+  if (options.resume) return 'the checkpoint was made without it';
+  const renames = symmetry?.permutations.some((permutation) =>
+    Object.entries(permutation).some(([from, to]) => from !== to),
+  );
+  if (!renames) return 'the system declares no interchangeable actors';
+  return observers.length > 0 ? 'the system has observers, which cannot be renamed' : undefined;
+}
