@@ -1,20 +1,14 @@
 /** Creates the checker's actors and actions from the handlers of a protocol. */
 import { getOwn } from '../system/get-own.ts';
 import type { Action, Outcome } from '../system/system.ts';
-import { type Choice, forEachAlternative, runAlternative } from './choices.ts';
+import { forEachAlternative, runAlternative } from './choices.ts';
 import { copyJson, type Draft, Drafts } from './drafts.ts';
-import { createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
+import { type Alternative, createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
 import { isHandlerException } from '../system/exceptions.ts';
 import { createGatherStep } from './gather.ts';
 import { callHandler, createSend } from './handlers.ts';
 import { expectFunction, expectName, expectThat, expectViews, validateBehaviour } from './misuse.ts';
 import type { Any, AnyMessage, Behaviour, ProtocolActor, Send, Typed, View } from './types.ts';
-
-/** One way to handle an event. `outcome` is the handler's exception if it throws. */
-export interface Alternative<S> {
-  readonly choice: Choice;
-  readonly outcome: Outcome<S, AnyMessage> | Error;
-}
 
 /** Calls the handler for an event, if the actor has one, and returns its result. */
 export function dispatch(

@@ -4,7 +4,7 @@ import { createSymmetries } from '../system/interchangeable.ts';
 import { linksOf } from '../system/links.ts';
 import type { Action, Link, System } from '../system/system.ts';
 import { SystemError, withErrorContext } from '../system/system-error.ts';
-import { listHandlerNames, type ProtocolAction } from './actor.ts';
+import { listHandlerNames } from './actor.ts';
 import { type AnyConstraint, type AnyGoal, type AnyProperty, SOURCE } from './claims.ts';
 import { describeMessage, describeProtocolStep } from './events.ts';
 import { withSortedGatherEvents } from './gather.ts';
@@ -12,7 +12,6 @@ import { readOperations } from './linearizable.ts';
 import {
   ANY_STEP,
   deliveryOfType,
-  type FairnessOptions,
   refuseUnknownFairness,
   toOptions,
   translateFairness,
@@ -20,8 +19,9 @@ import {
 } from './liveness.ts';
 import { expectFields, expectName, expectThat, isNameList } from './misuse.ts';
 import { DEFAULT_NETWORK, describeLink, expandLinks, type LinkOptions } from './network.ts';
-import { type Definitions, reviewProtocol } from './review.ts';
-import type { Any, AnyActor, AnyMessage, Typed } from './types.ts';
+import type { Definitions, ProtocolParts } from './parts.ts';
+import { reviewProtocol } from './review.ts';
+import type { Any, AnyActor, AnyMessage, FairnessOptions, Typed } from './types.ts';
 
 /** The second argument of `system`. */
 export interface SystemOptions {
@@ -39,22 +39,6 @@ export interface SystemOptions {
   readonly links?: LinkOptions;
   /** The names of actors that differ only in their names, for symmetry reduction. */
   readonly interchangeable?: readonly string[];
-}
-
-/** The validated parts of a protocol. */
-export interface ProtocolParts {
-  readonly actors: readonly AnyActor[];
-  readonly actions: readonly (Action<Any> & Partial<ProtocolAction>)[];
-  readonly properties: readonly AnyProperty[];
-  readonly constraints: readonly AnyConstraint[];
-  /** The properties, coverage goals and constraints. */
-  readonly claims: readonly (AnyProperty | AnyGoal | AnyConstraint)[];
-  readonly links: readonly Link[];
-  readonly crashes: number;
-  readonly initialCount: number;
-  /** The actions and claims that were created for each actor, and the descriptions of those in this system. */
-  readonly definitions: readonly Definitions[];
-  readonly usedDefinitions: ReadonlySet<string>;
 }
 
 const definitionsByActor = new WeakMap<object, Definitions>();
@@ -112,6 +96,13 @@ function assembleValidSystem(name: string, options: SystemOptions): System<Any, 
       actors.map((actor) => actor.name),
     );
   const linkList = linksOf({ actors, ...(links && { links }) });
+  const usedDefinitions = new Set([
+    ...actions.map(describeAction),
+    ...[...options.properties, ...constraints].map(describeClaim),
+  ]);
+  const definitions = actors.flatMap((actor) => definitionsByActor.get(actor) ?? []);
+  for (const [description, definition] of definitions.flatMap((map) => [...map]))
+    definition.isUsed ||= usedDefinitions.has(description);
   refuseConflicts(name, options, linkList);
 
   const properties = options.properties
@@ -121,13 +112,6 @@ function assembleValidSystem(name: string, options: SystemOptions): System<Any, 
   const jointSteps = actors.flatMap(({ gathers = [] }) => gathers);
   const initials = combineInitialStates(actors);
 
-  const usedDefinitions = new Set([
-    ...actions.map(describeAction),
-    ...[...options.properties, ...constraints].map(describeClaim),
-  ]);
-  const definitions = actors.flatMap((actor) => definitionsByActor.get(actor) ?? []);
-  for (const [description, definition] of definitions.flatMap((map) => [...map]))
-    definition.isUsed ||= usedDefinitions.has(description);
   const parts: ProtocolParts = {
     actors,
     actions,

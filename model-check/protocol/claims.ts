@@ -5,9 +5,8 @@
 import { canonical } from '../system/canonical.ts';
 import { isSameJson } from '../system/equality.ts';
 import type { CoverageGoal, Fact, Observer, Predicate, Property, StateConstraint } from '../system/system.ts';
-import type { FairnessOptions } from './liveness.ts';
 import { expectFunction, expectName, expectThat, expectViews, isNameList } from './misuse.ts';
-import type { Any, StatesOf, StateTest, View } from './types.ts';
+import type { Any, FairnessOptions, StatesOf, StateTest, View } from './types.ts';
 
 /** A user's function of the states of some actors. */
 export interface Reader {

@@ -1,6 +1,7 @@
 /** A *design* is a family of systems: parameters with their defaults, and variants with their expected verdicts. */
 import type { System } from '../system/system.ts';
-import { SystemError } from '../system/system-error.ts';
+import { assertJson } from '../system/canonical.ts';
+import { SystemError, withErrorContext } from '../system/system-error.ts';
 import { expectFields, expectFunction, expectThat, isRecord } from './misuse.ts';
 import type { Any } from './types.ts';
 
@@ -45,6 +46,7 @@ export function design<P extends Parameters>(declaration: {
     defaults,
     'an object with the default of each parameter',
   );
+  validateParameters('design', defaults, defaults);
   expectFunction('design: system', system, ['parameters']);
   expectThat(
     isRecord(variants),
@@ -79,6 +81,10 @@ function validateParameters(place: string, defaults: Parameters, parameters: unk
       throw new SystemError(
         `${place}: unknown parameter "${name}": expected one of ${Object.keys(defaults).join(', ')}`,
       );
+    withErrorContext(
+      () => `${place}: ${name}`,
+      () => assertJson(value),
+    );
     // A default of null says nothing about the type.
     const expected = describeType(defaults[name]);
     expectThat(

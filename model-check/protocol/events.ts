@@ -1,7 +1,7 @@
 /** The events of the actors that `protocol` creates, and their descriptions in counterexamples. */
 import { canonical } from '../system/canonical.ts';
 import { actionEventOf, describeStepByDefault, isFault } from '../system/describe-step.ts';
-import type { Break, LocalStep } from '../system/system.ts';
+import type { Break, LocalStep, Outcome } from '../system/system.ts';
 import type { Choice } from './choices.ts';
 import type { AnyMessage, Typed } from './types.ts';
 
@@ -56,4 +56,10 @@ export function describeProtocolStep(step: LocalStep<unknown, AnyMessage, Typed>
     ? `: ${contents.map((content) => content.slice(2) || '{}').join(', ')}`
     : '';
   return `${actor} has received ${handlerNameOf(event)} from ${senders.join(', ')}${details}${chosen}`;
+}
+
+/** One way to handle an event. `outcome` is the handler's exception if it throws. */
+export interface Alternative<S> {
+  readonly choice: Choice;
+  readonly outcome: Outcome<S, AnyMessage> | Error;
 }

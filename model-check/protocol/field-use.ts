@@ -6,7 +6,7 @@ import { isSimilarName } from '../system/declaration.ts';
 import { actionEventOf, isFault } from '../system/describe-step.ts';
 import type { Explored } from '../system/system.ts';
 import { dispatch } from './actor.ts';
-import type { ProtocolParts } from './assemble.ts';
+import type { ProtocolParts } from './parts.ts';
 import { forEachAlternative } from './choices.ts';
 import { type Reader, SOURCE } from './claims.ts';
 import { copyJson } from './drafts.ts';

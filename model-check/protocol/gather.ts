@@ -8,8 +8,7 @@
 import { canonical, canonicalSet } from '../system/canonical.ts';
 import { selectSent } from '../system/select-sent.ts';
 import type { JointStep, Symmetries } from '../system/system.ts';
-import type { Alternative } from './actor.ts';
-import { createEvent, type HandlerEvent } from './events.ts';
+import { type Alternative, createEvent, type HandlerEvent } from './events.ts';
 import { ProtocolMisuse } from './misuse.ts';
 import type { Any, AnyMessage, Behaviour, Typed } from './types.ts';
 

@@ -7,24 +7,7 @@ import { SystemError } from '../system/system-error.ts';
 import { type AnyProperty, createReader, createRequirement, type Reader, toPredicate } from './claims.ts';
 import { type HandlerEvent, handlerNameOf } from './events.ts';
 import { expectFields, expectThat, isNameList, isRecord } from './misuse.ts';
-import type { Any, AnyMessage, StateTest, View } from './types.ts';
-
-/**
- * The assumptions of a liveness property. An entry of `weak` or `strong` is one of:
- *
- * - the name of a step or action, which makes it fair for each actor separately;
- * - `actor: name`, which makes it fair for that actor only;
- * - `*` or `actor: *`, which stand for all names;
- * - a list of such entries, which form one condition: some step of the list must be taken.
- */
-export interface FairnessOptions {
-  /** The steps that a run must take if they stay enabled forever. */
-  readonly weak?: readonly (string | readonly string[])[];
-  /** The steps that a run must take if they are enabled again and again. */
-  readonly strong?: readonly (string | readonly string[])[];
-  /** What the network promises, for all messages or keyed by message type. */
-  readonly delivery?: Delivery | Readonly<Record<string, Delivery>>;
-}
+import type { Any, AnyMessage, FairnessOptions, StateTest, View } from './types.ts';
 
 export const ANY_STEP = '*';
 

@@ -5,7 +5,7 @@
 import { canonical } from '../system/canonical.ts';
 import { getOwn } from '../system/get-own.ts';
 import type { Explored, Link } from '../system/system.ts';
-import type { ProtocolParts } from './assemble.ts';
+import type { ProtocolParts } from './parts.ts';
 import { SOURCE } from './claims.ts';
 import { findMisspeltFields } from './field-use.ts';
 import { MAX_PERMUTED_MESSAGES } from './gather.ts';
@@ -14,9 +14,6 @@ import { DEFAULT_NETWORK, describeLink } from './network.ts';
 import type { Any, AnyMessage, View } from './types.ts';
 
 type Search = Explored<Any, AnyMessage, Any>;
-
-/** The names of the actions and claims that were created for an actor, and whether some system uses each. */
-export type Definitions = Map<string, { readonly actors: readonly string[]; isUsed: boolean }>;
 
 export function reviewProtocol(
   parts: ProtocolParts,

@@ -1,5 +1,5 @@
 /** The types that the files of `protocol` share. */
-import type { Actor, Envelope, JointStep } from '../system/system.ts';
+import type { Actor, Delivery, Envelope, JointStep } from '../system/system.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each actor has a state type of its own
 export type Any = any;
@@ -91,3 +91,20 @@ export type StatesOf<Actors extends readonly unknown[]> = {
 
 /** A function of the states of some actors. It returns true, or else false or a string that says what is wrong. */
 export type StateTest<Actors extends readonly unknown[]> = (...states: StatesOf<Actors>) => boolean | string;
+
+/**
+ * The assumptions of a liveness property. An entry of `weak` or `strong` is one of:
+ *
+ * - the name of a step or action, which makes it fair for each actor separately;
+ * - `actor: name`, which makes it fair for that actor only;
+ * - `*` or `actor: *`, which stand for all names;
+ * - a list of such entries, which form one condition: some step of the list must be taken.
+ */
+export interface FairnessOptions {
+  /** The steps that a run must take if they stay enabled forever. */
+  readonly weak?: readonly (string | readonly string[])[];
+  /** The steps that a run must take if they are enabled again and again. */
+  readonly strong?: readonly (string | readonly string[])[];
+  /** What the network promises, for all messages or keyed by message type. */
+  readonly delivery?: Delivery | Readonly<Record<string, Delivery>>;
+}

@@ -1,11 +1,29 @@
 import { PairTable } from '../containers/pair-table.ts';
 import { type FactTable, internFactValue, project, type TrackedProperty } from '../properties/facts.ts';
+import type { PropertyChecker } from '../properties/property-checker.ts';
+import type { Steps } from '../steps/steps.ts';
+import type { Symmetry } from '../symmetry/symmetry.ts';
 import { isFault } from '../system/describe-step.ts';
-import type { Envelope, LocalStep, Property } from '../system/system.ts';
+import type { Envelope, LocalStep, Property, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { TupleInterner } from '../tables/interner.ts';
+import type { ObserverTable } from '../tables/observers.ts';
 import { OrderedLink } from '../tables/ordered-link.ts';
-import type { SystemTables } from './system-tables.ts';
+import type { Tabulation } from '../tables/tabulation.ts';
+
+/** The members of `SystemTables` that the checks use. */
+interface Tables<S, M extends Envelope, E> {
+  readonly system: System<S, M, E>;
+  readonly tabulation: Tabulation<S, M, E>;
+  readonly steps: Steps<S, M, E>;
+  readonly checker: PropertyChecker<S, M, E>;
+  readonly observers: readonly ObserverTable<S, M, E>[];
+  readonly initials: readonly Int32Array[];
+  readonly symmetry: Symmetry<S, M, E> | null;
+  stepsFrom(locals: Int32Array): number[][];
+  successor(locals: Int32Array, transitions: readonly number[]): Int32Array;
+  crashesIn(locals: Int32Array): number;
+}
 
 /** A property with `globalStep`, and the cache of its results. */
 interface StepClaim<S, M extends Envelope, E> {
@@ -33,7 +51,7 @@ interface StepClaim<S, M extends Envelope, E> {
 export class GlobalChecks<S, M extends Envelope, E> {
   /** Names one feature of the system that needs this class, for messages. Undefined if there is none. */
   readonly feature: string | undefined;
-  private readonly tables: SystemTables<S, M, E>;
+  private readonly tables: Tables<S, M, E>;
   private readonly constraints: readonly TrackedProperty[];
   /** The predicate that selects the final states, keyed by property. */
   private readonly finalStates = new Map<TrackedProperty, TrackedProperty>();
@@ -46,7 +64,7 @@ export class GlobalChecks<S, M extends Envelope, E> {
   private readonly faultByTransition: (boolean | undefined)[] = [];
 
   /** @param tables tables whose `steps` and `checker` exist. The other members are read only later. */
-  constructor(tables: SystemTables<S, M, E>) {
+  constructor(tables: Tables<S, M, E>) {
     const { system, checker, steps } = tables;
     this.tables = tables;
     this.constraints = (system.stateConstraints ?? []).map((constraint) =>
@@ -162,12 +180,12 @@ export class GlobalChecks<S, M extends Envelope, E> {
 
   /** Returns whether a transition is not a fault, and changes its actor or a link. */
   private makesProgress(locals: Int32Array, id: number): boolean {
-    const { tabulation, observers, fields } = this.tables;
+    const { tabulation, observers } = this.tables;
     this.faultByTransition[id] ??= isFault(tabulation.transitionOf(id).step);
     if (this.faultByTransition[id]) return false;
     if (tabulation.targetLocals.data[id] !== locals[tabulation.actorIndexes.data[id] as number]) return true;
     return observers.some((observer, index) => {
-      const record = locals[fields.actorCount + index] as number;
+      const record = locals[tabulation.actors.length + index] as number;
       return observer instanceof OrderedLink && observer.afterTransition(record, id) !== record;
     });
   }

@@ -2,7 +2,7 @@
  * The claims about a system: properties, coverage goals, and the facts from which both are built. As in
  * system.ts, `S` is the type of the actors' states, `M` the type of messages, and `E` the type of events.
  */
-import type { Envelope, Local, LocalStep } from './system.ts';
+import type { Envelope, Local, LocalStep } from './step.ts';
 
 /**
  * A value that is computed from the views of several actors, such as the set of chosen values. The checker

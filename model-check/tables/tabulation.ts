@@ -6,8 +6,8 @@ import type { Break, Crash, Envelope, LocalStep, Outcome, Receive, System } from
 import { SystemError } from '../system/system-error.ts';
 import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
-import type { Forgetting } from './live-channel.ts';
 import { LocalStates } from './local-states.ts';
+import type { SentHistory } from './sent-history.ts';
 
 /** A local step as the tables store it. */
 export interface Transition<S, M, E> {
@@ -124,7 +124,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     system: System<S, M, E>,
     listener: TransitionListener<S, M, E>,
     replayLog: ReplayLog | null,
-    forgetting?: Forgetting<S, M, E>,
+    forgetting?: { readonly history: SentHistory<M>; readonly previous: Tabulation<S, M, E> | undefined },
   ) {
     super(system, forgetting?.history, forgetting?.previous);
     this.listener = listener;

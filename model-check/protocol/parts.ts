@@ -1,0 +1,23 @@
+import type { Action, Link } from '../system/system.ts';
+import type { ProtocolAction } from './actor.ts';
+import type { AnyConstraint, AnyGoal, AnyProperty } from './claims.ts';
+import type { Any, AnyActor } from './types.ts';
+
+/** The names of the actions and claims that were created for an actor, and whether some system uses each. */
+export type Definitions = Map<string, { readonly actors: readonly string[]; isUsed: boolean }>;
+
+/** The validated parts of a protocol. */
+export interface ProtocolParts {
+  readonly actors: readonly AnyActor[];
+  readonly actions: readonly (Action<Any> & Partial<ProtocolAction>)[];
+  readonly properties: readonly AnyProperty[];
+  readonly constraints: readonly AnyConstraint[];
+  /** The properties, coverage goals and constraints. */
+  readonly claims: readonly (AnyProperty | AnyGoal | AnyConstraint)[];
+  readonly links: readonly Link[];
+  readonly crashes: number;
+  readonly initialCount: number;
+  /** The actions and claims that were created for each actor, and the descriptions of those in this system. */
+  readonly definitions: readonly Definitions[];
+  readonly usedDefinitions: ReadonlySet<string>;
+}
