@@ -102,7 +102,13 @@ func (l *layout) readLog(raft reflect.Value) []entry {
 	return entries
 }
 
-func (l *layout) readCommit(raft reflect.Value) int { return max(l.commit.read(raft), 0) }
+func (l *layout) readCommit(raft reflect.Value) int {
+	commit := l.commit.read(raft)
+	if l.snapshots != nil && l.snapshots.commitExcludesSnapshot {
+		commit += l.readSnapshotIndex(raft)
+	}
+	return max(commit, 0)
+}
 
 // findEntryLists returns the lists in a struct that have an entry with the given command and term.
 func findEntryLists(root reflect.Value, command string, term int) []*entryList {

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"reflect"
 	"strings"
+	"sync"
 	"testing/synctest"
 )
 
@@ -64,7 +65,12 @@ func labrpcField(value reflect.Value, name string) reflect.Value {
 // requestsByEncoding saves decoding the same heartbeat again and again.
 var requestsByEncoding = map[[2]string]message{}
 
+// recordLock is needed although there is only one thread, because Go may interrupt a goroutine anywhere.
+var recordLock sync.Mutex
+
 func (n *network) record(recipient string, request reflect.Value) {
+	recordLock.Lock()
+	defer recordLock.Unlock()
 	_, method, _ := strings.Cut(labrpcField(request, "svcMeth").String(), ".")
 	encoded := labrpcField(request, "args").Bytes()
 	key := [2]string{method, string(encoded)}

@@ -2,7 +2,10 @@
 
 package synod
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // This file has the runs that --quick leaves out. A server with blocking calls has many more states than a
 // state machine, because the calls that it waits for are part of its state.
@@ -28,9 +31,11 @@ func (s *server) isSkippedRepetition(call *rpc, earlierCalls []string) bool {
 }
 
 // isSkippedReply reports whether a reply is lost because it answers a heartbeat after an entry of the leader's
-// term. A confirmation is kept, since the lemmas must see it if it is wrong.
+// term, or a heartbeat that has an RPC of its own. A confirmation of an append is kept,
+// since the lemmas must see it if it is wrong.
 func (s *server) isSkippedReply(request, reply message) bool {
-	return s.lab.isQuick && request.isOwnTermHeartbeat() && (reply.Success == nil || !*reply.Success)
+	isSeparateHeartbeat := request.Type != "append" && strings.Contains(strings.ToLower(request.Method), "heartbeat")
+	return s.lab.isQuick && (isSeparateHeartbeat || request.isOwnTermHeartbeat()) && (reply.Success == nil || !*reply.Success)
 }
 
 // forgetEarlierHeartbeats removes the calls of earlier steps whose replies isSkippedReply loses.

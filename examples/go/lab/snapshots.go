@@ -13,6 +13,8 @@ type snapshotLayout struct {
 	// placeholderCount is the number of dummy entries at the start of a compacted log.
 	placeholderCount       int
 	lengthIncludesSnapshot bool
+	// commitExcludesSnapshot is true if the commit index counts from the start of the trimmed log.
+	commitExcludesSnapshot bool
 }
 
 // readSnapshotIndex returns the index of the last compacted entry, or 0.
@@ -63,6 +65,7 @@ func findSnapshotLayout(leader *server) (*snapshotLayout, string) {
 	found := &snapshotLayout{
 		placeholderCount:       len(remaining),
 		lengthIncludesSnapshot: lab.length != nil && lab.length.read(raft) == index,
+		commitExcludesSnapshot: lab.commit.read(raft) == 0,
 	}
 	// Many solutions keep the index and the term in the dummy entry instead of in fields.
 	if len(remaining) == 1 {

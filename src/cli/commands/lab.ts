@@ -97,7 +97,7 @@ function describeAssumptions(
     `lost by the adapter: replies to all but one of equal calls, confirmations of heartbeats that follow an entry of the leader's term, votes that reach a leader after a command`,
     ...(isQuick
       ? [
-          "with --quick: a leader gets each follower's replies in order; entries that are sent again are lost, and so are refusals of those heartbeats; only the first command is compacted, and not by the last server",
+          "with --quick: a leader gets each follower's replies in order; entries that are sent again are lost, and so are refusals of those heartbeats and replies to a separate heartbeat RPC; only the first command is compacted, and not by the last server",
         ]
       : []),
     ...(abandonsCalls

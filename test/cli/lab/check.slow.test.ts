@@ -37,7 +37,7 @@ const ONE_ENTRY = '--campaigns 1,0,0 --entries 1 --failed-calls 0';
 describe('a correct solution holds', () => {
   testEach<[LayoutName, string, string]>([
     ['2020', 'from-0,one-in-flight,commit-ticker', ONE_ENTRY],
-    ['2025', 'placeholder,call-timeouts,vote-ticker,snapshots', ONE_ENTRY],
+    ['2025', 'placeholder,call-timeouts,vote-ticker,snapshots,relative-commit', ONE_ENTRY],
     ...atNight<[LayoutName, string, string]>(
       ['gopath', 'placeholder', ONE_ENTRY],
       ['2021 without go.mod', 'placeholder', ELECTIONS],
