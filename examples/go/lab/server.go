@@ -228,9 +228,9 @@ func (s *server) deliverReply(reply message) bool {
 		if request.Term == nil || *request.Term == term || len(s.self.Servers) > 3 {
 			s.votes = append(s.votes, id+reply.Raw)
 			slices.Sort(s.votes)
-			if s.lab.votePeriod > 0 {
-				sleep(s.lab.votePeriod)
-			}
+		}
+		if s.lab.votePeriod > 0 {
+			sleep(s.lab.votePeriod)
 		}
 	}
 	return true

@@ -69,9 +69,9 @@ describe('a planted bug is found', () => {
   testEach<Row>([
     ['counts-failed-calls', 'placeholder', '--campaigns 1,0,0 --entries 1', 'majority-keeps', '1 of 3 logs'],
     ['forgets-snapshot', 'snapshots', `${ONE_ENTRY} --crashes 1`, 'well-behaved', 'persisted no snapshot'],
+    ['counts-late-votes', 'vote-ticker', '--campaigns 2,0,1 --entries 0 --failed-calls 0', '', ''],
     ...atNight<Row>(
       ['votes-twice', 'from-0', '--quick', 'one-vote', 'votes for'],
-      ['counts-late-votes', 'vote-ticker', '--campaigns 2,0,1 --entries 0', 'one-leader', 'the same term'],
       ['ignores-logs', 'one-in-flight', '--campaigns 1,1,0 --entries 1', 'votes-by-log', 'whose log ends'],
       ['truncates-always', 'placeholder,commit-ticker', TWO_ENTRIES, '', ''],
       ['applies-uncommitted', 'call-timeouts', ONE_ENTRY, 'well-behaved', 'not among its committed entries'],
