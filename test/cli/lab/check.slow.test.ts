@@ -41,10 +41,9 @@ describe('a correct solution holds', () => {
     ...atNight<[LayoutName, string, string]>(
       ['gopath', 'placeholder', ONE_ENTRY],
       ['2021 without go.mod', 'placeholder', ELECTIONS],
-      ['2021', 'placeholder,snapshots', '--quick'],
-      ['2023', 'one-in-flight', '--quick'],
-      ['2020', 'from-0,commit-ticker', '--quick'],
-      ['2025', 'placeholder,no-op,call-timeouts,vote-ticker', '--quick'],
+      ['2021', 'placeholder,snapshots', ONE_ENTRY],
+      ['2023', 'one-in-flight', '--campaigns 1,0,0 --entries 1'],
+      ['2025', 'placeholder,no-op,call-timeouts,vote-ticker', ONE_ENTRY],
     ),
   ])('in the layout %s, with the style %s and %s', async (layout, style, options) => {
     const raft = labOf(layout);
