@@ -125,7 +125,9 @@ export class StepLists {
         // A sweep needs the recipient's local state after the step. Unless the recipient takes the step, the kernel
         // reads that state from the field that the complemented label names.
         const sweepLabel =
-          actorByTransition.data[id] === recipient ? (nextLocalByTransition.data[id] as number) : ~recipient;
+          actorByTransition.data[id] === recipient
+            ? (nextLocalByTransition.data[id] as number) + 1
+            : ~recipient;
         effects.push(field, sweepLabel, (this.sweepTables[observerIndex] as KernelPairTable).address);
       }
     });

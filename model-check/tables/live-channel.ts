@@ -26,7 +26,7 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
   readonly link: Link;
   readonly sender: number;
   readonly recipient: number;
-  /** The sweeps so far, in order. Their `label` is the id of the recipient's local state. */
+  /** The sweeps so far, in order. Their `label` is the id of the recipient's local state plus 1, since no label is 0. */
   readonly sweeps: Observation[] = [];
   /** The id of the record after a sweep, keyed by the ids of the record and of the recipient's local state. */
   private readonly sweptRecords = new PairTable();
@@ -111,7 +111,7 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
       );
       next = live.length === messages.length ? record : this.internRecord(live);
       this.sweptRecords.set(record, localId, next);
-      this.sweeps.push({ record, label: localId, next });
+      this.sweeps.push({ record, label: localId + 1, next });
     }
     return next;
   }

@@ -47,7 +47,7 @@ export let skippedSteps: u32 = 0;
  */
 @unmanaged class Effect {
   field: u32;
-  /** A negative value is the complement of a field, whose value in the expanded state serves as the label. */
+  /** A negative value is the complement of a field. The label is then 1 plus that field's value in the state. */
   label: i32;
   table: Pairs;
 }
@@ -142,7 +142,7 @@ function applyEffects(step: StoredStep, lane: usize, successor: usize): bool {
     const effect = changetype<Effect>(address);
     if (effect.field != field) record = load<u32>(lane + COLUMN_BYTES * effect.field, FIELDS);
     field = effect.field;
-    const label = effect.label < 0 ? load<u32>(lane + COLUMN_BYTES * <u32>~effect.label, FIELDS) : <u32>effect.label;
+    const label = effect.label < 0 ? load<u32>(lane + COLUMN_BYTES * <u32>~effect.label, FIELDS) + 1 : <u32>effect.label;
     const next = lookUp(effect.table, label, record);
     if (next == UNKNOWN) return false;
     replaceField(successor, field, record, next);
