@@ -2,7 +2,7 @@
 import { getOwn } from '../system/get-own.ts';
 import type { Action, Outcome } from '../system/system.ts';
 import { forEachAlternative, runAlternative } from './choices.ts';
-import { copyJson, type Draft, Drafts } from './drafts.ts';
+import { copyJson, type Draft, Drafts, MessageDrafts } from './drafts.ts';
 import { type Alternative, createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
 import { isHandlerException } from '../system/exceptions.ts';
 import { createGatherStep } from './gather.ts';
@@ -40,19 +40,23 @@ export function createActor<S, M extends Typed>(
     crash,
   } = behaviour;
   const drafts = new Drafts<S>();
+  const messageDrafts = new MessageDrafts();
   const stepEvents = listHandlerNames(steps).map(createEvent);
 
   /** Runs the handler once. The caller determines the results of `choose`. */
   const handle = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
     const draft = drafts.open(state);
     const sent: AnyMessage[] = [];
-    const input = copyJson(event.message ?? event.messages, draft.isReversed);
+    const input = event.messages
+      ? messageDrafts.copy(event.messages, draft.isReversed)
+      : copyJson(event.message, draft.isReversed);
     callHandler(() => dispatch(behaviour, draft.value, event, input, createSend(name, sent)), [draft], input);
     const after = drafts.close(draft);
     // The rule null says that the event is ignored.
     return {
       rule: after === state && sent.length === 0 ? null : handlerNameOf(event),
-      state: after,
+      // The handler may have put a gathered message, whose copy will be reused, into its state.
+      state: event.messages && after !== state ? copyJson(after) : after,
       send: sent,
     };
   };

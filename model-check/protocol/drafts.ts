@@ -5,7 +5,7 @@
  * keys if the original is frozen, as it is in the search. The test for purity repeats the calls with writable
  * originals, whose copies get their keys in reverse order, and so exposes a handler that depends on the order.
  */
-import { assertJson, sortedKeys } from '../system/canonical.ts';
+import { assertJson, isDeepFrozen, sortedKeys } from '../system/canonical.ts';
 import { isSameJson } from '../system/equality.ts';
 
 type Fields = Record<string, unknown>;
@@ -53,9 +53,9 @@ export class Draft<S> {
    */
   private readonly parts: unknown[] = [];
 
-  constructor(original: S) {
+  constructor(original: S, isReversed = !Object.isFrozen(original)) {
     this.original = original;
-    this.isReversed = !Object.isFrozen(original);
+    this.isReversed = isReversed;
     this.value = copyJson(original, this.isReversed, this.parts);
   }
 
@@ -113,5 +113,29 @@ export class Drafts<S> {
     if (isSameJson(draft.value, draft.original)) return draft.original;
     // Restore the order of the keys, in which counterexamples list the changes.
     return draft.isReversed ? copyJson(draft.value) : draft.value;
+  }
+}
+
+/**
+ * Hands out writable copies of gathered messages. A message belongs to very many subsets, so its copy is reused
+ * until a handler touches it.
+ */
+export class MessageDrafts {
+  private readonly sorted = new WeakMap<object, Draft<object>>();
+  private readonly reversed = new WeakMap<object, Draft<object>>();
+
+  copy(messages: readonly object[], isReversed: boolean): object[] {
+    const drafts = isReversed ? this.reversed : this.sorted;
+    const copies: object[] = [];
+    for (let index = 0; index < messages.length; index++) {
+      const message = messages[index] as object;
+      let draft = drafts.get(message);
+      if (!draft?.isUntouched()) {
+        draft = new Draft(message, isReversed);
+        if (isDeepFrozen(message)) drafts.set(message, draft);
+      }
+      copies.push(draft.value);
+    }
+    return copies;
   }
 }

@@ -5,9 +5,12 @@
  * result. The step offers only the minimal subsets for each result, which keeps the transitions few, and is a
  * selection that symmetry reduction can rename.
  */
-import { canonical, canonicalSet } from '../system/canonical.ts';
+import { upTo } from '../containers/int-array.ts';
+import { canonical, canonicalSet, frozenCopy } from '../system/canonical.ts';
+import { isSameJson } from '../system/equality.ts';
 import { selectSent } from '../system/select-sent.ts';
 import type { JointStep, Symmetries } from '../system/system.ts';
+import { Interner } from '../tables/interner.ts';
 import { type Alternative, createEvent, type HandlerEvent } from './events.ts';
 import { ProtocolMisuse } from './misuse.ts';
 import type { Any, AnyMessage, Behaviour, Typed } from './types.ts';
@@ -18,24 +21,30 @@ const MAX_MESSAGES = 18;
 /** Up to this many messages are tried in every order. More are tried with each message first, and last. */
 export const MAX_PERMUTED_MESSAGES = 4;
 
-/** A step, and a text that is equal for steps with the same result. */
+type ListAlternatives<S> = (state: S, event: HandlerEvent) => Alternative<S>[];
+
+/** A step in its two forms, and a text that is equal for steps with the same result. */
 interface Result {
   readonly event: HandlerEvent;
+  readonly completeEvent: HandlerEvent;
   readonly key: string;
 }
 
 /** The results of gathering one set of messages. */
 interface SubsetResults {
   /** The keys of the results that the whole set has, or null if the handler may ignore the whole set. */
-  readonly ownKeys: ReadonlySet<string> | null;
+  readonly ownKeys: readonly string[] | null;
   /** The results of the set and its subsets, each from the minimal subsets that have it. */
   readonly minimal: readonly Result[];
 }
 
+/** The results of gathering in one state, keyed by the ids of the messages. */
+type SubsetCache = Map<string, SubsetResults>;
+
 export function createGatherStep<S>(
   actor: string,
   gather: NonNullable<Behaviour<Any, Any>['gather']>,
-  listAlternatives: (state: S, event: HandlerEvent) => Alternative<S>[],
+  listAlternatives: ListAlternatives<S>,
 ): JointStep<S, AnyMessage, Typed> | undefined {
   const groupsByType = Object.entries(gather).flatMap(([type, gatherer]) =>
     gatherer ? [[type, gatherer.from] as const] : [],
@@ -43,58 +52,58 @@ export function createGatherStep<S>(
   if (groupsByType.length === 0) return undefined;
   const types = groupsByType.map(([type]) => type);
   const of = [...new Set(groupsByType.flatMap(([, groups]) => groups.flat()))];
-
   const selectGathered = (message: AnyMessage) =>
     types.includes(message.type) && message.to.includes(actor) ? message : undefined;
 
-  // The checker asks for the same subsets again and again as the senders go on. A frozen state cannot change.
-  const caches = new WeakMap<object, Map<string, SubsetResults>>();
-  const cacheFor = (state: S) => {
-    const cache = caches.get(state as object) ?? new Map<string, SubsetResults>();
-    if (Object.isFrozen(state)) caches.set(state as object, cache);
-    return cache;
+  const interner = new Interner<AnyMessage>();
+  const messageOf = (id: number) => interner.values[id] as AnyMessage;
+  const sortKeys: string[] = [];
+  const compareIds = (a: number, b: number) => ((sortKeys[a] as string) < (sortKeys[b] as string) ? -1 : 1);
+  const cacheFor = createCaches();
+
+  const resultsOf = (state: S, ids: readonly number[], cache: SubsetCache): SubsetResults => {
+    const key = ids.join();
+    const cached = cache.get(key);
+    if (cached) return cached;
+    const inherited = new Set<Result>();
+    if (ids.length > 1)
+      for (let index = 0; index < ids.length; index++)
+        for (const result of resultsOf(state, ids.toSpliced(index, 1), cache).minimal) inherited.add(result);
+    const results = tryOrders(state, ids.map(messageOf), [...inherited], listAlternatives);
+    cache.set(key, results);
+    return results;
   };
 
-  const listEvents = (state: S, sent: readonly AnyMessage[]): HandlerEvent[] => {
-    const cache = cacheFor(state);
-    const resultsOf = (messages: readonly AnyMessage[], texts: readonly string[]): SubsetResults => {
-      const key = texts.join();
-      const cached = cache.get(key);
-      if (cached) return cached;
-      const inherited = new Set(
-        messages.length === 1
-          ? []
-          : messages.flatMap(
-              (_, index) => resultsOf(messages.toSpliced(index, 1), texts.toSpliced(index, 1)).minimal,
-            ),
-      );
-      const inheritedKeys = new Set([...inherited].map((result) => result.key));
-      const { own, mayBeIgnored } = tryOrders(state, messages, listAlternatives);
-      const results = {
-        ownKeys: mayBeIgnored ? null : new Set(own.map((result) => result.key)),
-        minimal: [...inherited, ...own.filter((result) => !inheritedKeys.has(result.key))],
-      };
-      cache.set(key, results);
-      return results;
-    };
+  const listEvents = (state: S, views: readonly (readonly AnyMessage[])[]): HandlerEvent[] => {
+    const sent: number[] = [];
+    for (const view of views)
+      for (const message of view) {
+        const id = interner.id(message);
+        sortKeys[id] ??= sortKeyOf(message);
+        sent.push(id);
+      }
+    sent.sort(compareIds);
+    const cache = cacheFor(state as object, sent.length);
 
-    return groupsByType.flatMap(([type, groups]) => {
-      const resultsByGroup = groups.flatMap((group) => {
-        const messages = sortMessages(
-          sent.filter((message) => message.type === type && group.includes(message.from)),
-        );
-        if (messages.length > MAX_MESSAGES)
+    const events: HandlerEvent[] = [];
+    for (const [type, groups] of groupsByType) {
+      const minimal = new Set<Result>();
+      const completeKeys = new Set<string>();
+      for (const group of groups) {
+        const ids = sent.filter((id) => messageOf(id).type === type && group.includes(messageOf(id).from));
+        if (ids.length > MAX_MESSAGES)
           throw new ProtocolMisuse(
-            `${actor} would have to gather every subset of ${messages.length} messages of type ${type}, but the limit is ${MAX_MESSAGES}; use receive instead`,
+            `${actor} would have to gather every subset of ${ids.length} messages of type ${type}, but the limit is ${MAX_MESSAGES}; use receive instead`,
           );
-        return messages.length === 0 ? [] : [resultsOf(messages, messages.map(canonical))];
-      });
-      return [...new Set(resultsByGroup.flatMap(({ minimal }) => minimal))].map(({ event, key }) =>
-        resultsByGroup.some(({ ownKeys }) => ownKeys?.has(key))
-          ? { ...event, isComplete: true as const }
-          : event,
-      );
-    });
+        if (ids.length === 0) continue;
+        const results = resultsOf(state, ids, cache);
+        for (const result of results.minimal) minimal.add(result);
+        for (const key of results.ownKeys ?? []) completeKeys.add(key);
+      }
+      for (const { event, completeEvent, key } of minimal)
+        events.push(completeKeys.has(key) ? completeEvent : event);
+    }
+    return events;
   };
 
   return {
@@ -102,51 +111,107 @@ export function createGatherStep<S>(
     actor,
     of,
     view: (local) => selectSent(local, selectGathered),
-    events: ({ state }, views) => listEvents(state, views.flat() as AnyMessage[]),
+    events: ({ state }, views) => listEvents(state, views as AnyMessage[][]),
   };
 }
 
-/** Returns the distinct results of gathering exactly these messages, in the orders in which they may arrive. */
+/**
+ * Returns a function that finds the cache of a state. The checker asks for the same subsets again and again as
+ * the senders go on.
+ *
+ * The search passes frozen states, and the test for purity passes writable copies. The copies have caches of
+ * their own, so that the test repeats each call of the handler. With few messages, it repeats them every time.
+ */
+function createCaches(): (state: object, messageCount: number) => SubsetCache {
+  const byFrozenState = new WeakMap<object, SubsetCache>();
+  const byTextOfCopy = new Map<string, SubsetCache>();
+  return (state, messageCount) => {
+    if (Object.isFrozen(state)) {
+      // A search is running, and its test for purity must not use the results of an earlier test.
+      if (byTextOfCopy.size > 0) byTextOfCopy.clear();
+      if (!byFrozenState.has(state)) byFrozenState.set(state, new Map());
+      return byFrozenState.get(state) as SubsetCache;
+    }
+    if (messageCount <= MAX_PERMUTED_MESSAGES) return new Map();
+    const text = canonical(state);
+    if (!byTextOfCopy.has(text)) byTextOfCopy.set(text, new Map());
+    return byTextOfCopy.get(text) as SubsetCache;
+  };
+}
+
+/**
+ * Gathers exactly these messages, in the orders in which they may arrive.
+ *
+ * @param inherited the minimal results of the proper subsets
+ */
 function tryOrders<S>(
   state: S,
   messages: readonly AnyMessage[],
-  listAlternatives: (state: S, event: HandlerEvent) => Alternative<S>[],
-): { readonly own: readonly Result[]; readonly mayBeIgnored: boolean } {
-  const own: Result[] = [];
+  inherited: readonly Result[],
+  listAlternatives: ListAlternatives<S>,
+): SubsetResults {
+  const minimal = [...inherited];
+  const ownKeys: string[] = [];
   let mayBeIgnored = false;
-  for (const order of listOrders(messages)) {
-    const event = { ...createEvent((order[0] as AnyMessage).type), messages: order };
+  // Most orders have the outcome of the order before them, and comparing is cheaper than building a key.
+  let previous: Alternative<S>['outcome'] | undefined;
+  const { type, name } = createEvent((messages[0] as AnyMessage).type);
+  for (const positions of listOrders(messages.length)) {
+    const order = positions.map((position) => messages[position] as AnyMessage);
+    const event = name === undefined ? { type, messages: order } : { type, name, messages: order };
     const alternatives = listAlternatives(state, event);
-    const earlierKeys = new Set(own.map(({ key }) => key));
+    const earlierKeyCount = ownKeys.length;
     mayBeIgnored ||= alternatives.length === 0;
     for (const { choice, outcome } of alternatives) {
       if (!(outcome instanceof Error) && outcome.rule === null) {
         mayBeIgnored = true;
         continue;
       }
+      if (choice.length === 0 && previous && isSameOutcome(outcome, previous)) continue;
+      previous = outcome;
       const key =
         outcome instanceof Error ? 'exception' : `${canonical(outcome.state)} ${canonicalSet(outcome.send)}`;
-      if (!earlierKeys.has(key)) own.push({ key, event: choice.length === 0 ? event : { ...event, choice } });
+      const keyIndex = ownKeys.indexOf(key);
+      if (keyIndex === -1) ownKeys.push(key);
+      else if (keyIndex < earlierKeyCount) continue;
+      if (inherited.some((result) => result.key === key)) continue;
+      // The checker need not validate, copy or hash a frozen event again each time that the step offers it.
+      const step = frozenCopy(choice.length === 0 ? event : { ...event, choice });
+      minimal.push({ key, event: step, completeEvent: frozenCopy({ ...step, isComplete: true }) });
     }
   }
-  return { own, mayBeIgnored };
+  return { ownKeys: mayBeIgnored ? null : ownKeys, minimal };
 }
 
-/** Returns the orders in which to try some messages, starting with the given order. */
-function listOrders<T>(items: readonly T[]): (readonly T[])[] {
+function isSameOutcome<S>(first: Alternative<S>['outcome'], second: Alternative<S>['outcome']): boolean {
+  if (first instanceof Error || second instanceof Error) return false;
+  return isSameJson(first.state, second.state) && isSameJson(first.send, second.send);
+}
+
+const ordersByCount: (readonly number[])[][] = [];
+
+/** Returns the orders in which to try some messages, as lists of positions. The given order comes first. */
+function listOrders(count: number): readonly (readonly number[])[] {
+  const positions = () => upTo(count);
+  ordersByCount[count] ??=
+    count <= MAX_PERMUTED_MESSAGES
+      ? listPermutations(positions())
+      : positions().map((first) => positions().map((offset) => (first + offset) % count));
+  return ordersByCount[count];
+}
+
+function listPermutations(items: readonly number[]): (readonly number[])[] {
   if (items.length <= 1) return [items];
-  if (items.length <= MAX_PERMUTED_MESSAGES)
-    return items.flatMap((first, index) =>
-      listOrders(items.toSpliced(index, 1)).map((rest) => [first, ...rest]),
-    );
-  return items.map((_, index) => [...items.slice(index), ...items.slice(0, index)]);
+  return items.flatMap((first, index) =>
+    listPermutations(items.toSpliced(index, 1)).map((rest) => [first, ...rest]),
+  );
 }
 
-/** Sorts messages by sender, and the messages of one sender by their canonical JSON. */
-function sortMessages(messages: readonly AnyMessage[]): AnyMessage[] {
-  const keyOf = (message: AnyMessage) => `${message.from} ${canonical(message)}`;
-  return messages.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
-}
+/** Messages are sorted by sender, and the messages of one sender by their canonical JSON. */
+const sortKeyOf = (message: AnyMessage) => `${message.from} ${canonical(message)}`;
+
+const sortMessages = (messages: readonly AnyMessage[]) =>
+  messages.toSorted((a, b) => (sortKeyOf(a) < sortKeyOf(b) ? -1 : 1));
 
 /** Extends symmetries so that they sort the messages of a gather event again after renaming them. */
 export function withSortedGatherEvents({ permutations, rename }: Symmetries): Symmetries {

@@ -1,5 +1,5 @@
 /** Calls a user's handler, and guards against the mistakes that show only when it runs. */
-import { assertJson, canonical, isPlainObject } from '../system/canonical.ts';
+import { assertJson, canonical, isPlainObject, sortTexts } from '../system/canonical.ts';
 import type { Envelope } from '../system/system.ts';
 import { NO_OPTION } from './choices.ts';
 import { copyJson, type Draft } from './drafts.ts';
@@ -99,5 +99,8 @@ function addEnvelope(message: AnyMessage, from: string, to: readonly string[]): 
     throw new ProtocolMisuse(
       `the handler sends ${canonical(message)}, but the fields "from" and "to" are reserved for the network`,
     );
-  return { ...copyJson(message), from, to: [...to].sort() };
+  const copy: { from: string; to: readonly string[] } = copyJson(message);
+  copy.from = from;
+  copy.to = sortTexts([...to]);
+  return copy as AnyMessage;
 }

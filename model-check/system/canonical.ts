@@ -71,18 +71,19 @@ export function isPlainObject(value: object): boolean {
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Returns the keys in sorted order. For a few keys, insertion sort is several times faster than `sort`. */
-export function sortedKeys(value: object): string[] {
-  const keys = Object.keys(value);
-  if (keys.length > 16) return keys.sort();
-  for (let index = 1; index < keys.length; index++) {
-    const key = keys[index] as string;
+export const sortedKeys = (value: object): string[] => sortTexts(Object.keys(value));
+
+/** Sorts a list in place. For a few texts, insertion sort is several times faster than `sort`. */
+export function sortTexts(texts: string[]): string[] {
+  if (texts.length > 16) return texts.sort();
+  for (let index = 1; index < texts.length; index++) {
+    const text = texts[index] as string;
     let position = index;
-    for (; position > 0 && (keys[position - 1] as string) > key; position--)
-      keys[position] = keys[position - 1] as string;
-    keys[position] = key;
+    for (; position > 0 && (texts[position - 1] as string) > text; position--)
+      texts[position] = texts[position - 1] as string;
+    texts[position] = text;
   }
-  return keys;
+  return texts;
 }
 
 function scalarToJson(value: unknown): string {
@@ -112,11 +113,18 @@ class FieldTarget {
  * thousands of members it takes much of the garbage collector's time.
  */
 class DeeplyFrozen extends FieldTarget {
-  // biome-ignore lint/correctness/noUnusedPrivateClassMembers: only its presence is tested
-  readonly #mark = true;
+  /** The mark. It caches the object's hash, and is 0 until that is known. Freezing leaves it writable. */
+  #hash = 0;
 
   static has(value: object): boolean {
-    return #mark in value;
+    return #hash in value;
+  }
+
+  /** Returns the hash of an object. The hash of a deeply frozen object is computed only once. */
+  static hashOf(value: object, computeHash: (value: object) => number): number {
+    if (!(#hash in value)) return computeHash(value);
+    value.#hash ||= computeHash(value);
+    return value.#hash;
   }
 
   /** Marks and freezes an object that is still extensible. */
@@ -124,6 +132,8 @@ class DeeplyFrozen extends FieldTarget {
     return Object.freeze(new DeeplyFrozen(value)) as unknown as T;
   }
 }
+
+export const cachedHashOf = DeeplyFrozen.hashOf;
 
 /** The deeply frozen objects that could not be marked, because the user had already frozen them. */
 const frozenByUser = new WeakSet<object>();

@@ -2,7 +2,7 @@
  * Hashing and equality of JSON values. Two values are equal if their canonical texts are equal, but these
  * functions are much faster than building the texts.
  */
-import { canonical, hasOwnKey, isPlainObject } from './canonical.ts';
+import { cachedHashOf, canonical, hasOwnKey, isPlainObject } from './canonical.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -17,13 +17,17 @@ export function hashOfJson(value: unknown): number {
   if (typeof value === 'number' && (value | 0) === value) return mixHash(1, value);
   if (typeof value === 'boolean') return value ? 2 : 3;
   if (value === null) return 4;
+  // Other numbers are hashed by their text. `canonical` throws for anything that is not JSON.
+  return typeof value === 'object' ? cachedHashOf(value, hashOfObject) : hashOfText(canonical(value));
+}
+
+function hashOfObject(value: object): number {
   let hash = 5;
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index++) hash = mixHash(hash, hashOfJson(value[index]));
     return hash;
   }
-  // Other numbers are hashed by their text. `canonical` throws for anything that is not JSON.
-  if (typeof value !== 'object' || !isPlainObject(value)) return hashOfText(canonical(value));
+  if (!isPlainObject(value)) return hashOfText(canonical(value));
   for (const key in value) {
     const part = (value as JsonObject)[key];
     if (part === undefined || !hasOwnKey.call(value, key)) continue;
