@@ -49,6 +49,20 @@ export async function checkWithReductions<S, M extends Envelope, E>(
   };
 }
 
+/**
+ * Returns whether the declaration of a system lets `reduce` forget dead messages or add symmetry. Only a search shows
+ * whether an actor is receive-only.
+ */
+export function canReduce<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  properties: readonly string[] | undefined,
+  mayAddSymmetry: boolean,
+): boolean {
+  const selected = system.properties.filter(({ name }) => properties?.includes(name) ?? true);
+  if (!explainNoDeadMessages({ ...system, properties: selected })) return true;
+  return mayAddSymmetry && !explainNoSymmetry(system, {});
+}
+
 function explainNoDeadMessages<S, M extends Envelope, E>(system: System<S, M, E>): string | undefined {
   if (linksOf(system).length === system.actors.length ** 2) return 'all messages travel over links';
   // Sending a dead message is a step of the full system, which can postpone a deadlock.

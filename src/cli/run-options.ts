@@ -47,7 +47,8 @@ const positiveNumber = (what: string) =>
 const optionalDuration = () => positiveNumber('a time such as 90s, 5m or 1h30m').optional();
 const integer = (what: string) => z.int({ error: `expected ${what}` });
 const optionalPath = () => z.string().optional();
-const onOff = () => z.enum(['on', 'off']).default('off');
+/** An option that is left out is off, unless `--reduce` turns it on. */
+const onOff = () => z.enum(['on', 'off']).optional();
 const booleanFlag = () => z.boolean({ error: 'expected true or false' }).default(false);
 
 const propertyNames = z.array(z.string()).min(1, { error: 'expected the name of a property' });
@@ -175,6 +176,16 @@ export const runOptions = {
       spark: 'Spark has its own settings (spark.driver.memory, spark.executor.memory)',
     },
     resumes: true,
+  },
+  reduce: {
+    group: 'Search:',
+    help: 'get the same verdict from fewer states, with every exact reduction that applies: dead messages, symmetry, receive-only actors',
+    schema: booleanFlag(),
+    conflicts: {
+      randomWalks: WALKS_STORE_NO_STATES,
+      checkpoint: 'of the reductions, only --symmetry on can be saved',
+      spark: BUILT_IN_ENGINE_ONLY,
+    },
   },
   symmetry: {
     group: 'Search:',

@@ -5,6 +5,7 @@ import type { AnySystem } from '../systems/registry.ts';
 import { formatCount } from '../words.ts';
 import { formatAssumptions, listWarnings } from './report/caveats.ts';
 import { formatReportLines, holdsSymbol, incompleteSymbol, violatedSymbol } from './report/print.ts';
+import { formatReductions } from './report/reductions.ts';
 import { formatStepCount } from './report/rows.ts';
 
 export interface Expectation {
@@ -81,7 +82,10 @@ export function formatVariantLines(results: readonly VariantResult[]): string[] 
   );
   const assumptions = new Map<string, { names: string[]; lines: string[] }>();
   for (const result of results) {
-    const lines = formatAssumptions(result.report);
+    const lines = [
+      ...formatReductions(result.report, result.system).map((line) => `  ${line}`),
+      ...formatAssumptions(result.report),
+    ];
     const key = JSON.stringify(lines);
     const names = [...(assumptions.get(key)?.names ?? []), nameVariant(result)];
     if (lines.length > 0) assumptions.set(key, { names, lines });

@@ -45,6 +45,10 @@ describe('options', () => {
       file: { acceptors: 2, symmetry: 'on', deriveReceiveOnly: 'on', memory: '1.5GiB' },
     },
     {
+      flags: ['--acceptors', '2', '--reduce'],
+      file: { acceptors: 2, reduce: true },
+    },
+    {
       flags: ['--acceptors', '2', '--workers', '2'],
       file: { acceptors: 2, workers: 2 },
     },

@@ -21,6 +21,7 @@ import { formatAssumptions, formatGrowth, formatSearchEnds, listWarnings } from 
 import { colors as pc } from './colors.ts';
 import { formatCounterexampleLines, type PrintedSystem } from './counterexample.ts';
 import { getTerminalWidth, wrapAtSpaces } from './fit.ts';
+import { formatReductions, formatRepresentedStates } from './reductions.ts';
 import {
   type AnyReport,
   buildCoverageRows,
@@ -38,7 +39,7 @@ export function formatReportLines(report: AnyReport, system: PrintedSystem): str
     ...describeMutantQuorums(report),
     ...('walked' in report
       ? formatWalkStatistics(report)
-      : [...formatSearchStatistics(report), ...formatSearchEnds(report, system)]),
+      : [...formatSearchStatistics(report, system), ...formatSearchEnds(report, system)]),
     '',
     ...formatTable('properties', buildPropertyRows(report)),
     ...formatTable('coverage', buildCoverageRows(report)),
@@ -94,12 +95,11 @@ function describeMutantQuorums({ system, mutant, configuration }: AnyReport): st
 }
 
 /**
- * Formats the size and the cost of a search, and the reductions that the search used. `represented` is the
- * number of states that the explored states stand for, and `order` the number of symmetries. `diameter` is
+ * Formats the size and the cost of a search, and the reductions that the search used. `diameter` is
  * the greatest depth reached, and `frontier` counts the states that were not expanded.
  */
-function formatSearchStatistics(report: Report): string[] {
-  const { symmetry, passive, frontier, distinctStates, transitions, diameter } = report;
+function formatSearchStatistics(report: Report, system: PrintedSystem): string[] {
+  const { frontier, distinctStates, transitions, diameter } = report;
   return [
     ...(report.lock?.unchanged
       ? [
@@ -108,12 +108,8 @@ function formatSearchStatistics(report: Report): string[] {
       : []),
     `${formatCount(distinctStates, 'distinct state')}, ${formatCount(transitions, 'transition')}, ` +
       (frontier > 0 ? `explored to depth ${diameter}` : `diameter ${diameter}`),
-    ...(symmetry
-      ? [
-          `one state of each orbit under ${formatCount(symmetry.order, 'symmetry', 'symmetries')}; ${formatCount(symmetry.represented, 'state')} in total`,
-        ]
-      : []),
-    ...(passive ? [describeReceiveOnly(passive)] : []),
+    ...formatRepresentedStates(report),
+    ...formatReductions(report, system),
     `${formatCost(report, report.statesPerSecond, 'states')}, ${formatCount(report.questions, 'transition-function call')}`,
     ...(report.engine ? ['explored on Spark, whose memory is not included'] : []),
     ...(report.foreign ?? []).map(describeProgramCalls),
@@ -184,16 +180,6 @@ function describeProgramCalls({
     ? `; ${otherWays.asked === otherWays.of ? 'all' : `${formatInteger(otherWays.asked)} of`} ${formatInteger(otherWays.of)} via a different path to the same state`
     : '';
   return `${command} (${actors.join(', ')}): ${formatCount(callCount, 'call')}, ${repeatedText} repeated${otherPathsText}`;
-}
-
-/**
- * Says which receive-only actors had their states derived instead of explored, or why none had. `undone` is
- * the reason why the checker gave up deriving states, if it did.
- */
-function describeReceiveOnly({ actors, represented, undone }: NonNullable<Report['passive']>): string {
-  if (actors.length > 0)
-    return `${actors.join(', ')} derived, not explored (receive-only); ${formatCount(represented, 'state')} in total`;
-  return undone === undefined ? 'no actor is receive-only' : `no actor derived: ${undone}`;
 }
 
 // The colored symbols for the three verdicts: holds, violated and incomplete.

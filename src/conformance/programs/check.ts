@@ -150,12 +150,19 @@ export async function exploreWithinLimits(
   extraSignals: readonly AbortSignal[],
 ): Promise<DraftReport> {
   const secondsLeft = timeLimit === undefined ? undefined : Math.max(0, timeLimit - limits.elapsedSeconds());
-  const report = await checkDraft(system, {
+  const draft = await checkDraft(system, {
     ...options,
     signal: AbortSignal.any([...(signal ? [signal] : []), ...extraSignals]),
     ...(secondsLeft === undefined ? {} : { timeLimit: secondsLeft }),
     ...(properties ? { properties: [...new Set([WELL_BEHAVED_PROPERTY, ...properties])] } : {}),
   });
+  // The search takes the missing symmetry for a lack of interchangeable actors, but `withPrograms` has dropped it.
+  const reductions = draft.reductions?.map((reduction) =>
+    reduction.name === 'symmetry'
+      ? { ...reduction, skipped: 'the states of an external program are opaque' }
+      : reduction,
+  );
+  const report = { ...draft, ...(reductions && { reductions }) };
   if (report.verdict !== 'incomplete') return report;
 
   // Report the user's time limit. The search knows only the remaining time, and it stops a little early, so

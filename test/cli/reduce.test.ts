@@ -1,0 +1,87 @@
+/** `synod check --reduce`: which reductions it turns on, what it prints, and when it is suggested. */
+import { describe, expect, test } from 'vitest';
+import { RunOptions } from '../../src/cli/run-options.ts';
+import { createReduceSuggester } from '../../src/cli/suggest-reduce.ts';
+import { assertHolds } from '../../src/index.ts';
+import { type AnySystem, buildSystem } from '../../src/systems/registry.ts';
+import { report, synod } from './run.ts';
+
+const bounds = ['paxos', '--acceptors', '2', '--learners', '1'];
+const buildPaxos = () =>
+  buildSystem({ system: 'paxos', configuration: { acceptors: 2, learners: 1 }, mutant: null }, String).system;
+
+describe('--reduce', () => {
+  test('gives the same verdicts from fewer states, and calls no count a total', async () => {
+    const [full, reduced] = [await report(...bounds), await report(...bounds, '--reduce')];
+    expect(reduced.properties.map(({ verdict }) => verdict)).toEqual(
+      full.properties.map(({ verdict }) => verdict),
+    );
+    expect(reduced.distinctStates).toBeLessThan(full.distinctStates / 2);
+    expect(full.reductions).toBeUndefined();
+    const { stdout } = await synod('check', ...bounds, '--reduce');
+    expect(stdout).toContain('\nreductions: dead messages, symmetry, receive-only actors\n');
+    expect(stdout).not.toContain('in total');
+  });
+
+  test('leaves out only a reduction that is switched off explicitly', async () => {
+    for (const [flag, used, skipped] of [
+      ['--symmetry', 'receive-only actors', 'symmetry'],
+      ['--derive-receive-only', 'symmetry', 'receive-only actors'],
+    ] as const)
+      expect((await synod('check', ...bounds, '--reduce', flag, 'off')).stdout).toContain(
+        `reductions: dead messages, ${used}\n  not ${skipped}: it is switched off\n`,
+      );
+  });
+
+  test('is refused with Spark, random walks and checkpoints', async () => {
+    for (const other of ['--engine spark', '--random-walks', '--checkpoint saved', '--resume saved']) {
+      const { status, stderr } = await synod('check', '--reduce', ...other.split(' '));
+      expect([status, stderr]).toEqual([
+        2,
+        expect.stringContaining('--reduce: true: cannot be combined with'),
+      ]);
+    }
+  });
+
+  test('says that the liveness properties of a module were searched in full', async () => {
+    const { status, stdout } = await synod('check', 'examples/protocols/two-phase-commit.ts', '--reduce');
+    expect([status, stdout]).toEqual([0, expect.stringContaining('  liveness was searched in full: "')]);
+  });
+
+  test('applies to each variant of a design', async () => {
+    const { status, stdout } = await synod(
+      'check',
+      'examples/protocols/two-phase-commit.ts',
+      '--variants',
+      '--reduce',
+    );
+    expect([status, stdout]).toEqual([0, expect.stringContaining('  reductions: ')]);
+  });
+
+  test('is an option of assertHolds', async () => {
+    const { deadMessages, symmetry } = await assertHolds(buildPaxos(), { reduce: true });
+    expect([deadMessages?.passes, symmetry?.order]).toEqual([1, 2]);
+  });
+});
+
+describe('the suggestion of --reduce', () => {
+  const suggest = (system: AnySystem, options: object) =>
+    createReduceSuggester()(system, RunOptions.parse(options), /* seconds */ 11);
+
+  test('comes once, after ten seconds', () => {
+    const suggester = createReduceSuggester();
+    const suggestions = [9, 10, 11].map((seconds) => suggester(buildPaxos(), RunOptions.parse({}), seconds));
+    expect(suggestions).toEqual([undefined, expect.stringContaining('--reduce'), undefined]);
+  });
+
+  test('does not come if the switch is given, refused or useless, or the run is quiet', () => {
+    const paxos = buildPaxos();
+    for (const options of [{ reduce: true }, { quiet: true }, { checkpoint: 'saved' }, { resume: 'saved' }])
+      expect(suggest(paxos, options)).toBeUndefined();
+    const deadlocks = { name: 'ends', kind: 'requirement', statement: '', finalStates: [] } as never;
+    const withDeadlocks = { ...paxos, properties: [...paxos.properties, deadlocks] };
+    expect(suggest(withDeadlocks, { symmetry: 'on' })).toBeUndefined();
+    expect(suggest(withDeadlocks, {})).toBeDefined();
+    expect(suggest(withDeadlocks, { symmetry: 'on', property: 'agreement' })).toBeDefined();
+  });
+});
