@@ -5,7 +5,7 @@ import type { Fairness, Route } from './fairness.ts';
 
 /** Each sentence completes a subject such as "each message". */
 const NETWORK_PROMISES: Readonly<Record<Delivery, string>> = {
-  reliable: 'is delivered once for each time that it is sent',
+  reliable: 'is delivered at least once for each time that it is sent',
   retransmitted: 'is retransmitted forever',
   'fair-loss': 'may be lost, but gets through if it is sent again and again',
   lossy: 'may be lost',
@@ -24,9 +24,13 @@ export function describeAssumptions<S, M extends Envelope, E>(
     ...listFor('strong', dueRules),
   ];
   const mayWait = routes.some(({ link, recipient }) => link && system.actors[recipient]?.accepts);
+  const mayBeCut = routes.some(
+    ({ link }) => link && link.ordered !== false && (link.breaks || system.crashes?.budget),
+  );
   return [
     ...(declared.length > 0 ? declared : ['no fairness for steps: an actor may stop at any time']),
     ...describeNetwork(routes, hasExemptDelivery ? 'due message' : 'message'),
+    ...(mayBeCut ? ['a crash or a break loses messages on an ordered link nevertheless'] : []),
     ...(mayWait ? ['a message on a link is received if its recipient is ready for it again and again'] : []),
   ];
 }

@@ -284,7 +284,13 @@ function withFairness(
   const { eventually, [SOURCE]: source } = property;
   if (!eventually || !source) return property;
   const { actors, actions = [], crashes = 0 } = options;
-  const declared = source.fairness ?? options.fairness ?? {};
+  const own = source.fairness;
+  const inheritedDelivery =
+    own && toOptions(own).delivery === undefined ? options.fairness?.delivery : undefined;
+  const declared =
+    own && inheritedDelivery
+      ? { ...toOptions(own), delivery: inheritedDelivery }
+      : (own ?? options.fairness ?? {});
   const place = `${name}: "${property.name}"`;
 
   // The steps of an external program are not known in advance.

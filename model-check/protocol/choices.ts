@@ -26,10 +26,10 @@ let selectOption: ((options: readonly unknown[]) => number) | null = null;
  * Returns one of the options. The checker explores the step once with each option. If the list is empty, the step
  * is not enabled, or the message is ignored.
  */
-export function choose<T>(options: readonly T[]): T {
+export function choose<T>(options: readonly T[], ...surplus: never[]): T {
   if (!selectOption)
     throw new ProtocolMisuse('choose can be called only in a step, an action or a message handler');
-  if (!Array.isArray(options))
+  if (!Array.isArray(options) || surplus.length > 0)
     throw new ProtocolMisuse('choose takes one array of options, as in choose([1, 2])');
   const index = selectOption(options);
   if (index === -1) throw NO_OPTION;

@@ -12,6 +12,8 @@ import type { Any, FairnessOptions, StatesOf, StateTest, View } from './types.ts
 export interface Reader {
   readonly views: readonly View[];
   readonly read: (...states: Any) => unknown;
+  /** Whether `read` takes two lists of states, from before and after a step, instead of the states themselves. */
+  readonly takesLists?: boolean;
 }
 
 /** What `system` needs to know about a claim, beyond the fields that the checker reads. */
@@ -145,7 +147,7 @@ export function everyStep<const Actors extends readonly View[]>(
         `before the step, ${describeStates(actors, before)}; after the step, ${describeStates(actors, after)}`,
     );
   const requirement = createRequirement(name, {
-    readers: [{ views: actors, read: (...states) => holds(states as Any, states as Any) }],
+    readers: [{ views: actors, read: holds, takesLists: true }],
   });
   const [actor, ...others] = fact.of;
   if (actor === undefined || others.length > 0)

@@ -64,7 +64,18 @@ export function design<P extends Parameters>(declaration: {
 
   const build = (parameters: Partial<P>) => {
     validateParameters('design', defaults, parameters);
-    const built = system({ ...defaults, ...parameters });
+    const values = new Proxy(
+      { ...defaults, ...parameters },
+      {
+        get: (target, name) => {
+          if (typeof name === 'symbol' || name in target || name === 'toJSON') return target[name as keyof P];
+          throw new SystemError(
+            `design: system reads the unknown parameter "${name}": expected one of ${Object.keys(defaults).join(', ')}`,
+          );
+        },
+      },
+    );
+    const built = system(values);
     expectThat(Array.isArray(built?.actors), 'design: the result of system', built, 'the result of system()');
     return built;
   };

@@ -5,7 +5,9 @@
 import { isSimilarName } from '../system/declaration.ts';
 import { actionEventOf, isFault } from '../system/describe-step.ts';
 import type { Explored } from '../system/system.ts';
+import { SystemError } from '../system/system-error.ts';
 import { dispatch } from './actor.ts';
+import { sampleStates } from './forced-choices.ts';
 import type { ProtocolParts } from './parts.ts';
 import { forEachAlternative } from './choices.ts';
 import { type Reader, SOURCE } from './claims.ts';
@@ -25,6 +27,8 @@ interface Read {
   readonly path: readonly string[];
   readonly field: string;
   readonly reader: string;
+  /** Whether the object is a list, which has no such field or method. */
+  readonly isOfList: boolean;
 }
 
 export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any, AnyMessage, Any>): string[] {
@@ -35,13 +39,18 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
       : explored.messages.filter(({ type }) => messageOwner(type) === owner);
   const { missing, topLevelReads } = traceReads(parts, explored);
 
-  const unknownReads = missing.flatMap(({ owner, path, field, reader }) => {
+  const unknownReads = missing.flatMap(({ owner, path, field, reader, isOfList }) => {
     // A name or a number is a key of a map, which may well be absent.
-    if (actorNames.includes(field) || /^-?\d/.test(field)) return [];
+    if (!isOfList && (actorNames.includes(field) || /^-?\d/.test(field))) return [];
     const existing = listFields(valuesOf(owner), path);
     if (existing.has(field)) return [];
     const similar = [...existing].find((name) => isMisspelling(field, name));
-    if (!similar && (path.length > 0 || !explored.isComplete)) return [];
+    const isNeverData = isOfList || field === 'length' || field === 'size';
+    if (!similar && !isNeverData && (path.length > 0 || !explored.isComplete)) return [];
+    if (isOfList)
+      return [
+        `${reader} reads "${field}" of ${path.length > 0 ? `${path.join('.')} of ` : ''}${owner}, but that is a list`,
+      ];
     const hint = similar ? `; did you mean "${similar}"?` : '';
     return [`${reader} reads "${[...path, field].join('.')}" of ${owner}, which never has a value${hint}`];
   });
@@ -61,9 +70,9 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
   return [...unknownReads, ...unknownWrites];
 }
 
-/** Swapped letters count as a misspelling even in a short name. */
+/** Swapped letters count as a misspelling even in a short name. Shorter names still are keys of maps. */
 const isMisspelling = (name: string, meant: string) =>
-  isSimilarName(name, meant) || [...name].sort().join() === [...meant].sort().join();
+  name.length > 2 && (isSimilarName(name, meant) || [...name].sort().join() === [...meant].sort().join());
 
 const messageOwner = (type: string) => `the message "${type}"`;
 
@@ -86,24 +95,33 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
   const missing = new Map<string, Read>();
   const topLevelReads = new Set<string>();
   let reader = '';
+  let lostWrite: string | undefined;
   const watch = (owner: string, value: Any, path: readonly string[] = []): Any => {
     if (typeof value !== 'object' || value === null) return value;
     return new Proxy(value, {
       get: (target, field) => {
         if (typeof field === 'symbol') return target[field];
-        if (Array.isArray(target))
-          return /^\d/.test(field)
-            ? watch(owner, target[Number(field)], [...path, '[]'])
-            : target[field as Any];
+        const isOfList = Array.isArray(target);
+        if (isOfList && /^-?\d/.test(field)) return watch(owner, target[Number(field)], [...path, '[]']);
         if (path.length === 0) topLevelReads.add(`${owner} ${field}`);
         const key = JSON.stringify([owner, path, field]);
         if (!(field in target) && !BUILT_IN_NAMES.includes(field) && !missing.has(key))
-          missing.set(key, { owner, path, field, reader });
-        return watch(owner, target[field], [...path, field]);
+          missing.set(key, { owner, path, field, reader, isOfList });
+        return isOfList ? target[field as Any] : watch(owner, target[field], [...path, field]);
+      },
+      set: (target, field, newValue) => {
+        if (Array.isArray(target) && typeof field === 'string' && !/^(\d+|length)$/.test(field))
+          lostWrite ??= `${reader} writes "${field}" into the list ${path.join('.')} of ${owner}, where it is lost; use an object, {}, for a map`;
+        return Reflect.set(target, field, newValue);
       },
     });
   };
   const watchMessage = (message: AnyMessage) => watch(messageOwner(message.type), copyJson(message));
+  /** Watches a list that the checker passes to a function. Its elements are already watched. */
+  const watchList = (owner: string, list: readonly unknown[]) =>
+    new Proxy(list, {
+      get: (target, field) => (field in target ? target[field as Any] : watch(owner, [])[field]),
+    });
   // The sampled states need not occur together, so a function may well throw on them.
   const attempt = (description: string, run: () => unknown) => {
     reader = description;
@@ -119,7 +137,10 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
 
   const runHandler = (name: string, state: unknown, event: HandlerEvent) => {
     const { behaviour } = actors.find((actor) => actor.name === name) ?? {};
-    const input = () => (event.message ? watchMessage(event.message) : event.messages?.map(watchMessage));
+    const input = () =>
+      event.message
+        ? watchMessage(event.message)
+        : event.messages && watchList('its messages', event.messages.map(watchMessage));
     if (behaviour)
       attempt(`a handler of ${name}`, () =>
         dispatch(behaviour, watch(name, copyJson(state)), event, input(), () => {}),
@@ -129,19 +150,19 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
     if (!isFault(step) && !actionEventOf(step)) runHandler(step.actor, step.before.state, step.event);
 
   for (let sample = 0; sample < SAMPLED_COMBINATIONS; sample++) {
-    // Each position takes its own stride through the states, so that the combinations vary.
-    const stateOf = (name: string, position: number) => {
-      const states = explored.statesOf(name);
-      return states[Math.floor(((sample * (position + 1) * Math.SQRT2) % 1) * states.length)];
-    };
-    const runReader = (description: string, { views, read }: Reader) =>
-      attempt(description, () =>
-        read(
-          ...views.map(({ name, pick = (state) => state }, position) =>
-            pick(watch(name, copyJson(stateOf(name, position)))),
-          ),
-        ),
-      );
+    const runReader = (description: string, { views, read, takesLists }: Reader) =>
+      attempt(description, () => {
+        const states = sampleStates(
+          explored,
+          views.map(({ name }) => name),
+          sample,
+        );
+        const values = views.map(({ name, pick = (state) => state }, position) =>
+          pick(watch(name, copyJson(states[position]))),
+        );
+        const list = watchList('its argument, which has one state for each actor', values);
+        return takesLists ? read(list, list) : read(...values);
+      });
     for (const claim of claims)
       for (const claimReader of claim[SOURCE]?.readers ?? []) runReader(`"${claim.name}"`, claimReader);
     for (const { name, of, handler } of actions)
@@ -153,7 +174,8 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
     // A step whose guard reads a misspelt field may never be enabled, and so is not among the sampled steps.
     for (const { name, behaviour } of actors)
       for (const step of Object.keys(behaviour?.steps ?? {}))
-        runHandler(name, stateOf(name, 0), createEvent(step));
+        runHandler(name, sampleStates(explored, [name], sample)[0], createEvent(step));
   }
+  if (lostWrite !== undefined) throw new SystemError(lostWrite);
   return { missing: [...missing.values()], topLevelReads };
 }

@@ -74,10 +74,11 @@ export function createSend(from: string, sent: AnyMessage[]): Send<unknown> {
       throw new ProtocolMisuse(
         `send: ${preview(to)}: expected the recipient's name or a list of names, and then the message`,
       );
-    if (!isRecord(message) || typeof message['type'] !== 'string' || surplus.length > 0)
+    if (!isRecord(message) || typeof message['type'] !== 'string')
       throw new ProtocolMisuse(
         `send: ${preview(message)}: expected one message with a type, as in { type: 'ping' }`,
       );
+    if (surplus.length > 0) throw new ProtocolMisuse('send takes one message; call it again for the next');
     try {
       assertJson(message);
     } catch (error) {

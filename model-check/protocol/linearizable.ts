@@ -124,7 +124,7 @@ export function readOperations({ name, pick }: View, state: unknown): readonly O
     Object.keys(value).every((key) => ['input', 'output', 'isAborted'].includes(key));
   if (Array.isArray(operations) && operations.every(isOperation)) return operations;
   throw new TypeError(
-    `the operations of ${name}: ${preview(operations)}: expected a list of { input }, each of which later gets an output`,
+    `the operations of ${name}: ${preview(operations)}: expected a list of { input }, each of which later gets the field "output" or "isAborted", and no other`,
   );
 }
 

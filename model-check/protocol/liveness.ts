@@ -54,7 +54,7 @@ function createLivenessProperty(
 /**
  * Claims that `holds` becomes true in every fair run.
  *
- * @param fairness replaces the `fairness` of the system. A plain list of names means `{ strong: names }`.
+ * @param fairness replaces the `fairness` of the system, except for a `delivery` that it leaves out. A plain list of names means `{ strong: names }`.
  */
 export function eventually<const Actors extends readonly View[]>(
   name: string,
@@ -75,7 +75,15 @@ export function leadsTo<const Actors extends readonly View[]>(
   goal: StateTest<Actors>,
   fairness?: FairnessOptions,
 ): AnyProperty {
-  const whenever = createReader('leadsTo', name, actors, condition);
+  // Elsewhere a string counts as false. A condition that is false by accident would hide violations.
+  const readCondition = (...states: Any) => {
+    const result = read(...states);
+    if (typeof result === 'string')
+      throw new TypeError(`the condition returns ${JSON.stringify(result)}: expected true or false`);
+    return result;
+  };
+  const { views, read } = createReader('leadsTo', name, actors, condition);
+  const whenever = { views, read: readCondition };
   const goalReader = createReader('leadsTo', name, actors, goal);
   if (fairness !== undefined) validateFairness(`leadsTo "${name}"`, fairness);
   return createLivenessProperty(name, [goalReader, whenever], fairness);

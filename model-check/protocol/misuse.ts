@@ -4,7 +4,7 @@
  */
 import { isPlainObject } from '../system/canonical.ts';
 import { SystemError } from '../system/system-error.ts';
-import type { Behaviour, Typed, View } from './types.ts';
+import type { Any, Behaviour, Typed, View } from './types.ts';
 
 /** A handler has broken a rule of `protocol`. Unlike the handler's own exceptions, this is not a violation. */
 export class ProtocolMisuse extends TypeError {}
@@ -14,7 +14,8 @@ export function preview(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null)
     return typeof value === 'string' ? JSON.stringify(value) : String(value);
-  if (!Array.isArray(value) && !isPlainObject(value)) return `an instance of ${value.constructor?.name}`;
+  if (!Array.isArray(value) && !isPlainObject(value))
+    return `an instance of ${value.constructor?.name || Object.prototype.toString.call(value).slice(8, -1)}`;
   try {
     const text = JSON.stringify(value);
     return text.length > 80 ? `${text.slice(0, 77)}...` : text;
@@ -143,4 +144,41 @@ function refuseGetters(name: string, value: object, depth: number): void {
       );
     if (typeof part === 'object' && part !== null) refuseGetters(name, part, depth + 1);
   }
+}
+
+/** Returns a function that refuses more arguments than `create` declares, such as a second predicate. */
+export function withoutSurplus<Create extends (...args: Any) => unknown>(create: Create): Create {
+  return ((...args: unknown[]) => {
+    if (args.length > create.length)
+      throw new SystemError(
+        `${preview(args[0])}: ${args.length} arguments: expected at most ${create.length}`,
+      );
+    return create(...args);
+  }) as Create;
+}
+
+/** The fields that the checker looks for in an actor, or by which it tells an actor from the other parts. */
+const OPTIONAL_ACTOR_FIELDS = new Set(
+  'accepts restart canProbe stub writeBehind pick state kind next holds statement command budgets isLost then toJSON'.split(
+    ' ',
+  ),
+);
+
+/**
+ * Makes the names of an actor's variables throw on the actor itself. A predicate that mentions `bob.phase` instead
+ * of its own parameter would otherwise read undefined.
+ */
+export function guardStateFields<A extends { readonly name: string; readonly initial: unknown }>(
+  actor: A,
+): A {
+  for (const field of Object.keys(actor.initial as object)) {
+    if (field in actor || OPTIONAL_ACTOR_FIELDS.has(field)) continue;
+    const refuse = () => {
+      throw new ProtocolMisuse(
+        `"${field}" is used on the actor ${actor.name} itself, which only stands for its state; list the actor, and use the function's parameter`,
+      );
+    };
+    Object.defineProperty(actor, field, { get: refuse, set: refuse });
+  }
+  return actor;
 }

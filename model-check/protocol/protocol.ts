@@ -19,7 +19,7 @@ import {
 } from './claims.ts';
 import { linearizable } from './linearizable.ts';
 import { alwaysEventually, eventually, eventuallyAlways, leadsTo } from './liveness.ts';
-import { expectFunction, expectViews } from './misuse.ts';
+import { expectFunction, expectViews, guardStateFields, withoutSurplus } from './misuse.ts';
 import type { Any, AnyActor, Behaviour, ProtocolActor, StatesOf, Typed, View } from './types.ts';
 
 /**
@@ -29,7 +29,7 @@ import type { Any, AnyActor, Behaviour, ProtocolActor, StatesOf, Typed, View } f
 export function protocol<M extends Typed = never>() {
   /** Creates an actor from its initial state and its handlers. */
   function actor<S>(name: string, behaviour: Behaviour<S, M>): ProtocolActor<S, M> {
-    return createActor(name, behaviour);
+    return guardStateFields(createActor(name, behaviour));
   }
 
   /** Assembles actors, actions and properties into a `System` that can be passed to `check`. */
@@ -38,12 +38,12 @@ export function protocol<M extends Typed = never>() {
   }
 
   return {
-    action,
+    action: withoutSurplus(action),
     actor,
     always: withNote(always),
     alwaysEventually: withNote(alwaysEventually),
     choose,
-    constraint,
+    constraint: withoutSurplus(constraint),
     deadlockFree: withNote(deadlockFree),
     eventually: withNote(eventually),
     eventuallyAlways: withNote(eventuallyAlways),
@@ -51,7 +51,7 @@ export function protocol<M extends Typed = never>() {
     leadsTo: withNote(leadsTo),
     linearizable: withNote(linearizable),
     possible: withNote(possible),
-    sometimes,
+    sometimes: withoutSurplus(sometimes),
     system,
     view,
   };
@@ -90,7 +90,7 @@ function view<S, V>(actor: AnyActor<S>, pick: (state: S) => V): View<V> {
 /** Wraps a function that creates a property, so that the report can warn of a property that no system lists. */
 function withNote<Create extends (...args: Any) => AnyProperty>(create: Create): Create {
   return ((...args) => {
-    const property = create(...args);
+    const property = withoutSurplus(create)(...args);
     noteDefinition('property', property, property[SOURCE]?.readers[0]?.views ?? []);
     return property;
   }) as Create;

@@ -3,13 +3,15 @@
  * broken design pass.
  */
 import { canonical } from '../system/canonical.ts';
+import { isSameJson } from '../system/equality.ts';
 import { getOwn } from '../system/get-own.ts';
 import type { Explored, Link } from '../system/system.ts';
 import type { ProtocolParts } from './parts.ts';
-import { SOURCE } from './claims.ts';
+import { type Reader, SOURCE } from './claims.ts';
 import { findMisspeltFields } from './field-use.ts';
 import { MAX_PERMUTED_MESSAGES } from './gather.ts';
 import { hasEnded, readOperations } from './linearizable.ts';
+import { findForcedChoices } from './forced-choices.ts';
 import { DEFAULT_NETWORK, describeLink } from './network.ts';
 import type { Any, AnyMessage, View } from './types.ts';
 
@@ -20,7 +22,9 @@ export function reviewProtocol(
   explored: Search,
 ): { covers: string[]; warnings: string[] } {
   // "Never" can be said only of a complete search.
-  const checks = explored.isComplete ? [findStillSystem, findForgottenDefinitions, findTrivialClaims] : [];
+  const checks = explored.isComplete
+    ? [findStillSystem, findForgottenDefinitions, findTrivialClaims, findIdleCrashHandlers, findForcedChoices]
+    : [];
   const warnings = [findUnhandledMessages, findOversizedSteps, findMisspeltFields, ...checks].flatMap(
     (check) => check(parts, explored),
   );
@@ -126,6 +130,21 @@ function findStillSystem(_: ProtocolParts, explored: Search): string[] {
     : [];
 }
 
+/** Finds the crash handlers that take `self` but never change it, for example because they assign a new object. */
+function findIdleCrashHandlers({ actors, crashes }: ProtocolParts, explored: Search): string[] {
+  if (crashes === 0) return [];
+  return actors
+    .filter(
+      ({ name, behaviour, restart }) =>
+        behaviour?.crash?.length &&
+        explored.statesOf(name).every((state) => isSameJson(restart?.(state), state)),
+    )
+    .map(
+      ({ name }) =>
+        `the crash handler of ${name} never changes its state; change the fields of self, or write crash() {}`,
+    );
+}
+
 /** Finds the actions and claims that were created for the system's actors, but not passed to `system`. */
 function findForgottenDefinitions(parts: ProtocolParts, explored: Search): string[] {
   const names = parts.actors.map(({ name }) => name);
@@ -152,10 +171,21 @@ function findTrivialClaims({ properties }: ProtocolParts, explored: Search): str
   return properties.flatMap(({ name, clauses, step, globalStep, [SOURCE]: source }) => {
     const views = source?.readers[0]?.views ?? [];
     if (views.length === 0 || !(clauses || step || globalStep)) return [];
+    if (clauses && !source?.observer && takesTooFewStates(source?.readers[0] as Reader))
+      return [
+        `property "${name}" lists ${views.length} actors, but its function has fewer parameters; it gets one state for each actor`,
+      ];
     if (views.every(neverChanges))
       return [`property "${name}" is trivially true, because nothing that it reads ever changes`];
     return source?.observer ? views.flatMap((view) => findUnansweredOperations(name, view, explored)) : [];
   });
+}
+
+/** Returns whether a predicate names some of its parameters but not all, and has no rest parameter. */
+function takesTooFewStates({ views, read }: Reader): boolean {
+  return (
+    read.length > 0 && read.length < views.length && !/\.\.\.|arguments|native code/.test(read.toString())
+  );
 }
 
 /** Finds the operations of a client that never get an output, about which linearizability says nothing. */

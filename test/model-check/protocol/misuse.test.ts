@@ -108,7 +108,7 @@ test.each([
   ["expected the recipient's name", (_, send) => send({ type: 'ping' })],
   ['expected one message with a type', (_, send) => send('node', 'ping')],
   ['expected one message with a type', (_, send) => send('node', { kind: 'ping' })],
-  ['expected one message with a type', (_, send) => send('node', { type: 'ping' }, { type: 'pong' })],
+  ['send takes one message', (_, send) => send('node', { type: 'ping' }, { type: 'pong' })],
   ['reserved for the network', (_, send) => send('node', { type: 'pay', to: 'ann' })],
   ['nobody', (_, send) => send('nobody', { type: 'ping' })],
   ['send: ', (_, send) => send('node', { type: 'ping', seen: new Set() })],

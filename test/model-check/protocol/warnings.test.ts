@@ -1,6 +1,6 @@
 // @ts-nocheck: tests need no annotations.
 import { describe, expect, test } from 'vitest';
-import { check } from '../../../model-check/index.ts';
+import { check, protocol } from '../../../model-check/index.ts';
 import { action, actor, alone, always, counter, leadsTo, linearizable, system, view } from './helpers.ts';
 
 const warningsOf = async (design) => (await check(design)).warnings;
@@ -162,5 +162,76 @@ describe('there is neither a warning nor an error for', () => {
     const withoutReset = system('without', options);
     await expectClean(system('with', { ...options, actions: [reset] }));
     await expectClean(withoutReset);
+  });
+});
+
+describe('a mistake of shape', () => {
+  const { choose, eventually, everyStep } = protocol();
+  const clock = counter('clock', 2);
+  const withClock = (property) => system('s', { actors: [clock], properties: [property] });
+
+  test('in everyStep, whose arguments are lists, gets a warning', async () => {
+    const property = everyStep('stays', [clock], (before, after) => before.n === after.n);
+    expect(await warningsOf(withClock(property))).toEqual([
+      expect.stringMatching(/reads "n" .* but that is a list/),
+    ]);
+  });
+
+  test.each([
+    ['size', []],
+    ['length', {}],
+  ])('in reading %s gets a warning', async (field, votes) => {
+    const design = alone(
+      { state: { votes, n: 0 }, steps: { go: (self) => (self.n = 1) } },
+      (self) => !(self.votes[field] > 1),
+    );
+    expect(await warningsOf(design)).toEqual([expect.stringContaining(field)]);
+  });
+
+  test('in taking the states of two actors as one list gets a warning', async () => {
+    const actors = [clock, counter('watch', 1)];
+    const design = system('s', { actors, properties: [always('p', actors, (all) => all[0] === undefined)] });
+    expect(await warningsOf(design)).toEqual([expect.stringContaining('has fewer parameters')]);
+  });
+
+  test('in using a list as a map is refused', async () => {
+    const design = alone({ state: { votes: [] }, steps: { vote: (self) => (self.votes.alice = true) } });
+    await expect(check(design)).rejects.toThrow('writes "alice" into the list votes of node');
+  });
+
+  test('in reading a variable from the actor itself is refused', async () => {
+    const [field] = Object.keys(clock.initial);
+    await expect(check(withClock(always('p', [clock], () => clock[field] !== 2)))).rejects.toThrow(
+      'on the actor clock itself',
+    );
+  });
+
+  test('in passing two predicates, or a string as a condition, is refused', async () => {
+    expect(() => always('p', [clock], yes, yes)).toThrow('expected at most 3');
+    await expect(check(withClock(leadsTo('p', [clock], () => 'pending', yes)))).rejects.toThrow(
+      'the condition returns "pending"',
+    );
+  });
+
+  test('in a crash handler that builds a new state and drops it gets a warning', async () => {
+    const design = alone(
+      { state: { n: 0 }, steps: { go: (self) => (self.n = 1) }, crash: (self) => void { ...self, n: 0 } },
+      yes,
+      { crashes: 1 },
+    );
+    expect(await warningsOf(design)).toEqual([
+      expect.stringContaining('the crash handler of node never changes'),
+    ]);
+  });
+
+  test('in modelling a failure as an alternative that does nothing gets a warning', async () => {
+    const node = actor('node', {
+      state: { isDone: false },
+      steps: { attempt: (self) => (self.isDone ||= choose([true, false])) },
+    });
+    const done = eventually('done', [node], (self) => self.isDone, { weak: ['attempt'] });
+    expect(await warningsOf(system('s', { actors: [node], properties: [done] }))).toEqual([
+      expect.stringContaining('fairness keeps "attempt" from'),
+    ]);
   });
 });
