@@ -6,7 +6,7 @@
  * This is a rewrite of Markus Kuppe's tutorial https://github.com/lemmy/BlockingQueue. The default is the tutorial's
  * last version of the module BlockingQueue, and the variant `deadlock` is its version 5.
  */
-import { design, protocol } from '../../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 const { action, actor, always, alwaysEventually, choose, deadlockFree, system } = protocol();
 

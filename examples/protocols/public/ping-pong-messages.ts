@@ -5,7 +5,7 @@
  * The game is from the tests of Stateright, by Jonathan Nadal and contributors
  * (https://github.com/stateright/stateright). The retries are an addition.
  */
-import { design, protocol } from '../../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 type Message = { type: 'ping'; count: number } | { type: 'pong'; count: number };
 const { actor, always, eventually, system } = protocol<Message>();

@@ -6,7 +6,7 @@
  * that changes the state. To get the same states, the network is an actor here. ping-pong-messages.ts has the same game
  * on the built-in network.
  */
-import { design, protocol } from '../../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 const { action, actor, always, choose, eventually, sometimes, system } = protocol();
 

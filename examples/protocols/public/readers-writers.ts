@@ -3,7 +3,7 @@
  *
  * This is a rewrite of Isaac DeFrain's specification ReadersWriters in https://github.com/tlaplus/Examples.
  */
-import { design, protocol } from '../../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 const { action, actor, always, alwaysEventually, choose, deadlockFree, system } = protocol();
 

@@ -4,7 +4,7 @@
  *
  * This is a rewrite of Stephan Merz's specification allocator/SimpleAllocator in https://github.com/tlaplus/Examples.
  */
-import { design, protocol } from '../../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 const { action, actor, always, alwaysEventually, choose, deadlockFree, leadsTo, system } = protocol();
 

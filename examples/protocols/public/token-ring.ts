@@ -6,7 +6,7 @@
  * This is a rewrite of the specification ewd426/TokenRing by Markus Kuppe and Murat Demirbas in
  * https://github.com/tlaplus/Examples.
  */
-import { design, protocol } from '../../../model-check/index.ts';
+import { design, protocol } from 'synod';
 
 const { action, actor, always, eventuallyAlways, system } = protocol();
 

@@ -20,7 +20,7 @@ const SPECIFICATIONS: readonly Specification[] = [
   {
     file: 'blocking-queue.ts',
     states: 1_600,
-    variantStates: { deadlock: 10_524 },
+    variantStates: { deadlock: 10_524, 'deadlock-ignored': 10_524 },
     slowVariants: /ignored|unfair/,
   },
   { file: 'dining-philosophers.ts', states: 67 },
