@@ -1,0 +1,113 @@
+/** The sections of the manual. Each has its own sidebar, whose labels are the titles of its pages. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { pageOf, root } from './paths.ts';
+
+/** The headings of one sidebar, each with its pages as paths in the checkout. */
+type Section = Readonly<Record<string, readonly string[]>>;
+
+interface SidebarGroup {
+  text: string;
+  items: { text: string; link: string }[];
+}
+
+/** TypeDoc generates this page and the pages next to it during the build. */
+const API_INDEX = 'docs/api/index.md';
+
+const inDocs = (...names: string[]): string[] => names.map((name) => `docs/${name}.md`);
+const lessons = (...names: string[]): string[] => inDocs(...names.map((name) => `reading/${name}`));
+
+const start: Section = {
+  Start: [
+    'README.md',
+    ...inDocs('install', 'first-bug', 'reading-a-report', 'what-holds-means', 'implementations'),
+  ],
+};
+
+const learn: Section = {
+  Learn: lessons(
+    'index',
+    'problem',
+    'acceptors',
+    'p2',
+    'phases',
+    'learning',
+    'progress',
+    'machine',
+    'database',
+    'raft',
+    'questions',
+    'answers',
+  ),
+  'Try it': inDocs('explorer', 'check'),
+};
+
+const check: Section = {
+  'Check Paxos code': inDocs('is-my-code-paxos', 'your-own-implementation'),
+  'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
+  'Check a design': [
+    ...inDocs('your-own-system', 'liveness', 'low-level-systems'),
+    'examples/protocols/README.md',
+    'examples/protocols/public/README.md',
+  ],
+  'Check logs and histories': inDocs('traces', 'histories'),
+  'Debug and test': inDocs('guilty-answers', 'vectors', 'mixed-versions', 'in-your-ci', 'lock-file'),
+  'Large checks': inDocs('how-far', 'random-walks', 'long-runs'),
+};
+
+const store: Section = {
+  Store: inDocs('node', 'upgrades', 'recovery', 'locks'),
+  'Embed the log': inDocs('your-own-state-machine', 'your-own-server'),
+};
+
+const reference: Section = {
+  Reference: ['docs/glossary.md', API_INDEX, 'docs/gallery.md'],
+  'Known mistakes, as tables': [
+    'spec/mutants/README.md',
+    'spec/log/mutants/README.md',
+    'spec/raft/mutants/README.md',
+  ],
+};
+
+const background: Section = {
+  Evidence: [...inDocs('verified', 'why-it-is-safe', 'raft', 'simulation'), 'spec/cross-checks/README.md'],
+  Performance: inDocs('benchmark', 'node-benchmark'),
+  Internals: [
+    ...inDocs('how-it-works', 'architecture'),
+    'spec/README.md',
+    'CONTRIBUTING.md',
+    'docs/README.md',
+  ],
+  'Design notes': readdirSync(`${root}docs/decisions`)
+    .filter((name) => name.endsWith('.md'))
+    .sort()
+    .map((name) => `docs/decisions/${name}`),
+};
+
+function readTitle(file: string): string {
+  if (file === API_INDEX) return 'API';
+  const title = /^# (.+)$/m.exec(readFileSync(`${root}${file}`, 'utf8'))?.[1];
+  if (!title) throw new Error(`${file}: expected a title, which becomes the page's label in the sidebar`);
+  return title;
+}
+
+/** Returns the sidebar of each page. VitePress uses a sidebar for all pages whose path starts with its key. */
+export function createSidebars(): Record<string, SidebarGroup[]> {
+  const sidebars: Record<string, SidebarGroup[]> = {};
+  for (const section of [start, learn, check, store, reference, background]) {
+    const groups = Object.entries(section).map(([text, files]) => ({
+      text,
+      items: files.map((file) => ({
+        text: readTitle(file),
+        link: `/${pageOf(file)}`.replace(/\.md$/, '').replace(/\/index$/, '/'),
+      })),
+    }));
+    for (const file of Object.values(section).flat()) sidebars[findSidebarKey(file)] = groups;
+  }
+  return sidebars;
+}
+
+/** The pages of these folders share a key, because the site's data has a copy of the sidebar for each key. */
+function findSidebarKey(file: string): string {
+  const path = `/${pageOf(file)}`;
+  return /^\/(api|decisions|reading)\//.exec(path)?.[0] ?? path;
+}

@@ -1,0 +1,20 @@
+import { readdirSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { pageOf, root } from '../../docs/.vitepress/build/paths.ts';
+import { createSidebars } from '../../docs/.vitepress/build/sidebars.ts';
+
+test('every page of the manual but the front page has a sidebar that lists it', () => {
+  const sidebars = Object.entries(createSidebars());
+  const files = ['docs', 'docs/reading', 'docs/decisions']
+    .flatMap((folder) => readdirSync(`${root}${folder}`).map((name) => `${folder}/${name}`))
+    .filter((file) => file.endsWith('.md') && file !== 'docs/index.md');
+  const unlisted = files.filter((file) => {
+    const path = `/${pageOf(file)}`;
+    const groups = sidebars.find(([key]) => path.startsWith(key))?.[1] ?? [];
+    return !groups.some(({ items }) =>
+      items.some(({ link }) => path === `${link.replace(/\/$/, '/index')}.md`),
+    );
+  });
+  expect(files.length).toBeGreaterThan(50);
+  expect(unlisted).toEqual([]);
+});
