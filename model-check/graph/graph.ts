@@ -68,7 +68,7 @@ export class Graph<S, M extends Envelope, E> {
       // unchanged, as a step that affects a link must be. `addTransition` returns whether the step affects
       // the link.
       (transition) => {
-        const affectedLinks = this.links.filter((link) => link.addTransition(transition.step));
+        const affectedLinks = this.links.filter((link) => link.addTransition(transition));
         const id = this.singleStepLists.push([transition.step]) - 1;
         const sendsMessages = this.tabulation.effectOf(id).messages.length > 0;
         this.enabledSteps.recordTransition(transition, affectedLinks.length > 0);

@@ -53,7 +53,7 @@ export interface Projection {
   readonly views: readonly ViewIds[];
   /** Interns the joint views. */
   readonly tuples: TupleInterner;
-  /** A buffer for the joint view that is being looked up. */
+  /** The joint view in the state that was projected last. */
   readonly scratch: Int32Array;
   /** The projection that reads the images of the fields, indexed by generator of the symmetry group. */
   readonly images: Projection[];
@@ -128,8 +128,9 @@ export function project(projection: Projection, locals: Int32Array): void {
 export function computeFactValue(table: FactTable): unknown {
   const { projection, combine } = table;
   if (table.lastVersion === projection.version) return table.lastValue;
-  const tuple = projection.tuples.tuple(projection.currentId);
-  const views = projection.views.map((view, index) => view.interner.values[tuple[index] as number]);
+  const views: unknown[] = [];
+  for (let index = 0; index < projection.views.length; index++)
+    views.push((projection.views[index] as ViewIds).interner.values[projection.scratch[index] as number]);
   table.lastValue = combine(views);
   table.lastVersion = projection.version;
   return table.lastValue;

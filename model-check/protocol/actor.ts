@@ -1,4 +1,5 @@
 /** Creates the checker's actors and actions from the handlers of a protocol. */
+import { frozenCopy } from '../system/canonical.ts';
 import { getOwn } from '../system/get-own.ts';
 import type { Action, Outcome } from '../system/system.ts';
 import { forEachAlternative, runAlternative } from './choices.ts';
@@ -41,7 +42,7 @@ export function createActor<S, M extends Typed>(
   } = behaviour;
   const drafts = new Drafts<S>();
   const messageDrafts = new MessageDrafts();
-  const stepEvents = listHandlerNames(steps).map(createEvent);
+  const stepEvents = frozenCopy(listHandlerNames(steps).map(createEvent));
 
   /** Runs the handler once. The caller determines the results of `choose`. */
   const handle = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
@@ -171,16 +172,21 @@ export function createAction(
   expectFunction(place, handler, of);
   const sources = actors.map((actor) => draftsByActor.get(actor) ?? new Drafts());
 
+  // An action runs in every state, mostly to fail its guard, so all calls share these variables and closures.
+  let states: readonly unknown[] = [];
+  let ways: unknown[][] | undefined;
+  const drafts: Draft<unknown>[] = [];
+  const values: unknown[] = [];
+  const callWithValues = sources.length === 1 ? () => handler(values[0]) : () => handler(...values);
+
   /** Runs the handler once. Returns the new states, or undefined if the handler changes nothing. */
-  const run = (states: readonly unknown[]) => {
-    const drafts: Draft<unknown>[] = [];
-    const values: unknown[] = [];
+  const run = () => {
     for (let index = 0; index < sources.length; index++) {
       const draft = (sources[index] as Drafts<unknown>).open(states[index]);
-      drafts.push(draft);
-      values.push(draft.value);
+      drafts[index] = draft;
+      values[index] = draft.value;
     }
-    callHandler(() => handler(...values), drafts);
+    callHandler(callWithValues, drafts);
     let isChanged = false;
     for (let index = 0; index < sources.length; index++) {
       values[index] = (sources[index] as Drafts<unknown>).close(drafts[index] as Draft<unknown>);
@@ -189,17 +195,18 @@ export function createAction(
     if (!isChanged) return undefined;
     // The handler may have put a part of an untouched draft, which will be reused, into another actor's state.
     return values.length === 1
-      ? values
+      ? [values[0]]
       : values.map((value, index) => (value === states[index] ? value : copyJson(value)));
   };
+  const addWay = (way: unknown[]) => {
+    ways ??= [];
+    ways.push(way);
+  };
 
-  const next = (states: readonly unknown[]) => {
-    let ways: unknown[][] | undefined;
-    const addWay = (way: unknown[]) => {
-      ways ??= [];
-      ways.push(way);
-    };
-    forEachAlternative(() => run(states), addWay, /* needsChoice */ false);
+  const next = (before: readonly unknown[]) => {
+    states = before;
+    ways = undefined;
+    forEachAlternative(run, addWay, /* needsChoice */ false);
     return ways ?? NOT_ENABLED;
   };
   return { name, of, next, handler };

@@ -176,7 +176,7 @@ export class SystemTables<S, M extends Envelope, E> {
     this.forgetting?.noteTransition(transition, /* id */ this.checksAfter.length);
     const observerFields: number[] = [];
     for (let index = 0; index < this.observers.length; index++)
-      if (this.observers[index]?.addTransition(transition.step))
+      if (this.observers[index]?.addTransition(transition))
         observerFields.push(this.fields.actorCount + index);
     const isObserved = observerFields.length > 0;
 
@@ -187,6 +187,7 @@ export class SystemTables<S, M extends Envelope, E> {
     const otherFields = transition.crash ? [...observerFields, this.fields.crashField] : observerFields;
     const { actor, from, to } = transition;
     this.checksAfter.push(this.checker.checkSets.dueAfter(actor, from, to, otherFields));
+    if (!this.checker.hasStepTests) return isObserved;
     // A full link may block the step in every reachable state, so `GlobalChecks` tests it once it is enabled.
     if (this.globalChecks.mayBeBlocked(transition.step)) return true;
     const isViolationOrGoal = this.checker.checkStep(transition.step, this.depth + 1);

@@ -1,4 +1,5 @@
 import { IntArray } from '../containers/int-array.ts';
+import { bindForInterning } from '../system/gateway.ts';
 import { EntryKind } from '../system/replay-log.ts';
 import type { Action, Envelope, System } from '../system/system.ts';
 import { TupleInterner } from '../tables/interner.ts';
@@ -19,11 +20,14 @@ interface ActionGroup {
   /** The combination that was looked up last, and its id, or -1 before the first look-up. */
   readonly latest: Int32Array;
   latestId: number;
+  /** The actors' variables in that combination, or null if no action has needed them yet. */
+  latestStates: readonly unknown[] | null;
 }
 
 /** The tabulated results of one action. */
 interface ActionTable<S> {
   readonly action: Action<S>;
+  readonly next: Action<S>['next'];
   readonly group: ActionGroup;
   readonly actorIndexes: readonly number[];
   /** The index in `Actions.wayLists`, indexed by combination id. It is 0 if the entry is not tabulated yet. */
@@ -63,9 +67,11 @@ export class Actions<S, M extends Envelope, E> {
         combinations: new TupleInterner(actorIndexes.length),
         latest: new Int32Array(actorIndexes.length),
         latestId: -1,
+        latestStates: null,
       };
       groups.set(actorIndexes.join(), group);
-      return { action, group, actorIndexes, wayListIndexes: new IntArray(), eventIds: new IntArray() };
+      const next = bindForInterning(action, 'next');
+      return { action, next, group, actorIndexes, wayListIndexes: new IntArray(), eventIds: new IntArray() };
     });
   }
 
@@ -123,63 +129,71 @@ export class Actions<S, M extends Envelope, E> {
    * changes no actor is left out, unless an observer, a property or a coverage goal notices it.
    */
   private tabulate(table: ActionTable<S>, locals: Int32Array): Ways {
-    const { tabulation } = this;
-    const { action, actorIndexes } = table;
-    // An action reads only the `state` of each local state: the actor's variables, without its sent messages.
-    const states: S[] = [];
-    for (const actor of actorIndexes) states.push(tabulation.localOf(actor, locals[actor] as number).state);
-    const results = action.next(states);
+    const { group } = table;
+    group.latestStates ??= this.statesIn(group, locals);
+    const results = table.next(group.latestStates as readonly S[]);
     if (results.length === 0) return NO_WAYS;
 
-    const actorTables = actorIndexes.map(
-      (actor) => tabulation.actors[actor] as (typeof tabulation.actors)[number],
-    );
-    const stateIdsBefore = actorIndexes.map(
-      (actor, index) => actorTables[index]?.locals[locals[actor] as number]?.state as number,
-    );
-    const ways: number[][] = [];
-    // Most actions leave most of their actors unchanged, so skip interning a state that is the same object.
-    for (const result of results)
-      ways.push(
-        actorTables.map((actorTable, index) =>
-          result[index] === states[index]
-            ? (stateIdsBefore[index] as number)
-            : actorTable.states.id(result[index] as S),
-        ),
-      );
-
-    // Remove duplicate ways, and sort the rest by their text so that their order does not depend on ids.
-    const toWayKey = (way: readonly number[]) =>
-      `[${way.map((state, index) => actorTables[index]?.states.textOf(state))}]`;
-    const distinctWays =
-      ways.length < 2
-        ? ways
-        : [...new Map(ways.map((way) => [toWayKey(way), way]))]
-            .sort(([a], [b]) => (a < b ? -1 : 1))
-            .map(([, way]) => way);
-
+    const ways = this.internWays(table, locals, results);
     const listed: number[][] = [];
-    distinctWays.forEach((way, wayIndex) => {
-      const event = this.eventIdOf(table, distinctWays.length > 1 ? wayIndex + 1 : 0);
-      const transitionOf = (index: number) => {
-        const actor = actorIndexes[index] as number;
-        return tabulation.actionTransition(
-          actor,
-          locals[actor] as number,
-          way[index] as number,
-          event,
-          action.name,
-        );
-      };
-      const taken: number[] = [];
-      for (let index = 0; index < way.length; index++)
-        if (way[index] !== stateIdsBefore[index]) taken.push(transitionOf(index));
-      // A way that changes no actor is recorded as a self-loop of the first actor.
-      if (taken.length === 0) taken.push(transitionOf(0));
+    for (let wayIndex = 0; wayIndex < ways.length; wayIndex++) {
+      const event = this.eventIdOf(table, ways.length > 1 ? wayIndex + 1 : 0);
+      const taken = this.addTransitions(table, locals, ways[wayIndex] as number[], event);
       // `isListed` is true for a transition that changes its actor or is noticed, as described above.
-      if (taken.some((id) => tabulation.isListed(id))) listed.push(taken);
-    });
+      if (taken.length > 1 || this.tabulation.isListed(taken[0] as number)) listed.push(taken);
+    }
     return listed;
+  }
+
+  /** An action reads only the `state` of each local state: the actor's variables, without its sent messages. */
+  private statesIn({ actorIndexes }: ActionGroup, locals: Int32Array): S[] {
+    return actorIndexes.map((actor) => this.tabulation.localOf(actor, locals[actor] as number).state);
+  }
+
+  /** Returns the distinct results of an action, each as the ids of its actors' new states. */
+  private internWays(
+    { actorIndexes }: ActionTable<S>,
+    locals: Int32Array,
+    results: readonly (readonly S[])[],
+  ): number[][] {
+    const { tabulation } = this;
+    const ways: number[][] = [];
+    for (const result of results) {
+      const way: number[] = [];
+      for (let index = 0; index < actorIndexes.length; index++) {
+        const actor = actorIndexes[index] as number;
+        way.push(tabulation.internNextState(actor, locals[actor] as number, result[index] as S));
+      }
+      ways.push(way);
+    }
+    if (ways.length < 2) return ways;
+
+    // Sort the ways by their text, so that their order does not depend on ids.
+    const toWayKey = (way: readonly number[]) =>
+      `[${way.map((state, index) => tabulation.actors[actorIndexes[index] as number]?.states.textOf(state))}]`;
+    return [...new Map(ways.map((way) => [toWayKey(way), way]))]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, way]) => way);
+  }
+
+  /** Returns the transitions of the actors that a way changes. Without any, the first actor takes a self-loop. */
+  private addTransitions(
+    { action: { name }, actorIndexes }: ActionTable<S>,
+    locals: Int32Array,
+    way: readonly number[],
+    event: number,
+  ): number[] {
+    const { tabulation } = this;
+    const taken: number[] = [];
+    for (let index = 0; index < way.length; index++) {
+      const actor = actorIndexes[index] as number;
+      const localId = locals[actor] as number;
+      if (way[index] !== tabulation.stateIdOf(actor, localId))
+        taken.push(tabulation.actionTransition(actor, localId, way[index] as number, event, name));
+    }
+    if (taken.length > 0) return taken;
+    const first = actorIndexes[0] as number;
+    return [tabulation.actionTransition(first, locals[first] as number, way[0] as number, event, name)];
   }
 
   /** Returns the event id for an action. `way` counts from 1, and is 0 if there is only one way. */
@@ -199,6 +213,8 @@ function lookUpCombination(group: ActionGroup, locals: Int32Array): number {
     isLatest &&= latest[index] === localId;
     latest[index] = localId;
   }
-  if (!isLatest) group.latestId = group.combinations.id(latest);
+  if (isLatest) return group.latestId;
+  group.latestId = group.combinations.id(latest);
+  group.latestStates = null;
   return group.latestId;
 }

@@ -156,10 +156,12 @@ export class Expansion implements MultiActorStepVisitor {
     const { checksAfter, mergeChecks } = this.tables;
     const { locals, successorLocals } = this;
     this.applyTransitions(locals, transitions, isCrash, successorLocals);
-    if (!isCrash && successorLocals.every((value, field) => value === locals[field])) return;
-    this.addSuccessor(
-      transitions.reduce((checks, id) => mergeChecks(checks, checksAfter.data[id] as number), 0),
-    );
+    let field = 0;
+    while (field < locals.length && successorLocals[field] === locals[field]) field++;
+    if (field === locals.length) return;
+    let checks = 0;
+    for (const id of transitions) checks = mergeChecks(checks, checksAfter.data[id] as number);
+    this.addSuccessor(checks);
   }
 
   /**

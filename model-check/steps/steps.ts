@@ -16,6 +16,7 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { canonicalSet } from '../system/canonical.ts';
+import { bindForInterning } from '../system/gateway.ts';
 import { EntryKind } from '../system/replay-log.ts';
 import type { Actor, Break, Crash, Envelope, JointStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -424,8 +425,9 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     // `addView` tabulates a function for all present and future local states of an actor, and gives each
     // distinct result an id.
     const guard = this.tabulation.addView(actor, (local) => definition.when?.(local) ?? true);
+    const view = bindForInterning(definition, 'view');
     const viewTables = readActors.map((readActor, index) =>
-      this.tabulation.addView(readActor, (local) => definition.view(local, definition.of[index] as string)),
+      this.tabulation.addView(readActor, (local) => view(local, definition.of[index] as string)),
     );
     const viewIds = viewTables.map(({ ids }) => ids);
     const shape: JointStepShape = {

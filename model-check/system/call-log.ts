@@ -1,4 +1,4 @@
-import { canonical, hasOwnKey, partsOf, writableCopy } from './canonical.ts';
+import { canonical, frozenCopy, hasOwnKey, partsOf, writableCopy } from './canonical.ts';
 import { SystemError } from './system-error.ts';
 
 /**
@@ -19,6 +19,10 @@ export interface Callee {
    * have the same variables and differ only in the sent messages, so the response is cached.
    */
   readonly takesOnlyState?: boolean;
+  /** Whether the tables intern the responses, which are JSON. See `bindForInterning`. */
+  readonly isInterned?: boolean;
+  /** Whether the calls count in `ValidatingGateway.transitionCalls`. */
+  readonly isTransition?: boolean;
 }
 
 /** A call in a form that can be sent to another thread. */
@@ -91,7 +95,7 @@ export class CallLog {
     return 32 * this.calls.length;
   }
 
-  /** Registers a function, and returns a callback that records one of its calls. */
+  /** Registers a function, and returns a callback that records one of its calls, with a copy of the response. */
   createRecorder(callee: Callee): (args: readonly unknown[], response: unknown) => void {
     let count = 0;
     this.callees.push(callee);
@@ -103,7 +107,8 @@ export class CallLog {
         : this.calls.length < 3 * CALLS_BEFORE_LONG_LOG
           ? 1
           : LONG_LOG_INTERVAL;
-      if (count <= CALLS_BEFORE_SAMPLING || count % interval === 0) this.calls.push(callee, args, response);
+      if (count <= CALLS_BEFORE_SAMPLING || count % interval === 0)
+        this.calls.push(callee, args, frozenCopy(response));
     };
   }
 

@@ -15,12 +15,14 @@ interface CallContract<Part, F extends AnyFunction> {
   validate(response: unknown, part: Part): unknown;
   /** Returns whether two unequal responses mean the same to the checker. */
   isAlike?(first: never, second: never): boolean;
-  /** Copies the arguments that the function may modify. By default, the arguments are passed as they are. */
-  copyArgs?(...args: Parameters<F>): Parameters<F>;
+  /** Whether the last argument is a list that the function may sort in place, so that it must get a copy. */
+  readonly copiesList?: boolean;
   /** Whether the function is called so often that only a sample of its calls is recorded. */
   readonly isSampled?: boolean;
   /** Whether the only argument is an actor's state, so that the response can be cached for each state. */
   readonly takesOnlyState?: boolean;
+  /** Whether the tables intern the responses, which are JSON. */
+  readonly isInterned?: boolean;
 }
 
 /** Returns a field wrapper that routes the calls of a function through the gateway. */
@@ -28,20 +30,25 @@ export function wrapCall<Part, F extends AnyFunction>(
   contract: CallContract<Part, F>,
 ): FieldWrapper<Part, F> {
   return (gateway, method, part) => {
-    const { describeCall, validate, copyArgs, isAlike, isSampled = false, takesOnlyState = false } = contract;
+    const { describeCall, validate, isAlike, copiesList = false } = contract;
+    const { isSampled = false, takesOnlyState = false, isInterned = false } = contract;
     return gateway.wrapFunction({
       ...(isAlike && { isAlike }),
       describeCall: (args) => describeCall(part, ...(args as Parameters<F>)),
-      call: (args) => validate(invoke(method, part, copyArgs?.(...(args as Parameters<F>)) ?? args), part),
+      call: (args) => validate(invoke(method, part, args, copiesList), part),
       isSampled,
       takesOnlyState,
+      isInterned,
     });
   };
 }
 
-/** Calls a method. Most functions take one argument, and `apply` would cost more than the function itself. */
-function invoke(method: AnyFunction, self: unknown, args: readonly unknown[]): unknown {
-  return args.length === 1 ? method.call(self, args[0] as never) : method.apply(self, args as never[]);
+/** Calls a method. Most functions take one or two arguments, and `apply` would cost more than the function itself. */
+function invoke(method: AnyFunction, self: unknown, args: readonly unknown[], copiesList: boolean): unknown {
+  if (args.length !== 1 && args.length !== 2) return method.apply(self, args as never[]);
+  const last = args[args.length - 1];
+  const passed = (copiesList ? (last as unknown[]).slice() : last) as never;
+  return args.length === 1 ? method.call(self, passed) : method.call(self, args[0] as never, passed);
 }
 
 /** The field wrapper for plain data, which needs no wrapping. */

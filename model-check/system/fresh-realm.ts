@@ -27,6 +27,7 @@ export type FreshRealm = (recording: CallRecording) => Promise<number | undefine
 
 /** The maximum number of calls that are repeated in the fresh realm. */
 const MAX_REALM_CALLS = 4096;
+const LIMIT_TEST_INTERVAL_MS = 1;
 /** The key under which a system holds its fresh realm. An object spread copies it along with the system. */
 const REALM = Symbol('fresh realm');
 type WithRealm = { readonly [REALM]?: FreshRealm };
@@ -56,7 +57,11 @@ export async function verifyPurity(
   const realm = isViolated ? undefined : (originalSystem as WithRealm)[REALM];
   const calls = realm ? callLog.sample(MAX_REALM_CALLS) : [];
   // `repeat` is a generator that yields after every few calls.
+  let testedAt = -Infinity;
   for (const _ of callLog.repeat()) {
+    // Testing the limits takes a system call, which costs more than a few calls of a fast function.
+    if (performance.now() - testedAt < LIMIT_TEST_INTERVAL_MS) continue;
+    testedAt = performance.now();
     if (shouldStop()) return false;
     await pause();
   }

@@ -29,13 +29,14 @@ const FACT_FIELDS: FieldWrappers<AnyFact> = {
         describeCall: ({ name }, local) => describeView(`the fact "${name}"`, local),
         validate: results.validateJson,
         isSampled: true,
+        isInterned: true,
       })(gateway, view, fact),
     ),
   combine: wrapCall({
     describeCall: ({ name }) => `the fact "${name}"`,
     // The value of a fact need not be JSON. It may be a Map or a Set, for example.
     validate: (response) => response,
-    copyArgs: (views) => [[...views]],
+    copiesList: true,
     isSampled: true,
   }),
 };

@@ -21,7 +21,7 @@ import { createSymmetries } from './interchangeable.ts';
 import type { ReplayLog } from './replay-log.ts';
 import * as results from './results.ts';
 import type { Crashes, Envelope, Link, Property, Symmetries, System } from './system.ts';
-import { SystemError, withErrorContext } from './system-error.ts';
+import { SystemError, toSystemError, withErrorContext } from './system-error.ts';
 import { validateSystemShape } from './system-schema.ts';
 import { CONSTRAINT_FIELDS, COVERAGE_GOAL_FIELDS, PROPERTY_FIELDS, wrapFacts } from './wrap-properties.ts';
 
@@ -37,6 +37,18 @@ const copyInitial = (_: ValidatingGateway, value: unknown, { name }: Named) =>
     () => frozenCopy(results.validateJson(value)),
   );
 
+/** Validates one element of `initials`, and returns a copy in which the actors' states are frozen. */
+function copyInitialStates(states: Readonly<Record<string, unknown>>, index: number): unknown {
+  try {
+    results.validateJson(states);
+    const copy = { ...states };
+    for (const name in copy) copy[name] = frozenCopy(copy[name]);
+    return copy;
+  } catch (error) {
+    throw toSystemError(() => `initial state ${index + 1}`, error);
+  }
+}
+
 /** The transition function of an actor that declares none. */
 const ignoreEvent = (state: unknown) => ({ rule: null, state, send: [] });
 
@@ -49,27 +61,27 @@ const actorFields = (system: System): FieldWrappers<AnyActor> => ({
   transition: (gateway, _, actor) => {
     const describeInput = (state: unknown, event: unknown) =>
       `${canonical(event)} in state ${canonical(state)}`;
-    const callTransition = gateway.wrapFunction({
+    return gateway.wrapFunction({
       describeCall: ([state, event]) => `${actor.name} on ${describeInput(state, event)}`,
-      call: ([state, event]) => {
-        const response = withErrorContext(
-          () => `${actor.name} throws on ${describeInput(state, event)}`,
-          () => actor.transition(state, event as never),
-        );
-        return withErrorContext(
-          () => `${actor.name}.transition returned an invalid result for ${describeInput(state, event)}`,
-          () => results.validateOutcome(response, state, event),
-        );
+      call: (args) => {
+        const state = args[0];
+        const event = args[1];
+        let problem = ' throws on';
+        try {
+          const response = actor.transition(state, event as never);
+          problem = '.transition returned an invalid result for';
+          return results.validateOutcome(response, state, event);
+        } catch (error) {
+          throw toSystemError(() => `${actor.name}${problem} ${describeInput(state, event)}`, error);
+        }
       },
       // A repeated call must give an equivalent outcome. With links, the order of the messages to each recipient
       // matters. Without links, the messages are a set.
       isAlike: system.links ? results.areSameOrderedOutcomes : results.areSameOutcomes,
       isSampled: false,
+      isInterned: true,
+      isTransition: true,
     });
-    return (state: unknown, event: unknown) => {
-      gateway.transitionCalls += 1;
-      return callTransition(state, event);
-    };
   },
   internal: wrapCall({
     describeCall: ({ name }, state) => `the internal steps of ${name} in state ${canonical(state)}`,
@@ -98,8 +110,8 @@ const ACTION_FIELDS: FieldWrappers<AnyAction> = {
     describeCall: ({ name }, states) => `the action "${name}" in the states ${canonical(states)}`,
     validate: (response, { of }) => results.validateWays(response, of),
     isAlike: results.areSameSets,
-    // Pass a copy, because the function may sort the list of states in place.
-    copyArgs: (states) => [[...states]],
+    copiesList: true,
+    isInterned: true,
   }),
 };
 
@@ -112,13 +124,13 @@ const jointStepFields = (system: System): FieldWrappers<AnyJointStep> => ({
     describeCall: ({ name }, local) => describeView(`joint step "${name}"`, local),
     validate: results.validateJson,
     isSampled: true,
+    isInterned: true,
   }),
   events: wrapCall({
     describeCall: ({ name }) => `joint step "${name}"`,
     validate: (response, { actor }) => results.validateEvents(response, actor, system),
     isAlike: results.areSameSets,
-    // Pass a copy, because the function may sort the list of views in place.
-    copyArgs: (self, views) => [self, [...views]],
+    copiesList: true,
   }),
 });
 
@@ -163,13 +175,7 @@ const SYSTEM_FIELDS: FieldWrappers<System> = {
     ),
   jointSteps: wrapList(jointStepFields),
   actions: wrapList(() => ACTION_FIELDS),
-  initials: (_, values) =>
-    values.map((value, index) =>
-      withErrorContext(
-        () => `initial state ${index + 1}`,
-        () => frozenCopy(results.validateJson(value)),
-      ),
-    ),
+  initials: (_, values) => values.map(copyInitialStates),
   links: (gateway, links) =>
     links === 'ordered' ? links : links.map((link) => gateway.wrapPart(link, LINK_FIELDS)),
   observers: wrapList(() => OBSERVER_FIELDS),

@@ -167,6 +167,12 @@ export class LocalStates<S, M extends Envelope, E> {
     return this.recordOf(actor, localId).state;
   }
 
+  /** Interns an actor's variables after a step from a local state. Most steps return the very same object. */
+  internNextState(actor: number, localId: number, next: S): number {
+    const { local, state } = this.recordOf(actor, localId);
+    return next === local.state ? state : this.tableOf(actor).states.id(next);
+  }
+
   nameOf(actor: number): string {
     return this.tableOf(actor).actor.name;
   }

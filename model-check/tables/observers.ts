@@ -65,7 +65,7 @@ export class ObserverTable<S, M extends Envelope, E> {
    * Computes and stores the label of a new transition. Must be called for each transition, in the order of
    * their ids. Returns whether the observer notices the transition.
    */
-  addTransition(step: LocalStep<S, M, E>): boolean {
+  addTransition({ step }: { readonly step: LocalStep<S, M, E> }): boolean {
     const label = this.observer.label(step);
     const id = label === undefined ? 0 : this.internLabel(label);
     this.labelIds.push(id);

@@ -1,59 +1,26 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { isSameJson } from '../system/equality.ts';
+import { bindForInterning } from '../system/gateway.ts';
 import type { ReplayLog } from '../system/replay-log.ts';
-import type { Break, Crash, Envelope, LocalStep, Outcome, Receive, System } from '../system/system.ts';
+import type { Actor, Break, Crash, Envelope, LocalStep, Outcome, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
 import { LocalStates } from './local-states.ts';
 import type { SentHistory } from './sent-history.ts';
+import {
+  BREAK_EFFECT,
+  CRASH_EFFECT,
+  type Effect,
+  type InternedOutcome,
+  NewTransition,
+  NO_MESSAGES,
+  SENDS_NOTHING,
+  type Transition,
+} from './transition.ts';
 
-/** A local step as the tables store it. */
-export interface Transition<S, M, E> {
-  /** The index of the actor. */
-  readonly actor: number;
-  /** The id of the local state before the step. */
-  readonly from: number;
-  /** The id of the local state after the step. */
-  readonly to: number;
-  readonly step: LocalStep<S, M, E>;
-  /** The id of the event. */
-  readonly event: number;
-  /**
-   * Whether this is an actor's part in the crash of its group. The transition function is not called for it.
-   */
-  readonly crash: boolean;
-  /** Whether this is an actor's part in an action. The transition function is not called for it. */
-  readonly action: boolean;
-}
-
-/** Everything that a transition does apart from changing the actor's variables. */
-interface Effect<M> {
-  readonly rule: string | null;
-  /** The ids of the sent messages, without duplicates. Messages that only ordered links carry are omitted. */
-  readonly messages: readonly number[];
-  /** The same ids with their duplicates. Undefined if no message is sent twice. */
-  readonly repeatedMessages?: readonly number[] | undefined;
-  /** The messages that are sent over ordered links, in order. */
-  readonly queued: readonly M[];
-  /** Whether the transition is part of a crash. */
-  readonly crash: boolean;
-  /** Whether the transition is part of an action. */
-  readonly action: boolean;
-}
-
-/** The outcome of a transition function, with ids in place of the next state and the messages. */
-interface InternedOutcome<M> extends Effect<M> {
-  readonly state: number;
-  /** The ids of the events that stand for the ways to handle a message, if the actor has a choice. */
-  readonly choiceEvents: readonly number[] | undefined;
-}
-
-const NO_MESSAGES = [] as const;
-const SENDS_NOTHING = { messages: NO_MESSAGES, queued: NO_MESSAGES, crash: false, action: false };
-const BREAK_EFFECT = { ...SENDS_NOTHING, rule: 'break' };
-const CRASH_EFFECT = { ...SENDS_NOTHING, rule: 'crash', crash: true };
+export type { Transition };
 
 /** The memoized transitions of one actor. A `PairTable` returns -1 for a missing key. */
 interface ActorMemo<M> {
@@ -112,6 +79,8 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   readonly firingCounts = new Map<string, number>();
   readonly replayLog: ReplayLog | null;
   private readonly memos: readonly ActorMemo<M>[];
+  /** The transition function of each actor. */
+  private readonly transitionFunctions: readonly Actor<S, M, E>['transition'][];
   private readonly listener: TransitionListener<S, M, E>;
   /** 1 if step lists include the transition, or else 0, indexed by transition id. */
   private readonly listed = new IntArray();
@@ -131,6 +100,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     // Store the empty list at offset 0.
     this.lists.push(0);
     this.replayLog = replayLog;
+    this.transitionFunctions = system.actors.map((actor) => bindForInterning(actor, 'transition'));
     this.memos = system.actors.map((_, actor) => ({
       outcomeIds: new PairTable(),
       outcomes: [],
@@ -247,7 +217,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       let outcome = outcomes[outcomeIds.get(state, event)];
       if (!outcome) {
         const canProbe = actor.canProbe?.(variables, this.messages.values[message] as M) ?? true;
-        const probed = canProbe ? actor.transition(variables, this.eventOf(event) as Receive<M>) : undefined;
+        const probed = canProbe ? this.callTransition(actorIndex, state, event) : undefined;
         if (probed?.send.length === 0 && isSameJson(probed.state, variables))
           outcome = this.internOutcome(actorIndex, state, event, probed);
       }
@@ -321,7 +291,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   /** Builds the step list in which an actor handles one of the given events. */
   buildEventList(actor: number, localId: number, events: readonly E[]): number {
     const transitions = events.map((event) => this.transitionFor(actor, localId, this.events.id(event)));
-    return this.storeListed([...new Set(transitions)]);
+    return this.storeListed(transitions.length < 2 ? transitions : [...new Set(transitions)]);
   }
 
   /** Returns the transition id for an actor's part in the crash of its group. */
@@ -410,9 +380,13 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const cached = outcomeIds.get(state, event);
     if (cached !== -1) return outcomes[cached] as InternedOutcome<M>;
 
-    const { actor, states } = this.tableOf(actorIndex);
-    const outcome = actor.transition(states.values[state] as S, this.events.values[event] as E | Receive<M>);
-    return this.internOutcome(actorIndex, state, event, outcome);
+    return this.internOutcome(actorIndex, state, event, this.callTransition(actorIndex, state, event));
+  }
+
+  /** Calls the transition function. The outcome is valid only until the next call of the system. */
+  private callTransition(actor: number, state: number, event: number): Outcome<S, M> {
+    const transition = this.transitionFunctions[actor] as Actor<S, M, E>['transition'];
+    return transition(this.tableOf(actor).states.values[state] as S, this.eventOf(event) as E | Receive<M>);
   }
 
   private internOutcome(
@@ -423,20 +397,13 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   ): InternedOutcome<M> {
     const { outcomeIds, outcomes } = this.memoOf(actorIndex);
     const { actor, states } = this.tableOf(actorIndex);
-    const sent = outcome.send.map((message) => this.internMessage(actor.name, message));
-    const isQueued = (to: string) => this.isLinked(actor.name, to);
-    const messageOf = (id: number) => this.messages.values[id] as M;
-    // A message without recipients is kept, since facts and joint steps may read it.
-    const unlinked = sent.filter((id) => {
-      const { to } = messageOf(id);
-      return to.length === 0 || !to.every(isQueued);
-    });
-    const messages = unlinked.length < 2 ? unlinked : [...new Set(unlinked)];
+    const { messages, repeatedMessages, queued } =
+      outcome.send.length === 0 ? SENDS_NOTHING : this.internSends(actor.name, outcome.send);
     const interned = {
       rule: outcome.rule,
       messages,
-      repeatedMessages: messages.length < unlinked.length ? unlinked : undefined,
-      queued: sent.map(messageOf).filter(({ to }) => to.some(isQueued)),
+      repeatedMessages,
+      queued,
       crash: false,
       action: false,
       state: outcome.state === states.values[state] ? state : states.id(outcome.state),
@@ -448,6 +415,25 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     };
     outcomeIds.set(state, event, outcomes.push(interned) - 1);
     return interned;
+  }
+
+  private internSends(
+    sender: string,
+    send: readonly M[],
+  ): Pick<Effect<M>, 'messages' | 'repeatedMessages' | 'queued'> {
+    const unlinked: number[] = [];
+    const queued: M[] = [];
+    const isQueued = (to: string) => this.isLinked(sender, to);
+    for (const sent of send) {
+      const id = this.internMessage(sender, sent);
+      const message = this.messages.values[id] as M;
+      const isOnLink = message.to.some(isQueued);
+      if (isOnLink) queued.push(message);
+      // A message without recipients is kept, since facts and joint steps may read it.
+      if (!isOnLink || !message.to.every(isQueued)) unlinked.push(id);
+    }
+    const messages = unlinked.length < 2 ? unlinked : [...new Set(unlinked)];
+    return { messages, repeatedMessages: messages.length < unlinked.length ? unlinked : undefined, queued };
   }
 
   /** Appends a transition to the columns, notifies the listener, and returns the new id. */
@@ -462,7 +448,8 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     this.eventIds.push(event);
     this.effects.push(effect);
     if (!effect.action) this.memoOf(actor).transitionIds.set(from, event, id);
-    this.listed.push(this.listener(this.transitionOf(id)) || from !== to ? 1 : 0);
+    const transition = new NewTransition(this, actor, from, to, event, effect);
+    this.listed.push(this.listener(transition) || from !== to ? 1 : 0);
     return id;
   }
 
