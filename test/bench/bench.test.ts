@@ -4,8 +4,16 @@ import { describe, expect, test } from 'vitest';
 import { InputError } from '../../src/input-error.ts';
 import { countedBySpin } from './native.ts';
 import { picture } from './picture.ts';
-import { type Row, type Run, readRun } from './results.ts';
+import {
+  expectAnswer,
+  planSearches,
+  type Question,
+  questions,
+  selectSafetyRequirements,
+} from './questions.ts';
+import { type Row, type Run, readRun, type Timing } from './results.ts';
 import { expectCounts } from './run.ts';
+import { selectMeasurements } from './select.ts';
 import { spaces } from './spaces.ts';
 import { document, filled } from './table.ts';
 
@@ -160,6 +168,107 @@ describe('counts', () => {
   });
 });
 
+describe('the time to a verdict', () => {
+  const timing = (name: string, reduce: boolean, states: number, cpu: readonly number[]): Timing => ({
+    run: 'one',
+    part: 'same-question',
+    name,
+    arguments: `paxos --ballots ${name}`,
+    reduce,
+    states,
+    costs: row('synod', cpu).costs,
+  });
+  const timings: Timing[] = [
+    timing('2', false, 8_000_000, [40]),
+    timing('2', true, 9_000, [2.5, 2]),
+    timing('3', true, 70_000, [30]),
+    { ...timing('queue', false, 21_527, [1.5]), part: 'large-records', arguments: 'queue.ts' },
+  ];
+  const withTimings = { ...run, timings };
+  const squeeze = (text: string) => text.replaceAll(/ +/g, ' ');
+  const questionNamed = (name: string) => questions.find((question) => question.name === name) as Question;
+
+  test('is compared with the full search, and with Spin on the same arguments', () => {
+    const text = squeeze(document(withTimings));
+    expect(text).toContain(
+      [
+        '| states, full | 8,000,000 | |',
+        '| states, reduced | 9,000 | 70,000 |',
+        '| CPU s, full | 40.0 | |',
+        '| CPU s, reduced | 2.00 | 30.0 |',
+        '| CPU, full/reduced | 20.0 | |',
+      ].join('\n'),
+    );
+    expect(text).toContain('| peak MiB, full | 100 | |\n| peak MiB, reduced | 200 | 100 |');
+    expect(text).toContain('| `queue.ts` | 21,527 | 1.50 | 100 |');
+    const rows = run.rows.filter(({ compared }) => compared);
+    expect(squeeze(document({ ...withTimings, rows }))).toContain(
+      '| CPU, Spin with compiling/reduced | 5.00 | |',
+    );
+  });
+
+  test('can be reported without the other parts', () => {
+    const text = document({ ...withTimings, rows: [] });
+    expect(text.match(/^## .*/gm)).toEqual(['## The same question', '## Large records']);
+    expect(text).not.toMatch(/NaN|undefined|Infinity/);
+  });
+
+  test('fills its own region of a page', () => {
+    const page = '<!-- large-records -->\nold\n<!-- end -->';
+    expect(filled(page, withTimings)).toContain('21,527');
+    expect(filled(page, run)).toContain('did not measure');
+    expect(() => filled(page.replace('large', 'small'), run)).toThrow('unknown region small-records');
+  });
+
+  test('must come from the same run', () => {
+    expect(readRun([inFile('a.json', withTimings)])).toEqual(withTimings);
+    const mixed = { ...run, timings: [{ ...timings[0], run: 'two' }] };
+    expect(() => readRun([inFile('a.json', mixed)])).toThrow(/figures of 2 runs/);
+  });
+
+  test('is rejected if the verdict or the count of the full search is wrong', () => {
+    const raft = questionNamed('raft-crash');
+    expect(() => expectAnswer(raft, false, { verdict: 'holds', distinctStates: 2_797_406 })).not.toThrow();
+    expect(() => expectAnswer(raft, true, { verdict: 'holds', distinctStates: 5 })).not.toThrow();
+    expect(() => expectAnswer(raft, false, { verdict: 'holds', distinctStates: 5 })).toThrow(
+      'expected 2797406',
+    );
+    expect(() => expectAnswer(raft, true, { verdict: 'incomplete', distinctStates: 5 })).toThrow(
+      'expected holds',
+    );
+  });
+
+  test('is measured once for a large full search, and not at all for one that is out of reach', () => {
+    const plan = (name: string) =>
+      planSearches(questionNamed(name), 3).map(
+        ({ reduce, times }) => `${reduce ? 'reduced' : 'full'} ${times}`,
+      );
+    expect(['raft-crash', 'raft-entries', 'paxos-proposers', 'readers-writers'].map(plan)).toEqual([
+      ['full 3', 'reduced 3'],
+      ['full 1', 'reduced 3'],
+      ['reduced 1'],
+      ['full 3'],
+    ]);
+  });
+
+  test('covers safety requirements in every system', () => {
+    expect(selectSafetyRequirements(questionNamed('paxos-ballots'))).toContain('agreement');
+    for (const question of questions) expect(selectSafetyRequirements(question)).not.toEqual([]);
+  });
+});
+
+test('--only selects parts and single systems, and --full adds the largest searches', () => {
+  const select = (only: readonly string[], full = false) => {
+    const selected = selectMeasurements(spaces, questions, { full, only });
+    return [...selected.spaces, ...selected.questions].map(({ name }) => name);
+  };
+  expect(select(['large-records'])).toEqual(['readers-writers', 'blocking-queue']);
+  expect(select(['raft', 'raft-crash'])).toEqual(['raft', 'raft-crash']);
+  expect(select(['same-space'], true)).toEqual(spaces.map(({ name }) => name));
+  expect(select(['same-question'], true)).toEqual([...select(['same-question']), 'paxos-proposers']);
+  expect(() => select(['zab'])).toThrow(InputError);
+});
+
 describe('the chart', () => {
   const svg = picture(run);
   const all = (pattern: RegExp) => [...svg.matchAll(pattern)].map((match) => match.slice(1));
@@ -216,6 +325,6 @@ describe('docs/benchmark.md', () => {
     expect(filled(text('md'), kept)).toBe(text('md'));
     expect(kept.rows.some(({ bits = 0 }) => bits > 64)).toBe(true);
     expect(picture(kept)).toBe(text('svg'));
-    expect(text('md')).toContain(document(kept));
+    for (const part of document(kept).split(/\n\n## .*\n\n/)) expect(text('md')).toContain(part);
   });
 });

@@ -1,10 +1,11 @@
 /**
- * npm run bench: how fast the engine is and what a state costs in memory, next to Spin, a search in C++ and a bare
- * hash table, on the same state spaces, in one run on one machine. Exits with 1 if anything counts something else than it must.
+ * npm run bench: measures the checker in one run on one machine (docs/benchmark.md). The part `same-space` compares it
+ * with Spin, a search in C++ and a bare hash table, `same-question` measures `--reduce`, and `large-records` measures
+ * two designs. Exits with 1 if a count or a verdict is wrong.
  *
- *   --full        also the space of 10^8 states, which takes minutes
+ *   --full        also the largest searches, which take minutes
  *   --smallest    only see that it works, on spaces of a few thousand states
- *   --only NAME   only this column of the table; repeatable
+ *   --only NAME   only this part, or this system of a part; repeatable
  *   --times N     run each row N times and take the best; 3 by default
  *   --json FILE   write the run
  *   --svg FILE    draw it
@@ -15,9 +16,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { describeThrownValue, InputError, toSingleLine } from '../../src/input-error.ts';
 import { picture } from './picture.ts';
+import { questions, smallestQuestions } from './questions.ts';
 import { type Run, readRun } from './results.ts';
 import { runBenchmark } from './run.ts';
-import { type Space, smallestSpaces, spaces } from './spaces.ts';
+import { selectMeasurements } from './select.ts';
+import { smallestSpaces, spaces } from './spaces.ts';
 import { document, filled } from './table.ts';
 
 const DOCS = new URL('../../docs/', import.meta.url);
@@ -35,15 +38,18 @@ const options = {
 
 async function main(args: readonly string[]) {
   const { full, smallest, only, times, json, svg, docs, from } = parse(args);
+  const selected = smallest
+    ? selectMeasurements(smallestSpaces, smallestQuestions, { full, only })
+    : selectMeasurements(spaces, questions, { full, only });
   const run = from
     ? readRun(from.map((path) => ({ path, text: read(path) })))
-    : await runBenchmark(
-        selected(smallest ? smallestSpaces : spaces.filter(({ large }) => full || !large), only),
-        smallest ? 1 : timesOf(times),
-        (line) => process.stderr.write(`${line}\n`),
+    : await runBenchmark(selected.spaces, selected.questions, smallest ? 1 : timesOf(times), (line) =>
+        process.stderr.write(`${line}\n`),
       );
   process.stdout.write(`${document(run)}\n`);
   if (json !== undefined) writeFileSync(json, jsonOf(run));
+  if ((svg !== undefined || docs) && run.rows.length === 0)
+    throw new InputError('--svg and --docs need the part same-space, which this run has not measured');
   if (svg !== undefined) writeFileSync(svg, picture(run));
   if (docs) writeDocs(run);
 }
@@ -54,13 +60,6 @@ function parse(args: readonly string[]) {
   } catch (error) {
     throw new InputError(toSingleLine(describeThrownValue(error)));
   }
-}
-
-function selected(all: readonly Space[], names: readonly string[] | undefined): readonly Space[] {
-  const known = all.filter(({ compared }) => compared).map(({ name }) => name);
-  const unknown = names?.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new InputError(`--only: ${unknown}: expected one of ${known.join(', ')}`);
-  return all.filter(({ name }) => names?.includes(name) ?? true);
 }
 
 function timesOf(text: string): number {

@@ -9,6 +9,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { countWithSynod, findMissingSpinTool, type LamportBounds } from '../../scripts/cross-check-runs.ts';
 import { root, start, temporaryFile } from '../cli/run.ts';
 import { compileCost, compileLimit, compileSearch, measured, missingForCpp } from './native.ts';
+import { planSearches, smallestQuestions } from './questions.ts';
 import { readRun } from './results.ts';
 import { runBenchmark } from './run.ts';
 import { explorersOf, smallestSpaces } from './spaces.ts';
@@ -95,12 +96,17 @@ const TIMES = 2;
 test.skipIf(missing.cpp !== undefined)(
   'the benchmark measures every available tool on the smallest spaces',
   async () => {
-    const run = await runBenchmark(smallestSpaces, TIMES, () => {});
+    const run = await runBenchmark(smallestSpaces, smallestQuestions, TIMES, () => {});
     const expected = smallestSpaces.flatMap((space) =>
       explorersOf(space).filter(({ tool }) => tool !== 'spin' || !missing.spin),
     );
     expect(run.rows).toMatchObject(expected);
     expect(run.rows.map(({ costs }) => costs.length)).toEqual(expected.map(() => TIMES));
+    expect(run.timings?.map(({ name, reduce, costs }) => ({ name, reduce, times: costs.length }))).toEqual(
+      smallestQuestions.flatMap((question) =>
+        planSearches(question, TIMES).map((search) => ({ name: question.name, ...search })),
+      ),
+    );
     expect(run.skipped.length).toBe(Object.values(missing).filter((what) => what !== undefined).length);
     expect(readRun([{ path: 'run.json', text: JSON.stringify(run) }])).toEqual(run);
     expect(document(run)).toContain('spaces so small');
@@ -112,13 +118,16 @@ test('npm run bench prints a saved run and rejects invalid arguments', async () 
     start([process.execPath, '--import', `${root}register.mjs`, `${root}test/bench/bench.ts`, ...args]).ended;
   const one = `${root}docs/benchmark.json`;
   const run = readRun([{ path: one, text: readFileSync(one, 'utf8') }]);
-  const two = temporaryFile('two.json', { ...run, id: 'two', rows: [] });
+  const two = temporaryFile('two.json', { ...run, id: 'two', rows: [], timings: [] });
   expect(await bench('--from', one)).toEqual({ status: 0, stdout: `${document(run)}\n`, stderr: '' });
   for (const [args, message] of [
     [['--from', one, '--from', two], '.*benchmark.json.*two.json: figures of 2 runs: expected .*'],
     [['--from', `${one}.not`], '--from: .*no such file.*: expected a file that --json wrote'],
     [['--times', 'often'], '--times: often: expected a whole number from 1 to 100'],
-    [['--only', 'zab'], '--only: zab: expected one of lamport-paxos, paxos, log, wide-log, raft'],
+    [
+      ['--only', 'zab'],
+      '--only: zab: expected one of same-space, lamport-paxos, paxos, log, wide-log, raft, .*',
+    ],
     [['--fast'], ".*'--fast'.*"],
   ] as const) {
     const stderr = expect.stringMatching(new RegExp(`^npm run bench: ${message}\n$`));

@@ -38,6 +38,24 @@ export const Row = z.strictObject({
 });
 export type Row = z.infer<typeof Row>;
 
+/** The cost of one search up to the verdict `holds` (see questions.ts). */
+export const Timing = z.strictObject({
+  /** The id of the run that it was measured in. */
+  run: z.string(),
+  part: z.enum(['same-question', 'large-records']),
+  name: z.string(),
+  /** The arguments of `synod check` that select the system. */
+  arguments: z.string(),
+  reduce: z.boolean(),
+  /** The number of explored states. */
+  states: z.int().min(1),
+  /** One cost for each process. */
+  costs: z.array(Cost).min(1),
+});
+export type Timing = z.infer<typeof Timing>;
+
+type Measured = Pick<Row, 'costs'>;
+
 export const Run = z.strictObject({
   format: z.literal('synod-bench/2'),
   id: z.string(),
@@ -57,6 +75,7 @@ export const Run = z.strictObject({
   /** What was not measured, and why. */
   skipped: z.array(z.string()),
   rows: z.array(Row),
+  timings: z.array(Timing).optional(),
 });
 export type Run = z.infer<typeof Run>;
 
@@ -75,7 +94,9 @@ export function readRun(files: readonly { readonly path: string; readonly text: 
     return parsed.data;
   });
   const [run] = runs;
-  const ids = new Set(runs.flatMap(({ id, rows }) => [id, ...rows.map((row) => row.run)]));
+  const ids = new Set(
+    runs.flatMap(({ id, rows, timings = [] }) => [id, ...[...rows, ...timings].map((row) => row.run)]),
+  );
   if (!run || ids.size !== 1) {
     const paths = files.map(({ path }) => path).join(', ');
     throw new InputError(
@@ -94,17 +115,17 @@ function parseJson(path: string, text: string): unknown {
 }
 
 /** The least of the processes, for times are made longer by what else runs and never shorter. */
-export function best({ costs }: Row, measure: 'cpuSeconds' | 'wallSeconds'): number {
+export function best({ costs }: Measured, measure: 'cpuSeconds' | 'wallSeconds'): number {
   return Math.max(Math.min(...costs.map((cost) => cost[measure])), 1e-4);
 }
 
 /** The greatest of the processes. */
-export function peak({ costs }: Row): number {
+export function peak({ costs }: Measured): number {
   return Math.max(...costs.map(({ peakBytes }) => peakBytes));
 }
 
 /** How much more processor time the slowest process took than the fastest, as a fraction. */
-export function spread(row: Row): number {
+export function spread(row: Measured): number {
   return Math.max(...row.costs.map(({ cpuSeconds }) => cpuSeconds)) / best(row, 'cpuSeconds') - 1;
 }
 

@@ -23,6 +23,7 @@ import {
   timed,
   versions,
 } from './native.ts';
+import { measureQuestions, type Question } from './questions.ts';
 import { type Cost, labelOf, type Row, type Run } from './results.ts';
 import { argumentsOf, explorersOf, type Space } from './spaces.ts';
 
@@ -34,8 +35,8 @@ interface Task {
 }
 
 /**
- * Measures the spaces. Every row is a process of its own; all rows are run once before any is run again, so that a change of
- * load is no matter of one row.
+ * Measures the spaces, and then the questions. Every row is a process of its own. All rows are run once before any is
+ * run again, so that a change of load affects all rows alike.
  *
  * @param times how often each row is run; a large space once
  * @param say receives the progress, line by line
@@ -43,6 +44,7 @@ interface Task {
  */
 export async function runBenchmark(
   spaces: readonly Space[],
+  questions: readonly Question[],
   times: number,
   say: (line: string) => void,
 ): Promise<Run> {
@@ -68,10 +70,11 @@ export async function runBenchmark(
       tasks.push(...(await prepare(join(folder, `${at}`), space, setup)));
     }
     const rows = await measureAll(tasks, say);
+    const timings = await measureQuestions(questions, { ...setup, folder }, say);
     const after = load();
     const machine = { ...describeMachine(), ...(await versions()) };
     const date = new Date().toISOString().slice(0, 10);
-    return { format: 'synod-bench/2', id, date, machine, load: { before, after }, skipped, rows };
+    return { format: 'synod-bench/2', id, date, machine, load: { before, after }, skipped, rows, timings };
   } finally {
     rmSync(folder, { recursive: true });
   }

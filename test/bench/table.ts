@@ -1,35 +1,66 @@
 /** A run of the benchmark as Markdown, which is read in a terminal as well. */
-import { best, labelOf, peak, type Row, type Run, spread } from './results.ts';
+import { best, labelOf, peak, type Row, type Run, spread, type Timing } from './results.ts';
 
 const whole = (value: number) => value.toLocaleString('en-US');
 /** Three digits. */
 const short = (value: number) => (value >= 100 ? value.toFixed(0) : value.toPrecision(3));
-const mebibytes = (row: Row) => whole(Math.round(peak(row) / 2 ** 20));
+const mebibytes = (row: Row | Timing) => whole(Math.round(peak(row) / 2 ** 20));
 
 /** What the run says of itself, in lines: the machine, the load, what is missing. */
-export function preface({ date, machine, load, skipped, rows }: Run): string[] {
+export function preface({ date, machine, load, skipped, rows, timings = [] }: Run): string[] {
   const { system, processors, memory, node, compiler, spin } = machine;
-  const times = Math.max(...rows.map(({ costs }) => costs.length));
-  const own = Math.max(...rows.map(({ workers }) => workers ?? 1));
-  const most = Math.max(...rows.filter(({ compared }) => compared).map(spread));
+  const all = [...rows, ...timings];
+  const times = Math.max(...all.map(({ costs }) => costs.length));
+  const own = Math.max(1, ...rows.map(({ workers }) => workers ?? 1));
+  const most = Math.max(...[...rows.filter(({ compared }) => compared), ...timings].map(spread));
   const busy = load.before > 0.5 || load.after > own + 0.5;
   return [
     `- one run, ${date}: ${system}, ${processors}, ${memory}, Node ${node}${[compiler, spin].map((what) => (what ? `, ${what}` : '')).join('')}`,
     `- load ${load.before} when it began, ${load.after} when it ended${busy ? ': other work ran at the same time, so trust processor seconds and not wall seconds' : ''}`,
-    `- the best of ${times === 1 ? 'one process' : `${times} processes`}${rows.some(({ costs }) => costs.length < times) ? ', of one where the space is large' : ''}${most > 0 ? `; the slowest took up to ${(most * 100).toFixed(0)} % more processor time` : ''}`,
-    ...(rows.every(({ represented }) => represented < 100_000)
+    `- the best of ${times === 1 ? 'one process' : `${times} processes`}${all.some(({ costs }) => costs.length < times) ? ', of one where the space is large' : ''}${most > 0 ? `; the slowest took up to ${(most * 100).toFixed(0)} % more processor time` : ''}`,
+    ...(rows.length > 0 && rows.every(({ represented }) => represented < 100_000)
       ? ['- spaces so small that the figures say nothing of speed']
       : []),
     ...skipped.map((what) => `- SKIPPED: ${what}`),
   ];
 }
 
-/** All of a run: what it says of itself, the spaces that are compared, and the growth. */
+/** The parts of the benchmark. `format` returns undefined if the run has not measured the part. */
+const PARTS = [
+  { name: 'same-space', title: 'The same state space', format: formatSameSpace },
+  { name: 'same-question', title: 'The same question', format: formatSameQuestion },
+  { name: 'large-records', title: 'Large records', format: formatLargeRecords },
+] as const;
+
+/** Formats a whole run: its preface, and each part that it has measured. */
 export function document(run: Run): string {
-  const compared = spacesOf(run.rows.filter((row) => row.compared));
-  const growth = spacesOf(run.rows.filter((row) => row.level === 'lamport'));
+  const parts = PARTS.flatMap(({ title, format }) => {
+    const text = format(run);
+    return text === undefined ? [] : [`## ${title}`, text];
+  });
+  return [preface(run).join('\n'), ...parts].join('\n\n');
+}
+
+/**
+ * Regenerates the regions of a page. A region starts with `<!-- run -->` or with the name of a part in such a comment,
+ * and ends with `<!-- end -->`.
+ */
+export function filled(page: string, run: Run): string {
+  const regions = new Map<string, string>([['run', preface(run).join('\n')]]);
+  for (const { name, format } of PARTS)
+    regions.set(name, format(run) ?? 'This run did not measure this part.');
+  return page.replace(/<!-- ([a-z-]+) -->\n[\s\S]*?<!-- end -->/g, (_all, name: string) => {
+    const text = regions.get(name);
+    if (text === undefined) throw new Error(`the page has the unknown region ${name}`);
+    return `<!-- ${name} -->\n\n${text}\n\n<!-- end -->`;
+  });
+}
+
+function formatSameSpace({ rows }: Run): string | undefined {
+  if (rows.length === 0) return undefined;
+  const compared = spacesOf(rows.filter((row) => row.compared));
+  const growth = spacesOf(rows.filter((row) => row.level === 'lamport'));
   return [
-    preface(run).join('\n'),
     table(comparison(compared)),
     compared.map(([row]) => definition(row as Row)).join('\n'),
     ...(growth.length > 1
@@ -38,12 +69,47 @@ export function document(run: Run): string {
   ].join('\n\n');
 }
 
-/** A page with its tables regenerated: what stands between `<!-- run -->` and `<!-- end -->`. */
-export function filled(page: string, run: Run): string {
-  return page.replace(
-    /(<!-- run -->\n)[\s\S]*?(<!-- end -->)/,
-    (_all, begin, end) => `${begin}\n${document(run)}\n\n${end}`,
-  );
+/** Formats a column for each question. Spin's time comes from the state space that has the same arguments. */
+function formatSameQuestion({ rows, timings = [] }: Run): string | undefined {
+  const own = timings.filter(({ part }) => part === 'same-question');
+  const reducedSearches = own.filter(({ reduce }) => reduce);
+  if (reducedSearches.length === 0) return undefined;
+  const cpu = (measured: Row | Timing) => best(measured, 'cpuSeconds');
+  const line = (title: string, figure: (reduced: Timing, full: Timing | undefined) => string | undefined) => [
+    title,
+    ...reducedSearches.map((reduced) => {
+      const full = own.find(({ name, reduce }) => name === reduced.name && !reduce);
+      return figure(reduced, full) ?? '';
+    }),
+  ];
+  const figures = table([
+    line('', ({ name }) => name),
+    line('states, full', (_, full) => full && whole(full.states)),
+    line('states, reduced', ({ states }) => whole(states)),
+    line('CPU s, full', (_, full) => full && short(cpu(full))),
+    line('CPU s, reduced', (reduced) => short(cpu(reduced))),
+    line('CPU, full/reduced', (reduced, full) => full && short(cpu(full) / cpu(reduced))),
+    line('CPU, Spin with compiling/reduced', (reduced) => {
+      const spin = rows.find((row) => row.tool === 'spin' && row.arguments === reduced.arguments);
+      return spin && short((cpu(spin) + (spin.compileSeconds ?? 0)) / cpu(reduced));
+    }),
+    line('peak MiB, full', (_, full) => full && mebibytes(full)),
+    line('peak MiB, reduced', mebibytes),
+  ]);
+  const definitions = reducedSearches.map((timing) => `- ${timing.name}: \`${timing.arguments}\``);
+  return `${figures}\n\n${definitions.join('\n')}`;
+}
+
+function formatLargeRecords({ timings = [] }: Run): string | undefined {
+  const lines = timings
+    .filter(({ part }) => part === 'large-records')
+    .map((timing) => [
+      `\`${timing.arguments}\``,
+      whole(timing.states),
+      short(best(timing, 'cpuSeconds')),
+      mebibytes(timing),
+    ]);
+  return lines.length === 0 ? undefined : table([['design', 'states', 'CPU s', 'peak MiB'], ...lines]);
 }
 
 /** The rows by space, spaces in the order in which they come. */

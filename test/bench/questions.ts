@@ -1,0 +1,180 @@
+/** The parts of the benchmark that measure the time to a verdict, however many states the search needs for it. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Report } from '../../model-check/system/report.ts';
+import { buildSystem } from '../../src/systems/registry.ts';
+import { timed } from './native.ts';
+import type { Cost, Timing } from './results.ts';
+
+const MODULES = new URL('../../examples/protocols/public/', import.meta.url);
+/** A full search of more states takes minutes, and is not repeated. */
+const MAX_REPEATED_STATES = 10_000_000;
+
+interface Common {
+  /** The name that `--only` selects. */
+  readonly name: string;
+  /** The number of states that the full search must count, if that number is known. */
+  readonly states?: number;
+  /** Whether the full search is out of reach. The reduced search then runs once, and only with `--full`. */
+  readonly large?: true;
+}
+
+/** A built-in system, which is checked with and without `--reduce`. */
+interface BuiltInQuestion extends Common {
+  readonly part: 'same-question';
+  readonly system: string;
+  readonly bounds: Readonly<Record<string, unknown>>;
+}
+
+/** A design in examples/protocols/public, which is checked without `--reduce`. */
+interface ModuleQuestion extends Common {
+  readonly part: 'large-records';
+  readonly file: string;
+  readonly options: readonly string[];
+  readonly invariants: readonly string[];
+}
+
+export type Question = BuiltInQuestion | ModuleQuestion;
+
+const builtIn = (name: string, system: string, bounds: BuiltInQuestion['bounds']): BuiltInQuestion => ({
+  part: 'same-question',
+  name,
+  system,
+  bounds,
+});
+
+const readersWriters: ModuleQuestion = {
+  part: 'large-records',
+  name: 'readers-writers',
+  file: 'readers-writers.ts',
+  options: [],
+  invariants: ['only known processes wait', 'only known processes have access', 'a writer is alone'],
+};
+
+const blockingQueue: ModuleQuestion = {
+  part: 'large-records',
+  name: 'blocking-queue',
+  file: 'blocking-queue.ts',
+  options: ['--mutant', 'deadlock-ignored'],
+  invariants: ['the queue is well formed'],
+};
+
+export const questions: readonly Question[] = [
+  { ...builtIn('paxos-ballots', 'paxos', { ballots: [3, 2] }), states: 202_083_417 },
+  { ...builtIn('raft-entries', 'raft', { campaigns: [2, 1, 0], entries: 2 }), states: 15_453_163 },
+  { ...builtIn('raft-campaigns', 'raft', { campaigns: [2, 2, 1] }), states: 16_721_154 },
+  { ...builtIn('raft-crash', 'raft', { campaigns: [2, 1, 1], crashes: 1 }), states: 2_797_406 },
+  { ...builtIn('paxos-proposers', 'paxos', { proposers: 3, ballots: 2 }), large: true },
+  { ...readersWriters, states: 21_527 },
+  blockingQueue,
+];
+
+/** Tiny versions, which show only that the benchmark works. */
+export const smallestQuestions: readonly Question[] = [
+  { ...builtIn('paxos-ballots', 'paxos', { ballots: 1 }), states: 2_905 },
+  builtIn('raft-crash', 'raft', { campaigns: [1, 1, 0], crashes: 1 }),
+  { ...readersWriters, options: ['--param', 'processes=2'] },
+  { ...blockingQueue, options: [...blockingQueue.options, '--param', 'capacity=1'] },
+];
+
+/** Returns the searches that answer a question, and how often each is run. */
+export function planSearches({ part, states = 0, large }: Question, times: number) {
+  const full = { reduce: false, times: states > MAX_REPEATED_STATES ? 1 : times };
+  if (part === 'large-records') return [full];
+  return large ? [{ reduce: true, times: 1 }] : [full, { reduce: true, times }];
+}
+
+/** Returns the names of the requirements that are invariants or properties of steps. */
+export function selectSafetyRequirements(question: Question): readonly string[] {
+  if (question.part === 'large-records') return question.invariants;
+  const recipe = { system: question.system, configuration: question.bounds, mutant: null };
+  return buildSystem(recipe, (path) => path.join('.'))
+    .system.properties.filter(
+      (property) =>
+        property.kind === 'requirement' &&
+        property.notApplicable === undefined &&
+        (property.clauses ?? property.step ?? property.globalStep) !== undefined,
+    )
+    .map(({ name }) => name);
+}
+
+/** Throws unless the verdict is `holds`, and a full search has counted the expected states. */
+export function expectAnswer(
+  { name, states }: Question,
+  reduce: boolean,
+  { verdict, distinctStates }: Pick<Report, 'verdict' | 'distinctStates'>,
+): void {
+  const label = labelSearch(name, reduce);
+  if (verdict !== 'holds') throw new Error(`${label}: the verdict is ${verdict}: expected holds`);
+  if (!reduce && states !== undefined && distinctStates !== states)
+    throw new Error(`${label}: ${distinctStates} states: expected ${states}`);
+}
+
+interface Setup {
+  readonly id: string;
+  readonly times: number;
+  /** The paths of the program that measures a process, of the built package, and of its command. */
+  readonly timer: string;
+  readonly folder: string;
+  readonly main: string;
+}
+
+/** Runs every search once before it repeats any, so that a change of load affects all searches alike. */
+export async function measureQuestions(
+  selected: readonly Question[],
+  setup: Setup,
+  say: (line: string) => void,
+): Promise<Timing[]> {
+  const prepare = async (question: Question) => {
+    const { part, name } = question;
+    const options = listOptions(question);
+    const isModule = question.part === 'large-records';
+    const target = isModule ? await compileModule(question.file, setup.folder) : question.system;
+    const shown = [isModule ? question.file : question.system, ...options].join(' ');
+    const properties = selectSafetyRequirements(question).flatMap((property) => ['--property', property]);
+    const args = ['check', target, ...options, ...properties, '--workers', '1', '--json', '--quiet'];
+    return planSearches(question, setup.times).map(({ reduce, times }) => ({
+      question,
+      times,
+      args: reduce ? [...args, '--reduce'] : args,
+      timing: { run: setup.id, part, name, arguments: shown, reduce, states: 0, costs: [] as Cost[] },
+    }));
+  };
+  const tasks = (await Promise.all(selected.map(prepare))).flat();
+  for (let round = 0; round < setup.times; round++) {
+    for (const { question, times, args, timing } of tasks) {
+      if (round >= times) continue;
+      const { output, cost } = await timed(setup.timer, [process.execPath, setup.main, ...args]);
+      const report = Report.parse(JSON.parse(output));
+      expectAnswer(question, timing.reduce, report);
+      timing.states = report.distinctStates;
+      timing.costs.push(cost);
+      const label = labelSearch(timing.name, timing.reduce);
+      say(`${round + 1}/${times}  ${label}: ${cost.cpuSeconds.toFixed(2)} s of processor`);
+    }
+  }
+  return tasks.map(({ timing }) => timing);
+}
+
+function labelSearch(name: string, reduce: boolean): string {
+  return reduce ? `${name} with --reduce` : name;
+}
+
+function listOptions(question: Question): readonly string[] {
+  if (question.part === 'large-records') return question.options;
+  return Object.entries(question.bounds).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+}
+
+/**
+ * Writes an example as JavaScript into the built package, and returns the new path. Node 20 cannot load TypeScript,
+ * and a loader's work would count as time of the check. The result imports the built library, as a user's module does.
+ */
+async function compileModule(file: string, folder: string): Promise<string> {
+  const { default: ts } = await import('typescript');
+  const { outputText } = ts.transpileModule(readFileSync(new URL(file, MODULES), 'utf8'), {
+    compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2022 },
+  });
+  const path = join(folder, file.replace(/\.ts$/, '.mjs'));
+  writeFileSync(path, outputText.replace('../../../model-check/index.ts', './dist/model-check/index.js'));
+  return path;
+}
