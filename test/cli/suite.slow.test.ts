@@ -10,15 +10,21 @@ import { systems } from '../../src/systems/registry.ts';
 import { buildEntry, controlEntries } from '../../src/systems/suite/controls.ts';
 import {
   correctEntries,
-  findUnexpectedResults,
+  largeEntries,
   mutantEntries,
-  type SuiteEntry,
   singleServerEntries,
 } from '../../src/systems/suite/entries.ts';
+import { findUnexpectedResults, type SuiteEntry } from '../../src/systems/suite/entry.ts';
 import { runSuiteTasks } from '../../src/systems/suite/pool.ts';
 import { statements } from '../../src/systems/suite/statements.ts';
 
-const entries = [...correctEntries, ...controlEntries, ...mutantEntries, ...singleServerEntries];
+const entries = [
+  ...correctEntries,
+  ...largeEntries,
+  ...controlEntries,
+  ...mutantEntries,
+  ...singleServerEntries,
+];
 const key = (entry: SuiteEntry) =>
   JSON.stringify([entry.system, entry.mutant, entry.configuration, entry.hears]);
 

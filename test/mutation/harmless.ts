@@ -4,7 +4,7 @@
  * The reasons are model-labelled. The edits are checked in the configurations below, which are larger than
  * the suite's.
  */
-import type { SuiteEntry } from '../../src/systems/suite/entries.ts';
+import type { SuiteEntry } from '../../src/systems/suite/entry.ts';
 import { raftAndLockReasons } from './harmless-raft-locks.ts';
 
 const expectHolds = (system: string, configuration: Record<string, unknown>): SuiteEntry => ({

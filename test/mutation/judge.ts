@@ -5,7 +5,7 @@ import {
   findUnexpectedResults,
   SUITE_SEARCH_LIMITS,
   type SuiteEntry,
-} from '../../src/systems/suite/entries.ts';
+} from '../../src/systems/suite/entry.ts';
 import { type Behaviour, behavesAs, recorded } from './behaviour.ts';
 import type { Edit } from './edits.ts';
 import { findBrokenLemma } from './lemmas.ts';

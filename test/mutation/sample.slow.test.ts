@@ -1,7 +1,7 @@
 /** A small sample of `npm run mutate`: some edits of one file in each area of the rules. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { SuiteEntry } from '../../src/systems/suite/entries.ts';
+import type { SuiteEntry } from '../../src/systems/suite/entry.ts';
 import { type Edit, editsOf, nameOfEdit } from './edits.ts';
 import { findStaleHarmlessEdits, harmlessReasonFor } from './harmless.ts';
 import { judge, record } from './judge.ts';

@@ -12,7 +12,8 @@ import type { MutantOf } from '../../../spec/mutant.ts';
 import { restrictToDemonstration } from '../../../spec/mutants/index.ts';
 import { restrictRaftDeliveries } from '../../../spec/raft/mutants/mutant.ts';
 import { type AnySystem, type BuiltSystem, buildSystem, findSystem, systems } from '../registry.ts';
-import { correctEntries, type SuiteEntry } from './entries.ts';
+import { correctEntries } from './entries.ts';
+import type { SuiteEntry } from './entry.ts';
 
 /** The only requests that each actor receives, keyed by the actor's name. All other requests are lost. */
 type DeliveredRequests = NonNullable<MutantOf<unknown>['hears']>;

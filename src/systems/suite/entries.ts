@@ -2,34 +2,9 @@
  * The entries of `synod suite`. Each entry is one search: a system, a configuration and the expected result.
  * This file lists the correct systems and the mutants. controls.ts derives further entries from the mutants.
  */
-import { type Report, unreached } from '../../../model-check/index.ts';
 import { quorumSystemOf } from '../../../spec/index.ts';
-import { type Recipe, systems } from '../registry.ts';
-
-/** One search of the suite, with its expected result. `synod suite --json` prints these fields. */
-export interface SuiteEntry extends Recipe {
-  /**
-   * - `holds`: every property holds, every applicable coverage goal is reached, and every rule that can fire
-   *   does.
-   * - `safe`: no property is violated. The configuration may be too small for some goals and rules.
-   * - `caught`: a requirement is violated.
-   * - `harmless`: every requirement holds, although lemmas may be violated.
-   */
-  readonly expected: 'holds' | 'safe' | 'caught' | 'harmless';
-  /**
-   * The only requests that each acceptor or server receives, such as `prepare 1.p1`, keyed by actor. This
-   * restricts the runs of a control.
-   */
-  readonly hears?: Readonly<Record<string, readonly string[]>>;
-  /** Whether the search uses symmetry reduction. */
-  readonly symmetry?: boolean;
-}
-
-/**
- * The limits of each search, in states and in seconds. They are needed because a changed rule may make a
- * state space infinite. For comparison, the largest entry has 3.1 million states and takes 10 s.
- */
-export const SUITE_SEARCH_LIMITS = { maxStates: 5_000_000, timeLimit: 120 };
+import { systems } from '../registry.ts';
+import type { SuiteEntry } from './entry.ts';
 
 const expectHolds = (system: string, configuration: Record<string, unknown>): SuiteEntry => ({
   system,
@@ -41,6 +16,11 @@ const expectHolds = (system: string, configuration: Record<string, unknown>): Su
 const expectSafe = (system: string, configuration: Record<string, unknown>): SuiteEntry => ({
   ...expectHolds(system, configuration),
   expected: 'safe',
+});
+
+const expectHoldsReduced = (system: string, configuration: Record<string, unknown>): SuiteEntry => ({
+  ...expectHolds(system, configuration),
+  reduce: true,
 });
 
 /**
@@ -115,10 +95,10 @@ export const correctEntries: readonly SuiteEntry[] = [
     quorums: quorumSystemOf({ weights: { a1: 2, a2: 1, a3: 1 }, phase2: 2 }),
   }),
   // Four acceptors with a learner and a crash.
-  expectHolds('paxos', { acceptors: 4, proposers: 2, learners: 1, ballots: 1, crashes: 1 }),
+  expectHoldsReduced('paxos', { acceptors: 4, proposers: 2, learners: 1, ballots: 1, crashes: 1 }),
 
   // Multi-Paxos with two leaders, first with a crash and then with a replica.
-  expectHolds('multi-paxos', { acceptors: 3, leaders: 2, slots: 2, crashes: 1 }),
+  expectHoldsReduced('multi-paxos', { acceptors: 3, leaders: 2, slots: 2, crashes: 1 }),
   expectHolds('multi-paxos', { acceptors: 2, leaders: 2, replicas: 1, slots: 2 }),
   // The window of slots advances, and nacks tell a leader that it has been deposed.
   expectHolds('multi-paxos', {
@@ -318,7 +298,7 @@ export const correctEntries: readonly SuiteEntry[] = [
   // Logs with two entries.
   { ...expectHolds('raft', { campaigns: [1, 1, 0], entries: 2 }), symmetry: true },
   // Five servers, so that a majority is three.
-  expectHolds('raft', { servers: 5, campaigns: [1, 1, 0, 0, 0] }),
+  expectHoldsReduced('raft', { servers: 5, campaigns: [1, 1, 0, 0, 0] }),
   // With timely elections, a leader is eventually elected and commits.
   expectHolds('raft', { servers: 2, campaigns: 2, entries: 2, crashes: 1, election: 'timely' }),
   // With an even number of servers, the two halves must not both elect a leader.
@@ -351,6 +331,24 @@ export const correctEntries: readonly SuiteEntry[] = [
   })),
 ];
 
+/** Correct systems in configurations whose full search would take too long. Mutation testing omits them. */
+export const largeEntries: readonly SuiteEntry[] = [
+  // All three servers stand for election, logs have two entries, and one server crashes.
+  expectHoldsReduced('raft', { campaigns: [1, 1, 1], entries: 2, crashes: 1 }),
+  // Two leaders compete for three acceptors, while one client writes and another reads through the log.
+  expectHoldsReduced('multi-paxos', {
+    acceptors: 3,
+    leaders: 2,
+    replicas: 1,
+    slots: 1,
+    clients: 'w,r',
+    reads: 'log',
+    learning: 'distinguished',
+  }),
+  // A majority of three acceptors confirms the leader before it answers a read.
+  expectHoldsReduced('multi-paxos', { acceptors: 3, leaders: 1, replicas: 1, slots: 1, clients: 'w,r' }),
+];
+
 /**
  * Every mutant, in its smallest configuration. A mutant must be caught, unless its field `harmless` explains
  * why it violates no requirement. `demonstration` restricts the runs, if the mutant defines such a
@@ -376,25 +374,3 @@ export const singleServerEntries: readonly SuiteEntry[] = [
     expected: 'caught',
   },
 ];
-
-/** Returns one sentence for each way in which a report differs from the entry's expected result. */
-export function findUnexpectedResults({ expected, hears }: SuiteEntry, report: Report): string[] {
-  const requirements = report.properties.filter(({ kind }) => kind === 'requirement');
-  const violated = report.properties.filter(({ verdict }) => verdict === 'violated');
-  if (expected === 'caught') {
-    const isCaught = requirements.some(({ verdict }) => verdict === 'violated');
-    return isCaught ? [] : ['no requirement is found violated: the checker would not notice this mistake'];
-  }
-
-  const unexpected =
-    expected === 'harmless' ? violated.filter(({ kind }) => kind === 'requirement') : violated;
-  // The verdict does not say whether the search finished, because a harmless mutant may violate a lemma.
-  // Normally `stopped`, the reason for an early end, says it. But a search that `hears` restricts always
-  // counts as stopped, so that search has finished if no state is left to expand.
-  const isFinished = hears ? report.frontier === 0 : report.stopped === null;
-  const unfinished =
-    !isFinished && unexpected.length === 0 ? [`not finished: ended by ${report.stopped}`] : [];
-  // `unreached` describes the coverage goals that were missed, and the rules that never fired.
-  const missedCoverage = expected === 'holds' ? unreached(report) : [];
-  return [...unfinished, ...unexpected.map(({ name }) => `${name} is violated`), ...missedCoverage];
-}

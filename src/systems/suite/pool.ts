@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { Progress, Report } from '../../../model-check/index.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
-import type { SuiteEntry } from './entries.ts';
+import type { SuiteEntry } from './entry.ts';
 import type { StatementVerdict } from './statements.ts';
 
 /** One unit of work for a worker: an entry to check, or the name of a statement to check. */

@@ -6,7 +6,7 @@
 import { parentPort } from 'node:worker_threads';
 import { check, type Report } from '../../../model-check/index.ts';
 import { buildEntry } from './controls.ts';
-import { SUITE_SEARCH_LIMITS, type SuiteEntry } from './entries.ts';
+import { SUITE_SEARCH_LIMITS, type SuiteEntry } from './entry.ts';
 import type { SuiteTask, SuiteWorkerMessage } from './pool.ts';
 import { statements } from './statements.ts';
 
@@ -18,7 +18,7 @@ async function checkEntry(entry: SuiteEntry): Promise<Report> {
   return await check(system, {
     configuration: configuration as Report['configuration'],
     mutant: entry.mutant,
-    symmetry: entry.symmetry ?? false,
+    ...(entry.reduce ? { reduce: true } : { symmetry: entry.symmetry ?? false }),
     ...SUITE_SEARCH_LIMITS,
     onProgress: (progress) => postToPool({ kind: 'progress', progress }),
   });
