@@ -60,13 +60,13 @@ export async function explore<S, M extends Envelope, E>(
     !(await verifyPurity(search.gateway, createThrottledYield(), () => limitReached() !== null, isViolated))
   )
     stopped ??= limitReached();
-  const report: DraftReport = {
-    ...buildReport(search, decided, options, stopped, seconds()),
-    ...(reduced && {
-      reached: reduced.reached,
-      deadMessages: { passes: reduced.passes, keptInFull: [...reduced.keptInFull] },
-    }),
-  };
+  const summary = buildReport(search, decided, options, stopped, seconds());
+  if (!reduced) return { report: summary, search, decided };
+  // A state whose only steps send dead messages has successors in the full system, so dead ends are not reported.
+  const { deadEnds: _, ...rest } = summary;
+  const { reached, passes, keptInFull, isVerified } = reduced;
+  const deadMessages = { passes, keptInFull: [...keptInFull], ...(!isVerified && { unverified: true }) };
+  const report: DraftReport = { ...rest, reached, deadMessages };
   return { report, search, decided };
 }
 

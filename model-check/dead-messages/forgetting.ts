@@ -19,6 +19,11 @@ type Triple = readonly [actor: number, state: number, third: number];
 export class Knowledge<S, M extends Envelope, E> {
   /** The states that some transition has led to, indexed by actor and by the id of the state before. */
   readonly edges: Set<number>[][];
+  /**
+   * Has an entry, indexed by actor and keyed by state and message, if `verify` has found that the message is not
+   * ignored. A pass decides from less evidence, and would otherwise repeat its mistake forever.
+   */
+  readonly refuted: readonly PairTable[];
   /** The pairs of actors that need a channel, as `sender * actorCount + recipient`. */
   readonly channels = new Set<number>();
   channelRestarts = 0;
@@ -27,6 +32,7 @@ export class Knowledge<S, M extends Envelope, E> {
 
   constructor({ actors }: System<S, M, E>) {
     this.edges = actors.map(() => []);
+    this.refuted = actors.map(() => new PairTable());
   }
 }
 
@@ -100,6 +106,7 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
     const state = this.tables.tabulation.stateIdOf(recipient, localId);
     const triple = [recipient, state, message] as const;
     const isIgnored = (inState: number) =>
+      this.knowledge.refuted[recipient]?.get(inState, message) === -1 &&
       this.isIgnoredIn(recipient, inState, message, /* inEveryLocal */ false);
     // With symmetry, a whole orbit gets the same decision, so that renaming commutes with dropping.
     const decide = (decided: number, decision: number) => {
@@ -117,15 +124,27 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
   /** Returns whether every dropped message is dead, given all the transitions that are known by now. */
   verify(): boolean {
     const verdicts = this.system.actors.map(() => new PairTable());
-    return this.dropped.every((triple) =>
-      // The search need not have taken the renamed steps, so the renamed messages are verified too.
-      this.orbitOf(triple, 'message').every((image) => {
+    let isExact = true;
+    // The loop goes on after a failure, so that the next pass knows of all refuted messages.
+    // The search need not have taken the renamed steps, so the renamed messages are verified too.
+    for (const triple of this.dropped)
+      for (const image of this.orbitOf(triple, 'message')) {
         const [actor, , message] = image;
         const known = verdicts[actor] as PairTable;
-        const isIgnored = (state: number) => this.isIgnoredIn(actor, state, message, /* inEveryLocal */ true);
-        return this.isDead(image, known, isIgnored, (state, verdict) => known.set(state, message, verdict));
-      }),
-    );
+        const isIgnored = (state: number) => this.verifyIgnored([actor, state, message]);
+        if (!this.isDead(image, known, isIgnored, (state, verdict) => known.set(state, message, verdict)))
+          isExact = false;
+      }
+    return isExact;
+  }
+
+  private verifyIgnored(triple: Triple): boolean {
+    if (this.isIgnoredIn(...triple, /* inEveryLocal */ true)) return true;
+    for (const [actor, state, message] of this.orbitOf(triple, 'message')) {
+      const refuted = this.knowledge.refuted[actor] as PairTable;
+      if (refuted.get(state, message) === -1) refuted.set(state, message, ALIVE);
+    }
+    return false;
   }
 
   /**

@@ -45,6 +45,8 @@ export interface ReducedSearch<S, M extends Envelope, E, Result> {
   readonly goalsStopped: StopReason | null;
   /** The number of passes that ran to their end. */
   readonly passes: number;
+  /** Whether the last pass was verified. It is not if a limit has stopped it. */
+  readonly isVerified: boolean;
   /** The actors that had to keep all their sent messages, because some function reads `sent` itself. */
   readonly keptInFull: readonly string[];
 }
@@ -94,7 +96,7 @@ export async function searchWithoutDeadMessages<
         const hasEnded = created.done || result.stopped?.kind === 'violation';
         if (hasEnded && !pass.isVoid && part.properties.length > 0) passes += 1;
         if (!pass.isVoid && (isEnough(created) || !hasEnded || verifyOnce()))
-          return { search: created, result };
+          return { search: created, result, isVerified: hasEnded };
       } catch (error) {
         // A function that has read a forgotten message may throw because of it.
         if (!pass.isVoid) throw error;
@@ -131,8 +133,8 @@ export async function searchWithoutDeadMessages<
     }
   };
 
-  const { search, result } = await searchPart({ ...system, coverageGoals: [] }, () => false);
-  if (search.done && search.violated.length === 0) await searchGoals();
+  const { search, result, isVerified } = await searchPart({ ...system, coverageGoals: [] }, () => false);
+  if (search.done) await searchGoals();
   for (const history of histories) history.close();
   return {
     search,
@@ -148,6 +150,7 @@ export async function searchWithoutDeadMessages<
     ),
     goalsStopped,
     passes: Math.max(1, passes),
+    isVerified,
     keptInFull: system.actors.flatMap(({ name }, actor) => (histories[0]?.keepsAll(actor) ? [name] : [])),
   };
 }

@@ -164,6 +164,11 @@ export const Report = z.strictObject({
       passes: count,
       /** The actors whose sent messages were all kept, because some function reads the list `sent` itself. */
       keptInFull: z.array(z.string()),
+      /**
+       * Present if a limit stopped the search before it had verified that the forgotten messages are dead. A
+       * violation is still real, but the search may have missed runs of any length.
+       */
+      unverified: z.boolean().optional(),
     })
     .optional(),
   /** Statistics and findings for each external program. Present if external programs play some actors. */

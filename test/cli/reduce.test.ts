@@ -33,6 +33,11 @@ describe('--reduce', () => {
       );
   });
 
+  test('claims no depth if a limit stops the search before the forgotten messages are verified', async () => {
+    const { status, stdout } = await synod('check', ...bounds, '--reduce', '--max-states', '20');
+    expect([status, stdout]).toEqual([3, expect.stringContaining('No violation in the states explored')]);
+  });
+
   test('is refused with Spark, random walks and checkpoints', async () => {
     for (const other of ['--engine spark', '--random-walks', '--checkpoint saved', '--resume saved']) {
       const { status, stderr } = await synod('check', '--reduce', ...other.split(' '));

@@ -69,7 +69,8 @@ function describeMinimality(report: AnyReport, { properties = [] }: PrintedSyste
     ({ name, possibleRun }) => possibleRun && name === report.counterexample?.property,
   );
   if (isScripted || report.counterexample?.repeated !== undefined) return '';
-  return report.restricted ? ' (the shortest of the runs explored)' : ' (the shortest run)';
+  const isPartial = report.restricted || report.deadMessages?.unverified;
+  return isPartial ? ' (the shortest of the runs explored)' : ' (the shortest run)';
 }
 
 /**
@@ -319,8 +320,9 @@ function formatSearchConclusion(report: Report): string[] {
     ];
   }
   if (verdict === 'incomplete') {
+    const extent = report.deadMessages?.unverified ? 'in the states explored' : `up to depth ${diameter}`;
     return [
-      `${incompleteSymbol()} ${pc.bold('incomplete')}: stopped by ${stopped}. No violation up to depth ${diameter}` +
+      `${incompleteSymbol()} ${pc.bold('incomplete')}: stopped by ${stopped}. No violation ${extent}` +
         `${frontier > 0 ? `; ${formatCount(frontier, 'state')} left in the queue` : ''}. Covered${restricted ? `: ${restricted}, for` : ''}:`,
       ...formatScope(report),
       ...formatGrowth(report),
