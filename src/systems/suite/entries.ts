@@ -335,13 +335,13 @@ export const correctEntries: readonly SuiteEntry[] = [
 export const largeEntries: readonly SuiteEntry[] = [
   // All three servers stand for election, logs have two entries, and one server crashes.
   expectHoldsReduced('raft', { campaigns: [1, 1, 1], entries: 2, crashes: 1 }),
-  // Two leaders compete for three acceptors, while one client writes and another reads through the log.
+  // Two leaders compete for three acceptors, while two clients write.
   expectHoldsReduced('multi-paxos', {
     acceptors: 3,
     leaders: 2,
     replicas: 1,
     slots: 1,
-    clients: 'w,r',
+    clients: 'w,w',
     reads: 'log',
     learning: 'distinguished',
   }),
