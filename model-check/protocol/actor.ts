@@ -1,11 +1,11 @@
 /** Creates the checker's actors and actions from the handlers of a protocol. */
 import { frozenCopy } from '../system/canonical.ts';
+import { isHandlerException } from '../system/exceptions.ts';
 import { getOwn } from '../system/get-own.ts';
 import type { Action, Outcome } from '../system/system.ts';
 import { forEachAlternative, runAlternative } from './choices.ts';
 import { copyJson, type Draft, Drafts, MessageDrafts } from './drafts.ts';
 import { type Alternative, createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
-import { isHandlerException } from '../system/exceptions.ts';
 import { createGatherStep } from './gather.ts';
 import { callHandler, createSend } from './handlers.ts';
 import { expectFunction, expectName, expectThat, expectViews, validateBehaviour } from './misuse.ts';

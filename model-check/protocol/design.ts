@@ -1,6 +1,7 @@
 /** A *design* is a family of systems: parameters with their defaults, and variants with their expected verdicts. */
-import type { System } from '../system/system.ts';
+
 import { assertJson } from '../system/canonical.ts';
+import type { System } from '../system/system.ts';
 import { SystemError, withErrorContext } from '../system/system-error.ts';
 import { expectFields, expectFunction, expectThat, isRecord } from './misuse.ts';
 import type { Any } from './types.ts';

@@ -7,12 +7,12 @@ import { actionEventOf, isFault } from '../system/describe-step.ts';
 import type { Explored } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { dispatch } from './actor.ts';
-import { sampleStates } from './forced-choices.ts';
-import type { ProtocolParts } from './parts.ts';
 import { forEachAlternative } from './choices.ts';
 import { type Reader, SOURCE } from './claims.ts';
 import { copyJson } from './drafts.ts';
 import { createEvent, type HandlerEvent } from './events.ts';
+import { sampleStates } from './forced-choices.ts';
+import type { ProtocolParts } from './parts.ts';
 import type { Any, AnyMessage } from './types.ts';
 
 const SAMPLED_STEPS = 200;

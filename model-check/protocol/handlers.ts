@@ -1,9 +1,9 @@
 /** Calls a user's handler, and guards against the mistakes that show only when it runs. */
 import { assertJson, canonical, isPlainObject, sortTexts } from '../system/canonical.ts';
+import { markAsHandlerException } from '../system/exceptions.ts';
 import type { Envelope } from '../system/system.ts';
 import { NO_OPTION } from './choices.ts';
 import { copyJson, type Draft } from './drafts.ts';
-import { markAsHandlerException } from '../system/exceptions.ts';
 import { isNameList, isRecord, ProtocolMisuse, preview } from './misuse.ts';
 import type { AnyMessage, Send } from './types.ts';
 

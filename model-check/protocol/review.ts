@@ -6,13 +6,13 @@ import { canonical } from '../system/canonical.ts';
 import { isSameJson } from '../system/equality.ts';
 import { getOwn } from '../system/get-own.ts';
 import type { Explored, Link } from '../system/system.ts';
-import type { ProtocolParts } from './parts.ts';
 import { type Reader, SOURCE } from './claims.ts';
 import { findMisspeltFields } from './field-use.ts';
+import { findForcedChoices } from './forced-choices.ts';
 import { MAX_PERMUTED_MESSAGES } from './gather.ts';
 import { hasEnded, readOperations } from './linearizable.ts';
-import { findForcedChoices } from './forced-choices.ts';
 import { DEFAULT_NETWORK, describeLink } from './network.ts';
+import type { ProtocolParts } from './parts.ts';
 import type { Any, AnyMessage, View } from './types.ts';
 
 type Search = Explored<Any, AnyMessage, Any>;

@@ -8,8 +8,8 @@ import * as raw from './reference-checker.ts';
 import * as states from './reference-state.ts';
 import * as steps from './reference-steps.ts';
 import type { Clause, Envelope, Predicate, System } from './system.ts';
-import { wrapSystem } from './wrap-system.ts';
 import { wrapClause, wrapPredicate } from './wrap-properties.ts';
+import { wrapSystem } from './wrap-system.ts';
 
 /** The wrapped version of each system, clause and predicate, keyed by the original. */
 const wrappers = new WeakMap<object, object>();

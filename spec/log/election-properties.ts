@@ -2,9 +2,10 @@
  * The properties and coverage goals for heartbeats and leader election (election.ts), and the coverage goals
  * for catch-up. Each `check...` function returns a description of the violation in a step, or undefined.
  */
-import { sent } from '../facts.ts';
+
 import type { Predicate } from '../../model-check/index.ts';
 import { compareBallots, showBallot } from '../ballot.ts';
+import { sent } from '../facts.ts';
 import type { Proposal } from '../proposal.ts';
 import type { LogTopology } from './configuration.ts';
 import { createBallotsExhaustedPredicate } from './deciders/ballots.ts';

@@ -3,14 +3,14 @@
  * mechanism that chooses the value of each slot (see deciders/). The same properties are checked for a single
  * server, for one instance of single-decree Paxos per slot, and for Multi-Paxos.
  */
-import { sent } from '../facts.ts';
+
 import { z } from 'zod';
 import type { CoverageGoal, Property, System } from '../../model-check/index.ts';
 import { clause, notApplicableUnless, predicate } from '../clause.ts';
 import { countSchema, plural } from '../configuration.ts';
 import { describeCrashCoverage, keepIdleReasons, NETWORK_COVERAGE } from '../coverage.ts';
 import { describeRestart } from '../describe.ts';
-import { memoizeByArguments } from '../facts.ts';
+import { memoizeByArguments, sent } from '../facts.ts';
 import { addFormerNames } from '../former-names.ts';
 import type { Value } from '../proposal.ts';
 import { actorOf } from '../role.ts';

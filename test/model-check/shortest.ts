@@ -2,13 +2,16 @@
 import { canonical } from '../../model-check/system/canonical.ts';
 import { OUT_OF_REACH } from '../../model-check/system/describe-step.ts';
 import { leadsToUnvalidated } from '../../model-check/system/reference-checker.ts';
-import { isOfKindUnvalidated, violationUnvalidated } from '../../model-check/system/reference-state.ts';
+import {
+  isOfKindUnvalidated,
+  type ReferenceState,
+  violationUnvalidated,
+} from '../../model-check/system/reference-state.ts';
 import {
   initialStatesUnvalidated,
   type ReferenceStep,
   stepsFromUnvalidated,
 } from '../../model-check/system/reference-steps.ts';
-import { type ReferenceState } from '../../model-check/system/reference-state.ts';
 import type { Counterexample } from '../../model-check/system/report.ts';
 import type { Envelope, Property, System } from '../../model-check/system/system.ts';
 

@@ -9,11 +9,11 @@ import { design, protocol } from 'synod';
 const { action, actor, always, alwaysEventually, choose, deadlockFree, leadsTo, system } = protocol();
 
 /** Sets are sorted lists, so that equal sets are equal states. */
-const nonEmptySubsets = (set: readonly string[]): string[][] =>
-  set.reduce<string[][]>(
-    (subsets, member) => [...subsets, [member], ...subsets.map((subset) => [...subset, member].sort())],
-    [],
-  );
+function nonEmptySubsets(set: readonly string[]): string[][] {
+  const subsets: string[][] = [];
+  for (const member of set) subsets.push([member], ...subsets.map((subset) => [...subset, member].sort()));
+  return subsets;
+}
 const without = (set: readonly string[], removed: readonly string[]) =>
   set.filter((member) => !removed.includes(member));
 const numbered = (prefix: string, length: number) =>

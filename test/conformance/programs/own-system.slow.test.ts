@@ -131,7 +131,12 @@ test.each<[string, Program, string, RegExp]>([
     'malformed',
     /from: "shop": expected "customer"/,
   ],
-  ['something else each time', onTimeOut(() => ({ state: ++answers })), 'differs', /responds with state \d+: expected \d+,/],
+  [
+    'something else each time',
+    onTimeOut(() => ({ state: ++answers })),
+    'differs',
+    /responds with state \d+: expected \d+,/,
+  ],
 ])('a program that sends %s is a finding', async (_, program, kind, text) => {
   const report = await checked(program);
   expect(report.foreign?.[0]?.findings).toMatchObject([{ kind, text: expect.stringMatching(text) }]);

@@ -102,7 +102,6 @@ describe.each(places)('in %s', (_, stepsBefore, build) => {
 
 test('an exception in a crash handler is a violation, whatever is thrown', async () => {
   const crash = (self) => {
-    // biome-ignore lint/style/useThrowOnlyError: users may throw any value
     if (self.value === 1) throw 'torn write';
   };
   const design = alone({ state, steps: { write: (self) => (self.value = 1) }, crash }, undefined, {
@@ -173,7 +172,7 @@ describe('a dealer who chooses a player, who chooses a card', () => {
     });
 
     test('a check that is resumed from a checkpoint has the same result', async () => {
-      let saved;
+      let saved: unknown;
       const checkpoints = { every: 1000, save: (checkpoint) => (saved = copyOf(checkpoint)) };
       expect((await check(game(network), { maxStates: 4, checkpoints })).verdict).toBe('incomplete');
       expect(await check(game(network), { resume: savedRun(saved) })).toMatchObject({

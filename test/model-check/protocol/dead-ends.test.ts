@@ -48,7 +48,7 @@ test.each(blocks)('with threads and %j', async (sizes) => {
 });
 
 test('after a checkpoint, unless the checkpoint lacks the count', async () => {
-  let saved;
+  let saved: unknown;
   const checkpoints = { every: 1000, save: (checkpoint) => (saved = copyOf(checkpoint)) };
   const { verdict, deadEnds } = await check(game(), { maxStates: 250, checkpoints });
   expect(verdict).toBe('incomplete');

@@ -131,7 +131,12 @@ describe('there is neither a warning nor an error for', () => {
   });
 
   test('optional fields, also with a name like that of another field', async () => {
-    const steps = { vote: (self) => (self.voted ??= 'ann'), count: (self) => self.voted && (self.votes = 1) };
+    const steps = {
+      vote: (self) => (self.voted ??= 'ann'),
+      count: (self) => {
+        if (self.voted) self.votes = 1;
+      },
+    };
     await expectClean(
       alone({ state: { votes: 0 }, steps }, ({ votes, voted }) => votes === 0 || voted === 'ann'),
     );

@@ -4,11 +4,11 @@ import {
   exploreByReferenceUnvalidated,
   type ReferenceResult,
 } from '../../../model-check/system/reference-checker.ts';
+import type { ReferenceState } from '../../../model-check/system/reference-state.ts';
 import {
   initialStatesUnvalidated,
   stepsFromUnvalidated,
 } from '../../../model-check/system/reference-steps.ts';
-import { type ReferenceState } from '../../../model-check/system/reference-state.ts';
 import type { Envelope, Permutation, System } from '../../../model-check/system/system.ts';
 
 /** What symmetry is held against. */
