@@ -59,10 +59,21 @@ export function checkServers(
     });
     const draft = withWrongServerResponses(markIncompleteIfVacuous(decided, results), last.roles);
     const report = finishConformanceReport(withTotalTime(draft, limits));
-    const covers = [...report.covers, ...(report.verdict === 'holds' ? listWarnings(roles) : [])];
+    const warnings = [...listUncheckedCrashes(results, roles), ...listWarnings(roles)];
+    const covers = [...report.covers, ...(report.verdict === 'holds' ? warnings : [])];
     const foreign = mergeProgramReports(report.foreign ?? []);
     return { report: { ...report, covers, foreign }, system: last.system, roles: servers.started };
   });
+}
+
+/** Warns of programs that were never crashed, although a scenario allows crashes. */
+function listUncheckedCrashes(results: readonly SearchResult[], roles: readonly ExternalRole[]): string[] {
+  if (!results.some(({ system }) => system.crashes?.budget)) return [];
+  const commands = roles.filter(({ hello }) => !hello.restart).map(({ options }) => options.command);
+  return [...new Set(commands)].map(
+    (command) =>
+      `warning: ${command} does not answer hello with "restart":true, so what it writes to disk is not checked`,
+  );
 }
 
 async function searchAndRepeat(

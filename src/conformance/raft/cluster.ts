@@ -57,6 +57,8 @@ export const findTermAt = (log: CompactedLog, index: number): number | undefined
 export interface Cluster {
   readonly servers: readonly string[];
   capabilitiesOf(server: string): ServerCapabilities;
+  /** Returns whether the program supports the call `restart`. Otherwise its server never crashes. */
+  canRestart(server: string): boolean;
   logOf(server: string, state: RaftServerState): CompactedLog;
   /**
    * Returns the messages of the server's response in a step. Unlike the `sent` of a local state, they include
@@ -84,6 +86,7 @@ export function createCluster(servers: readonly string[], roles: readonly Extern
   return {
     servers,
     capabilitiesOf: (server) => roleOf(server).hello,
+    canRestart: (server) => roleOf(server).hello.restart === true,
     logOf: (server, state) =>
       roleOf(server).hello.snapshots ? readCompactedLog(state) : readWholeLog(state),
     sentIn({ actor, event, before }) {

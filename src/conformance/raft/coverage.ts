@@ -19,7 +19,8 @@ import type { ServerScenario } from './scenarios.ts';
 
 /** Describes the bounds of a scenario, with the bound of each capability that a server announces. */
 export function describeBounds(scenario: ServerScenario, cluster: Cluster): string {
-  const { servers, campaigns, entries, crashes } = raftTopologyOf(scenario.configuration);
+  const { servers, campaigns, entries, crashes: allowedCrashes } = raftTopologyOf(scenario.configuration);
+  const crashes = servers.some((server) => cluster.canRestart(server)) ? allowedCrashes : 0;
   const isAnnounced = (capability: Parameters<typeof listServersWith>[1]) =>
     listServersWith(cluster, capability).length > 0;
   const bounds = [
@@ -172,8 +173,9 @@ export function createServerCoverageGoals(
       step(step) {
         const [oldLog, log] = logsOf(step);
         // A server may remove the conflicting entry in one step, and receive the right entry in another.
+        // An entry of the leader's own term cannot conflict, so its removal is a bug and not a repair.
         const isRemoved = (term: number, index: number) =>
-          index > log.snapshot.index && entryAt(log, index)?.term !== term;
+          term < step.after.state.term && index > log.snapshot.index && entryAt(log, index)?.term !== term;
         return (
           step.event.type === 'receive' &&
           oldLog.entries.some(({ term }, position) => isRemoved(term, oldLog.snapshot.index + position + 1))

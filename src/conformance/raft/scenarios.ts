@@ -34,8 +34,8 @@ const createDefaultScenario = (bounds: ScenarioBounds) =>
 
 /** The scenarios of `--quick`, which stay small even if a server's state includes its pending calls. */
 export const QUICK_SCENARIOS: readonly ServerScenario[] = [
-  { campaigns: [1, 1, 0], entries: 0, crashes: 1 },
-  { campaigns: [1, 0, 0], entries: 1, timers: 3, failedCalls: 1 },
+  { campaigns: [1, 1, 0], entries: 0, crashes: 1, failedCalls: 1 },
+  { campaigns: [1, 0, 0], entries: 1, crashes: 1, timers: 3, failedCalls: 1 },
   { campaigns: [2, 0, 1], entries: 0 },
   { campaigns: [1, 0, 0], entries: 2, compactions: 1 },
   { servers: 4, campaigns: [1, 1, 0, 0], entries: 0 },
