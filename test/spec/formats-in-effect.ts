@@ -180,6 +180,7 @@ export const CounterexampleStep = S.Struct({
   event: Json,
   message: Json,
   sent: S.Array(Json),
+  resent: S.optional(S.Array(Json)),
   changed: S.Array(
     S.Struct({ actor: S.String, field: S.String, from: S.optional(Json), to: S.optional(Json) }),
   ),
@@ -256,6 +257,17 @@ export const Report = S.Struct({
       undone: S.optional(S.String),
     }),
   ),
+  reductions: S.optional(
+    S.Array(
+      S.Struct({
+        name: S.Literal('dead-messages', 'symmetry', 'receive-only'),
+        skipped: S.optional(S.String),
+      }),
+    ),
+  ),
+  deadMessages: S.optional(
+    S.Struct({ passes: Count, keptInFull: S.Array(S.String), unverified: S.optional(S.Boolean) }),
+  ),
   foreign: S.optional(
     S.Array(
       S.Struct({
@@ -279,6 +291,9 @@ export const Report = S.Struct({
   ),
   transitions: Count,
   diameter: Count,
+  deadEnds: S.optional(S.Struct({ states: Count, nearest: S.optional(Count) })),
+  beyondConstraints: S.optional(Count),
+  warnings: S.optional(S.Array(S.String)),
   frontier: Count,
   seconds: Amount,
   statesPerSecond: Amount,
@@ -302,6 +317,7 @@ export const Report = S.Struct({
       statement: S.String,
       verdict: Verdict,
       length: S.optional(Count),
+      assumptions: S.optional(S.Array(S.String)),
       notApplicable: S.optional(S.String),
     }),
   ),
