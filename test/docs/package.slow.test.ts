@@ -10,15 +10,16 @@ const [packed] = JSON.parse(
 );
 const files: string[] = packed.files.map(({ path }: { path: string }) => path);
 
+/** Returns a page without its code blocks, in which `handlers[type](call)` looks like a link. */
+const proseOf = (page: string) => readFileSync(join(root, page), 'utf8').replace(/^```.*?^```/gms, '');
+
 test('the package contains every file that its pages link to', () => {
   const pages = files.filter((path) => path.endsWith('.md') && !path.startsWith('docs/.vitepress/'));
   const links = pages.flatMap((page) =>
-    [...readFileSync(join(root, page), 'utf8').matchAll(/\]\((?![a-z]+:|#|\/)([^)#\s]+)/g)].map(
-      ([, link = '']) => ({
-        page,
-        to: posix.join(posix.dirname(page), link).replace(/\/$/, ''),
-      }),
-    ),
+    [...proseOf(page).matchAll(/\]\((?![a-z]+:|#|\/)([^)#\s]+)/g)].map(([, link = '']) => ({
+      page,
+      to: posix.join(posix.dirname(page), link).replace(/\/$/, ''),
+    })),
   );
   expect(links.length).toBeGreaterThan(100);
   expect(links.filter(({ to }) => !files.some((file) => file === to || file.startsWith(`${to}/`)))).toEqual(

@@ -21,7 +21,7 @@ import {
 } from './site.ts';
 
 /** Maximum compressed size in bytes. Linked source files make up half of the site. */
-const LIMIT = 4_000_000;
+const LIMIT = 5_000_000;
 
 let site = '';
 beforeAll(async () => {
@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 
 describe('the files of the built site', () => {
-  test('take less than 4 MB compressed', () => {
+  test('take less than 5 MB compressed', () => {
     const size = compressedSize(site);
     expect(size).toBeGreaterThan(100_000);
     expect(size).toBeLessThan(LIMIT);

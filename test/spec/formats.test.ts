@@ -114,7 +114,7 @@ describe.each(Object.entries(formats))('%s', (_name, each) => {
   });
 
   test('Zod and Effect agree on valid values that were changed in one place', () => {
-    const numRuns = budget({ ci: 25, night: 300 });
+    const numRuns = budget({ ci: 50, night: 300 });
     let refused = 0;
     fc.assert(
       fc.property(arbitrary(each), fc.nat({ max: 2 }), fc.nat(), fc.nat(), (value, how, where, what) => {
