@@ -1,5 +1,6 @@
 import type { Lock, LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
+import { checkWithoutBlamingProbes } from '../programs/probes.ts';
 import type { ConformanceResult } from '../programs/result.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';
@@ -25,6 +26,7 @@ export function createLockablePaxosCheck(
     // that each acceptor receives, such as `prepare 1.p1`.
     checkInputs: {
       properties: programs.checkOptions.properties ?? null,
+      ...(programs.checkOptions.reduce && { reduce: true }),
       scenes: scenarios.map(({ setup, configuration, mutant }) => ({
         system: setup.system.name,
         configuration,
@@ -35,7 +37,10 @@ export function createLockablePaxosCheck(
       describeInput: showInput,
       describeResponse: ({ send }) => `sends ${send.map(showAnyMessage).join('; ') || 'nothing'}`,
     },
-    check: () => checkInAllScenarios(main, additionalScenarios, programs),
+    check: () =>
+      checkWithoutBlamingProbes(programs.checkOptions, (checkOptions) =>
+        checkInAllScenarios(main, additionalScenarios, { ...programs, checkOptions }),
+      ),
     confirm: (lock) => confirmLock(lock, scenarios, programs),
   };
 }

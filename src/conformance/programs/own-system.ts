@@ -9,6 +9,7 @@ import type { Report } from '../../../model-check/index.ts';
 import { groupBy } from '../../collections.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { checkPrograms, type ExploreSystem, type ExternalCheckOptions } from './check.ts';
+import { checkWithoutBlamingProbes } from './probes.ts';
 import { filterProgramActors } from './program.ts';
 import { type CallOptions, ExternalRole } from './role.ts';
 import { startProgram, startUseAndStop } from './startup.ts';
@@ -22,13 +23,16 @@ export async function checkUserSystem(
   options: ExternalCheckOptions,
 ): Promise<Report> {
   const startedAtMs = performance.now();
-  const draft = await startUseAndStop(
-    createRoles(system, callOptions),
-    (role) => startProgram(role, /* origin, for errors */ role.actors.join(', ')),
-    (roles) => checkWithStartedRoles(roles, system, { ...options, since: startedAtMs }),
-  );
-  // A draft has its stop reason as data, and the finished report has it as text.
-  return finishConformanceReport(draft);
+  const { report } = await checkWithoutBlamingProbes({ ...options, since: startedAtMs }, async (chosen) => {
+    const draft = await startUseAndStop(
+      createRoles(system, callOptions),
+      (role) => startProgram(role, /* origin, for errors */ role.actors.join(', ')),
+      (roles) => checkWithStartedRoles(roles, system, chosen),
+    );
+    // A draft has its stop reason as data, and the finished report has it as text.
+    return { report: finishConformanceReport(draft) };
+  });
+  return report;
 }
 
 /**

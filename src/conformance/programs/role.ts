@@ -20,6 +20,7 @@ import {
   type TransitionResult,
   type TransitionWithPath,
 } from './local-state.ts';
+import { Probes } from './probes.ts';
 import { type ExternalRoleName, type HelloResponse, type Self, usesBuiltInMessages } from './protocol.ts';
 import { type LineTransport, type ParsedResponse, ProgramError, ProtocolClient } from './protocol-client.ts';
 import { describeChangedResponse, showRoleInput } from './show.ts';
@@ -94,6 +95,7 @@ export class ExternalRole {
    * knows whether the shared process is still usable.
    */
   private lastBorrower: ExternalRole | undefined;
+  private readonly probes = new Probes();
   private processFailureCount = 0;
   private isGrowthCheckDisabled = false;
 
@@ -208,11 +210,20 @@ export class ExternalRole {
    * a state that the actor has already reached.
    */
   getResult(actor: string, state: ExternalState, input: Input): TransitionResult {
-    const cached = this.localStateCache.get(state);
-    const localState = cached?.actor === actor ? cached : this.getLocalStates(actor).get(canonical(state));
-    if (!localState) throw new Error(`${actor} has never reached the state ${canonical(state)}`);
-    this.localStateCache.set(state, localState);
-    return this.takeTransition(localState, input);
+    return this.takeTransition(this.findLocalState(actor, state), input);
+  }
+
+  /**
+   * Returns the response to an input that no run need contain (see probes.ts), or undefined if there is no valid
+   * response. Unlike `getResult`, this method records neither a transition nor a finding.
+   */
+  probe(actor: string, state: ExternalState, input: Input): ExternalResponse | undefined {
+    const localState = this.findLocalState(actor, state);
+    const recorded = localState.transitions.get(inputKey(input))?.result;
+    if (recorded) return recorded.kind === 'answer' ? recorded.response : undefined;
+    // A history changes with every input, so such a program ignores nothing.
+    if (this.usesHistoryAsState || this.isAbandoned || this.shouldStop()) return undefined;
+    return this.probes.make(localState, input, () => this.callInState(localState, input));
   }
 
   /**
@@ -275,6 +286,14 @@ export class ExternalRole {
     return this.localStatesByActor.get(actor) as Map<string, LocalState>;
   }
 
+  private findLocalState(actor: string, state: ExternalState): LocalState {
+    const cached = this.localStateCache.get(state);
+    const localState = cached?.actor === actor ? cached : this.getLocalStates(actor).get(canonical(state));
+    if (!localState) throw new Error(`${actor} has never reached the state ${canonical(state)}`);
+    this.localStateCache.set(state, localState);
+    return localState;
+  }
+
   /** Returns the recorded result of an input, or calls the program and records the result. */
   private takeTransition(localState: LocalState, input: Input): TransitionResult {
     const key = inputKey(input);
@@ -292,7 +311,6 @@ export class ExternalRole {
     localState.transitions.set(key, { input, result });
     // The kind `answer` means that the response is valid.
     const nextState = result.kind === 'answer' ? result.to : undefined;
-    this.currentState = nextState;
     // Check for growth only if this transition has discovered the next state.
     if (nextState?.from?.localState === localState && nextState.from.input === input)
       this.checkGrowth(nextState, nextState.from);
@@ -305,30 +323,33 @@ export class ExternalRole {
     return state.history.filter((pastInput) => pastInput !== 'restart').length >= this.options.maxDeliveries;
   }
 
-  /**
-   * Calls the program for a new transition. If the program is in a state on the path to `localState`, only the
-   * rest of the path is replayed.
-   */
+  /** Gets the response for a new transition, and adds the local state that it leads to. */
   private callProgram(localState: LocalState, input: Input): TransitionResult {
-    const path = pathTo(localState);
-    const calls = this.transitionCallsFor({ localState, path, transition: { input } });
-    const distance = this.client.isOpen ? countStepsBetween(this.currentState, localState) : undefined;
-    const response = this.catchProgramError(
-      () =>
-        this.callAndVerify(distance === undefined ? calls : calls.slice(-1 - distance)).at(
-          -1,
-        ) as ExternalResponse,
-    );
+    const probed = this.probes.find(localState, input);
+    const response = probed ?? this.catchProgramError(() => this.callInState(localState, input));
     if (response instanceof ProgramError)
-      return { kind: 'finding', finding: this.recordFinding(localState, input, path, response) };
+      return {
+        kind: 'finding',
+        finding: this.recordFinding(localState, input, pathTo(localState), response),
+      };
 
     const { actor } = localState;
     const createNextState = () => createLocalState(actor, response.state, { localState, input });
-    return {
-      kind: 'answer',
-      response,
-      to: getOrAdd(this.getLocalStates(actor), canonical(response.state), createNextState),
-    };
+    const to = getOrAdd(this.getLocalStates(actor), canonical(response.state), createNextState);
+    if (!probed) this.currentState = to;
+    return { kind: 'answer', response, to };
+  }
+
+  /** Makes one call. If the program is in a state on the path to `localState`, only the rest is replayed. */
+  private callInState(localState: LocalState, input: Input): ExternalResponse {
+    const calls = this.transitionCallsFor({ localState, path: pathTo(localState), transition: { input } });
+    const distance = this.client.isOpen ? countStepsBetween(this.currentState, localState) : undefined;
+    this.currentState = undefined;
+    const responses = this.callAndVerify(distance === undefined ? calls : calls.slice(-1 - distance));
+    const response = responses.at(-1) as ExternalResponse;
+    if (this.kind === 'stateful')
+      this.currentState = this.getLocalStates(localState.actor).get(canonical(response.state));
+    return response;
   }
 
   /**

@@ -15,6 +15,7 @@ import {
   watchPrograms,
   withTotalTime,
 } from '../programs/check.ts';
+import { checkWithoutBlamingProbes } from '../programs/probes.ts';
 import type { ConformanceResult } from '../programs/result.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { finishConformanceReport } from '../programs/stop-reason.ts';
@@ -41,6 +42,15 @@ import { withWrongServerResponses } from './wrong-responses.ts';
  * Its `covers` lines, which say what the verdict covers, also list the earlier scenarios.
  */
 export function checkServers(
+  scenarios: readonly ServerScenario[],
+  programs: ServerPrograms,
+): Promise<ConformanceResult> {
+  return checkWithoutBlamingProbes(programs.checkOptions, (checkOptions) =>
+    startAndCheck(scenarios, { ...programs, checkOptions }),
+  );
+}
+
+function startAndCheck(
   scenarios: readonly ServerScenario[],
   programs: ServerPrograms,
 ): Promise<ConformanceResult> {

@@ -20,7 +20,12 @@ export function createLockableServerCheck(
   programs: ServerPrograms,
 ): LockableCheck {
   return {
-    checkInputs: { system: 'raft', properties: programs.checkOptions.properties ?? null, scenarios },
+    checkInputs: {
+      system: 'raft',
+      properties: programs.checkOptions.properties ?? null,
+      scenarios,
+      ...(programs.checkOptions.reduce && { reduce: true }),
+    },
     formatter: serverWording,
     check: () => checkServers(scenarios, programs),
     confirm: ({ report, tables, systemLines }) =>

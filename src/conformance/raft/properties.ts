@@ -10,7 +10,7 @@
  * A clause or a step property returns a description of the violation, or undefined if it holds. Of the
  * messages `sent` so far, the properties read only the votes and the requests for votes.
  */
-import type { Property } from '../../../model-check/index.ts';
+import { type Property, selectSent } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/internal.ts';
 import { clause, viewOf, viewsOf } from '../../../spec/clause.ts';
 import { findLogMismatch } from '../../../spec/raft/properties.ts';
@@ -44,12 +44,13 @@ type ServerProperty = Property<RaftServerState, ServerMessage, ExternalServerEve
 
 export const SAFETY_PROPERTY = 'state-machine-safety';
 
-/** Returns the votes in some messages, as `[term, candidate]`. A request for votes is a vote for its sender. */
-const listVotes = (messages: readonly ServerMessage[]) =>
-  messages.flatMap(({ type, from, to, term, granted }) => {
-    if (type === 'request-vote') return [[term, from] as const];
-    return type === 'vote' && granted !== false ? to.map((candidate) => [term, candidate] as const) : [];
-  });
+/** Returns the votes in a message, as `[term, candidate]`. A request for votes is a vote for its sender. */
+function selectVotes({ type, from, to, term, granted }: ServerMessage) {
+  if (type === 'request-vote') return [[term, from] as const];
+  return type === 'vote' && granted !== false ? to.map((candidate) => [term, candidate] as const) : undefined;
+}
+
+const listVotes = (server: ServerLocalState) => selectSent(server, selectVotes).flat();
 
 /** Returns whether a log has an entry at an index. A snapshot counts as having all entries up to its index. */
 const hasEntry = (log: CompactedLog, index: number, entry: ServerLogEntry) =>
@@ -73,7 +74,7 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
   const ledTerms = viewsOf('led terms', servers, ({ state }: ServerLocalState) =>
     state.role === 'leader' ? state.term : null,
   );
-  const votes = viewsOf('votes', servers, ({ sent }: ServerLocalState) => listVotes(sent));
+  const votes = viewsOf('votes', servers, listVotes);
   const countCopies = (entry: CommittedEntry, serverLogs: readonly CompactedLog[]) =>
     serverLogs.filter((log) => hasEntry(log, entry.index, entry)).length;
 
@@ -253,10 +254,10 @@ const parseReceived = ({ event }: ServerLocalStep) =>
 function checkVoteRespectsLog(cluster: Cluster, step: ServerLocalStep): string | undefined {
   const request = parseReceived(step);
   if (request?.type !== 'request-vote') return undefined;
-  const grantsRequest = (messages: readonly ServerMessage[]) =>
-    listVotes(messages).some(([term, candidate]) => term === request.term && candidate === request.from);
+  const hasVotedBefore = () =>
+    listVotes(step.before).some(([term, candidate]) => term === request.term && candidate === request.from);
   const isGranted = cluster.sentIn(step).some(({ type, granted }) => type === 'vote' && granted !== false);
-  if (!isGranted || grantsRequest(step.before.sent)) return undefined;
+  if (!isGranted || hasVotedBefore()) return undefined;
   // The log that a request of a past term describes may have been replaced since.
   if (request.term < step.before.state.term)
     return `${step.actor}, in term ${step.before.state.term}, grants the request of ${request.from} from term ${request.term}`;

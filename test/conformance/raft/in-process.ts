@@ -21,7 +21,7 @@ const contextOf = ({ id, servers }: RaftVector['self']) => ({
   others: servers.filter((other) => other !== id),
 });
 
-const playing =
+export const playing =
   (role: ServerRole): Program =>
   (call) => {
     if (call.type === 'init' || call.type === 'reset') return { state: role.initial };

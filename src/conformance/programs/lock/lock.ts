@@ -58,6 +58,9 @@ export function createLock(
 /** Returns the reason why a lock does not apply to the current check, or undefined if it applies. */
 export function staleReason(lock: Lock, checker: string, checkInputs: unknown): string | undefined {
   if (lock.checker !== checker) return 'it was written by another version of Synod';
+  const wasReduced = Object(lock.question).reduce;
+  if (wasReduced !== Object(checkInputs).reduce)
+    return `it was written by a check ${wasReduced ? 'with' : 'without'} reductions`;
   if (canonical(lock.question) !== canonical(checkInputs))
     return 'it was written for other bounds or properties';
   return undefined;

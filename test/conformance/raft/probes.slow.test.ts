@@ -1,0 +1,104 @@
+// @ts-nocheck: tests need no annotations.
+/** The reduced check of external servers, whose probes must never count against a program. */
+import { beforeAll, expect, test } from 'vitest';
+import { canonical } from '../../../model-check/index.ts';
+import { server } from '../../../spec/raft/server.ts';
+import { staleReason } from '../../../src/conformance/programs/lock/lock.ts';
+import { ExternalRole } from '../../../src/conformance/programs/role.ts';
+import { checkServers } from '../../../src/conformance/raft/check.ts';
+import { createScenario } from '../../../src/conformance/raft/scenarios.ts';
+import { transportOf } from '../programs/in-process.ts';
+import { playing } from './in-process.ts';
+
+const scenario = createScenario({ campaigns: [1, 1, 0], entries: 0, crashes: 1 });
+const correct = playing(server);
+const keyOf = ({ type, self, state, event }) => canonical([type, self.id, state ?? null, event ?? null]);
+const callOptions = { timeout: 1, maxDeliveries: 4 };
+
+async function checkServer(connect, reduce = true) {
+  const programs = { commands: ['a function'], callOptions, checkOptions: { reduce }, connect };
+  return (await checkServers([scenario], programs)).report;
+}
+
+/** The calls that some run contains. */
+const realCalls = new Set();
+let full;
+beforeAll(async () => {
+  const record = (call) => {
+    realCalls.add(keyOf(call));
+    return correct(call);
+  };
+  full = await checkServer(() => transportOf(record), /* reduce */ false);
+});
+
+test('the reduced check holds with fewer states', async () => {
+  const report = await checkServer(() => transportOf(correct));
+  expect([full.verdict, report.verdict, report.deadMessages.keptInFull]).toEqual(['holds', 'holds', []]);
+  expect(report.distinctStates).toBeLessThan(full.distinctStates);
+});
+
+test.each(['death', 'hang', 'garbage', 'malformed'])(
+  'a probe that ends in %s is no finding',
+  async (kind) => {
+    let failures = 0;
+    const connect = () => {
+      const working = transportOf(correct);
+      const exchange = (lines) => {
+        const calls = lines.map((line) => JSON.parse(line));
+        if (calls.every((call) => call.type !== 'step' || realCalls.has(keyOf(call))))
+          return working.exchange(lines);
+        failures += 1;
+        if (kind === 'death' || kind === 'hang') return { lines: [], problem: { kind, text: 'fails' } };
+        return {
+          lines: calls.map(({ id }) => ({
+            number: 1,
+            text: kind === 'garbage' ? '?' : `{"id":${id},"state":1}`,
+          })),
+        };
+      };
+      return { ...working, exchange };
+    };
+    const report = await checkServer(connect);
+    expect([report.verdict, report.foreign[0].findings]).toEqual(['holds', []]);
+    expect(report.deadMessages).toBeDefined();
+    expect(failures).toBeGreaterThan(0);
+    if (kind === 'hang') expect(failures).toBe(1);
+  },
+);
+
+test('a program that a probe breaks for later calls is checked again without probes', async () => {
+  const connect = () => {
+    let isBroken = false;
+    return transportOf((call) => {
+      if (isBroken && call.type === 'step') return { state: 'broken' };
+      isBroken ||= call.type === 'step' && !realCalls.has(keyOf(call));
+      return correct(call);
+    });
+  };
+  const report = await checkServer(connect);
+  expect([report.verdict, report.distinctStates]).toEqual(['holds', full.distinctStates]);
+  expect(report.reductions[0].skipped).toContain('probed');
+});
+
+test('a program that misbehaves in a real run is still violated', async () => {
+  const misbehave = (call) => (call.event?.message?.type === 'vote' ? { state: 'broken' } : correct(call));
+  expect((await checkServer(() => transportOf(misbehave))).counterexample.property).toBe('well-behaved');
+});
+
+test('a program that does not report its state is never probed', () => {
+  const transport = transportOf(() => ({}), 'stateful');
+  const selves = [{ role: 'actor', id: 'a' }];
+  const role = new ExternalRole('actor', selves, ['a'], { ...callOptions, command: 'a function' }, transport);
+  role.start();
+  const linesBefore = role.sentLineCount;
+  const input = { type: 'receive', message: { from: 'a', to: ['a'], type: 'note' } };
+  expect([role.kind, role.probe('a', role.getInitialState('a').state, input)]).toEqual([
+    'history',
+    undefined,
+  ]);
+  expect(role.sentLineCount).toBe(linesBefore);
+});
+
+test('a lock file of a full check does not stand for a reduced check', () => {
+  expect(staleReason({ checker: '1', question: {} }, '1', { reduce: true })).toContain('without reductions');
+});
