@@ -1,0 +1,118 @@
+// @ts-nocheck: tests need no annotations.
+/** The reduction of dead messages against the reference checker, on random systems. */
+import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { DeadMessages } from '../../../model-check/dead-messages/forgetting.ts';
+import { SentHistory } from '../../../model-check/tables/sent-history.ts';
+import { budget, everyNth } from '../../budget.ts';
+import { kernelWork, little, roundWork, shared, withKernel, withRounds } from '../kernel/kernels.ts';
+import { pools } from '../worker-pools.ts';
+import { expectSameRuns, expectSameVerdicts } from './compare.ts';
+import { FAMILIES } from './samples.ts';
+
+const SIZE = budget({ ci: { count: 18, maxStates: 200 }, night: { count: 120, maxStates: 600 } });
+const TIMEOUT_MS = budget({ ci: 120_000, night: 900_000 });
+
+const samplesByFamily = {};
+const allSamples = () => Object.values(samplesByFamily).flat();
+const workerPools = pools(2);
+
+beforeAll(() => {
+  for (const [family, createSamples] of Object.entries(FAMILIES))
+    samplesByFamily[family] = createSamples(SIZE);
+}, TIMEOUT_MS);
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+async function compareAll(compare, samples, options) {
+  const reports = [];
+  for (const sample of samples) reports.push(await compare(sample, options));
+  return reports.flat();
+}
+
+describe('the reduced check agrees with the reference checker', { timeout: TIMEOUT_MS }, () => {
+  test.each(Object.keys(FAMILIES))('on %s systems', async (family) => {
+    const { shouldDrop } = DeadMessages.prototype;
+    let dropCount = 0;
+    vi.spyOn(DeadMessages.prototype, 'shouldDrop').mockImplementation(function (...args) {
+      const isDropped = shouldDrop.apply(this, args);
+      if (isDropped) dropCount += 1;
+      return isDropped;
+    });
+    await compareAll(expectSameRuns, samplesByFamily[family], { symmetry: false });
+    expect(dropCount).toBeGreaterThan(0);
+  });
+
+  test('with symmetry', async () => {
+    const samples = allSamples().filter(({ system }) => system.symmetry);
+    const reports = await compareAll(expectSameRuns, samples);
+    expect(reports.filter(({ symmetry, deadMessages }) => symmetry && deadMessages).length).toBeGreaterThan(
+      5,
+    );
+  });
+
+  test('on each property alone, and with receive-only actors', async () => {
+    const { quiet, symmetric, plain } = samplesByFamily;
+    const reports = await compareAll(expectSameVerdicts, [...quiet, ...symmetric, ...plain]);
+    expect(reports.filter(({ passive, deadMessages }) => passive && deadMessages).length).toBeGreaterThan(5);
+    expect(reports.filter(({ counterexample }) => counterexample).length).toBeGreaterThan(5);
+  });
+
+  test('if the kernel starts at the first state', async () => {
+    withKernel(little);
+    const work = kernelWork();
+    await compareAll(expectSameRuns, allSamples());
+    expect(work.states).toBeGreaterThan(100);
+  });
+
+  test('with threads', async () => {
+    withKernel(shared);
+    withRounds({ maxBlockStates: 4 });
+    const work = roundWork();
+    await compareAll(expectSameRuns, everyNth(allSamples(), 3), { workers: workerPools()[0] });
+    expect(work.states).toBeGreaterThan(100);
+  });
+});
+
+describe('the comparison notices', { timeout: TIMEOUT_MS }, () => {
+  const { attach, noteTransition } = DeadMessages.prototype;
+  const expectDisagreement = (samples = allSamples()) =>
+    expect(compareAll(expectSameRuns, samples)).rejects.toMatchObject({ name: 'AssertionError' });
+
+  test('a skipped verification pass', async () => {
+    vi.spyOn(DeadMessages.prototype, 'verify').mockReturnValue(true);
+    await expectDisagreement();
+  });
+
+  test('a forgotten restart edge', async () => {
+    vi.spyOn(DeadMessages.prototype, 'noteTransition').mockImplementation(function (transition, id) {
+      noteTransition.call(this, transition.crash ? { ...transition, to: transition.from } : transition, id);
+    });
+    await expectDisagreement();
+  });
+
+  const { noteRead } = SentHistory.prototype;
+  test.each([
+    ['an ignored read of sent', (select) => select === undefined],
+    ['an ignored selector', (select) => select !== undefined],
+  ])('%s', async (_, isIgnored) => {
+    vi.spyOn(SentHistory.prototype, 'noteRead').mockImplementation(function (actor, select) {
+      if (!isIgnored(select)) noteRead.call(this, actor, select);
+    });
+    await expectDisagreement();
+  });
+
+  test('a sweep in the kernel that drops live messages', async () => {
+    withKernel(little);
+    // Only the kernel reads `sweeps`. The record with the id 0 is the empty channel.
+    vi.spyOn(DeadMessages.prototype, 'attach').mockImplementation(function (tables) {
+      for (const { sweeps } of tables.observers)
+        if (sweeps) sweeps.push = (sweep) => Array.prototype.push.call(sweeps, { ...sweep, next: 0 });
+      attach.call(this, tables);
+    });
+    // The search for an always-reachable property would notice the missing states before the comparison does.
+    await expectDisagreement(
+      allSamples().filter(({ system }) => !system.properties.some(({ alwaysReachable }) => alwaysReachable)),
+    );
+  });
+});

@@ -1,0 +1,40 @@
+// @ts-nocheck: tests need no annotations.
+/** Small systems that once misled the passes of the reduction. */
+import { expect, test } from 'vitest';
+import { check } from '../../../model-check/index.ts';
+
+const ignore = (state) => ({ rule: null, state, send: [] });
+/** Returns an actor that may send a note at any time, and never changes its state. */
+const createSender = (name, recipient) => ({
+  name,
+  role: name,
+  initial: 0,
+  internal: () => [{ type: 'send' }],
+  transition: (state, { type }) =>
+    type === 'send' ? { rule: 'send', state, send: [{ from: name, to: [recipient] }] } : ignore(state),
+});
+const system = {
+  name: 'notes',
+  covers: [],
+  actors: [createSender('a', 'b'), createSender('b', 'a')],
+  properties: [
+    {
+      name: 'b hears nothing after it has spoken',
+      kind: 'lemma',
+      statement: 'The step has no effect, and only one of the two local states of b notices it.',
+      step: ({ actor, event, before }) =>
+        actor === 'b' && event.type === 'receive' && before.sent.length > 0 ? 'b hears a note' : undefined,
+    },
+  ],
+  coverageGoals: [{ name: 'sent', statement: 'A note is sent.', step: ({ rule }) => rule === 'send' }],
+};
+
+test('a message stays alive if only some local states with equal variables notice it', async () => {
+  const report = await check(system, { reduce: true, passive: false });
+  expect(report.counterexample?.length).toBe(3);
+});
+
+test('goals are searched if the search goes on after a violation, and dead ends are not reported', async () => {
+  const report = await check(system, { reduce: true, passive: false, enough: () => false });
+  expect([report.reached[0].reached, report.deadEnds]).toEqual([true, undefined]);
+});
