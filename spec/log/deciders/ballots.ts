@@ -38,11 +38,13 @@ export function createBallotsFact(
   isPrepare: (message: DeciderMessage) => boolean,
   readProgress: ReadProgress,
 ): DeciderFact<ProposerBallots[]> {
-  return viewsOf(name, leaders, ({ state, sent }, proposer) => {
-    const started = sent
-      .filter(isPrepare)
-      .map((message) => (message as DeciderMessage & { ballot: Ballot }).ballot);
-    const last = started.sort(compareBallots).at(-1) ?? null;
+  const selectBallot = (message: DeciderMessage) =>
+    isPrepare(message) ? (message as DeciderMessage & { ballot: Ballot }).ballot : undefined;
+  return viewsOf(name, leaders, (local, proposer) => {
+    const { state } = local;
+    const started =
+      local.selectSent?.(selectBallot) ?? local.sent.flatMap((message) => selectBallot(message) ?? []);
+    const last = [...started].sort(compareBallots).at(-1) ?? null;
     if (isDown(state)) return { last, pursued: false, next: null };
     const { phase, round } = readProgress(state);
     const next = round <= (bounds[proposer] as number) ? { round, proposer } : null;
