@@ -7,6 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import shop from '../../../docs/examples/shop.ts';
 import { type CheckOptions, check, type Fact, type Report } from '../../../model-check/index.ts';
 import { ChildProgram } from '../../../src/conformance/programs/child.ts';
+import { inferRule } from '../../../src/conformance/programs/infer-rule.ts';
 import { checkUserSystem, checkWithStartedRoles } from '../../../src/conformance/programs/own-system.ts';
 import { program } from '../../../src/conformance/programs/program.ts';
 import { ExternalRole } from '../../../src/conformance/programs/role.ts';
@@ -54,7 +55,8 @@ const withFunction = (isCareless: boolean) =>
     restart: (order: number) => order,
     transition: (order: number, event: never) => {
       const { state, send } = step(order, event, isCareless);
-      const rule = state !== order || send.length > 0 ? 'step' : null;
+      // A liveness verdict names the rules that it assumes to be fair, and a program's rules are inferred.
+      const rule = inferRule(send as never, state !== order);
       return { rule, state, send: send.map((message) => ({ ...message, from: 'customer' })) };
     },
   });

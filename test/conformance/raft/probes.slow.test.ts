@@ -10,7 +10,7 @@ import { createScenario } from '../../../src/conformance/raft/scenarios.ts';
 import { transportOf } from '../programs/in-process.ts';
 import { playing } from './in-process.ts';
 
-const scenario = createScenario({ campaigns: [1, 1, 0], entries: 0, crashes: 1 });
+const scenario = createScenario({ campaigns: [2, 0, 0], entries: 1, crashes: 1 });
 const correct = playing(server);
 const keyOf = ({ type, self, state, event }) => canonical([type, self.id, state ?? null, event ?? null]);
 const callOptions = { timeout: 1, maxDeliveries: 4 };

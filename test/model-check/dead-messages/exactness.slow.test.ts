@@ -30,6 +30,19 @@ async function compareAll(compare, samples, options) {
   return reports.flat();
 }
 
+/**
+ * Compares in the kernel. It only repeats steps that TypeScript has tabulated, so a mistake of its own may change
+ * nothing but the counts. These must therefore equal the counts of the TypeScript loop.
+ */
+async function compareInKernel(samples, beforeKernel = () => {}) {
+  const countsOf = ({ distinctStates, transitions }) => [distinctStates, transitions];
+  for (const sample of samples) sample.loopCounts ??= countsOf(await expectSameRuns(sample));
+  withKernel(little);
+  beforeKernel();
+  for (const sample of samples)
+    expect(countsOf(await expectSameRuns(sample)), sample.name).toEqual(sample.loopCounts);
+}
+
 describe('the reduced check agrees with the reference checker', { timeout: TIMEOUT_MS }, () => {
   test.each(Object.keys(FAMILIES))('on %s systems', async (family) => {
     const { shouldDrop } = DeadMessages.prototype;
@@ -59,9 +72,8 @@ describe('the reduced check agrees with the reference checker', { timeout: TIMEO
   });
 
   test('if the kernel starts at the first state', async () => {
-    withKernel(little);
     const work = kernelWork();
-    await compareAll(expectSameRuns, allSamples());
+    await compareInKernel(allSamples());
     expect(work.states).toBeGreaterThan(100);
   });
 
@@ -76,8 +88,8 @@ describe('the reduced check agrees with the reference checker', { timeout: TIMEO
 
 describe('the comparison notices', { timeout: TIMEOUT_MS }, () => {
   const { attach, noteTransition } = DeadMessages.prototype;
-  const expectDisagreement = (samples = allSamples()) =>
-    expect(compareAll(expectSameRuns, samples)).rejects.toMatchObject({ name: 'AssertionError' });
+  const expectDisagreement = () =>
+    expect(compareAll(expectSameRuns, allSamples())).rejects.toMatchObject({ name: 'AssertionError' });
 
   test('a skipped verification pass', async () => {
     vi.spyOn(DeadMessages.prototype, 'verify').mockReturnValue(true);
@@ -103,16 +115,17 @@ describe('the comparison notices', { timeout: TIMEOUT_MS }, () => {
   });
 
   test('a sweep in the kernel that drops live messages', async () => {
-    withKernel(little);
     // Only the kernel reads `sweeps`. The record with the id 0 is the empty channel.
-    vi.spyOn(DeadMessages.prototype, 'attach').mockImplementation(function (tables) {
-      for (const { sweeps } of tables.observers)
-        if (sweeps) sweeps.push = (sweep) => Array.prototype.push.call(sweeps, { ...sweep, next: 0 });
-      attach.call(this, tables);
-    });
+    const plantFault = () =>
+      vi.spyOn(DeadMessages.prototype, 'attach').mockImplementation(function (tables) {
+        for (const { sweeps } of tables.observers)
+          if (sweeps) sweeps.push = (sweep) => Array.prototype.push.call(sweeps, { ...sweep, next: 0 });
+        attach.call(this, tables);
+      });
     // The search for an always-reachable property would notice the missing states before the comparison does.
-    await expectDisagreement(
-      allSamples().filter(({ system }) => !system.properties.some(({ alwaysReachable }) => alwaysReachable)),
+    const samples = allSamples().filter(
+      ({ system }) => !system.properties.some(({ alwaysReachable }) => alwaysReachable),
     );
+    await expect(compareInKernel(samples, plantFault)).rejects.toMatchObject({ name: 'AssertionError' });
   });
 });
