@@ -1,6 +1,6 @@
 import type { Lock, LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
-import { checkWithoutBlamingProbes } from '../programs/probes.ts';
+import { checkWithoutBlamingProbes } from '../programs/recheck.ts';
 import type { ConformanceResult } from '../programs/result.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';

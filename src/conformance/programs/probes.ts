@@ -2,9 +2,7 @@
  * A *probe* asks whether a program ignores a message in a state, for the reduction of dead messages. No run need
  * contain that step, so whatever a program does in a probe must never count against it.
  */
-import type { Report } from '../../../model-check/index.ts';
 import { getOrAdd } from '../../collections.ts';
-import type { ExternalCheckOptions } from './check.ts';
 import { type ExternalResponse, type Input, inputKey, type LocalState } from './local-state.ts';
 import { ProgramError } from './protocol-client.ts';
 
@@ -39,27 +37,4 @@ export class Probes {
       return null;
     }
   }
-}
-
-const DOUBTFUL_FINDING =
-  'a program misbehaved, perhaps only because it was probed, so the check was repeated';
-
-/**
- * Runs a check of programs. If a reduced check has a finding, runs the check again without the reduction: a probe may
- * have changed what a program does later, or its own repetition may have failed.
- *
- * @param check starts new programs, checks them, and stops them
- */
-export async function checkWithoutBlamingProbes<Result extends { readonly report: Report }>(
-  options: ExternalCheckOptions,
-  check: (options: ExternalCheckOptions) => Promise<Result>,
-): Promise<Result> {
-  const result = await check(options);
-  const { foreign = [], reductions, deadMessages } = result.report;
-  const findings = foreign.flatMap((program) => program.findings);
-  if (!reductions || !deadMessages || findings.every(({ kind }) => kind === 'grows')) return result;
-
-  const full = await check({ ...options, reduce: false });
-  const skipped = reductions.map(({ name, skipped = DOUBTFUL_FINDING }) => ({ name, skipped }));
-  return { ...full, report: { ...full.report, reductions: skipped } };
 }

@@ -15,7 +15,7 @@ import {
   watchPrograms,
   withTotalTime,
 } from '../programs/check.ts';
-import { checkWithoutBlamingProbes } from '../programs/probes.ts';
+import { checkWithoutBlamingProbes } from '../programs/recheck.ts';
 import type { ConformanceResult } from '../programs/result.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { finishConformanceReport } from '../programs/stop-reason.ts';

@@ -1,7 +1,7 @@
 // @ts-nocheck: tests need no annotations.
 /** The reduced check of external servers, whose probes must never count against a program. */
 import { beforeAll, expect, test } from 'vitest';
-import { canonical } from '../../../model-check/index.ts';
+import { canonical, type Report } from '../../../model-check/index.ts';
 import { server } from '../../../spec/raft/server.ts';
 import { staleReason } from '../../../src/conformance/programs/lock/lock.ts';
 import { ExternalRole } from '../../../src/conformance/programs/role.ts';
@@ -22,7 +22,7 @@ async function checkServer(connect, reduce = true) {
 
 /** The calls that some run contains. */
 const realCalls = new Set();
-let full;
+let full: Report;
 beforeAll(async () => {
   const record = (call) => {
     realCalls.add(keyOf(call));
