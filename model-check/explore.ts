@@ -53,11 +53,12 @@ export async function explore<S, M extends Envelope, E>(
 
   const { bytes } = search;
   const limitReached = () => limits.reasonToStopReplay(bytes);
-  const isViolated = search.violated.length > 0;
   let stopped = searchStopped ?? reduced?.goalsStopped ?? null;
+  // After an interrupt, a user is waiting, and the fresh realm may take seconds to load a large module.
+  const skipsRealm = search.violated.length > 0 || stopped?.kind === 'interrupt';
   // `verifyPurity` throws if a function is not pure, and returns false if a limit cuts the test short.
   if (
-    !(await verifyPurity(search.gateway, createThrottledYield(), () => limitReached() !== null, isViolated))
+    !(await verifyPurity(search.gateway, createThrottledYield(), () => limitReached() !== null, skipsRealm))
   )
     stopped ??= limitReached();
   const summary = buildReport(search, decided, options, stopped, seconds());

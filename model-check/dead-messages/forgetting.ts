@@ -104,21 +104,27 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
 
   shouldDrop(recipient: number, localId: number, message: number): boolean {
     const state = this.tables.tabulation.stateIdOf(recipient, localId);
-    const triple = [recipient, state, message] as const;
-    const isIgnored = (inState: number) =>
-      this.knowledge.refuted[recipient]?.get(inState, message) === -1 &&
-      this.isIgnoredIn(recipient, inState, message, /* inEveryLocal */ false);
+    const earlier = (this.decisions[recipient] as PairTable).get(state, message);
+    if (earlier === -1 ? !this.decideIfDead([recipient, state, message]) : earlier === ALIVE) return false;
+    const droppedKeys = this.droppedKeys[recipient] as PairTable;
+    if (droppedKeys.get(state, message) === -1)
+      droppedKeys.set(state, message, this.dropped.push([recipient, state, message]));
+    return true;
+  }
+
+  /** Decides for the rest of the pass whether a message is dead in a state of its recipient. */
+  private decideIfDead(triple: Triple): boolean {
+    const [recipient, , message] = triple;
+    const isIgnored = (state: number) =>
+      this.knowledge.refuted[recipient]?.get(state, message) === -1 &&
+      this.isIgnoredIn(recipient, state, message, /* inEveryLocal */ false);
     // With symmetry, a whole orbit gets the same decision, so that renaming commutes with dropping.
     const decide = (decided: number, decision: number) => {
       for (const [actor, imageState, imageMessage] of this.orbitOf([recipient, decided, message], 'message'))
         if (this.decisions[actor]?.get(imageState, imageMessage) === -1)
           this.decisions[actor]?.set(imageState, imageMessage, decision);
     };
-    if (!this.isDead(triple, this.decisions[recipient] as PairTable, isIgnored, decide)) return false;
-
-    const droppedKeys = this.droppedKeys[recipient] as PairTable;
-    if (droppedKeys.get(state, message) === -1) droppedKeys.set(state, message, this.dropped.push(triple));
-    return true;
+    return this.isDead(triple, this.decisions[recipient] as PairTable, isIgnored, decide);
   }
 
   /** Returns whether every dropped message is dead, given all the transitions that are known by now. */

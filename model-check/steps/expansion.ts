@@ -175,7 +175,8 @@ export class Expansion implements MultiActorStepVisitor {
     after: Int32Array,
   ): void {
     const { actorByTransition, nextLocalByTransition, crashField, observers } = this.tables;
-    after.set(locals);
+    // For so few fields, a loop is faster than `set`.
+    for (let field = 0; field <= crashField; field++) after[field] = locals[field] as number;
     for (const id of transitions) {
       after[actorByTransition.data[id] as number] = nextLocalByTransition.data[id] as number;
       for (let index = 0; index < observers.length; index++) {

@@ -44,17 +44,17 @@ export function withFreshRealm<T extends object>(system: T, realm: FreshRealm): 
  * Repeats the recorded calls at the end of a check, first in this thread and then in the system's fresh
  * realm, if it has one. Returns false if `shouldStop` ended the repetition early.
  *
- * @param isViolated whether the check found a violation. The fresh realm is then skipped, because the
- *   counterexample can be judged on its own.
+ * @param skipsRealm whether to skip the fresh realm, as after a violation, whose counterexample can be judged on
+ *   its own
  * @throws SystemError naming a function that is not pure
  */
 export async function verifyPurity(
   { callLog, originalSystem }: ValidatingGateway,
   pause: () => Promise<void>,
   shouldStop: () => boolean,
-  isViolated: boolean,
+  skipsRealm: boolean,
 ): Promise<boolean> {
-  const realm = isViolated ? undefined : (originalSystem as WithRealm)[REALM];
+  const realm = skipsRealm ? undefined : (originalSystem as WithRealm)[REALM];
   const calls = realm ? callLog.sample(MAX_REALM_CALLS) : [];
   // `repeat` is a generator that yields after every few calls.
   let testedAt = -Infinity;

@@ -106,9 +106,12 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
     let next = this.sweptRecords.get(record, localId);
     if (next === -1) {
       const messages = this.messageIdsIn(record);
-      const live = messages.filter(
-        (message) => !this.forgetting.shouldDrop(this.recipient, localId, message),
-      );
+      // `filter` is slow on frozen arrays.
+      const live: number[] = [];
+      for (let index = 0; index < messages.length; index++) {
+        const message = messages[index] as number;
+        if (!this.forgetting.shouldDrop(this.recipient, localId, message)) live.push(message);
+      }
       next = live.length === messages.length ? record : this.internRecord(live);
       this.sweptRecords.set(record, localId, next);
       this.sweeps.push({ record, label: localId + 1, next });

@@ -1,19 +1,16 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
-import { isSameJson } from '../system/equality.ts';
-import { bindForInterning } from '../system/gateway.ts';
 import type { ReplayLog } from '../system/replay-log.ts';
-import type { Actor, Break, Crash, Envelope, LocalStep, Outcome, Receive, System } from '../system/system.ts';
+import type { Break, Crash, Envelope, LocalStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
-import { LocalStates } from './local-states.ts';
+import { Outcomes } from './outcomes.ts';
 import type { SentHistory } from './sent-history.ts';
 import {
   BREAK_EFFECT,
   CRASH_EFFECT,
   type Effect,
-  type InternedOutcome,
   NewTransition,
   NO_MESSAGES,
   SENDS_NOTHING,
@@ -23,12 +20,7 @@ import {
 export type { Transition };
 
 /** The memoized transitions of one actor. A `PairTable` returns -1 for a missing key. */
-interface ActorMemo<M> {
-  /** The index into `outcomes`, keyed by the ids of a state and an event. */
-  readonly outcomeIds: PairTable;
-  readonly outcomes: InternedOutcome<M>[];
-  /** Has an entry for the ids of a state and a message if `findIdleDeliveries` has found that it has an effect. */
-  readonly probedEffects: PairTable;
+interface ActorMemo {
   /** The transition id, keyed by the ids of a local state and an event. */
   readonly transitionIds: PairTable;
   /**
@@ -47,8 +39,7 @@ interface ActorMemo<M> {
 export type TransitionListener<S, M, E> = (transition: Transition<S, M, E>) => boolean;
 
 /**
- * Memoizes the actors' transition functions. Each function is called at most once for each distinct pair of
- * state and event. Each transition that is enabled in a reachable state gets an id.
+ * Tabulates the transitions of the actors. Each transition that is enabled in a reachable state gets an id.
  *
  * The search asks for *step lists*: the transitions that one step source enables in one local state. The
  * methods that build a step list store it in `lists` and return its offset. Step lists omit self-loops,
@@ -57,7 +48,7 @@ export type TransitionListener<S, M, E> = (transition: Transition<S, M, E>) => b
  * `actor` is the index of an actor, and `localId` is the id of one of its local states. An `event` or `state`
  * of type number is also an id. A *state* here is only the actor's variables, without the sent messages.
  */
-export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
+export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
   // The transitions are stored as columns, indexed by transition id, because there are too many to allocate
   // an object for each.
   /** The index of the actor that takes each transition. */
@@ -78,9 +69,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
    */
   readonly firingCounts = new Map<string, number>();
   readonly replayLog: ReplayLog | null;
-  private readonly memos: readonly ActorMemo<M>[];
-  /** The transition function of each actor. */
-  private readonly transitionFunctions: readonly Actor<S, M, E>['transition'][];
+  private readonly memos: readonly ActorMemo[];
   private readonly listener: TransitionListener<S, M, E>;
   /** 1 if step lists include the transition, or else 0, indexed by transition id. */
   private readonly listed = new IntArray();
@@ -100,13 +89,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     // Store the empty list at offset 0.
     this.lists.push(0);
     this.replayLog = replayLog;
-    this.transitionFunctions = system.actors.map((actor) => bindForInterning(actor, 'transition'));
-    this.memos = system.actors.map((_, actor) => ({
-      outcomeIds: new PairTable(),
-      outcomes: [],
-      probedEffects: new PairTable(),
-      // An outcome depends only on a state and an event, so it stays valid from pass to pass.
-      ...forgetting?.previous?.memoOf(actor),
+    this.memos = system.actors.map(() => ({
       transitionIds: new PairTable(),
       actionParts: new TupleInterner(/* width */ 3),
       actionTransitions: new IntArray(),
@@ -179,9 +162,7 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const transitions: number[] = [];
     for (const message of part.messagesIn(outbox)) {
       const countBefore = transitions.length;
-      if (!stub)
-        for (const id of this.deliveriesFor(actor, localId, this.receiveEventIds.data[message] as number))
-          if (this.isListed(id)) transitions.push(id);
+      if (!stub) this.appendDeliveries(actor, localId, message, transitions);
       if (transitions.length === countBefore) part.ignore?.(localId, message);
     }
     return this.storeList(transitions);
@@ -189,46 +170,20 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
 
   /** Builds the step list in which `actor` receives one of the messages with these ids. */
   buildLiveDeliveryList(actor: number, localId: number, messages: readonly number[]): number {
-    return this.storeListed(
-      messages.flatMap((message) =>
-        this.deliveriesFor(actor, localId, this.receiveEventIds.data[message] as number),
-      ),
-    );
+    const transitions: number[] = [];
+    for (let index = 0; index < messages.length; index++)
+      this.appendDeliveries(actor, localId, messages[index] as number, transitions);
+    return this.storeList(transitions);
   }
 
-  /**
-   * Returns the events and rules of all ways to receive a message in a state, if none of them changes the state or
-   * sends anything, and otherwise null. No run need contain the step, so nothing that it produces is interned.
-   */
-  findIdleDeliveries(
-    actorIndex: number,
-    state: number,
-    message: number,
-  ): { event: number; rule: string | null }[] | null {
-    const { outcomeIds, outcomes, probedEffects } = this.memoOf(actorIndex);
-    const { actor, states } = this.tableOf(actorIndex);
-    const variables = states.values[state] as S;
-    if (probedEffects.get(state, message) !== -1) return null;
-
-    const idle: { event: number; rule: string | null }[] = [];
-    // The list grows during the loop if the actor has a choice.
-    const events = [this.receiveEventIds.data[message] as number];
-    for (const event of events) {
-      let outcome = outcomes[outcomeIds.get(state, event)];
-      if (!outcome) {
-        const canProbe = actor.canProbe?.(variables, this.messages.values[message] as M) ?? true;
-        const probed = canProbe ? this.callTransition(actorIndex, state, event) : undefined;
-        if (probed?.send.length === 0 && isSameJson(probed.state, variables))
-          outcome = this.internOutcome(actorIndex, state, event, probed);
-      }
-      if (outcome?.state !== state || outcome.messages.length > 0 || outcome.queued.length > 0) {
-        probedEffects.set(state, message, 1);
-        return null;
-      }
-      if (outcome.choiceEvents) events.push(...outcome.choiceEvents);
-      else idle.push({ event, rule: outcome.rule });
-    }
-    return idle;
+  /** Appends the listed transitions in which an actor receives the message with this id. */
+  private appendDeliveries(actor: number, localId: number, message: number, transitions: number[]): void {
+    const event = this.receiveEventIds.data[message] as number;
+    // An event with a choice has no transition of its own.
+    const known = this.memoOf(actor).transitionIds.get(localId, event);
+    if (known === -1) {
+      for (const id of this.deliveriesFor(actor, localId, event)) if (this.isListed(id)) transitions.push(id);
+    } else if (this.isListed(known)) transitions.push(known);
   }
 
   /** Builds the step list in which `actor` receives one of these messages from a link, if it is ready. */
@@ -246,11 +201,6 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const choiceEvents = this.choiceEventsOf(actor, localId, event);
     if (!choiceEvents) return [this.transitionFor(actor, localId, event)];
     return choiceEvents.map((choiceEvent) => this.transitionFor(actor, localId, choiceEvent));
-  }
-
-  /** Returns the events that replace a receive event if the actor has a choice, and otherwise undefined. */
-  choiceEventsOf(actor: number, localId: number, event: number): readonly number[] | undefined {
-    return this.outcomeFor(actor, localId, event).choiceEvents;
   }
 
   /** Returns whether an actor is ready to receive a message from an ordered link. */
@@ -307,21 +257,6 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     return this.addTransition(actor, localId, to, eventId, CRASH_EFFECT);
   }
 
-  /** Returns the id of the local state after an event, without recording an enabled transition. */
-  nextLocal(actor: number, localId: number, event: number): number {
-    return this.applyOutcome(actor, localId, this.outcomeFor(actor, localId, event));
-  }
-
-  /** Returns the rule that handles an event, without recording an enabled transition. */
-  ruleOf(actor: number, localId: number, event: number): string | null {
-    return this.outcomeFor(actor, localId, event).rule;
-  }
-
-  /** Returns the messages that an actor sends over ordered links when it handles an event. */
-  queuedOf(actor: number, localId: number, event: number): readonly M[] {
-    return this.outcomeFor(actor, localId, event).queued;
-  }
-
   /** Builds the frozen `LocalStep` that properties, coverage goals and observers see. */
   buildLocalStep(
     actor: number,
@@ -338,8 +273,8 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     return Object.freeze(queued.length > 0 ? { ...step, queued } : step);
   }
 
-  private memoOf(actor: number): ActorMemo<M> {
-    return this.memos[actor] as ActorMemo<M>;
+  private memoOf(actor: number): ActorMemo {
+    return this.memos[actor] as ActorMemo;
   }
 
   /** Returns the id of the transition for an event, and tabulates the transition if it is new. */
@@ -348,92 +283,6 @@ export class Tabulation<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     if (cached !== -1) return cached;
     const outcome = this.outcomeFor(actor, localId, event);
     return this.addTransition(actor, localId, this.applyOutcome(actor, localId, outcome), event, outcome);
-  }
-
-  /** Returns the id of the local state that results from an outcome. */
-  private applyOutcome(actor: number, localId: number, { state, messages }: InternedOutcome<M>): number {
-    return this.localAfter(actor, localId, state, messages);
-  }
-
-  /** Returns the id of the local state after a step that leads to `state` and sends `messages`. */
-  private localAfter(actor: number, localId: number, state: number, messages: readonly number[]): number {
-    const table = this.tableOf(actor);
-    const record = this.recordOf(actor, localId);
-    let { sent } = record;
-    for (const message of messages) sent = this.withMessage(table, sent, message);
-    const changed = state !== record.state;
-    if (!changed && sent === record.sent) return localId;
-    // With `writeBehind`, a crash may undo the last write, so `unsynced` keeps the id of the state before
-    // that write. For other actors it is -1. Only a step that changes the variables counts as a new write.
-    const beforeLastWrite = changed ? record.state : record.unsynced;
-    const unsynced = table.actor.writeBehind ? beforeLastWrite : -1;
-    return this.internComponents(table, state, sent, unsynced);
-  }
-
-  /**
-   * Returns the outcome of an event. Calls the transition function only if the pair of state and event is
-   * new.
-   */
-  private outcomeFor(actorIndex: number, localId: number, event: number): InternedOutcome<M> {
-    const { outcomeIds, outcomes } = this.memoOf(actorIndex);
-    const { state } = this.recordOf(actorIndex, localId);
-    const cached = outcomeIds.get(state, event);
-    if (cached !== -1) return outcomes[cached] as InternedOutcome<M>;
-
-    return this.internOutcome(actorIndex, state, event, this.callTransition(actorIndex, state, event));
-  }
-
-  /** Calls the transition function. The outcome is valid only until the next call of the system. */
-  private callTransition(actor: number, state: number, event: number): Outcome<S, M> {
-    const transition = this.transitionFunctions[actor] as Actor<S, M, E>['transition'];
-    return transition(this.tableOf(actor).states.values[state] as S, this.eventOf(event) as E | Receive<M>);
-  }
-
-  private internOutcome(
-    actorIndex: number,
-    state: number,
-    event: number,
-    outcome: Outcome<S, M>,
-  ): InternedOutcome<M> {
-    const { outcomeIds, outcomes } = this.memoOf(actorIndex);
-    const { actor, states } = this.tableOf(actorIndex);
-    const { messages, repeatedMessages, queued } =
-      outcome.send.length === 0 ? SENDS_NOTHING : this.internSends(actor.name, outcome.send);
-    const interned = {
-      rule: outcome.rule,
-      messages,
-      repeatedMessages,
-      queued,
-      crash: false,
-      action: false,
-      state: outcome.state === states.values[state] ? state : states.id(outcome.state),
-      choiceEvents: outcome.choices && [
-        ...new Set(
-          outcome.choices.map((choice) => this.events.id({ ...(this.eventOf(event) as Receive<M>), choice })),
-        ),
-      ],
-    };
-    outcomeIds.set(state, event, outcomes.push(interned) - 1);
-    return interned;
-  }
-
-  private internSends(
-    sender: string,
-    send: readonly M[],
-  ): Pick<Effect<M>, 'messages' | 'repeatedMessages' | 'queued'> {
-    const unlinked: number[] = [];
-    const queued: M[] = [];
-    const isQueued = (to: string) => this.isLinked(sender, to);
-    for (const sent of send) {
-      const id = this.internMessage(sender, sent);
-      const message = this.messages.values[id] as M;
-      const isOnLink = message.to.some(isQueued);
-      if (isOnLink) queued.push(message);
-      // A message without recipients is kept, since facts and joint steps may read it.
-      if (!isOnLink || !message.to.every(isQueued)) unlinked.push(id);
-    }
-    const messages = unlinked.length < 2 ? unlinked : [...new Set(unlinked)];
-    return { messages, repeatedMessages: messages.length < unlinked.length ? unlinked : undefined, queued };
   }
 
   /** Appends a transition to the columns, notifies the listener, and returns the new id. */

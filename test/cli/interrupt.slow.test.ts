@@ -1,7 +1,9 @@
 /** Ctrl-C: what was covered is reported, in time. The signal goes to Node itself. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { nightly } from '../budget.ts';
-import { command, type Ended, reportIn, start, startBusy } from './run.ts';
+import { command, type Ended, reportIn, spawnSynod, start, startBusy, temporaryFolder } from './run.ts';
 
 /** Hundreds of millions of states. */
 const endless = ['check', '--acceptors', '5', '--proposers', '3', '--ballots', '2', '--crashes', '2'];
@@ -81,5 +83,41 @@ describe('SIGINT', () => {
     expect(failed).toBe(0);
     expect(finished).toBe(entries.length);
     expect(of).toBeGreaterThan(finished);
+  });
+});
+
+describe('SIGTERM in a system with very many initial states', () => {
+  /** Checks a system that sends the signal to its own process in the first call of `view`, or in a late call of `internal`. */
+  function checkWithSignalIn(sender: 'view' | 'internal'): Promise<Ended> {
+    const path = join(temporaryFolder(), 'many.mjs');
+    writeFileSync(
+      path,
+      `let isSent = false;
+      const signalIn = (name, result) => (argument) => {
+        const isDue = name === 'view' || argument > 100_000;
+        if (name === '${sender}' && isDue && !isSent) isSent = process.kill(process.pid, 'SIGTERM');
+        return result;
+      };
+      const fact = { name: 'f', of: ['a'], view: signalIn('view', 0), combine: () => 0 };
+      const transition = (state) => ({ rule: 'count', state: state + 1, send: [] });
+      export default {
+        name: 'many',
+        covers: [],
+        actors: [{ name: 'a', role: 'a', initial: 0, internal: signalIn('internal', [{ type: 'count' }]), transition }],
+        initials: Array.from({ length: 50_001 }, (_, a) => ({ a })),
+        properties: [{ name: 'p', kind: 'requirement', statement: 'p', clauses: [{ facts: [fact], check() {} }] }],
+      };`,
+    );
+    return spawnSynod(['check', path, '--workers', '1']);
+  }
+
+  test('stops the search with a report once the search has started', async () => {
+    const { status, stdout } = await checkWithSignalIn('internal');
+    expect(status).toBe(3);
+    expect(stdout).toContain('incomplete: stopped by an interrupt');
+  });
+
+  test('ends the process at once while the initial states are added', async () => {
+    expect(await checkWithSignalIn('view')).toEqual({ status: null, stdout: '', stderr: '' });
   });
 });

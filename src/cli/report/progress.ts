@@ -41,17 +41,26 @@ export function withProgress<T>(
   return task(line).finally(line.end);
 }
 
-/** Runs a task with a progress line, and with a signal that is aborted on SIGINT or SIGTERM. */
+/**
+ * Runs a task with a progress line, and with a signal that is aborted on SIGINT or SIGTERM.
+ *
+ * @param hasLongSetUp whether the task computes for seconds before it first yields. A handler could not run in that
+ *   time, so until then a signal keeps its default effect and ends the process at once.
+ */
 export async function withInterruptibleProgress<T>(
   options: OutputOptions,
   task: (signal: AbortSignal, line: ProgressLine) => Promise<T>,
+  hasLongSetUp = false,
 ): Promise<T> {
   const controller = new AbortController();
   const abort = () => controller.abort();
-  process.once('SIGINT', abort).once('SIGTERM', abort);
+  const listen = () => process.once('SIGINT', abort).once('SIGTERM', abort);
+  const afterSetUp = hasLongSetUp ? setImmediate(listen) : undefined;
+  if (!hasLongSetUp) listen();
   try {
     return await withProgress(options, async (line) => task(controller.signal, line));
   } finally {
+    clearImmediate(afterSetUp);
     process.off('SIGINT', abort).off('SIGTERM', abort);
   }
 }

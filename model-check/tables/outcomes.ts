@@ -1,0 +1,185 @@
+import { PairTable } from '../containers/pair-table.ts';
+import { isSameJson } from '../system/equality.ts';
+import { bindForInterning } from '../system/gateway.ts';
+import type { Actor, Envelope, Outcome, Receive, System } from '../system/system.ts';
+import { LocalStates } from './local-states.ts';
+import type { SentHistory } from './sent-history.ts';
+import { type Effect, type InternedOutcome, SENDS_NOTHING } from './transition.ts';
+
+/** The memoized outcomes of one actor. A `PairTable` returns -1 for a missing key. */
+interface OutcomeMemo<M> {
+  /** The index into `outcomes`, keyed by the ids of a state and an event. */
+  readonly outcomeIds: PairTable;
+  readonly outcomes: InternedOutcome<M>[];
+  /** Has an entry for the ids of a state and a message if `findIdleDeliveries` has found that it has an effect. */
+  readonly probedEffects: PairTable;
+}
+
+/**
+ * Memoizes the actors' transition functions. Each function is called at most once for each distinct pair of state
+ * and event. `Tabulation` turns the outcomes into transitions, and explains the names of the parameters.
+ */
+export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
+  private readonly outcomeMemos: readonly OutcomeMemo<M>[];
+  /** The transition function of each actor. */
+  private readonly transitionFunctions: readonly Actor<S, M, E>['transition'][];
+
+  /** @param previous the tables of the previous pass of a search that forgets dead messages */
+  constructor(system: System<S, M, E>, history?: SentHistory<M>, previous?: Outcomes<S, M, E>) {
+    super(system, history, previous);
+    this.transitionFunctions = system.actors.map((actor) => bindForInterning(actor, 'transition'));
+    // An outcome depends only on a state and an event, so it stays valid from pass to pass.
+    this.outcomeMemos =
+      previous?.outcomeMemos ??
+      system.actors.map(() => ({
+        outcomeIds: new PairTable(),
+        outcomes: [],
+        probedEffects: new PairTable(),
+      }));
+  }
+
+  /**
+   * Returns the events and rules of all ways to receive a message in a state, if none of them changes the state or
+   * sends anything, and otherwise null. No run need contain the step, so nothing that it produces is interned.
+   */
+  findIdleDeliveries(
+    actorIndex: number,
+    state: number,
+    message: number,
+  ): { event: number; rule: string | null }[] | null {
+    const { outcomeIds, outcomes, probedEffects } = this.outcomeMemoOf(actorIndex);
+    const { actor, states } = this.tableOf(actorIndex);
+    const variables = states.values[state] as S;
+    if (probedEffects.get(state, message) !== -1) return null;
+
+    const idle: { event: number; rule: string | null }[] = [];
+    // The list grows during the loop if the actor has a choice.
+    const events = [this.receiveEventIds.data[message] as number];
+    for (const event of events) {
+      let outcome = outcomes[outcomeIds.get(state, event)];
+      if (!outcome) {
+        const canProbe = actor.canProbe?.(variables, this.messages.values[message] as M) ?? true;
+        const probed = canProbe ? this.callTransition(actorIndex, state, event) : undefined;
+        if (probed?.send.length === 0 && isSameJson(probed.state, variables))
+          outcome = this.internOutcome(actorIndex, state, event, probed);
+      }
+      if (outcome?.state !== state || outcome.messages.length > 0 || outcome.queued.length > 0) {
+        probedEffects.set(state, message, 1);
+        return null;
+      }
+      if (outcome.choiceEvents) events.push(...outcome.choiceEvents);
+      else idle.push({ event, rule: outcome.rule });
+    }
+    return idle;
+  }
+
+  /** Returns the events that replace a receive event if the actor has a choice, and otherwise undefined. */
+  choiceEventsOf(actor: number, localId: number, event: number): readonly number[] | undefined {
+    return this.outcomeFor(actor, localId, event).choiceEvents;
+  }
+
+  /** Returns the id of the local state after an event, without recording an enabled transition. */
+  nextLocal(actor: number, localId: number, event: number): number {
+    return this.applyOutcome(actor, localId, this.outcomeFor(actor, localId, event));
+  }
+
+  /** Returns the rule that handles an event, without recording an enabled transition. */
+  ruleOf(actor: number, localId: number, event: number): string | null {
+    return this.outcomeFor(actor, localId, event).rule;
+  }
+
+  /** Returns the messages that an actor sends over ordered links when it handles an event. */
+  queuedOf(actor: number, localId: number, event: number): readonly M[] {
+    return this.outcomeFor(actor, localId, event).queued;
+  }
+
+  /** Returns the id of the local state that results from an outcome. */
+  protected applyOutcome(actor: number, localId: number, { state, messages }: InternedOutcome<M>): number {
+    return this.localAfter(actor, localId, state, messages);
+  }
+
+  /** Returns the id of the local state after a step that leads to `state` and sends `messages`. */
+  protected localAfter(actor: number, localId: number, state: number, messages: readonly number[]): number {
+    const table = this.tableOf(actor);
+    const record = this.recordOf(actor, localId);
+    let { sent } = record;
+    for (const message of messages) sent = this.withMessage(table, sent, message);
+    const changed = state !== record.state;
+    if (!changed && sent === record.sent) return localId;
+    // With `writeBehind`, a crash may undo the last write, so `unsynced` keeps the id of the state before
+    // that write. For other actors it is -1. Only a step that changes the variables counts as a new write.
+    const beforeLastWrite = changed ? record.state : record.unsynced;
+    const unsynced = table.actor.writeBehind ? beforeLastWrite : -1;
+    return this.internComponents(table, state, sent, unsynced);
+  }
+
+  /**
+   * Returns the outcome of an event. Calls the transition function only if the pair of state and event is
+   * new.
+   */
+  protected outcomeFor(actorIndex: number, localId: number, event: number): InternedOutcome<M> {
+    const { outcomeIds, outcomes } = this.outcomeMemoOf(actorIndex);
+    const { state } = this.recordOf(actorIndex, localId);
+    const cached = outcomeIds.get(state, event);
+    if (cached !== -1) return outcomes[cached] as InternedOutcome<M>;
+
+    return this.internOutcome(actorIndex, state, event, this.callTransition(actorIndex, state, event));
+  }
+
+  /** Calls the transition function. The outcome is valid only until the next call of the system. */
+  private callTransition(actor: number, state: number, event: number): Outcome<S, M> {
+    const transition = this.transitionFunctions[actor] as Actor<S, M, E>['transition'];
+    return transition(this.tableOf(actor).states.values[state] as S, this.eventOf(event) as E | Receive<M>);
+  }
+
+  private internOutcome(
+    actorIndex: number,
+    state: number,
+    event: number,
+    outcome: Outcome<S, M>,
+  ): InternedOutcome<M> {
+    const { outcomeIds, outcomes } = this.outcomeMemoOf(actorIndex);
+    const { actor, states } = this.tableOf(actorIndex);
+    const { messages, repeatedMessages, queued } =
+      outcome.send.length === 0 ? SENDS_NOTHING : this.internSends(actor.name, outcome.send);
+    const interned = {
+      rule: outcome.rule,
+      messages,
+      repeatedMessages,
+      queued,
+      crash: false,
+      action: false,
+      state: outcome.state === states.values[state] ? state : states.id(outcome.state),
+      choiceEvents: outcome.choices && [
+        ...new Set(
+          outcome.choices.map((choice) => this.events.id({ ...(this.eventOf(event) as Receive<M>), choice })),
+        ),
+      ],
+    };
+    outcomeIds.set(state, event, outcomes.push(interned) - 1);
+    return interned;
+  }
+
+  private internSends(
+    sender: string,
+    send: readonly M[],
+  ): Pick<Effect<M>, 'messages' | 'repeatedMessages' | 'queued'> {
+    const unlinked: number[] = [];
+    const queued: M[] = [];
+    const isQueued = (to: string) => this.isLinked(sender, to);
+    for (const sent of send) {
+      const id = this.internMessage(sender, sent);
+      const message = this.messages.values[id] as M;
+      const isOnLink = message.to.some(isQueued);
+      if (isOnLink) queued.push(message);
+      // A message without recipients is kept, since facts and joint steps may read it.
+      if (!isOnLink || !message.to.every(isQueued)) unlinked.push(id);
+    }
+    const messages = unlinked.length < 2 ? unlinked : [...new Set(unlinked)];
+    return { messages, repeatedMessages: messages.length < unlinked.length ? unlinked : undefined, queued };
+  }
+
+  private outcomeMemoOf(actor: number): OutcomeMemo<M> {
+    return this.outcomeMemos[actor] as OutcomeMemo<M>;
+  }
+}
