@@ -4,10 +4,11 @@
  * `run.jsonl: line 17`. The *participants* are the actors that the header declares, each with its role. A
  * *mapping* holds the user's rules for translating a log file in another format into a trace.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { z } from 'zod';
 import { canonical } from '../../../model-check/internal.ts';
 import type { ActorId } from '../../../spec/index.ts';
-import { InputError, parseInput, placeWithinLine, previewValue } from '../../input-error.ts';
+import { InputError, previewValue } from '../../input-error.ts';
 import { parseJson, tryParseJson } from '../../json.ts';
 import { describeInputPath, readNonBlankLines, type TextLine } from '../../read-input.ts';
 import {
@@ -20,6 +21,7 @@ import {
 import { applyMapping, type TraceMapping } from './mapping.ts';
 import { createParticipants, type Participants } from './participants.ts';
 import type { NumberedLine } from './run.ts';
+import { validateLine } from './validate.ts';
 
 /**
  * Validates a JSON value as a line of a Paxos or Multi-Paxos trace.
@@ -30,7 +32,7 @@ export function parseTraceLine(value: unknown, place: string, participants: Part
   // `LogTraceLine` is the schema for Multi-Paxos, which replicates a log.
   const schema = participants.header.system === 'paxos' ? PaxosTraceLine : LogTraceLine;
   try {
-    return checkLineFitsRole(parseInput(schema, value, placeWithinLine(place)), place, participants);
+    return checkLineFitsRole(validateLine<TraceLine>(schema, value, place), place, participants);
   } catch (error) {
     // A deeply nested value overflows the stack during validation, which throws a RangeError.
     if (!(error instanceof RangeError)) throw error;
@@ -134,7 +136,7 @@ export async function seekFirstEvent(
   while (!hasHeader && !hasEvents) {
     const { done, value: line } = await iterator.next();
     if (done) break;
-    hasHeader = kept.length === 0 && isHeader(line.text);
+    hasHeader = kept.length === 0 && isHeader(tryParseJson(line.text));
     const kind = hasHeader ? 'other' : classify(line.text);
     hasEvents = kind === 'event';
     if (kept.length === 0 || hasEvents || (kind === 'unreadable' && !hasUnreadable)) kept.push(line);
@@ -149,8 +151,8 @@ export async function seekFirstEvent(
   return { file: { ...file, skipped, lines: rest }, hasEvents, hasHeader };
 }
 
-const isHeader = (text: string) =>
-  (tryParseJson(text) as { format?: unknown } | null | undefined)?.format === TRACE_FORMAT;
+const isHeader = (value: unknown): boolean =>
+  (value as { format?: unknown } | null | undefined)?.format === TRACE_FORMAT;
 
 /**
  * Opens the files of a trace, and reads the first line of each.
@@ -175,9 +177,11 @@ export async function openTraceFiles(
 
 /**
  * Yields the lines of one file as JSON. A mapping, if given, supplies the header and translates every line.
+ * Repetitions of the header are skipped, because a process that restarts is likely to print it again.
  */
 async function* readJsonLines({ place: fileName, lines }: TextFile, mapping: TraceMapping | undefined) {
-  if (mapping) yield { place: `${fileName}: header of the mapping`, value: mapping.header as unknown };
+  let header: unknown = mapping?.header;
+  if (mapping) yield { place: `${fileName}: header of the mapping`, value: header };
 
   for await (const { lineNumber, text } of lines) {
     const place = `${fileName}: line ${lineNumber}`;
@@ -189,6 +193,11 @@ async function* readJsonLines({ place: fileName, lines }: TextFile, mapping: Tra
       );
     // The mapping ignores a line by translating it to null.
     if (mapping && translated === null) continue;
+    if (header === undefined) header = translated;
+    else if (isHeader(translated)) {
+      if (isDeepStrictEqual(translated, header)) continue;
+      throw new InputError(`${place}: a second header: expected the same header as at the start of the file`);
+    }
     yield { place, value: translated };
   }
 }
@@ -213,9 +222,7 @@ export function openTrace(files: readonly OpenTraceFile[]) {
  * @throws InputError if a header is invalid, or differs from the header of the first file
  */
 export function parseCommonHeader<H>(files: readonly OpenTraceFile[], schema: z.ZodType<H>): H {
-  const [header, ...otherHeaders] = files.map(({ first }) =>
-    parseInput(schema, first.value, placeWithinLine(first.place)),
-  );
+  const [header, ...otherHeaders] = files.map(({ first }) => validateLine(schema, first.value, first.place));
   const mismatchIndex = otherHeaders.findIndex((otherHeader) => canonical(otherHeader) !== canonical(header));
   if (mismatchIndex >= 0)
     throw new InputError(

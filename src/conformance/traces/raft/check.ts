@@ -4,34 +4,24 @@ import type { Refused } from '../explainer.ts';
 import type { TraceReport } from '../report.ts';
 import type { NumberedLine } from '../run.ts';
 import { findRootCause, withVerdict } from '../verdict.ts';
-import { describeEntry, showMessage } from './describe.ts';
+import { describeRefusal, showMessage } from './describe.ts';
 import type { Entry, Message } from './facts.ts';
-import { describeMissingSending, describeMissingTermSource, listAssumptions } from './gaps.ts';
+import {
+  assumeSent,
+  NO_SENT_MESSAGES,
+  describeMissingSending,
+  describeMissingTermSource,
+  listAssumptions,
+} from './gaps.ts';
+import { IgnoredTermMonitor } from './ignored-terms.ts';
 import type { Log } from './log.ts';
 import type { Omissions } from './log-files.ts';
 import { Network } from './network.ts';
 import { findLoss, isConfirmation, recordDurableState } from './restart.ts';
 import { applyFact, receive } from './rules.ts';
 import { SafetyMonitor } from './safety.ts';
-import { type Cluster, copyDurableState, createServer, type SentMessage, type Server } from './server.ts';
-
-/** A later line that would show that a refusal may be due to lines that are missing or out of order. */
-interface Excuse {
-  readonly isShownBy: (line: NumberedLine<Entry>) => boolean;
-  readonly bound: string;
-}
-
-/**
- * The lines of a server that is blocked. The first line receives a message whose sending has not been
- * recorded yet, and the server's later lines queue up behind it.
- */
-interface BlockedServer {
-  readonly lines: NumberedLine<Entry>[];
-  /** The message that the first line waits for. */
-  readonly message: Message;
-  /** The JSON text of that message, which identifies it. */
-  readonly text: string;
-}
+import { type Cluster, copyDurableState, createServer, type Server } from './server.ts';
+import { type BlockedServer, type Excuse, isSending, type UnsentRefusal } from './waiting.ts';
 
 /**
  * Checks, line by line, whether Raft allows a trace (see docs/traces.md). Unlike the Paxos trace checker it
@@ -58,13 +48,22 @@ export class RaftTraceChecker {
   /** The report on the first line that the rules forbid; undefined while there is none. */
   private refusal: TraceReport['refusal'];
   private excuse: Excuse | undefined;
-  /** The message that the refused line waited for and that nobody has sent, and the number of that line. */
-  private awaited: { readonly message: Message; readonly lineNumber: number } | undefined;
+  /** The message that the refused line waited for and that nobody has sent. */
+  private awaited: Message | undefined;
+  /**
+   * The servers of the header that have no line so far, each with the first line that receives from it. Their
+   * messages are assumed to be sent, so that the other servers' own mistakes are still found.
+   */
+  private readonly absentSenders = new Map<string, UnsentRefusal>();
+  /** The term in each server's first line, if that line is a restart. */
+  private readonly initialTerms = new Map<string, number>();
+  private hasSentMessages = false;
   /** The number of the latest line of each server. */
   private readonly lastLineByServer = new Map<string, number>();
   /** The latest line that has shown more of each server's state to be on disk, and the message in that line. */
   private readonly lastConfirmation = new Map<string, { readonly number: number; readonly text: string }>();
   private readonly safety: SafetyMonitor;
+  private readonly ignoredTerms: IgnoredTermMonitor;
   private readonly omissions: Omissions | undefined;
 
   /**
@@ -79,6 +78,7 @@ export class RaftTraceChecker {
     this.omissions = omissions;
     this.network = new Network(bounds.remember);
     this.safety = new SafetyMonitor(writesFirst);
+    this.ignoredTerms = new IgnoredTermMonitor(writesFirst);
   }
 
   /**
@@ -87,11 +87,13 @@ export class RaftTraceChecker {
   feed(line: NumberedLine<Entry>): void {
     this.lineCount = line.number;
     this.safety.observe(line);
+    this.ignoredTerms.observe(line);
     const { actor, facts } = line.entry;
     const isFirstLine = !this.lastLineByServer.has(actor);
     this.lastLineByServer.set(actor, line.number);
-    const first = this.findEarliestBlockedLine();
-    if (first && first.number + this.bounds.skew < line.number) this.refuseBlockedLine(first);
+    this.hasSentMessages ||= facts.some(({ type }) => type === 'send');
+    if (isFirstLine) this.noteFirstLine(line.entry);
+    this.refuseLinesBlockedBefore(line.number - this.bounds.skew);
 
     if (this.refusal) {
       if (this.excuse?.isShownBy(line)) this.refusal.bound = this.excuse.bound;
@@ -106,6 +108,15 @@ export class RaftTraceChecker {
     const blocked = this.blocked.get(actor);
     if (blocked) blocked.lines.push(line);
     else this.explainLines(actor, [line]);
+  }
+
+  private noteFirstLine({ actor, facts: [first, second] }: Entry): void {
+    if (first?.type === 'start' && second?.type === 'state') this.initialTerms.set(actor, second.state.term);
+    // The server's log is not missing after all, so the assumed message was received too early.
+    const unsent = this.absentSenders.get(actor);
+    this.absentSenders.delete(actor);
+    if (unsent && unsent.refusal.line < (this.refusal?.line ?? Number.POSITIVE_INFINITY))
+      this.refuseUnsent(unsent);
   }
 
   /** Returns whether the lines so far have the message that a line receives, or the term that it learns. */
@@ -144,7 +155,7 @@ export class RaftTraceChecker {
 
   /** Whether a line has been refused, or a property is contradicted. */
   get foundWrong(): boolean {
-    return this.refusal !== undefined || this.safety.contradictions.length > 0;
+    return this.refusal !== undefined || this.absentSenders.size > 0 || this.safety.contradictions.length > 0;
   }
 
   /**
@@ -154,17 +165,11 @@ export class RaftTraceChecker {
    */
   finish(stopped?: string): TraceReport {
     const { ignored, cutAt } = this.omissions ?? {};
-    const first = this.findEarliestBlockedLine();
-    if (first && stopped === undefined) this.refuseBlockedLine(first);
-    if (this.refusal && this.awaited && !this.writesFirst) {
-      const { message, lineNumber } = this.awaited;
-      const lastLine = this.lastLineByServer.get(message.from) ?? 0;
-      const hasEnded = this.bounds.skew > 0 && lastLine < lineNumber;
-      const sender =
-        lastLine > 0
-          ? { initialTerm: this.servers.get(message.from)?.initialTerm ?? 0, hasEnded }
-          : undefined;
-      const missing = describeMissingSending(message, sender);
+    if (stopped === undefined) this.refuseLinesBlockedBefore(Number.POSITIVE_INFINITY);
+    const [unsent] = this.absentSenders.values();
+    if (unsent && !this.refusal) this.refuseUnsent(unsent);
+    if (this.refusal && this.awaited) {
+      const missing = this.describeMissingLines(this.awaited, this.refusal.line);
       if (missing) this.refusal.bound ??= missing;
     }
 
@@ -183,8 +188,25 @@ export class RaftTraceChecker {
       contradictions: this.safety.contradictions,
     });
     return report.verdict === 'holds'
-      ? { ...report, assumptions: listAssumptions(this.isOrderUncertain) }
+      ? { ...report, assumptions: [...listAssumptions(this.isOrderUncertain), ...this.ignoredTerms.finish()] }
       : report;
+  }
+
+  /** Says what the trace lacks, if that may be why no line sends the message that a line receives. */
+  private describeMissingLines(message: Message, lineNumber: number): string | undefined {
+    const { from } = message;
+    if (this.writesFirst && !this.isInHeader(from)) return undefined;
+    const lastLine = this.lastLineByServer.get(from);
+    if (lastLine === undefined) return describeMissingSending(message, undefined);
+    if (this.writesFirst && !this.hasSentMessages) return NO_SENT_MESSAGES;
+    const initialTerm = this.initialTerms.get(from) ?? -1;
+    const hasEnded = this.bounds.skew > 0 && lastLine < lineNumber;
+    return describeMissingSending(message, { initialTerm, hasEnded });
+  }
+
+  /** Returns false for a log of etcd's library, which has no header. */
+  private isInHeader(name: string): boolean {
+    return this.initialLog.configuration.some((servers) => servers.includes(name));
   }
 
   /**
@@ -196,7 +218,10 @@ export class RaftTraceChecker {
     for (const [name, queue] of runnable) {
       for (let line = queue[0]; line && !this.refusal; line = queue[0]) {
         const missing = line.entry.facts.find(
-          (fact) => fact.type === 'receive' && !this.canDeliver(fact.text),
+          (fact) =>
+            fact.type === 'receive' &&
+            !this.canDeliver(fact.text) &&
+            !this.absentSenders.has(fact.message.from),
         );
         if (missing?.type === 'receive') {
           this.blocked.set(name, { lines: queue, message: missing.message, text: missing.text });
@@ -227,7 +252,9 @@ export class RaftTraceChecker {
     for (const fact of facts) {
       const { isStarting } = server;
       const refused =
-        fact.type === 'receive' ? this.deliver(server, fact.text, line.number) : applyFact(server, fact);
+        fact.type === 'receive'
+          ? this.deliver(server, fact.message, fact.text, line.number)
+          : applyFact(server, fact);
       if (refused) {
         this.refuse(line, refused, describeMissingTermSource(server, fact, this.servers));
         if (isStarting) this.excuseRestart(line);
@@ -254,8 +281,9 @@ export class RaftTraceChecker {
    * Delivers a message that has been sent. If the message grants a vote or acknowledges entries, its arrival
    * shows that the vote or the entries are on the sender's disk.
    */
-  private deliver(server: Server, text: string, number: number): Refused | undefined {
-    const sent = this.network.get(text) as SentMessage;
+  private deliver(server: Server, message: Message, text: string, number: number): Refused | undefined {
+    const sent = this.network.get(text);
+    if (!sent) return receive(server, assumeSent(message, this.initialLog));
     const refused = receive(server, sent);
     if (refused) return refused;
     const sender = this.servers.get(sent.message.from) as Server;
@@ -280,31 +308,19 @@ export class RaftTraceChecker {
     };
   }
 
-  private refuse(
-    { place, number, entry }: NumberedLine<Entry>,
-    { because, instead }: Refused,
-    bound?: string,
-  ): void {
-    // `told` says what the line records, `because` why it is refused, and `allowed` what the server could
-    // have done instead.
-    this.refusal = {
-      place,
-      line: number,
-      actor: entry.actor,
-      told: describeEntry(entry),
-      because,
-      allowed: instead === undefined ? [] : [instead],
-      ...(bound !== undefined && { bound }),
-    };
+  private refuse(line: NumberedLine<Entry>, refused: Refused, bound?: string): void {
+    this.refusal = { ...describeRefusal(line, refused), ...(bound !== undefined && { bound }) };
   }
 
-  /** Returns the earliest line that waits for a message. Returns undefined once a line has been refused. */
-  private findEarliestBlockedLine(): NumberedLine<Entry> | undefined {
-    if (this.refusal) return undefined;
-    let first: NumberedLine<Entry> | undefined;
-    for (const { lines } of this.blocked.values())
-      if (lines[0] && lines[0].number < (first?.number ?? Number.POSITIVE_INFINITY)) first = lines[0];
-    return first;
+  /** Gives up on the lines before `lineNumber` that still wait for a message, from the earliest on. */
+  private refuseLinesBlockedBefore(lineNumber: number): void {
+    while (!this.refusal) {
+      let first: NumberedLine<Entry> | undefined;
+      for (const { lines } of this.blocked.values())
+        if (lines[0] && lines[0].number < (first?.number ?? lineNumber)) first = lines[0];
+      if (!first) return;
+      this.refuseBlockedLine(first);
+    }
   }
 
   /**
@@ -328,18 +344,29 @@ export class RaftTraceChecker {
     }
 
     const nearest = this.network.findMostSimilar(message);
-    this.refuse(line, {
+    const refusal = describeRefusal(line, {
       because: `${message.from} has not sent it ${showMessage(message)}`,
       ...(nearest && { instead: `${showMessage(nearest)}, which ${message.from} has sent` }),
     });
-    this.awaited = { message, lineNumber: line.number };
     const bound = `a skew of at most ${this.bounds.skew} lines (--skew)`;
-    this.excuse = { isShownBy: (later) => isSending(later, text), bound };
+    const excuse: Excuse = { isShownBy: (later) => isSending(later, text), bound };
+    const unsent = { refusal, message, excuse, explainedCount: this.explainedCount };
+    if (this.isInHeader(message.from) && !this.lastLineByServer.has(message.from)) {
+      if (!this.absentSenders.has(message.from)) this.absentSenders.set(message.from, unsent);
+      this.blocked.delete(line.entry.actor);
+      this.explainLines(line.entry.actor, lines);
+      return;
+    }
     // The message may have been sent and then forgotten. Naming that bound makes the verdict `incomplete`.
-    if (this.network.hasForgotten && this.refusal)
-      this.refusal.bound = `the last ${this.bounds.remember} messages remembered (--remember)`;
+    if (this.network.hasForgotten)
+      refusal.bound = `the last ${this.bounds.remember} messages remembered (--remember)`;
+    this.refuseUnsent(unsent);
+  }
+
+  private refuseUnsent({ refusal, message, excuse, explainedCount }: UnsentRefusal): void {
+    this.refusal = refusal;
+    this.awaited = message;
+    this.excuse = excuse;
+    this.explainedCount = explainedCount;
   }
 }
-
-const isSending = ({ entry }: NumberedLine<Entry>, text: string) =>
-  entry.facts.some((fact) => fact.type === 'send' && fact.text === text);

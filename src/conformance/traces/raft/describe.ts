@@ -3,6 +3,9 @@
  * allow. A line has been converted to an `Entry` (not an entry of a Raft log): a list of *facts*, each of
  * which is one thing that a server did or reported.
  */
+import type { Refused } from '../explainer.ts';
+import type { TraceReport } from '../report.ts';
+import type { NumberedLine } from '../run.ts';
 import type { Entry, Fact, Message } from './facts.ts';
 
 /** Describes a message as a noun phrase, without its sender and recipient. */
@@ -25,8 +28,17 @@ export function showMessage(message: Message): string {
   }
 }
 
+/** Returns the report on a refused line: what the line records, why it is refused, and what was allowed. */
+export function describeRefusal(
+  { place, number, entry }: NumberedLine<Entry>,
+  { because, instead }: Refused,
+): NonNullable<TraceReport['refusal']> {
+  const allowed = instead === undefined ? [] : [instead];
+  return { place, line: number, actor: entry.actor, told: describeEntry(entry), because, allowed };
+}
+
 /** Describes a line of a trace: the server, followed by each of the line's facts. */
-export function describeEntry({ actor, event, facts }: Entry): string {
+function describeEntry({ actor, event, facts }: Entry): string {
   const name = event === undefined ? actor : `${actor} (${event})`;
   return `server ${name} ${facts.map(describeFact).join(', ')}`;
 }

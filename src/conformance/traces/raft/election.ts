@@ -21,6 +21,17 @@ export function enterTerm(server: Server, { role, term, vote, hasUntracedTerm }:
   if (term < server.term)
     return { because: `its term goes back to ${term}`, instead: `${currentTerm}, or a later one` };
 
+  if (role === 'candidate' && server.role === 'leader')
+    return {
+      because: `it campaigns in term ${term} while it leads ${currentTerm}: a leader must step down before it campaigns`,
+      instead: `a leader or a follower in ${currentTerm}, since a leader has no election timeout`,
+    };
+  if (role === 'candidate' && vote !== server.name)
+    return {
+      because: `it is a candidate in term ${term} without having voted for itself`,
+      instead: `a vote for ${server.name}`,
+    };
+
   const isCampaigning = role !== 'follower' && vote === server.name && server.role !== 'leader';
   // `received` holds only the last message that the server has received.
   const receivedTerm = server.received?.message.term ?? 0;

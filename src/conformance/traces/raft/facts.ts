@@ -14,7 +14,7 @@ export const ReportedState = z.strictObject({
   role: z.enum(['follower', 'candidate', 'leader']),
   term: Term,
   /** The candidate for which the server has voted in this term. */
-  vote: ActorId.nullable(),
+  vote: z.string({ error: "expected a server's name, or null for no vote" }).min(1).nullable(),
   /** The index of the server's last entry. */
   log: Index,
   /** The index of the last entry that the server knows to be committed. */

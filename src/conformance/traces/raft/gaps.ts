@@ -1,10 +1,11 @@
 /**
- * Describes what a Raft trace cannot show. A log of etcd's library has no header that names the servers, and
- * its parts may have been copied at any time, so a refusal may be due to lines that are missing. Such a
- * refusal names the missing lines as its `bound`, which makes the verdict `incomplete`.
+ * Describes what a Raft trace cannot show. The logs of the servers may have been copied at any time, or not
+ * at all, so a refusal may be due to lines that are missing. Such a refusal names the missing lines as its
+ * `bound`, which makes the verdict `incomplete`.
  */
 import type { Fact, Message } from './facts.ts';
-import type { Server } from './server.ts';
+import type { Log } from './log.ts';
+import type { SentMessage, Server } from './server.ts';
 
 /** Returns what the verdict `holds` rests on. */
 export const listAssumptions = (isOrderUncertain: boolean): string[] => [
@@ -27,6 +28,18 @@ export function describeMissingSending(
   if (!sender) return `the log of ${from} missing`;
   if (term <= sender.initialTerm) return `the lines of ${from} before its first start missing`;
   return sender.hasEnded ? `the log of ${from} ending before this line` : undefined;
+}
+
+/** The bound of a trace in which servers receive messages, but no line sends any. */
+export const NO_SENT_MESSAGES =
+  'the field "sent" missing or empty in every line (list the messages that a step sends)';
+
+/** Returns a message of a server without lines as if it had been sent, with any log that fits the message. */
+export function assumeSent(message: Message, initialLog: Log): SentMessage {
+  const { term } = message;
+  const index = message.type === 'append' ? message.prevIndex + message.entries : 0;
+  const log = index === 0 ? initialLog : { ...initialLog, index, term, isOld: true };
+  return { message, lifetime: {}, term, vote: null, log, version: 0 };
 }
 
 /** Says whose log is missing, if a server may have learned its term from that server by an untraced message. */

@@ -117,7 +117,6 @@ function adoptInitialState(
   const beforeTrace = { isOld: true, hasChanges: server.hasEntries, configuration: voters };
   const log = index > 0 ? { index, term: maxTerm, ...beforeTrace } : emptyLog(voters);
   Object.assign(server, { isStarting: false, term, vote, log, commit, configuration: voters });
-  server.initialTerm = term;
   server.disk = copyDurableState(server);
   return undefined;
 }

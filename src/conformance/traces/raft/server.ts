@@ -67,8 +67,6 @@ export interface Server {
   /** The logs that the server has replaced in memory, and that its disk may still have. */
   replacedLogs: FormerLog[];
   lifetime: Lifetime;
-  /** The term with which the server entered the trace. It may have sent messages up to that term before. */
-  initialTerm: number;
   /** The last message received. */
   received: SentMessage | undefined;
 
@@ -114,7 +112,6 @@ export const createServer = (name: string, log: Log, writesFirst: boolean, clust
   version: 1,
   replacedLogs: [],
   lifetime: {},
-  initialTerm: 0,
   received: undefined,
   votes: new Set(),
   match: new Map(),

@@ -23,8 +23,8 @@ test.each(['with times', 'without times'])('accepts one file per server, %s', as
   expect(await synod('trace', 'check', ...paths)).toMatchObject({ status: 0 });
   // Without the lines of a server, others receive what nobody has sent.
   const { status, stdout } = await synod('trace', 'check', ...paths.slice(1));
-  expect(status).toBe(1);
-  expect(stdout).toContain('s1 has not sent it');
+  expect(status).toBe(3);
+  expect(stdout).toContain('the log of s1 missing');
 });
 
 test('a message that is received before it is sent is incomplete, and holds with --skew', async () => {
