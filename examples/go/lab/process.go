@@ -56,6 +56,13 @@ func giveUp(format string, args ...any) {
 	os.Exit(2)
 }
 
+// reportViolation ends the process because the solution has broken a rule of the lab. `synod lab` finds the
+// sentence by its prefix. The built-in print reaches standard error even if the solution has replaced os.Stderr.
+func reportViolation(format string, args ...any) {
+	print("\nsynod-violation: " + fmt.Sprintf(format, args...) + "\n")
+	os.Exit(1)
+}
+
 // withoutOutput removes what the solution prints during a run that is not part of the counterexample. Only
 // a replay keeps the output, in a regular file.
 func withoutOutput(run func()) {

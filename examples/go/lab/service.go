@@ -4,7 +4,6 @@ package synod
 
 import (
 	"encoding/json"
-	"fmt"
 	"reflect"
 	"slices"
 	"testing/synctest"
@@ -70,7 +69,7 @@ func (s *server) readApplied(applyCh reflect.Value) {
 		index, _ := toInt(applied.FieldByName("CommandIndex"))
 		if isTrue(applied.FieldByName("CommandValid")) && index > 0 {
 			if index > s.lastApplied+1 {
-				panic(fmt.Sprintf("%s applies index %d, but has not applied index %d", s.self.ID, index, index-1))
+				reportViolation("%s applies index %d, but has not applied index %d", s.self.ID, index, index-1)
 			}
 			command := applied.FieldByName("Command").Interface()
 			if text, isFromChecker := command.(string); isFromChecker {
@@ -115,7 +114,7 @@ func (s *server) checkApplied() {
 	commands := s.listCommands(s.lab.readCommit(s.raft))
 	for _, command := range s.applied {
 		if text, isFromChecker := command.(string); isFromChecker && !slices.Contains(commands, any(text)) {
-			panic(fmt.Sprintf("%s applies %s, which is not among its committed entries", s.self.ID, text))
+			reportViolation("%s applies %s, which is not among its committed entries", s.self.ID, text)
 		}
 	}
 }
@@ -173,7 +172,7 @@ func (s *server) describeSnapshot() object {
 // checkRestoredSnapshot makes sure that a restarted server has either the entries or a snapshot of them.
 func (s *server) checkRestoredSnapshot() {
 	if index := s.lab.readSnapshotIndex(s.raft); index > len(s.base.Commands) {
-		panic(fmt.Sprintf("%s restarts with a log that is compacted up to index %d, but has persisted no snapshot "+
-			"of these entries", s.self.ID, index))
+		reportViolation("%s restarts with a log that is compacted up to index %d, but has persisted no snapshot "+
+			"of these entries", s.self.ID, index)
 	}
 }

@@ -13,6 +13,7 @@ import { formatCount } from '../../words.ts';
 import { placeInFile } from '../files.ts';
 import { ADAPTER_FOLDER, installAdapter, listChangedFiles } from '../lab/adapter.ts';
 import { type ProbeSummary, SERVER_COMMAND, withBuiltServer } from '../lab/build.ts';
+import { describeCause } from '../lab/cause.ts';
 import { collectLogs, followCounterexample } from '../lab/replay.ts';
 import { findSolution, type Solution } from '../lab/solution.ts';
 import { colors } from '../report/colors.ts';
@@ -32,6 +33,8 @@ export function runLabInstall(path: string): number {
     'Check your solution:',
     '',
     `  npx synod lab check ${shellQuote(solution.folder)} --quick`,
+    '',
+    'If that holds, leave out --quick to find the bugs that need longer runs.',
   );
   return 0;
 }
@@ -55,7 +58,11 @@ export async function runLabCheck(
       assertNoProblem();
       assertStateIsVisible(solution, report);
       isViolated = report.verdict === 'violated';
-      return { ...report, covers: [...report.covers, ...describeAssumptions(solution, probe, isQuick)] };
+      const covers = [...report.covers, ...describeAssumptions(solution, probe, isQuick)];
+      const { counterexample } = report;
+      if (!counterexample) return { ...report, covers };
+      const facts = describeCause(counterexample.facts, counterexample.steps.at(-1)?.actor);
+      return { ...report, covers, counterexample: { ...counterexample, facts } };
     }).catch((error: unknown) => {
       // The adapter's own explanation is better than the checker's, which only saw a process end.
       assertNoProblem();
@@ -165,7 +172,7 @@ export async function runLabReplay(path: string, file: string): Promise<number> 
           `${property} is not violated after ${formatCount(length, 'step')}. If you have changed the code, run synod lab check again`,
         );
       print(
-        `  => ${facts}`,
+        `  => ${describeCause(facts, steps.at(-1)?.actor)}`,
         '',
         `replayed ${formatCount(length, 'step')} on ${solution.folder}: ${property} is violated`,
       );

@@ -11,6 +11,7 @@ import { InputError } from '../../input-error.ts';
 import { withWriteErrors } from '../files.ts';
 import { printToStderr } from '../report/terminal.ts';
 import { ADAPTER_FOLDER, isInstalled, listChangedFiles, renderAdapter } from './adapter.ts';
+import { VIOLATION_LINE } from './cause.ts';
 import type { Solution } from './solution.ts';
 
 /** The package testing/synctest, whose fake clock the adapter needs, came with Go 1.25. */
@@ -180,6 +181,11 @@ function runProbe(solution: Solution, buildFolder: string, assertNoProblem: () =
 
   // The message of a panic or of log.Fatal comes after the solution's logging.
   const lines = existsSync(logFile) ? readFileSync(logFile, 'utf8').trimEnd().split('\n') : [];
+  const violation = VIOLATION_LINE.exec(lines.at(-1) ?? '')?.[1];
+  if (violation !== undefined)
+    throw new InputError(
+      `${solution.folder}: ${violation}, in a run without failures: make the solution pass the lab's first tests`,
+    );
   const panicIndex = lines.findIndex((line) => /^(panic|fatal error): /.test(line));
   printOutput(lines.slice(panicIndex < 0 ? -MAX_SHOWN_LINES : panicIndex).join('\n'));
   throw new InputError(

@@ -10,6 +10,7 @@ import { createScenario } from '../../conformance/raft/scenarios.ts';
 import { createExternalRaftSystem } from '../../conformance/raft/system.ts';
 import { findViolationAfterStep, followRecordedSteps } from '../../runs/follow.ts';
 import { SERVER_COMMAND } from './build.ts';
+import { VIOLATION_LINE } from './cause.ts';
 
 const CALL_TIMEOUT_SECONDS = 10;
 
@@ -71,7 +72,8 @@ export async function collectLogs(
   );
   const call = (server: string, request: object): string[] => {
     programs.get(server)?.exchange([JSON.stringify({ id: 0, ...request })]);
-    const output = readFileSync(logFile, 'utf8');
+    // The adapter's own report of a violation is not output of the solution.
+    const [output = ''] = readFileSync(logFile, 'utf8').split(new RegExp(`\n${VIOLATION_LINE.source}`));
     truncateSync(logFile);
     return output === '' ? [] : output.replace(/\r?\n$/, '').split(/\r?\n/);
   };

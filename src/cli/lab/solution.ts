@@ -6,8 +6,11 @@ import { InputError } from '../../input-error.ts';
 /** The places of the lab's Raft package, relative to a folder that a student is likely to name. */
 const RAFT_FOLDERS = ['.', 'raft', 'raft1', 'src/raft', 'src/raft1'];
 
-const MAKE_DECLARATION = /^func Make\s*\(/m;
-const LABRPC_IMPORT = /^\s*(?:import\s*\(?\s*)?(?:\w+\s+)?"((?:[^"\n]*\/)?labrpc)"/m;
+/** Matches Go's comments, and captures its literals, in which `//` starts no comment. */
+const COMMENT_OR_LITERAL = /\/\/.*|\/\*[\s\S]*?\*\/|("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`)/g;
+const MAKE_DECLARATION = /(?:^|;)[ \t]*func\s+Make\s*\(/m;
+const IMPORT_DECLARATION = /\bimport\b\s*(?:\([^)]*\)|[\w.]*\s*["`][^"`]*["`])/g;
+const LABRPC_PATH = /["`]((?:[^"`\s]*\/)?labrpc)["`]/;
 const MODULE_DIRECTIVE = /^\s*module\s+"?([^\s"]+)/m;
 
 /** How the Go command resolves the imports of a solution. */
@@ -39,8 +42,10 @@ export interface Solution {
  * @throws InputError if there is no solution, or more than one
  */
 export function findSolution(path: string): Solution {
-  if (!existsSync(path) || !statSync(path).isDirectory())
+  if (!existsSync(path))
     throw new InputError(`${path}: no such folder: expected the folder of raft.go, such as src/raft1`);
+  if (!statSync(path).isDirectory())
+    throw new InputError(`${path} is a file: expected the folder of raft.go, such as ${dirname(path)}`);
   const [solution, another] = RAFT_FOLDERS.flatMap((name) => readSolution(join(path, name)) ?? []);
   if (!solution)
     throw new InputError(
@@ -53,9 +58,12 @@ export function findSolution(path: string): Solution {
 
 function readSolution(folder: string): Solution | undefined {
   const sources = readSources(folder);
-  const mainSource = [...sources.values()].find((text) => MAKE_DECLARATION.test(text));
-  const labrpcPath = mainSource && LABRPC_IMPORT.exec(mainSource)?.[1];
-  if (!labrpcPath) return undefined;
+  const texts = [...sources.values()].map((text) =>
+    text.replace(COMMENT_OR_LITERAL, (comment, literal) => literal ?? (comment.includes('\n') ? '\n' : ' ')),
+  );
+  const imports = texts.flatMap((text) => text.match(IMPORT_DECLARATION) ?? []);
+  const labrpcPath = LABRPC_PATH.exec(imports.join('\n'))?.[1];
+  if (!labrpcPath || !texts.some((text) => MAKE_DECLARATION.test(text))) return undefined;
   const realFolder = realpathSync(folder);
   return { folder, realFolder, sources, ...resolveImports(realFolder, labrpcPath) };
 }

@@ -81,6 +81,7 @@ describe('a planted bug is found', () => {
     const { counterexample } = reportIn(ended);
     expect(counterexample?.property).toContain(property);
     expect(counterexample?.facts).toContain(facts);
+    expect(counterexample?.facts).not.toMatch(/panic|stderr|synod-violation/);
   });
 });
 

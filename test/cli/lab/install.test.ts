@@ -31,6 +31,30 @@ describe('synod lab install', () => {
     expect(readFileSync(join(raft, 'synod/main_test.go'), 'utf8')).toContain(`\traft "${importPath}"\n`);
   });
 
+  const install = (source: string) => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'raft.go'), source);
+    return synod('lab', 'install', folder);
+  };
+
+  test.each([
+    'package raft\nimport ("sync";"6.5840/labrpc")\nfunc Make() {}',
+    'package raft; import "sync"; import rpc "6.5840/labrpc"; func  Make () {}',
+    'package raft\nimport (\n// see (1), "old/labrpc"\n/* ) */ . `6.5840/labrpc`\n)\n  func Make() {}',
+  ])('finds the solution in the unformatted source %j', async (source) => {
+    const { status, stdout } = await install(source);
+    expect(status).toBe(0);
+    const [, adapter = ''] = /Wrote the adapter to (.*)\./.exec(stdout) ?? [];
+    expect(readFileSync(join(adapter, 'main_test.go'), 'utf8')).toContain('raft "6.5840/');
+  });
+
+  test.each([
+    'package raft\n// import "6.5840/labrpc"\nfunc Make() {}',
+    'package raft\nimport "6.5840/labrpc"\n/*\nfunc Make() {}\n*/',
+  ])('does not take the comment in %j for code', async (source) => {
+    expect(refusal(await install(source))).toContain('no Go file here declares func Make');
+  });
+
   test('can be repeated, and adds a missing file', async () => {
     const raft = writeLab(temporaryFolder(), '2021');
     await synod('lab', 'install', raft);
@@ -69,7 +93,9 @@ describe.each(['install', 'check'])('synod lab %s', (command) => {
   test('refuses a folder without a solution', async () => {
     const raft = writeLab(temporaryFolder(), '2021');
     expect(refusal(await synod('lab', command, join(raft, 'missing')))).toContain('no such folder');
-    expect(refusal(await synod('lab', command, join(raft, 'raft.go')))).toContain('no such folder');
+    expect(refusal(await synod('lab', command, join(raft, 'raft.go')))).toContain(
+      `raft.go is a file: expected the folder of raft.go, such as ${raft}`,
+    );
     expect(refusal(await synod('lab', command, join(raft, '../labrpc')))).toContain(
       'no Go file here declares func Make',
     );
