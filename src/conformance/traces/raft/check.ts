@@ -8,10 +8,10 @@ import { describeRefusal, showMessage } from './describe.ts';
 import type { Entry, Message } from './facts.ts';
 import {
   assumeSent,
-  NO_SENT_MESSAGES,
   describeMissingSending,
   describeMissingTermSource,
   listAssumptions,
+  NO_SENT_MESSAGES,
 } from './gaps.ts';
 import { IgnoredTermMonitor } from './ignored-terms.ts';
 import type { Log } from './log.ts';
