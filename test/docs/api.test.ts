@@ -1,0 +1,57 @@
+/** Runs the examples of docs/api.md, and compares their code and their output with the page. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { format } from 'node:util';
+import { expect, onTestFinished, test, vi } from 'vitest';
+// Importing the page's vitest example registers its tests in this file.
+import '../../docs/examples/api/orders.test.ts';
+import { command, root, temporaryFolder } from '../cli/run.ts';
+import { has } from '../programs.ts';
+
+const page = readFileSync(join(root, 'docs/api.md'), 'utf8');
+const folder = join(root, 'docs/examples/api');
+const examples = readdirSync(folder).map((name) => ({
+  name,
+  code: readFileSync(join(folder, name), 'utf8'),
+}));
+
+/** The output that the page shows directly below each block of code, keyed by the code. */
+const shownOutputs = new Map(
+  [...page.matchAll(/^```ts\n(.*?)^```\n(?:\n```text\n(.*?)^```$)?/gms)].map(([, code, output]) => [
+    code,
+    output,
+  ]),
+);
+
+/** Makes `npx synod` start the built command, and so keeps npx from asking a registry. */
+function stubNpx(): void {
+  const bin = temporaryFolder();
+  const words = command.map((word) => `'${word}'`).join(' ');
+  writeFileSync(join(bin, 'npx'), `#!/bin/sh\nshift\nexec ${words} "$@"\n`, { mode: 0o755 });
+  vi.stubEnv('PATH', `${bin}${delimiter}${process.env['PATH']}`);
+}
+
+/** Runs an example in the folder of customer.py, and returns what the example prints. */
+async function runExample(name: string): Promise<string> {
+  const formerFolder = process.cwd();
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => {
+    log.mockRestore();
+    vi.unstubAllEnvs();
+    process.chdir(formerFolder);
+  });
+  stubNpx();
+  process.chdir(join(root, 'docs/examples'));
+  await import(pathToFileURL(join(folder, name)).href);
+  return log.mock.calls.map((values) => `${format(...values)}\n`).join('');
+}
+
+test('the code on the page is exactly the files in docs/examples/api', () => {
+  expect([...shownOutputs.keys()].sort()).toEqual(examples.map(({ code }) => code).sort());
+});
+
+for (const { name, code } of examples.filter((example) => example.code.includes('console.log')))
+  test.skipIf(code.includes('python3') && !has('python3'))(`${name} prints what the page shows`, async () => {
+    expect(await runExample(name)).toBe(shownOutputs.get(code));
+  });
