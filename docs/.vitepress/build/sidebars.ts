@@ -42,7 +42,7 @@ const learn: Section = {
 };
 
 const check: Section = {
-  'Check Paxos code': inDocs('is-my-code-paxos', 'your-own-implementation'),
+  'Check Paxos code': inDocs('is-my-code-paxos', 'first-acceptor', 'your-own-implementation'),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
   'Check a design': [
     ...inDocs('your-own-system', 'liveness', 'low-level-systems'),
@@ -60,7 +60,7 @@ const store: Section = {
 };
 
 const reference: Section = {
-  Reference: ['docs/glossary.md', API_INDEX, 'docs/gallery.md'],
+  Reference: [...inDocs('cli', 'api', 'glossary'), API_INDEX, 'docs/gallery.md'],
   'Known mistakes, as tables': [
     'spec/mutants/README.md',
     'spec/log/mutants/README.md',
