@@ -93,10 +93,10 @@ describe('the report of a benchmark run', () => {
     expect(text).toContain('; the slowest took up to 25 % more processor time\n');
   });
 
-  test('names the machine, its load and the skipped programs', () => {
+  test('names the machine and the skipped programs, and warns of other work', () => {
     const text = document(run);
     expect(text).toContain('one run, 2026-01-02: Linux x64, 2 x Some, 8 GiB, Node v20.19.0, Spin 6\n');
-    expect(text).toContain('- load 0.1 when it began, 1.2 when it ended\n');
+    expect(text).not.toContain('at the same time');
     expect(text).toContain('- SKIPPED: Spin: not installed\n');
     expect(document({ ...run, load: { before: 0.6, after: 1 } })).toContain('at the same time');
     expect(document({ ...run, load: { before: 0, after: 2.6 } })).toContain('at the same time');

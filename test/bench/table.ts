@@ -16,7 +16,7 @@ export function preface({ date, machine, load, skipped, rows, timings = [] }: Ru
   const busy = load.before > 0.5 || load.after > own + 0.5;
   return [
     `- one run, ${date}: ${system}, ${processors}, ${memory}, Node ${node}${[compiler, spin].map((what) => (what ? `, ${what}` : '')).join('')}`,
-    `- load ${load.before} when it began, ${load.after} when it ended${busy ? ': other work ran at the same time, so trust processor seconds and not wall seconds' : ''}`,
+    ...(busy ? ['- other work ran at the same time, so trust processor seconds and not wall seconds'] : []),
     `- the best of ${times === 1 ? 'one process' : `${times} processes`}${all.some(({ costs }) => costs.length < times) ? ', of one where the space is large' : ''}${most > 0 ? `; the slowest took up to ${(most * 100).toFixed(0)} % more processor time` : ''}`,
     ...(rows.length > 0 && rows.every(({ represented }) => represented < 100_000)
       ? ['- spaces so small that the figures say nothing of speed']
