@@ -19,7 +19,7 @@ import {
 } from './liveness.ts';
 import { expectFields, expectName, expectThat, isNameList } from './misuse.ts';
 import { DEFAULT_NETWORK, describeLink, expandLinks, type LinkOptions } from './network.ts';
-import type { Definitions, ProtocolParts } from './parts.ts';
+import { type Definitions, describeScope, type ProtocolParts } from './parts.ts';
 import { reviewProtocol } from './review.ts';
 import type { Any, AnyActor, AnyMessage, FairnessOptions, Typed } from './types.ts';
 
@@ -157,23 +157,13 @@ function assembleValidSystem(name: string, options: SystemOptions): System<Any, 
  * Describes what the declaration allows. Random walks report these lines, and checkpoints store their digest. An
  * exhaustive search replaces them by a description of what it has explored.
  */
-function describeDeclaration(
-  { actors, initialCount, crashes, constraints, links }: ProtocolParts,
-  declaredLinks: System['links'],
-): string[] {
+function describeDeclaration(parts: ProtocolParts, declaredLinks: System['links']): string[] {
+  const { actors, links } = parts;
   const isEverywhere = links.length === actors.length ** 2;
   const network = isEverywhere
     ? [...new Set(links.map(describeLink))]
     : [`${DEFAULT_NETWORK}${declaredLinks ? ', except over ordered links' : ''}`];
-  return [
-    `actors: ${actors.map(({ name }) => name).join(', ')}`,
-    ...(initialCount > 1 ? [`${initialCount} initial states`] : []),
-    ...network,
-    crashes > 0
-      ? `crashes in one run: at most ${crashes}`
-      : `no crashes${actors.some(({ restart }) => restart) ? ' (set `crashes` to allow them)' : ''}`,
-    ...constraints.map(({ name }) => `only runs within the constraint: ${name}`),
-  ];
+  return describeScope(parts, network);
 }
 
 /** Returns every combination of the actors' initial states. */

@@ -21,3 +21,22 @@ export interface ProtocolParts {
   readonly definitions: readonly Definitions[];
   readonly usedDefinitions: ReadonlySet<string>;
 }
+
+/** Returns the lines that say what a verdict covers, around the given lines about the network and about crashes. */
+export function describeScope(
+  { actors, initialCount, crashes, constraints }: ProtocolParts,
+  networkLines: readonly string[],
+  crashLines: readonly string[] = [],
+): string[] {
+  const mayCrash = actors.some(({ restart }) => restart);
+  return [
+    `actors: ${actors.map(({ name }) => name).join(', ')}`,
+    ...(initialCount > 1 ? [`${initialCount} initial states`] : []),
+    ...networkLines,
+    crashes > 0
+      ? `crashes in one run: at most ${crashes}`
+      : `no crashes${mayCrash ? ' (set `crashes` to allow them)' : ''}`,
+    ...crashLines,
+    ...constraints.map(({ name }) => `only runs within the constraint: ${name}`),
+  ];
+}

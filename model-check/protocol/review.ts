@@ -12,7 +12,7 @@ import { findForcedChoices } from './forced-choices.ts';
 import { MAX_PERMUTED_MESSAGES } from './gather.ts';
 import { hasEnded, readOperations } from './linearizable.ts';
 import { DEFAULT_NETWORK, describeLink } from './network.ts';
-import type { ProtocolParts } from './parts.ts';
+import { describeScope, type ProtocolParts } from './parts.ts';
 import type { Any, AnyMessage, View } from './types.ts';
 
 type Search = Explored<Any, AnyMessage, Any>;
@@ -31,10 +31,8 @@ export function reviewProtocol(
   return { covers: describeCoverage(parts, explored), warnings: [...new Set(warnings)] };
 }
 
-function describeCoverage(
-  { actors, initialCount, links, crashes, constraints }: ProtocolParts,
-  { messages }: Search,
-): string[] {
+function describeCoverage(parts: ProtocolParts, { messages }: Search): string[] {
+  const { actors, links, crashes } = parts;
   // The routes over which some message was sent, keyed by the description of their network.
   const routesByNetwork = new Map<string, Set<string>>();
   for (const { from, to: recipients } of messages)
@@ -49,20 +47,13 @@ function describeCoverage(
 
   // Whether an external program can crash is known only to the program.
   const durable = actors.filter(({ restart, behaviour }) => behaviour && !restart).map(({ name }) => name);
-  const mayCrash = actors.some(({ restart }) => restart);
-  return [
-    `actors: ${actors.map(({ name }) => name).join(', ')}`,
-    ...(initialCount > 1 ? [`${initialCount} initial states`] : []),
-    ...networks.sort(),
-    ...describeGatherOrders(actors, messages),
-    crashes > 0
-      ? `crashes in one run: at most ${crashes}`
-      : `no crashes${mayCrash ? ' (set `crashes` to allow them)' : ''}`,
-    ...(crashes > 0 && durable.length > 0
+  return describeScope(
+    parts,
+    [...networks.sort(), ...describeGatherOrders(actors, messages)],
+    crashes > 0 && durable.length > 0
       ? [`never crashing, for lack of a crash handler: ${durable.join(', ')}`]
-      : []),
-    ...constraints.map(({ name }) => `only runs within the constraint: ${name}`),
-  ];
+      : [],
+  );
 }
 
 /** Says so if a gather handler may have got more messages at once than the checker tries in every order. */
