@@ -7,6 +7,7 @@
  */
 import { assertJson, canonical } from '../system/canonical.ts';
 import { isSameJson } from '../system/equality.ts';
+import { sortDistinct } from '../system/select-sent.ts';
 import type { Observer } from '../system/system.ts';
 import { type AnyProperty, createRequirement } from './claims.ts';
 import { copyJson } from './drafts.ts';
@@ -187,9 +188,4 @@ function extendCandidates(model: SequentialModel<Any, Any>, { open, candidates }
       if (!all.has(canonical(next))) all.set(canonical(next), next);
     }
   return [...all.values()];
-}
-
-function sortDistinct<T>(values: readonly T[]): T[] {
-  const byText = new Map(values.map((value) => [canonical(value), value]));
-  return [...byText.keys()].sort().map((text) => byText.get(text) as T);
 }

@@ -24,3 +24,6 @@ export function selectDistinct<M, T>(messages: readonly M[], select: (message: M
   }
   return [...valuesByText.keys()].sort().map((text) => valuesByText.get(text) as T);
 }
+
+/** Returns the distinct JSON values of a list, sorted by their canonical JSON. */
+export const sortDistinct = <T>(values: readonly T[]): T[] => selectDistinct(values, (value) => value);

@@ -1,5 +1,5 @@
 /** Describes what a step of a counterexample changes in the actors' states. */
-import { type CounterexampleStep, canonical, EXCEPTION_FIELD } from '../../../model-check/internal.ts';
+import { type CounterexampleStep, EXCEPTION_FIELD, isSameJson } from '../../../model-check/internal.ts';
 import { toTruncatedJson } from '../../brief.ts';
 
 /** A system's own formatter for values, if it has one. */
@@ -35,11 +35,8 @@ export function formatChanges(changed: CounterexampleStep['changed'], show: Show
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const isEqual = (a: unknown, b: unknown) =>
-  a === undefined || b === undefined ? a === b : canonical(a) === canonical(b);
-
 function formatDifferences(path: string, from: unknown, to: unknown): string[] {
-  if (isEqual(from, to)) return [];
+  if (isSameJson(from, to)) return [];
   if (isRecord(from) && isRecord(to)) {
     const before = new Map(Object.entries(from));
     const after = new Map(Object.entries(to));
@@ -58,9 +55,9 @@ function formatDifferences(path: string, from: unknown, to: unknown): string[] {
 function formatListDifferences(path: string, from: readonly unknown[], to: readonly unknown[]): string[] {
   const shorterLength = Math.min(from.length, to.length);
   let start = 0;
-  while (start < shorterLength && isEqual(from[start], to[start])) start++;
+  while (start < shorterLength && isSameJson(from[start], to[start])) start++;
   let endLength = 0;
-  while (start + endLength < shorterLength && isEqual(from.at(-1 - endLength), to.at(-1 - endLength)))
+  while (start + endLength < shorterLength && isSameJson(from.at(-1 - endLength), to.at(-1 - endLength)))
     endLength++;
 
   const lines: string[] = [];

@@ -3,7 +3,7 @@
  * its log, so the properties cannot rely on the servers' current states alone.
  */
 import type { Observer } from '../../../model-check/index.ts';
-import { canonical } from '../../../model-check/internal.ts';
+import { canonical, isSameJson, sortDistinct } from '../../../model-check/internal.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import {
   type Cluster,
@@ -23,9 +23,7 @@ export const LEADER_OBSERVER = 'leaders';
 
 export const showEntry = ({ term, command }: ServerLogEntry) => `${canonical(command)} of term ${term}`;
 export const isSameEntry = (entryA?: ServerLogEntry, entryB?: ServerLogEntry) =>
-  entryA !== undefined &&
-  entryA.term === entryB?.term &&
-  (entryA.command === entryB.command || canonical(entryA.command) === canonical(entryB.command));
+  entryA !== undefined && entryA.term === entryB?.term && isSameJson(entryA.command, entryB.command);
 
 export interface CommittedEntry extends ServerLogEntry {
   readonly index: number;
@@ -98,9 +96,7 @@ export function createServerObservers(cluster: Cluster): ServerObserver[] {
       return terms.length > 0 ? terms.map((ledTerm) => [ledTerm, step.actor]) : undefined;
     },
     observe(record, label) {
-      const pairs = [...(record as LeaderRecord), ...(label as LeaderRecord)];
-      const byText = new Map(pairs.map((pair) => [canonical(pair), pair]));
-      return [...byText.keys()].sort().map((text) => byText.get(text));
+      return sortDistinct([...(record as LeaderRecord), ...(label as LeaderRecord)]);
     },
   };
   return [commits, leaders];
