@@ -130,7 +130,7 @@ export async function checkOnCluster<S, M extends Envelope, E>(
     systemTables.gateway,
     yieldIfDue,
     () => getRepetitionStopReason() !== null,
-    /* isViolated */ violated !== undefined,
+    /* skipsRealm */ violated !== undefined,
   );
   if (!isRepetitionComplete) stopped ??= getRepetitionStopReason();
 

@@ -125,14 +125,14 @@ async function decideGroup<S, M extends Envelope, E>(
   }
 
   // Repeat the calls to detect impure functions: first here, and then in a worker thread that loads the system's
-  // module again, if one is set up. `isViolated` would skip that worker. It is false even after a violation,
+  // module again, if one is set up. `skipsRealm` would skip that worker. It is false even after a violation,
   // because a liveness violation depends on all calls, not only on those in its run.
   const getStopReason = () => checkLimits(/* stateCount */ 0);
   const isRepetitionComplete = await verifyPurity(
     gateway,
     throttledYield,
     () => getStopReason() !== null,
-    /* isViolated */ false,
+    /* skipsRealm */ false,
   );
   // `holds` needs the complete repetition. A limit that has cut it short stays exceeded.
   const stopped = isRepetitionComplete ? null : getStopReason();

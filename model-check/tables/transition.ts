@@ -25,7 +25,7 @@ export interface Effect<M> {
   readonly rule: string | null;
   /** The ids of the sent messages, without duplicates. Messages that only ordered links carry are omitted. */
   readonly messages: readonly number[];
-  /** The same ids with their duplicates. Undefined if no message is sent twice. */
+  /** The ids of `messages`, once for each send. Undefined if no message is sent twice. */
   readonly repeatedMessages?: readonly number[] | undefined;
   /** The messages that are sent over ordered links, in order. */
   readonly queued: readonly M[];

@@ -188,7 +188,7 @@ async function takeWalks<S, M extends Envelope, E>(
     tables.gateway,
     createThrottledYield(),
     () => limits.reasonToStopReplay(/* bytes */ 0) !== null,
-    /* isViolated */ listViolated().length > 0,
+    /* skipsRealm */ listViolated().length > 0,
   );
   return buildReport(tables, walker, counts, { ...options, seed, shard, walks, steps }, stopped, startTime);
 }

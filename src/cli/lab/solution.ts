@@ -27,7 +27,7 @@ export type ImportStyle =
 export interface Solution {
   /** The Raft package's folder as the user would write it. */
   readonly folder: string;
-  /** The same folder as an absolute path without symbolic links, which is how Go sees it. */
+  /** The absolute path of `folder` without symbolic links, which is how Go sees the folder. */
   readonly realFolder: string;
   /** The text of each Go file that is not a test, by its name. */
   readonly sources: ReadonlyMap<string, string>;
