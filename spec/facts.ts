@@ -5,13 +5,13 @@
  */
 import type { Fact, Local } from '../model-check/index.ts';
 import type { AcceptorState } from './acceptor.ts';
-import { type ActorId, type Ballot, compareBallots, showBallot } from './ballot.ts';
+import { type ActorId, type Ballot, compareBallots } from './ballot.ts';
 import type { Topology } from './configuration.ts';
 import type { LearnerState } from './learner.ts';
 import type { Message } from './message.ts';
 import { highest, type Proposal } from './proposal.ts';
 import type { ProposerState } from './proposer.ts';
-import { type QuorumSystem, votesOfQuorum } from './quorum.ts';
+import { includesQuorum, type QuorumSystem } from './quorum.ts';
 
 /** The local state of any role. */
 export type RoleState = AcceptorState | ProposerState | LearnerState;
@@ -107,8 +107,22 @@ export function findChosenProposals(
   quorums: QuorumSystem,
   votes: readonly { readonly acceptor: ActorId; readonly votes: readonly Proposal[] }[],
 ): Proposal[] {
-  const key = ({ ballot, value }: Proposal) => `${showBallot(ballot)} ${value}`;
-  return votesOfQuorum(quorums.phase2, votes, key).sort(compareProposals);
+  const chosen: Proposal[] = [];
+  for (const { votes: cast } of votes)
+    for (let index = 0; index < cast.length; index++) {
+      const proposal = cast[index] as Proposal;
+      if (includesProposal(chosen, proposal)) continue;
+      const voters: ActorId[] = [];
+      for (const voter of votes) if (includesProposal(voter.votes, proposal)) voters.push(voter.acceptor);
+      if (includesQuorum(quorums.phase2, voters)) chosen.push(proposal);
+    }
+  return chosen.length < 2 ? chosen : chosen.sort(compareProposals);
+}
+
+function includesProposal(proposals: readonly Proposal[], wanted: Proposal): boolean {
+  for (let index = 0; index < proposals.length; index++)
+    if (isSameProposal(proposals[index] as Proposal, wanted)) return true;
+  return false;
 }
 
 /** Summarizes an acceptor's promises and votes with respect to one ballot. */
