@@ -19,6 +19,9 @@ import type { Envelope, System } from './system/system.ts';
 import { SystemError } from './system/system-error.ts';
 import type { Forgetting } from './tables/live-channel.ts';
 
+/** The number of calls that the test for purity repeats if a violation has stopped the search. */
+const MAX_CALLS_AFTER_VIOLATION = 2048;
+
 /** What all phases of one check share. */
 export interface CheckContext {
   readonly limits: Limits;
@@ -58,6 +61,8 @@ export async function explore<S, M extends Envelope, E>(
   let stopped = searchStopped ?? reduced?.goalsStopped ?? null;
   // After an interrupt, a user is waiting, and the fresh realm may take seconds to load a large module.
   const skipsRealm = search.violated.length > 0 || stopped?.kind === 'interrupt';
+  // A search that a violation has stopped claims of no property that it holds, and a user is waiting for the run.
+  if (stopped?.kind === 'violation') search.gateway.callLog.thinOut(MAX_CALLS_AFTER_VIOLATION);
   // `verifyPurity` throws if a function is not pure, and returns false if a limit cuts the test short.
   if (
     !(await verifyPurity(search.gateway, createThrottledYield(), () => limitReached() !== null, skipsRealm))

@@ -11,10 +11,12 @@ const MAX_CELLS_PER_ENTRY = 16;
 export class PairTable {
   private rows = 16;
   /** log2 of the number of columns of the grid. */
-  private columnBits = 4;
+  private columnBits = 1;
   /** In a grid, the values row by row. In a hash table, three words for each slot: row, column and value. */
   private cells: Int32Array = new Int32Array(this.rows << this.columnBits).fill(-1);
   private isHashTable = false;
+  /** The number of slots of the hash table, which is a power of two, less 1. */
+  private slotMask = 0;
   /** The number of entries. While the table is a grid, overwriting an entry counts as adding one. */
   private entryCount = 0;
 
@@ -24,9 +26,7 @@ export class PairTable {
       if (row >= this.rows || column >> this.columnBits !== 0) return -1;
       return this.cells[(row << this.columnBits) | column] as number;
     }
-    const cells = this.cells;
-    // The number of slots is a power of two.
-    const mask = ((cells.length / 3) | 0) - 1;
+    const { cells, slotMask: mask } = this;
     for (let slot = hash(row, column) & mask; ; slot = (slot + 1) & mask) {
       const offset = slot * 3;
       if (cells[offset + 2] === -1) return -1;
@@ -76,25 +76,28 @@ export class PairTable {
     const grid = this.cells;
     const bits = this.columnBits;
     this.isHashTable = true;
-    this.entryCount = 0;
-    this.cells = new Int32Array(3 * 1024).fill(-1);
+    this.allocateSlots(1024);
     for (let cell = 0; cell < grid.length; cell++)
       if (grid[cell] !== -1) this.set(cell >> bits, cell & ((1 << bits) - 1), grid[cell] as number);
   }
 
   private growHashTable(): void {
     const old = this.cells;
-    this.cells = new Int32Array(old.length * 2).fill(-1);
-    this.entryCount = 0;
+    this.allocateSlots(2 * (this.slotMask + 1));
     for (let offset = 0; offset < old.length; offset += 3) {
       if (old[offset + 2] !== -1)
         this.insert(old[offset] as number, old[offset + 1] as number, old[offset + 2] as number);
     }
   }
 
+  private allocateSlots(count: number): void {
+    this.cells = new Int32Array(3 * count).fill(-1);
+    this.slotMask = count - 1;
+    this.entryCount = 0;
+  }
+
   private insert(row: number, column: number, value: number): void {
-    const cells = this.cells;
-    const mask = ((cells.length / 3) | 0) - 1;
+    const { cells, slotMask: mask } = this;
     let slot = hash(row, column) & mask;
     while (cells[slot * 3 + 2] !== -1 && !(cells[slot * 3] === row && cells[slot * 3 + 1] === column)) {
       slot = (slot + 1) & mask;

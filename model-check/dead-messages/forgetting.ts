@@ -1,10 +1,12 @@
+import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import type { SystemTables } from '../search/system-tables.ts';
 import { getOwn } from '../system/get-own.ts';
-import type { Envelope, LocalStep, Permutation, System } from '../system/system.ts';
-import type { Forgetting } from '../tables/live-channel.ts';
+import type { Envelope, Permutation, System } from '../system/system.ts';
+import { type Forgetting, LiveChannel } from '../tables/live-channel.ts';
 import type { SentHistory } from '../tables/sent-history.ts';
 import type { Tabulation, Transition } from '../tables/tabulation.ts';
+import { IgnoredMessages } from './ignored-messages.ts';
 
 /**
  * Once void passes have wasted this many states, every pair of actors gets a channel, so that none is missing again.
@@ -14,19 +16,22 @@ const MAX_WASTED_STATES = 100_000;
 
 const ALIVE = 0;
 const DEAD = 1;
+const NO_STATES: readonly number[] = [];
 
 /** An actor's index and the id of one of its states, followed by the id of a message or of another state. */
-type Triple = readonly [actor: number, state: number, third: number];
+type Triple = [actor: number, state: number, last: number];
 
 /** What is known about the runs of a system, from all passes so far. */
 export class Knowledge<S, M extends Envelope, E> {
   /** The states that some transition has led to, indexed by actor and by the id of the state before. */
-  readonly edges: Set<number>[][];
+  readonly edges: (number[] | undefined)[][];
   /**
    * Has an entry, indexed by actor and keyed by state and message, if `verify` has found that the message is not
    * ignored. A pass decides from less evidence, and would otherwise repeat its mistake forever.
    */
   readonly refuted: readonly PairTable[];
+  /** Has an entry for each edge, indexed by actor, and keyed by the states before and after. */
+  readonly edgeKeys: readonly PairTable[];
   /** The pairs of actors that need a channel, as `sender * actorCount + recipient`. */
   readonly channels = new Set<number>();
   /** The work that void passes have wasted, as a number of states. */
@@ -36,6 +41,7 @@ export class Knowledge<S, M extends Envelope, E> {
 
   constructor({ actors }: System<S, M, E>) {
     this.edges = actors.map(() => []);
+    this.edgeKeys = actors.map(() => new PairTable());
     this.refuted = actors.map(() => new PairTable());
   }
 }
@@ -54,15 +60,16 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
   private readonly system: System<S, M, E>;
   private readonly permutations: readonly Permutation[];
   private tables!: SystemTables<S, M, E>;
+  private ignored!: IgnoredMessages<S, M, E>;
   private lacksChannel = false;
   /** `DEAD` or `ALIVE`, indexed by actor, and keyed by state and message. A decision stands for the whole pass. */
-  private readonly decisions: readonly PairTable[];
-  /** The messages that the pass has dropped, each with the recipient's state at that time. */
-  private readonly dropped: Triple[] = [];
-  private readonly droppedKeys: readonly PairTable[];
-  /** The ids of the local states that have each state, indexed by actor and state. */
-  private readonly localsByState: number[][][];
-  private readonly indexedLocalCounts: number[];
+  private decisions: readonly PairTable[] = [];
+  /** Three words for each message that the pass has dropped: the recipient, its state at that time, and the message. */
+  private readonly dropped = new IntArray();
+  private droppedKeys: readonly PairTable[] = [];
+  /** The number of the latest call of `isDead` that has reached each state, indexed by state. */
+  private readonly reachedBy = new IntArray();
+  private traversalCount = 0;
   /** The ids of the messages whose channels are known to exist. */
   private readonly routedMessages = new Set<number>();
 
@@ -82,16 +89,23 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
       .sort((a, b) => a - b)
       .map((pair) => [Math.floor(pair / actorCount), pair % actorCount]);
     this.permutations = usesSymmetry ? (system.symmetry?.permutations ?? []) : [];
-    this.decisions = system.actors.map(() => new PairTable());
-    this.droppedKeys = system.actors.map(() => new PairTable());
-    this.localsByState = system.actors.map(() => []);
-    this.indexedLocalCounts = system.actors.map(() => 0);
   }
 
   /** Connects the pass to its tables. Call this method before the search takes a step. */
   attach(tables: SystemTables<S, M, E>): void {
     this.tables = tables;
+    this.ignored = new IgnoredMessages(tables, this.history);
     this.knowledge.tabulation = tables.tabulation;
+    this.startOver();
+  }
+
+  /** Makes all decisions again, so that the same tables can serve another pass. */
+  startOver(): void {
+    this.decisions = this.createTables();
+    this.droppedKeys = this.createTables();
+    this.dropped.length = 0;
+    for (const observer of this.tables.observers)
+      if (observer instanceof LiveChannel) observer.repeatSweeps();
   }
 
   /** Whether the pass has lost information that it turned out to need, so that its results mean nothing. */
@@ -101,165 +115,153 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
 
   noteTransition({ actor, from, to }: Transition<S, M, E>, id: number): void {
     const { tabulation } = this.tables;
-    this.addEdge([actor, tabulation.stateIdOf(actor, from), tabulation.stateIdOf(actor, to)]);
+    const [before, after] = [tabulation.stateIdOf(actor, from), tabulation.stateIdOf(actor, to)];
+    if (before !== after) this.addOrbit(this.knowledge.edgeKeys, actor, before, after, 1, this.appendEdge);
     for (const message of tabulation.effectOf(id).messages)
       if (!this.routedMessages.has(message)) this.route(actor, message);
   }
 
   shouldDrop(recipient: number, localId: number, message: number): boolean {
     const state = this.tables.tabulation.stateIdOf(recipient, localId);
-    const earlier = (this.decisions[recipient] as PairTable).get(state, message);
-    if (earlier === -1 ? !this.decideIfDead([recipient, state, message]) : earlier === ALIVE) return false;
-    const droppedKeys = this.droppedKeys[recipient] as PairTable;
-    if (droppedKeys.get(state, message) === -1)
-      droppedKeys.set(state, message, this.dropped.push([recipient, state, message]));
+    if (!this.isDead(recipient, state, message, this.decisions, /* isVerifying */ false)) return false;
+    // The search need not take the renamed steps, so the renamed messages count as dropped too.
+    this.addOrbit(this.droppedKeys, recipient, state, message, 1, this.appendDropped);
     return true;
-  }
-
-  /** Decides for the rest of the pass whether a message is dead in a state of its recipient. */
-  private decideIfDead(triple: Triple): boolean {
-    const [recipient, , message] = triple;
-    const isIgnored = (state: number) =>
-      this.knowledge.refuted[recipient]?.get(state, message) === -1 &&
-      this.isIgnoredIn(recipient, state, message, /* inEveryLocal */ false);
-    // With symmetry, a whole orbit gets the same decision, so that renaming commutes with dropping.
-    const decide = (decided: number, decision: number) => {
-      for (const [actor, imageState, imageMessage] of this.orbitOf([recipient, decided, message], 'message'))
-        if (this.decisions[actor]?.get(imageState, imageMessage) === -1)
-          this.decisions[actor]?.set(imageState, imageMessage, decision);
-    };
-    return this.isDead(triple, this.decisions[recipient] as PairTable, isIgnored, decide);
   }
 
   /** Returns whether every dropped message is dead, given all the transitions that are known by now. */
   verify(): boolean {
-    const verdicts = this.system.actors.map(() => new PairTable());
+    const verdicts = this.createTables();
+    const { data, length } = this.dropped;
     let isExact = true;
     // The loop goes on after a failure, so that the next pass knows of all refuted messages.
-    // The search need not have taken the renamed steps, so the renamed messages are verified too.
-    for (const triple of this.dropped)
-      for (const image of this.orbitOf(triple, 'message')) {
-        const [actor, , message] = image;
-        const known = verdicts[actor] as PairTable;
-        const isIgnored = (state: number) => this.verifyIgnored([actor, state, message]);
-        if (!this.isDead(image, known, isIgnored, (state, verdict) => known.set(state, message, verdict)))
-          isExact = false;
-      }
-    return isExact;
-  }
-
-  private verifyIgnored(triple: Triple): boolean {
-    if (this.isIgnoredIn(...triple, /* inEveryLocal */ true)) return true;
-    for (const [actor, state, message] of this.orbitOf(triple, 'message')) {
-      const refuted = this.knowledge.refuted[actor] as PairTable;
-      if (refuted.get(state, message) === -1) refuted.set(state, message, ALIVE);
+    for (let offset = 0; offset < length; offset += 3) {
+      const [actor, state, message] = [data[offset], data[offset + 1], data[offset + 2]] as Triple;
+      if (!this.isDead(actor, state, message, verdicts, /* isVerifying */ true)) isExact = false;
     }
-    return false;
+    return isExact;
   }
 
   /**
    * Returns whether a message is ignored in a state, and in every state that the known edges lead to from there.
    *
-   * @param known earlier results, keyed by state and message, which `decide` extends
+   * @param results the earlier results, indexed by actor and keyed by state and message, which this call extends
+   * @param isVerifying whether every state must be tested in full, and without relying on symmetry
    */
   private isDead(
-    [actor, start, message]: Triple,
-    known: PairTable,
-    isIgnored: (state: number) => boolean,
-    decide: (state: number, decision: number) => void,
+    actor: number,
+    start: number,
+    message: number,
+    results: readonly PairTable[],
+    isVerifying: boolean,
   ): boolean {
+    const known = results[actor] as PairTable;
     const earlier = known.get(start, message);
     if (earlier !== -1) return earlier === DEAD;
-    const edges = this.knowledge.edges[actor] as Set<number>[];
-    // The loop also visits the states that it adds.
-    const reached = new Set([start]);
-    for (const state of reached) {
-      const decision = known.get(state, message);
-      if (decision === DEAD) continue;
-      if (decision === ALIVE || !isIgnored(state)) {
-        decide(start, ALIVE);
-        return false;
-      }
-      for (const next of edges[state] ?? []) reached.add(next);
+    const undecided = this.listStatesThatIgnore(actor, start, message, known, isVerifying);
+    const result = undecided ? DEAD : ALIVE;
+    for (const state of undecided ?? [start]) {
+      if (isVerifying) known.set(state, message, result);
+      // With symmetry, a whole orbit gets the same decision, so that renaming commutes with dropping.
+      else this.addOrbit(results, actor, state, message, result);
     }
-    for (const state of reached) if (known.get(state, message) === -1) decide(state, DEAD);
-    return true;
+    return result === DEAD;
   }
 
   /**
-   * Returns whether receiving a message in a state has no effect that anything can see. No run need contain this
-   * step, so an exception only means that the message stays alive.
-   *
-   * @param inEveryLocal whether to test all local states that have this state, because properties and observers
-   *   also see the sent messages. Otherwise only one is tested, which leaves the rest to `verify`.
+   * Follows the edges from `start`, up to the states in which the message is known to be dead. Returns the states on
+   * the way if they all ignore the message, and otherwise null.
    */
-  private isIgnoredIn(actor: number, state: number, message: number, inEveryLocal: boolean): boolean {
-    const { tabulation, checker, system } = this.tables;
-    try {
-      const idleEvents = tabulation.findIdleDeliveries(actor, state, message);
-      if (!idleEvents) return false;
-      // A rule that fires without an effect must be tabulated once, or the report would say that it never fires.
-      if (idleEvents.some(({ rule }) => rule !== null && !tabulation.firingCounts.has(rule))) return false;
-      if (!checker.hasStepTests && !system.observers?.length) return true;
-
-      const isNoticed = (step: LocalStep<S, M, E>) =>
-        checker.testStep(step).length > 0 ||
-        (system.observers ?? []).some((observer) => observer.label(step) !== undefined);
-      const locals = this.localsWith(actor, state);
-      return !(inEveryLocal ? locals : locals.slice(0, 1)).some((localId) =>
-        idleEvents.some(({ event, rule }) =>
-          isNoticed(tabulation.buildLocalStep(actor, localId, localId, event, rule)),
-        ),
-      );
-    } catch {
-      return false;
+  private listStatesThatIgnore(
+    actor: number,
+    start: number,
+    message: number,
+    known: PairTable,
+    isVerifying: boolean,
+  ): number[] | null {
+    const { reachedBy } = this;
+    const edges = this.knowledge.edges[actor] as (number[] | undefined)[];
+    const traversal = ++this.traversalCount;
+    reachedBy.put(start, traversal);
+    // The loop also visits the states that it adds.
+    const reached = [start];
+    for (let index = 0; index < reached.length; index++) {
+      const state = reached[index] as number;
+      if (!this.isIgnored(actor, state, message, isVerifying)) return null;
+      const successors = edges[state] ?? NO_STATES;
+      for (let position = 0; position < successors.length; position++) {
+        const next = successors[position] as number;
+        if (reachedBy.get(next) === traversal) continue;
+        reachedBy.put(next, traversal);
+        const result = known.get(next, message);
+        if (result === ALIVE) return null;
+        if (result !== DEAD) reached.push(next);
+      }
     }
+    return reached;
   }
 
-  private localsWith(actor: number, state: number): readonly number[] {
-    const { tabulation } = this.tables;
-    const byState = this.localsByState[actor] as number[][];
-    for (
-      let localId = this.indexedLocalCounts[actor] as number;
-      localId < tabulation.localCount(actor);
-      localId++
-    ) {
-      const stateOfLocal = tabulation.stateIdOf(actor, localId);
-      byState[stateOfLocal] ??= [];
-      byState[stateOfLocal].push(localId);
-    }
-    this.indexedLocalCounts[actor] = tabulation.localCount(actor);
-    return byState[state] ?? [];
+  private isIgnored(actor: number, state: number, message: number, isVerifying: boolean): boolean {
+    const { refuted } = this.knowledge;
+    if (refuted[actor]?.get(state, message) !== -1) return false;
+    if (this.ignored.has(actor, state, message, /* inEveryLocal */ isVerifying)) return true;
+    if (isVerifying) this.addOrbit(refuted, actor, state, message, ALIVE);
+    return false;
   }
 
-  private addEdge(edge: Triple): void {
-    const { edges } = this.knowledge;
-    if (edge[1] === edge[2] || edges[edge[0]]?.[edge[1]]?.has(edge[2])) return;
-    for (const [actor, from, to] of this.orbitOf(edge, 'state')) {
-      const successors = edges[actor] as Set<number>[];
-      successors[from] = (successors[from] ?? new Set()).add(to);
-    }
+  private createTables(): PairTable[] {
+    return this.system.actors.map(() => new PairTable());
   }
 
-  /** Returns the images of a triple under all symmetries. `third` says what its last element is. */
-  private orbitOf(triple: Triple, third: 'state' | 'message'): readonly Triple[] {
-    if (this.permutations.length === 0) return [triple];
-    const symmetry = this.tables.symmetry as NonNullable<typeof this.tables.symmetry>;
-    const orbit = [triple];
-    for (const [actor, state, last] of orbit)
-      symmetry.forEachGenerator((generator, toField) => {
-        const imageActor = toField[actor] as number;
-        const imageState = symmetry.renameStateId(generator, actor, state);
-        const imageLast =
-          third === 'state'
-            ? symmetry.renameStateId(generator, actor, last)
-            : symmetry.renameMessageId(generator, last);
-        if (
-          !orbit.some((known) => known[0] === imageActor && known[1] === imageState && known[2] === imageLast)
-        )
-          orbit.push([imageActor, imageState, imageLast]);
-      });
-    return orbit;
+  private readonly appendEdge = (actor: number, from: number, to: number): void => {
+    const edges = this.knowledge.edges[actor] as (number[] | undefined)[];
+    edges[from] ??= [];
+    edges[from].push(to);
+  };
+
+  private readonly appendDropped = (actor: number, state: number, message: number): void => {
+    this.dropped.push(actor);
+    this.dropped.push(state);
+    this.dropped.push(message);
+  };
+
+  /**
+   * Gives a key and all its images under the symmetries an entry, unless the key has one. The key is a state of
+   * `actor` and a message or, in the table of edges, another state. `onAdded` receives each new key.
+   */
+  private addOrbit(
+    tables: readonly PairTable[],
+    actor: number,
+    state: number,
+    last: number,
+    value: number,
+    onAdded?: (actor: number, state: number, last: number) => void,
+  ): void {
+    const table = tables[actor] as PairTable;
+    if (table.get(state, last) !== -1) return;
+    table.set(state, last, value);
+    onAdded?.(actor, state, last);
+    const { symmetry } = this.tables;
+    if (!symmetry) return;
+
+    const isEdge = tables === this.knowledge.edgeKeys;
+    // The loop also visits the images that it adds.
+    const orbit: Triple[] = [[actor, state, last]];
+    for (let index = 0; index < orbit.length; index++) {
+      const key = orbit[index] as Triple;
+      for (let generator = 0; generator < symmetry.generatorCount; generator++) {
+        const imageActor = symmetry.renameActor(generator, key[0]);
+        const imageState = symmetry.renameStateId(generator, key[0], key[1]);
+        const imageLast = isEdge
+          ? symmetry.renameStateId(generator, key[0], key[2])
+          : symmetry.renameMessageId(generator, key[2]);
+        const imageTable = tables[imageActor] as PairTable;
+        if (imageTable.get(imageState, imageLast) !== -1) continue;
+        imageTable.set(imageState, imageLast, value);
+        onAdded?.(imageActor, imageState, imageLast);
+        orbit.push([imageActor, imageState, imageLast]);
+      }
+    }
   }
 
   /** Makes sure that the next pass has the channels for a message, and voids this pass if it lacks one. */

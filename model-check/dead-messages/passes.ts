@@ -62,43 +62,55 @@ export async function searchWithoutDeadMessages<
   E,
   Result extends { readonly stopped: StopReason | null },
 >(declared: System<S, M, E>, runner: PassRunner<S, M, E, Result>): Promise<ReducedSearch<S, M, E, Result>> {
+  type Search = BreadthFirstSearch<S, M, E>;
   const { gateway, system } = wrapSystem(declared);
   const knowledge = new Knowledge(system);
   const histories: SentHistory<M>[] = [];
   let passes = 0;
 
   /**
-   * Repeats passes until one is exact, a limit stops one, or `isEnough` says that the caller has seen what it needs.
-   * The functions of `part` are already wrapped.
+   * Repeats passes in the same tables until one is exact, a limit stops one, or `isEnough` says that the caller has
+   * seen what it needs. Returns undefined if the next pass needs new tables.
    */
-  const searchPart = async (
-    part: System<S, M, E>,
-    isEnough: (search: BreadthFirstSearch<S, M, E>) => boolean,
-  ) => {
+  const repeatPasses = async (pass: DeadMessages<S, M, E>, search: Search, isEnough: () => boolean) => {
+    const { properties, coverageGoals } = search.checker;
+    for (;;) {
+      let isExact: boolean | undefined;
+      const verifyOnce = () => {
+        isExact ??= pass.verify();
+        return isExact && !pass.isVoid;
+      };
+      const result = await runner.run(
+        search,
+        () => pass.isVoid || isEnough() || (search.done && !verifyOnce()),
+      );
+      // A violation is real in any pass, but only an exact pass has found the shortest run to it.
+      const hasEnded = search.done || result.stopped?.kind === 'violation';
+      if (hasEnded && !pass.isVoid && properties.length > 0) passes += 1;
+      if (!pass.isVoid && (isEnough() || !hasEnded || verifyOnce()))
+        return { search, result, isVerified: hasEnded };
+      // A step is tested only when it is tabulated, so the same tables would not find it again at a smaller depth.
+      if (pass.isVoid || [...properties, ...coverageGoals].some(({ depth }) => depth !== -1))
+        return undefined;
+      pass.startOver();
+      search.restart(/* keepLevels */ false);
+    }
+  };
+
+  /** Searches a part of the system, whose functions are already wrapped. */
+  const searchPart = async (part: System<S, M, E>, isEnough: (search: Search) => boolean) => {
     const history = new SentHistory<M>(system.actors.length);
     histories.push(history);
     for (;;) {
       history.isStale = false;
       const pass = new DeadMessages(part, knowledge, history, runner.usesSymmetry);
-      let search: BreadthFirstSearch<S, M, E> | undefined;
+      let search: Search | undefined;
       try {
         const created = runner.create(gateway.register(part), pass);
         search = created;
         pass.attach(created);
-        let isExact: boolean | undefined;
-        const verifyOnce = () => {
-          isExact ??= pass.verify();
-          return isExact && !pass.isVoid;
-        };
-        const result = await runner.run(
-          created,
-          () => pass.isVoid || isEnough(created) || (created.done && !verifyOnce()),
-        );
-        // A violation is real in any pass, but only an exact pass has found the shortest run to it.
-        const hasEnded = created.done || result.stopped?.kind === 'violation';
-        if (hasEnded && !pass.isVoid && part.properties.length > 0) passes += 1;
-        if (!pass.isVoid && (isEnough(created) || !hasEnded || verifyOnce()))
-          return { search: created, result, isVerified: hasEnded };
+        const outcome = await repeatPasses(pass, created, () => isEnough(created));
+        if (outcome) return outcome;
       } catch (error) {
         // A function that has read a forgotten message may throw because of it.
         if (!pass.isVoid) throw error;

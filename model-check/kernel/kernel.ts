@@ -64,6 +64,14 @@ export class Kernel {
   private areTablesCurrent = false;
 
   /**
+   * Returns whether the kernel pays in a search of at least `minStates` states. The kernel only looks steps up, so it
+   * does not while nearly every state brings a new local state, as in a system that consists of one large record.
+   */
+  static isWorthwhile(states: number, localStates: number): boolean {
+    return localStates < Kernel.minStates || Kernel.minStates <= 1 || states > 2 * localStates;
+  }
+
+  /**
    * Creates a kernel and moves the state set into its memory. If that fails, returns the reason. `helpers`
    * are the worker threads, or null for a search with one thread.
    */
@@ -134,6 +142,12 @@ export class Kernel {
     // pending.
     this.rounds.reportPending();
     return next;
+  }
+
+  /** Replaces the kernel's copies of the sweeps of live messages, whose results differ from pass to pass. */
+  copySweepsAgain(): void {
+    this.tables?.sources.stepLists.recopySweeps();
+    this.areTablesCurrent = false;
   }
 
   /** Runs one round, and returns the number of states that it expanded, which is 0 if it cannot proceed. */

@@ -66,6 +66,18 @@ export class KernelPairTable {
     if (leftOver) this.rebuild(this.entries().concat(leftOver));
   }
 
+  /** Changes the value of a pair that has an entry. */
+  replace(row: number, column: number, value: number): void {
+    const { words } = this.space;
+    if (this.seed === 0) {
+      words[this.cellOffset(row, column)] = value;
+      return;
+    }
+    const first = this.slotOffset(row, column, 0);
+    const isInFirst = words[first] === row && words[first + 1] === column;
+    words[(isInFirst ? first : this.slotOffset(row, column, 1)) + 2] = value + 1;
+  }
+
   /**
    * Tries to store an entry. Returns the entry that is left without a slot, if any, which may be an older
    * entry that the insertion has evicted.

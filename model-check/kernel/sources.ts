@@ -62,7 +62,7 @@ export class SourceTables {
   private readonly exports: KernelExports;
   private readonly search: SearchTables;
   private readonly keys: KeyTables;
-  private readonly stepLists: StepLists;
+  readonly stepLists: StepLists;
   private readonly jointSteps: readonly Chain[];
   private readonly crashesAndActions: readonly Chain[];
   private readonly chainBySource = new Map<StepSource, Chain>();

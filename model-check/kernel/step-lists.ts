@@ -30,6 +30,8 @@ export class StepLists {
   private readonly sweepTables: readonly (KernelPairTable | undefined)[];
   /** The reused buffer for the bits that a step flips in a packed state. */
   private readonly flips: Int32Array;
+  /** The results of `encodeStep` for the steps of single actors, indexed by transition id. */
+  private readonly encodedSteps: (readonly number[] | undefined)[] = [];
 
   constructor(space: TableAllocator, search: SearchTables) {
     this.space = space;
@@ -37,6 +39,16 @@ export class StepLists {
     this.observerTables = search.observers.map(() => new KernelPairTable(space));
     this.sweepTables = search.observers.map(({ sweeps }) => sweeps && new KernelPairTable(space));
     this.flips = new Int32Array(search.layout.words);
+  }
+
+  /** Copies the results of the known sweeps again. The search must have kept their order. */
+  recopySweeps(): void {
+    this.search.observers.forEach(({ sweeps }, observer) => {
+      const table = this.sweepTables[observer];
+      if (!table) return;
+      for (const { label, record, next } of sweeps?.slice(0, table.size) ?? [])
+        table.replace(label, record, next);
+    });
   }
 
   /** Copies the entries that the observers' tables have gained since the last update. */
@@ -55,41 +67,54 @@ export class StepLists {
    * out
    */
   add(lookUp: LookUp, locals: Int32Array, hasRivals: boolean): number {
-    const { space, flips } = this;
-    const { reenabled, checksAfter, mergeChecks } = this.search;
     const list: [count: number, fastCount: number, ...steps: number[]] = [0, 0];
     // On the fast path, the kernel only flips bits. That suffices if there are no rivals and no effects.
     // `fastCount` then equals `count`, and otherwise stays 0.
     let usesFastPath = !hasRivals;
+    const { encodedSteps, search } = this;
     for (const transitions of lookUp.steps(locals)) {
-      const isLoop = !this.computeFlips(transitions, locals, lookUp.isCrash === true);
-      const effects = this.effectsOf(transitions);
-      if (isLoop && effects.length === 0) continue;
-      // Only crashes and actions have several transitions. They use neither sleep sets nor rivals, which is
-      // all that the transition is needed for.
-      const firstTransition = transitions[0] as number;
-      // The id of the set of clauses and coverage goals to evaluate after the step. The empty set has id 0.
-      const dueChecks = transitions.reduce(
-        (checks, id) => mergeChecks(checks, checksAfter.data[id] as number),
-        0,
-      );
-      const effectsAddress = space.store(effects);
-      // The members of `StoredStep` in `assembly/successors.ts`, followed by the flipped bits. The first is
-      // the bit set of the sources that may stay in the sleep set after this step.
-      list.push(
-        ~(reenabled.data[firstTransition] as number),
-        dueChecks,
-        firstTransition,
-        Number(isLoop),
-        effectsAddress,
-        effectsAddress + 4 * effects.length,
-      );
-      for (const word of flips) list.push(word);
+      const first = transitions[0] as number;
+      // Many lists have the same step of a single actor. Only such steps have an element in the sleep sets.
+      while (encodedSteps.length <= first) encodedSteps.push(undefined);
+      const step = encodedSteps[first] ?? this.encodeStep(transitions, locals, lookUp.isCrash === true);
+      if (lookUp.sleepElement) encodedSteps[first] = step;
+      if (step.length === 0) continue;
+      for (let index = 0; index < step.length; index++) list.push(step[index] as number);
       list[0] += 1;
-      usesFastPath &&= effects.length === 0;
+      for (const id of transitions) usesFastPath &&= search.observedFields[id]?.length === 0;
     }
     if (usesFastPath) list[1] = list[0];
-    return list[0] === 0 ? 0 : space.store(list);
+    return list[0] === 0 ? 0 : this.space.store(list);
+  }
+
+  /**
+   * Returns the members of `StoredStep` in `assembly/successors.ts`, followed by the flipped bits. Returns an empty
+   * list if the step cannot change the state.
+   */
+  private encodeStep(transitions: readonly number[], locals: Int32Array, isCrash: boolean): number[] {
+    const { reenabled, checksAfter, mergeChecks } = this.search;
+    const isLoop = !this.computeFlips(transitions, locals, isCrash);
+    const effects = this.effectsOf(transitions);
+    if (isLoop && effects.length === 0) return [];
+    // Only crashes and actions have several transitions. They use neither sleep sets nor rivals, which is
+    // all that the transition is needed for.
+    const first = transitions[0] as number;
+    // The id of the set of clauses and coverage goals to evaluate after the step. The empty set has id 0.
+    let dueChecks = 0;
+    for (const id of transitions) dueChecks = mergeChecks(dueChecks, checksAfter.data[id] as number);
+    const effectsStart = this.space.store(effects);
+    const effectsEnd = effectsStart + 4 * effects.length;
+    // The first member is the bit set of the sources that may stay in the sleep set after this step.
+    const step = [
+      ~(reenabled.data[first] as number),
+      dueChecks,
+      first,
+      Number(isLoop),
+      effectsStart,
+      effectsEnd,
+    ];
+    for (let word = 0; word < this.flips.length; word++) step.push(this.flips[word] as number);
+    return step;
   }
 
   /** Sets `flips` to the bits that a step flips, leaving out observers. Returns whether there are any. */
@@ -113,14 +138,15 @@ export class StepLists {
    * observer's table. The observers' fields come directly before the field that counts crashes.
    */
   private effectsOf(transitions: readonly number[]): number[] {
-    const { observers, crashField, actorByTransition, nextLocalByTransition } = this.search;
+    const { observers, observedFields, crashField, actorByTransition, nextLocalByTransition } = this.search;
     const effects: number[] = [];
     observers.forEach(({ labelIds, recipient }, observerIndex) => {
       const field = crashField - observers.length + observerIndex;
       for (const id of transitions) {
+        if (!observedFields[id]?.includes(field)) continue;
         const label = labelIds.data[id] as number;
-        if (label === 0) continue;
-        effects.push(field, label, (this.observerTables[observerIndex] as KernelPairTable).address);
+        if (label !== 0)
+          effects.push(field, label, (this.observerTables[observerIndex] as KernelPairTable).address);
         if (recipient === undefined) continue;
         // A sweep needs the recipient's local state after the step. Unless the recipient takes the step, the kernel
         // reads that state from the field that the complemented label names.

@@ -15,7 +15,7 @@
  */
 
 import { IntArray } from '../containers/int-array.ts';
-import { withErrorContext } from '../system/system-error.ts';
+import { toSystemError } from '../system/system-error.ts';
 import type { Bijection } from '../tables/bijection.ts';
 import { Interner, TupleInterner } from '../tables/interner.ts';
 import type { ViewIds } from '../tables/view.ts';
@@ -88,6 +88,10 @@ export interface FactTable {
 /** Predicates that read the same facts, and are therefore tabulated together. */
 export interface PredicateGroup {
   readonly facts: readonly FactTable[];
+  /** The projection of all facts, or null unless they have the same one. */
+  readonly sharedProjection: Projection | null;
+  /** Whether to use the values that other groups have computed. A checkpoint's digest needs every call instead. */
+  readonly reusesValues: boolean;
   /** Interns the tuples of the facts' value ids. */
   readonly tuples: TupleInterner;
   /** A buffer for the tuple that is being looked up. */
@@ -130,11 +134,15 @@ export function createFactTable(
 export function createPredicateGroup(
   facts: readonly FactTable[],
   predicate: PredicateGroup['predicates'][number],
+  reusesValues: boolean,
 ): PredicateGroup {
+  const projection = facts[0]?.projection ?? null;
   // A predicate may read no facts, but a `TupleInterner` needs a width of at least 1.
   const width = Math.max(1, facts.length);
   return {
     facts,
+    sharedProjection: facts.every((fact) => fact.projection === projection) ? projection : null,
+    reusesValues,
     tuples: new TupleInterner(width),
     scratch: new Int32Array(width),
     predicates: [predicate],
@@ -161,9 +169,9 @@ export function project(projection: Projection, locals: Int32Array): void {
 export function computeFactValue(table: FactTable): unknown {
   const { projection, combine } = table;
   if (table.lastVersion === projection.version) return table.lastValue;
-  const views: unknown[] = [];
-  for (let index = 0; index < projection.views.length; index++)
-    views.push((projection.views[index] as ViewIds).interner.values[projection.scratch[index] as number]);
+  const views: unknown[] = [...projection.views];
+  for (let index = 0; index < views.length; index++)
+    views[index] = (projection.views[index] as ViewIds).interner.values[projection.scratch[index] as number];
   table.lastValue = combine(views);
   table.lastVersion = projection.version;
   return table.lastValue;
@@ -171,17 +179,22 @@ export function computeFactValue(table: FactTable): unknown {
 
 /** Returns the id of a fact's value in the state that was projected last. */
 export function internFactValue(table: FactTable): number {
-  const { projection, valueIds, values, name } = table;
+  const { projection, valueIds } = table;
   while (valueIds.length <= projection.currentId) valueIds.push(-1);
   let valueId = valueIds.data[projection.currentId] as number;
   if (valueId === -1) {
-    valueId = withErrorContext(
-      () => `the fact "${name}"`,
-      () => values.id(computeFactValue(table)),
-    );
+    valueId = internNewFactValue(table);
     valueIds.data[projection.currentId] = valueId;
   }
   return valueId;
+}
+
+function internNewFactValue(table: FactTable): number {
+  try {
+    return table.values.id(computeFactValue(table));
+  } catch (error) {
+    throw toSystemError(() => `the fact "${table.name}"`, error);
+  }
 }
 
 /**
@@ -203,22 +216,26 @@ export function markViewsCompared({ facts, comparedViews, scratch: views }: Pred
  * appended unless it is empty.
  */
 export function findResultSet(group: PredicateGroup, resultSets: (readonly PredicateResult[])[]): number {
-  const { facts, resultsByView } = group;
-  const projection = facts[0]?.projection;
-  if (!projection || facts.some((fact) => fact.projection !== projection))
-    return findResultsByValues(group, resultSets);
+  const { facts, resultsByView, sharedProjection: projection } = group;
+  if (!projection) return findResultsByValues(group, resultSets);
 
   while (resultsByView.length <= projection.currentId) resultsByView.push(-1);
   let resultSetId = resultsByView.data[projection.currentId] as number;
   if (resultSetId === -1) {
     // All facts share one projection, so the joint view alone determines the result. Caching by the facts'
     // values as well, as `findResultsByValues` does, would save some calls of the predicates. But the values
-    // would have to be interned, which takes longer than those calls.
-    resultSetId = addResultSet(evaluatePredicates(group, facts.map(computeFactValue)), resultSets);
+    // would have to be interned, which takes longer than those calls, unless another group has done so already.
+    resultSetId =
+      group.reusesValues && facts.every(hasInternedValue)
+        ? findResultsByValues(group, resultSets)
+        : addResultSet(evaluatePredicates(group, facts.map(computeFactValue)), resultSets);
     resultsByView.data[projection.currentId] = resultSetId;
   }
   return resultSetId;
 }
+
+const hasInternedValue = ({ valueIds, projection: { currentId } }: FactTable) =>
+  currentId < valueIds.length && valueIds.data[currentId] !== -1;
 
 /** Returns the id of a group's result set, cached by the values of the group's facts. */
 function findResultsByValues(group: PredicateGroup, resultSets: (readonly PredicateResult[])[]): number {
@@ -228,11 +245,14 @@ function findResultsByValues(group: PredicateGroup, resultSets: (readonly Predic
   const tupleId = tuples.id(scratch);
   // Ids are consecutive, so this holds exactly for a new tuple.
   if (tupleId === resultsByValues.length) {
-    const values = facts.map((fact, index) => fact.values.values[scratch[index] as number]);
-    resultsByValues.push(addResultSet(evaluatePredicates(group, values), resultSets));
+    resultsByValues.push(addResultSet(evaluatePredicates(group, listValues(group)), resultSets));
   }
   return resultsByValues.data[tupleId] as number;
 }
+
+/** Returns the values whose ids are in the group's `scratch`. */
+const listValues = ({ facts, scratch }: PredicateGroup) =>
+  facts.map((fact, index) => fact.values.values[scratch[index] as number]);
 
 function evaluatePredicates(
   { predicates }: PredicateGroup,

@@ -50,7 +50,10 @@ export class ResultCache {
   constructor(views: ReadonlyMap<number, readonly IntArray[]>) {
     this.fields = Int32Array.from(views.keys());
     this.views = [...views.values()];
-    this.combinedViewIds = this.views.map(() => new IntArray());
+    // A single view is its own combined view, and always covers all local states.
+    this.combinedViewIds = this.views.map(([first, ...others]) =>
+      first && others.length === 0 ? first : new IntArray(),
+    );
     this.interners = this.views.map(({ length }) => new TupleInterner(length));
     this.tuple = new Int32Array(Math.max(0, ...this.views.map(({ length }) => length)));
     this.key = new Int32Array(views.size);

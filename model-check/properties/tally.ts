@@ -45,6 +45,12 @@ export class Tally {
     this.depths[currentId] = depth;
   }
 
+  /** Forgets the counted states. */
+  clear(): void {
+    this.stateCounts.length = 0;
+    this.depths.length = 0;
+  }
+
   /** Returns the id of the fact's value in a state, without counting the state. */
   valueIdIn(locals: Int32Array): number {
     project(this.table.projection, locals);

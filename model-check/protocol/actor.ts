@@ -1,9 +1,10 @@
 /** Creates the checker's actors and actions from the handlers of a protocol. */
-import { frozenCopy } from '../system/canonical.ts';
+import { frozenCopy, isDeepFrozen } from '../system/canonical.ts';
 import { isHandlerException } from '../system/exceptions.ts';
+import { markSelfValidating } from '../system/field-wrappers.ts';
 import { getOwn } from '../system/get-own.ts';
 import type { Action, Outcome } from '../system/system.ts';
-import { forEachAlternative, runAlternative } from './choices.ts';
+import { type Choice, forEachAlternative, runAlternative } from './choices.ts';
 import { copyJson, type Draft, Drafts, MessageDrafts } from './drafts.ts';
 import { type Alternative, createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
 import { createGatherStep } from './gather.ts';
@@ -26,6 +27,11 @@ export function dispatch(
   return getOwn(steps, name)?.call(steps, self, send);
 }
 
+const MAX_STEPS_IN_BIT_SET = 30;
+
+const ignore = <S>(state: S): Outcome<S, AnyMessage> => ({ rule: null, state, send: [] });
+const hasEffect = <S>({ outcome }: Alternative<S>) => outcome instanceof Error || outcome.rule !== null;
+
 export function createActor<S, M extends Typed>(
   name: string,
   behaviour: Behaviour<S, M>,
@@ -43,7 +49,8 @@ export function createActor<S, M extends Typed>(
   } = guarded;
   const drafts = new Drafts<S>();
   const messageDrafts = new MessageDrafts();
-  const stepEvents = frozenCopy(listHandlerNames(steps).map(createEvent));
+  const stepNames = listHandlerNames(steps);
+  const stepEvents = stepNames.map((step) => frozenCopy(createEvent(step)));
 
   /** Runs the handler once. The caller determines the results of `choose`. */
   const handle = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
@@ -63,55 +70,78 @@ export function createActor<S, M extends Typed>(
     };
   };
 
+  // All listings share these variables and closures, because a listing is made for every state and event.
+  let listing: {
+    readonly state: S;
+    readonly event: HandlerEvent;
+    alternatives: Alternative<S>[] | undefined;
+  };
   // An exception does not end the listing. The step is enabled, and throws again when the checker takes it.
+  const tryToHandle = () => {
+    try {
+      return handle(listing.state, listing.event);
+    } catch (error) {
+      if (isHandlerException(error)) return error as Error;
+      throw error;
+    }
+  };
+  const addAlternative = (outcome: Alternative<S>['outcome'], choice: Choice) => {
+    if (listing.alternatives) listing.alternatives.push({ choice, outcome });
+    else listing.alternatives = [{ choice, outcome }];
+  };
   const listAlternatives = (state: S, event: HandlerEvent): Alternative<S>[] => {
-    const alternatives: Alternative<S>[] = [];
-    const tryToHandle = () => {
-      try {
-        return handle(state, event);
-      } catch (error) {
-        if (isHandlerException(error)) return error as Error;
-        throw error;
-      }
-    };
-    forEachAlternative(
-      tryToHandle,
-      (outcome, choice) => alternatives.push({ choice, outcome }),
-      /* needsChoice */ true,
-    );
-    return alternatives;
+    listing = { state, event, alternatives: undefined };
+    forEachAlternative(tryToHandle, addAlternative, /* needsChoice */ true);
+    return listing.alternatives ?? [];
   };
 
   // The checker takes the steps of a state right after it has asked for them, so the latest outcomes are kept. Only
   // a frozen state cannot have changed in between.
   let listedState: S | undefined;
-  const listedSteps = new Map<string, Alternative<S>[]>();
+  const listedSteps: Alternative<S>[][] = [];
+  /** The frozen list of events for each bit set of steps, which all states without a choice share. */
+  const eventLists = new Map<number, readonly HandlerEvent[]>();
 
   /** Returns the events of the steps that have an effect in a state. */
-  const internal = (state: S): HandlerEvent[] => {
-    const events: HandlerEvent[] = [];
+  const internal = (state: S): readonly HandlerEvent[] => {
     listedState = undefined;
-    for (const event of stepEvents) {
-      const alternatives = listAlternatives(state, event);
-      listedSteps.set(handlerNameOf(event), alternatives);
-      for (const { choice, outcome } of alternatives)
-        if (outcome instanceof Error || outcome.rule !== null)
-          events.push(choice.length === 0 ? event : { ...event, choice });
+    let enabledSteps = 0;
+    let isShared = stepEvents.length <= MAX_STEPS_IN_BIT_SET;
+    for (let index = 0; index < stepEvents.length; index++) {
+      const alternatives = listAlternatives(state, stepEvents[index] as HandlerEvent);
+      listedSteps[index] = alternatives;
+      const first = alternatives[0];
+      if (first && hasEffect(first)) enabledSteps |= 1 << index;
+      isShared &&= !first?.choice.length;
     }
-    if (Object.isFrozen(state)) listedState = state;
-    return events;
+    if (isDeepFrozen(state)) listedState = state;
+    if (!isShared) return listEvents();
+    if (!eventLists.has(enabledSteps)) eventLists.set(enabledSteps, frozenCopy(listEvents()));
+    return eventLists.get(enabledSteps) as readonly HandlerEvent[];
   };
+  const listEvents = () =>
+    listedSteps.flatMap((alternatives, index) => {
+      const event = stepEvents[index] as HandlerEvent;
+      return alternatives
+        .filter(hasEffect)
+        .map(({ choice }) => (choice.length === 0 ? event : { ...event, choice }));
+    });
+
+  const takeAlternative = (state: S, event: HandlerEvent, choice: Choice) =>
+    runAlternative(choice, () => handle(state, event)) ?? ignore(state);
 
   const transition = (state: S, event: HandlerEvent): Outcome<S, AnyMessage> => {
-    const ignored = { rule: null, state, send: [] };
-    if (event.choice) return runAlternative(event.choice, () => handle(state, event)) ?? ignored;
+    if (event.choice) return takeAlternative(state, event, event.choice);
     const isJustListed = state === listedState && !event.message && !event.messages;
     const alternatives =
-      (isJustListed && listedSteps.get(handlerNameOf(event))) || listAlternatives(state, event);
-    const [first] = alternatives;
-    if (!first) return ignored;
+      (isJustListed && listedSteps[stepNames.indexOf(handlerNameOf(event))]) ||
+      listAlternatives(state, event);
+    const first = alternatives[0];
+    if (!first) return ignore(state);
     if (first.choice.length > 0)
-      return event.message ? { ...ignored, choices: alternatives.map(({ choice }) => choice) } : ignored;
+      return event.message
+        ? { ...ignore(state), choices: alternatives.map(({ choice }) => choice) }
+        : ignore(state);
     if (first.outcome instanceof Error) throw first.outcome;
     return first.outcome;
   };
@@ -123,10 +153,10 @@ export function createActor<S, M extends Typed>(
     initial: initials[0] as S,
     initials,
     behaviour,
-    transition,
+    transition: markSelfValidating(transition),
     gathers: gatherStep ? [gatherStep] : [],
     rules: [receive, gather, steps].flatMap(listHandlerNames),
-    internal,
+    internal: markSelfValidating(internal),
     ...(accepts && { accepts }),
     ...(crash && {
       restart: (state) => {
@@ -152,7 +182,7 @@ export interface ProtocolAction extends Action<Any> {
   readonly handler: (...states: Any) => unknown;
 }
 
-const NOT_ENABLED: readonly never[] = Object.freeze([]);
+const NOT_ENABLED: readonly never[] = frozenCopy([]);
 
 export function createAction(
   name: string,
@@ -194,14 +224,14 @@ export function createAction(
       isChanged ||= values[index] !== states[index];
     }
     if (!isChanged) return undefined;
-    // The handler may have put a part of an untouched draft, which will be reused, into another actor's state.
-    return values.length === 1
-      ? [values[0]]
-      : values.map((value, index) => (value === states[index] ? value : copyJson(value)));
+    return values.length === 1 ? [values[0]] : values.map(copyIfChanged);
   };
+  // The handler may have put a part of an untouched draft, which will be reused, into another actor's state.
+  const copyIfChanged = (value: unknown, index: number) =>
+    value === states[index] ? value : copyJson(value);
   const addWay = (way: unknown[]) => {
-    ways ??= [];
-    ways.push(way);
+    if (ways) ways.push(way);
+    else ways = [way];
   };
 
   const next = (before: readonly unknown[]) => {
@@ -210,5 +240,5 @@ export function createAction(
     forEachAlternative(run, addWay, /* needsChoice */ false);
     return ways ?? NOT_ENABLED;
   };
-  return { name, of, next, handler };
+  return { name, of, next: markSelfValidating(next), handler };
 }

@@ -41,12 +41,13 @@ function runWith<T>(select: NonNullable<typeof selectOption>, run: () => T): T |
   const outer = selectOption;
   selectOption = select;
   try {
-    return run();
+    const result = run();
+    selectOption = outer;
+    return result;
   } catch (error) {
+    selectOption = outer;
     if (error === NO_OPTION) return undefined;
     throw error;
-  } finally {
-    selectOption = outer;
   }
 }
 

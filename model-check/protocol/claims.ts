@@ -46,20 +46,35 @@ function createFact(views: readonly View[]): Fact<Any, Any, unknown[]> {
   const positions = views.map(
     (view) => [of.indexOf(view.name), viewsByActor.get(view.name)?.indexOf(view)] as [number, number],
   );
+  const name = `the states of ${of.join(', ')}`;
+  const [first] = views;
+  // Most properties read one actor, and run in every state of that actor.
+  if (first && views.length === 1)
+    return {
+      name,
+      of,
+      view: ({ state }) => [valueOf(first, state)],
+      combine: (values) => values[0] as unknown[],
+    };
   return {
-    name: `the states of ${of.join(', ')}`,
+    name,
     of,
-    view: ({ state }, name) =>
-      viewsByActor.get(name)?.map(({ pick }) => {
-        const value = pick ? pick(state) : state;
-        return value === undefined ? UNDEFINED_VIEW : value;
-      }),
+    view: ({ state }, actor) => viewsByActor.get(actor)?.map((view) => valueOf(view, state)),
     combine: (valuesByActor) => positions.map(([actor, index]) => (valuesByActor[actor] as unknown[])[index]),
   };
 }
 
-const toArguments = (values: unknown) =>
-  (values as Partial<typeof UNDEFINED_VIEW>[]).map((value) => (value?.['#undefined'] ? undefined : value));
+function valueOf({ pick }: View, state: unknown): unknown {
+  const value = pick ? pick(state) : state;
+  return value === undefined ? UNDEFINED_VIEW : value;
+}
+
+function toArguments(values: unknown): unknown[] {
+  // `map` is slow on frozen arrays.
+  const copy: (Partial<typeof UNDEFINED_VIEW> | undefined)[] = [...(values as [])];
+  for (let index = 0; index < copy.length; index++) if (copy[index]?.['#undefined']) copy[index] = undefined;
+  return copy;
+}
 
 /** Validates the arguments that most claims have, and returns them as a `Reader`. */
 export function createReader(
@@ -121,6 +136,9 @@ export function always<const Actors extends readonly View[]>(
   const reader = createReader('always', name, actors, holds);
   const check = (values: unknown) => {
     const result = reader.read(...toArguments(values));
+    return result === true ? undefined : explain(result, values);
+  };
+  const explain = (result: unknown, values: unknown) => {
     const describe = () => describeStates(actors, values);
     // A missing `return` counts as a violation, but the message should point to it.
     return result === undefined

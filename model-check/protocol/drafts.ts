@@ -5,37 +5,110 @@
  * keys if the original is frozen, as it is in the search. The test for purity repeats the calls with writable
  * originals, whose copies get their keys in reverse order, and so exposes a handler that depends on the order.
  */
-import { addField, assertJson, isDeepFrozen, sortedKeys } from '../system/canonical.ts';
+import { addField, assertJson, hasOwnKey, isDeepFrozen, sortedKeys } from '../system/canonical.ts';
 import { isSameJson } from '../system/equality.ts';
 
 type Fields = Record<string, unknown>;
 
-/** Returns a writable deep copy of a JSON value in which no part is shared, even if the original shares parts. */
-export function copyJson<T>(value: T, isReversed = false, parts?: unknown[]): T {
+/**
+ * Returns a writable deep copy of a JSON value in which no part is shared, even if the original shares parts.
+ *
+ * @param snapshot receives a shallow snapshot of each object and array in the copy
+ */
+export function copyJson<T>(value: T, isReversed = false, snapshot?: Snapshot): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) {
-    const copy: unknown[] = [];
-    for (let index = 0; index < value.length; index++) copy.push(copyJson(value[index], isReversed, parts));
-    if (parts) {
-      parts.push(copy, copy.length);
-      for (let index = 0; index < copy.length; index++) parts.push(copy[index]);
-    }
+    const copy = [...value];
+    for (let index = 0; index < copy.length; index++)
+      if (typeof copy[index] === 'object') copy[index] = copyJson(copy[index], isReversed, snapshot);
+    snapshot?.addList(copy);
     return copy as T;
   }
 
   const copy: Fields = {};
-  const keys = sortedKeys(value);
-  if (isReversed) keys.reverse();
-  for (const key of keys) {
-    const part = copyJson((value as Fields)[key], isReversed, parts);
-    if (part !== undefined) addField(copy, key, part);
+  // The states of a search come from drafts, so their keys are mostly sorted already.
+  if (!isReversed && hasSortedKeys(value)) {
+    for (const key in value) copyField(value[key], key, copy, isReversed, snapshot);
+  } else {
+    const keys = sortedKeys(value);
+    for (const key of isReversed ? keys.reverse() : keys)
+      copyField((value as Fields)[key], key, copy, isReversed, snapshot);
   }
-  if (parts) {
-    const countIndex = parts.push(copy, 0) - 1;
-    for (const key in copy) parts.push(key, copy[key]);
-    parts[countIndex] = parts.length - countIndex - 1;
-  }
+  snapshot?.addObject(copy);
   return copy as T;
+}
+
+function copyField(part: unknown, key: string, copy: Fields, isReversed: boolean, snapshot?: Snapshot): void {
+  if (part !== undefined)
+    addField(copy, key, typeof part === 'object' ? copyJson(part, isReversed, snapshot) : part);
+}
+
+function hasSortedKeys(value: object): boolean {
+  let previous = '';
+  for (const key in value) {
+    if (key < previous || !hasOwnKey.call(value, key)) return false;
+    previous = key;
+  }
+  return true;
+}
+
+/** Shallow snapshots of objects and arrays, which show whether any of them has been written to. */
+class Snapshot {
+  /** The length of the previous snapshot, which saves the next one from growing step by step. */
+  private static expectedLength = 0;
+
+  /** For each object: the object, the number of words that follow, and its elements, or its keys and values in turn. */
+  private readonly words = new Array<unknown>(Snapshot.expectedLength);
+  private length = 0;
+
+  addList(list: readonly unknown[]): void {
+    const { words } = this;
+    let { length } = this;
+    words[length++] = list;
+    words[length++] = list.length;
+    for (let index = 0; index < list.length; index++) words[length++] = list[index];
+    this.setLength(length);
+  }
+
+  addObject(object: Fields): void {
+    const { words, length: start } = this;
+    words[start] = object;
+    words[start + 1] = 0;
+    let length = start + 2;
+    for (const key in object) {
+      words[length++] = key;
+      words[length++] = object[key];
+    }
+    words[start + 1] = length - start - 2;
+    this.setLength(length);
+  }
+
+  /** Returns whether every object still has the very same keys and values, in the same order. */
+  isCurrent(): boolean {
+    const { words, length } = this;
+    for (let index = 0; index < length; ) {
+      const part = words[index++] as Fields | unknown[];
+      const end = (words[index++] as number) + index;
+      if (Array.isArray(part)) {
+        if (part.length !== end - index) return false;
+        for (let element = 0; index < end; ) if (part[element++] !== words[index++]) return false;
+      } else {
+        for (const key in part)
+          if (index === end || key !== words[index++] || part[key] !== words[index++]) return false;
+        if (index !== end) return false;
+      }
+    }
+    return true;
+  }
+
+  includes(object: object): boolean {
+    return this.words.includes(object);
+  }
+
+  private setLength(length: number): void {
+    this.length = length;
+    Snapshot.expectedLength = length;
+  }
 }
 
 /** A writable copy of a state, which can tell quickly whether a handler has written to it. */
@@ -43,39 +116,21 @@ export class Draft<S> {
   readonly original: S;
   readonly value: S;
   readonly isReversed: boolean;
-  /**
-   * A shallow snapshot of each object and array in `value`: the object, the number of words that follow, and
-   * then its elements, or its keys and values in turn.
-   */
-  private readonly parts: unknown[] = [];
+  private readonly snapshot = new Snapshot();
 
-  constructor(original: S, isReversed = !Object.isFrozen(original)) {
+  constructor(original: S, isReversed = !isDeepFrozen(original) && !Object.isFrozen(original)) {
     this.original = original;
     this.isReversed = isReversed;
-    this.value = copyJson(original, this.isReversed, this.parts);
+    this.value = copyJson(original, isReversed, this.snapshot);
   }
 
-  /** Returns whether every object of the copy still has the very same keys and values, in the same order. */
   isUntouched(): boolean {
-    const { parts } = this;
-    for (let index = 0; index < parts.length; ) {
-      const part = parts[index++] as Fields | unknown[];
-      const end = (parts[index++] as number) + index;
-      if (Array.isArray(part)) {
-        if (part.length !== end - index) return false;
-        for (let element = 0; index < end; ) if (part[element++] !== parts[index++]) return false;
-      } else {
-        for (const key in part)
-          if (index === end || key !== parts[index++] || part[key] !== parts[index++]) return false;
-        if (index !== end) return false;
-      }
-    }
-    return true;
+    return this.snapshot.isCurrent();
   }
 
   /** Returns whether an object was part of the copy when the copy was made. */
   hadPart(object: object): boolean {
-    return this.parts.includes(object);
+    return this.snapshot.includes(object);
   }
 }
 

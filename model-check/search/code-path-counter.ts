@@ -16,10 +16,18 @@ export class CodePathCounter {
    */
   addStates(states: number, threads: number, reason?: string): void {
     if (states === 0) return;
-    const existing = this.paths.find((entry) => entry.reason === reason && entry.threads === threads);
-    if (existing) existing.states += states;
-    else if (reason === undefined) this.paths.push({ path: 'kernel', threads, states });
+    for (let index = 0; index < this.paths.length; index++) {
+      const existing = this.paths[index] as CodePathCount;
+      if (existing.reason !== reason || existing.threads !== threads) continue;
+      existing.states += states;
+      return;
+    }
+    if (reason === undefined) this.paths.push({ path: 'kernel', threads, states });
     else this.paths.push({ path: 'typescript', threads, states, reason });
+  }
+
+  clear(): void {
+    this.paths.length = 0;
   }
 
   /** A copy of the counts, with the most used code path first. */

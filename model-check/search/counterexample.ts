@@ -171,10 +171,11 @@ export function findShortestPath<S, M extends Envelope, E>(
   const initial = search.initials.find((locals) => search.pack(locals, packed) && marked[0]?.has(packed));
   if (!initial) throw new Error('cannot build the counterexample: no initial state leads to the violation');
 
+  const leadsToTarget = createStepTest(search, target, marked);
   const steps: { from: Int32Array; taken: TakenStep }[] = [];
   let from = initial;
   for (let depth = 0; depth < target.depth; depth++) {
-    const candidates = findStepsToTarget(search, target, depth, from, marked[depth + 1]);
+    const candidates = search.stepsFrom(from).filter((step) => leadsToTarget(from, step, depth));
     candidates.sort((a, b) => compareSteps(search, a, b));
     const taken = candidates[0];
     if (!taken)
@@ -193,6 +194,7 @@ function markBackwards<S, M extends Envelope, E>(
   const marked: StateSet[] = [];
   const { words } = search.layout;
   const packed = new Int32Array(words);
+  const leadsToTarget = createStepTest(search, target, marked);
   let nextLevelFilter = new PredecessorFilter(search);
   for (let depth = target.depth; depth >= 0; depth--) {
     const markedInLevel = new StateSet(search.layout);
@@ -200,12 +202,12 @@ function markBackwards<S, M extends Envelope, E>(
     const lastStep = depth + 1 === target.depth ? target.lastStep : undefined;
     target.forEachState(depth, (locals) => {
       // Computing the steps of a state is expensive, so the cheap filters rule out most states first.
-      const leadsToTarget =
+      const isMarked =
         depth === target.depth
           ? target.isEndState(locals)
           : (nextLevelFilter.mayBePredecessor(locals) || lastStep?.mayStartIn(locals)) &&
-            findStepsToTarget(search, target, depth, locals, marked[depth + 1]).length > 0;
-      if (!leadsToTarget) return;
+            search.stepsFrom(locals).some((taken) => leadsToTarget(locals, taken, depth));
+      if (!isMarked) return;
       levelFilter.add(locals);
       if (search.pack(locals, packed)) markedInLevel.add(packed);
     });
@@ -215,20 +217,22 @@ function markBackwards<S, M extends Envelope, E>(
   return marked;
 }
 
-/** Returns the steps from a state that lead to a marked state, or that may themselves end the path. */
-function findStepsToTarget<S, M extends Envelope, E>(
+/** Returns whether a step from a state at `depth` leads to a marked state, or may itself end the path. */
+type StepTest = (from: Int32Array, taken: TakenStep, depth: number) => boolean;
+
+/** @param marked the marked states, indexed by level */
+function createStepTest<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   target: PathTarget,
-  depth: number,
-  locals: Int32Array,
-  marked: StateSet | undefined,
-): TakenStep[] {
+  marked: readonly StateSet[],
+): StepTest {
   const packed = new Int32Array(search.layout.words);
-  const isLastStep = depth + 1 === target.depth;
-  return search.stepsFrom(locals).filter((taken) => {
-    const fitsLayout = search.pack(search.successor(locals, taken), packed);
-    return (fitsLayout && marked?.has(packed)) || (isLastStep && target.lastStep?.includes(taken, locals));
-  });
+  const successor = new Int32Array(search.fields.count);
+  return (from, taken, depth) => {
+    const fitsLayout = search.pack(search.successor(from, taken, successor), packed);
+    if (fitsLayout && marked[depth + 1]?.has(packed)) return true;
+    return depth + 1 === target.depth && target.lastStep?.includes(taken, from) === true;
+  };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { IntArray } from '../containers/int-array.ts';
+import type { SearchTables } from '../kernel/search.ts';
 import { PropertyChecker, type TrackedProperty } from '../properties/property-checker.ts';
 import { Tally } from '../properties/tally.ts';
 import { Layout } from '../states/layout.ts';
@@ -16,6 +17,8 @@ import { ObserverTable } from '../tables/observers.ts';
 import { createOrderedLinks } from '../tables/ordered-link.ts';
 import { Tabulation, type Transition } from '../tables/tabulation.ts';
 import { GlobalChecks } from './global-checks.ts';
+
+const NO_FIELDS: readonly number[] = [];
 
 export interface TableOptions<S, M extends Envelope, E> {
   /** Whether to build the tables for symmetry reduction. The default is false. */
@@ -70,6 +73,8 @@ export class SystemTables<S, M extends Envelope, E> {
    * of properties and coverage goals that read something which the transition changes.
    */
   readonly checksAfter = new IntArray();
+  /** The fields of the observers that notice each transition, indexed by transition id. */
+  private readonly observedFields: (readonly number[])[] = [];
   /**
    * The depth of the states that are being expanded. A search must keep this value current, because a
    * violation by a new transition is recorded at `depth + 1`.
@@ -135,10 +140,13 @@ export class SystemTables<S, M extends Envelope, E> {
     return enabledSteps;
   }
 
-  /** Returns the global state after a step, which has several transitions only if actors take it together. */
-  successor(locals: Int32Array, transitions: readonly number[]): Int32Array {
-    const next = locals.slice();
-    const isCrash = transitions.some((id) => this.tabulation.effectOf(id).crash);
+  /** Writes the global state after a step to `next`, and returns it. A step has several transitions only if actors take it together. */
+  successor(
+    locals: Int32Array,
+    transitions: readonly number[],
+    next: Int32Array = locals.slice(),
+  ): Int32Array {
+    const isCrash = transitions.length > 0 && this.tabulation.effectOf(transitions[0] as number).crash;
     this.expansion.applyTransitions(locals, transitions, isCrash, next);
     return next;
   }
@@ -161,8 +169,23 @@ export class SystemTables<S, M extends Envelope, E> {
       actorByTransition: tabulation.actorIndexes,
       nextLocalByTransition: tabulation.targetLocals,
       checksAfter: this.checksAfter,
+      observedFields: this.observedFields,
       mergeChecks: (firstId, secondId) => checker.checkSets.union(firstId, secondId),
       crashField: this.fields.crashField,
+      symmetryGroup: this.symmetry,
+    };
+  }
+
+  /** Returns the tables that the kernel copies. */
+  protected kernelTables(): SearchTables {
+    const { tabulation, steps, checker, fields } = this;
+    return {
+      ...this.expansionTables(),
+      expansion: this.expansion,
+      reenabled: steps.reenabledSources,
+      lists: tabulation.lists,
+      checkSets: checker.checkSets,
+      valueCount: (field) => fields.valueCount(field),
       symmetryGroup: this.symmetry,
     };
   }
@@ -174,10 +197,11 @@ export class SystemTables<S, M extends Envelope, E> {
    */
   private recordTransition(transition: Transition<S, M, E>): boolean {
     this.forgetting?.noteTransition(transition, /* id */ this.checksAfter.length);
-    const observerFields: number[] = [];
+    let observerFields = NO_FIELDS;
     for (let index = 0; index < this.observers.length; index++)
       if (this.observers[index]?.addTransition(transition))
-        observerFields.push(this.fields.actorCount + index);
+        observerFields = observerFields.concat(this.fields.actorCount + index);
+    this.observedFields.push(observerFields);
     const isObserved = observerFields.length > 0;
 
     // With symmetry reduction, check that the renamed actors take the renamed step.

@@ -17,6 +17,12 @@ interface ActionGroup {
   readonly actorIndexes: readonly number[];
   /** Interns the combinations of these actors' local states. */
   readonly combinations: TupleInterner;
+  actionCount: number;
+  /**
+   * A row for each combination, with a cell for each action. A cell holds the index in `Actions.wayLists`, or 0 if
+   * the entry is not tabulated yet.
+   */
+  readonly wayListIndexes: IntArray;
   /** The combination that was looked up last, and its id, or -1 before the first look-up. */
   readonly latest: Int32Array;
   latestId: number;
@@ -27,12 +33,13 @@ interface ActionGroup {
 /** The tabulated results of one action. */
 interface ActionTable<S> {
   readonly action: Action<S>;
+  /** Whether no two calls share a transition: the action reads one actor, and no other action has its event. */
+  readonly hasOwnTransitions: boolean;
   readonly next: Action<S>['next'];
   readonly group: ActionGroup;
   readonly actorIndexes: readonly number[];
-  /** The index in `Actions.wayLists`, indexed by combination id. It is 0 if the entry is not tabulated yet. */
-  readonly wayListIndexes: IntArray;
-  /** The id of the event, indexed by the number of the way, or by 0 if there is only one way. */
+  readonly indexInGroup: number;
+  /** 1 plus the id of the event, indexed by the number of the way, or by 0 if there is only one way. */
   readonly eventIds: IntArray;
 }
 
@@ -58,6 +65,9 @@ export class Actions<S, M extends Envelope, E> {
   constructor({ actions = [] }: System<S, M, E>, tabulation: Tabulation<S, M, E>) {
     this.tabulation = tabulation;
     const groups = new Map<string, ActionGroup>();
+    const eventKeyOf = ({ name, of }: Action<S>) => JSON.stringify([name, of]);
+    const countsByEvent = new Map<string, number>();
+    for (const key of actions.map(eventKeyOf)) countsByEvent.set(key, (countsByEvent.get(key) ?? 0) + 1);
     this.tables = actions.map((action) => {
       const actorIndexes = action.of.map((name) =>
         tabulation.actorIndex(name, `the action "${action.name}"`),
@@ -65,13 +75,17 @@ export class Actions<S, M extends Envelope, E> {
       const group = groups.get(actorIndexes.join()) ?? {
         actorIndexes,
         combinations: new TupleInterner(actorIndexes.length),
+        actionCount: 0,
+        wayListIndexes: new IntArray(),
         latest: new Int32Array(actorIndexes.length),
         latestId: -1,
         latestStates: null,
       };
       groups.set(actorIndexes.join(), group);
       const next = bindForInterning(action, 'next');
-      return { action, next, group, actorIndexes, wayListIndexes: new IntArray(), eventIds: new IntArray() };
+      const indexInGroup = group.actionCount++;
+      const hasOwnTransitions = actorIndexes.length === 1 && countsByEvent.get(eventKeyOf(action)) === 1;
+      return { action, hasOwnTransitions, next, group, actorIndexes, indexInGroup, eventIds: new IntArray() };
     });
   }
 
@@ -92,14 +106,17 @@ export class Actions<S, M extends Envelope, E> {
   /** Returns the ways to take an action in a global state. Each way is a list of transition ids. */
   findWays(actionIndex: number, locals: Int32Array): Ways {
     const table = this.tables[actionIndex] as ActionTable<S>;
-    const combinationId = lookUpCombination(table.group, locals);
-    const wayListIndex = table.wayListIndexes.get(combinationId);
+    const { group } = table;
+    const cell = lookUpCombination(group, locals) * group.actionCount + table.indexInGroup;
+    const wayListIndex = group.wayListIndexes.get(cell);
     if (wayListIndex !== 0) return this.wayLists[wayListIndex] as Ways;
 
     // A resumed search rebuilds its tables by repeating the operations in the replay log.
     this.tabulation.replayLog?.append(EntryKind.act, [actionIndex], locals);
-    const ways = this.tabulate(table, locals);
-    table.wayListIndexes.put(combinationId, ways.length === 0 ? 1 : this.wayLists.push(ways) - 1);
+    group.latestStates ??= this.statesIn(group, locals);
+    const results = table.next(group.latestStates as readonly S[]);
+    const ways = results.length === 0 ? NO_WAYS : this.tabulate(table, locals, results);
+    group.wayListIndexes.put(cell, ways.length === 0 ? 1 : this.wayLists.push(ways) - 1);
     this.onNewCombination?.(actionIndex, locals);
     return ways;
   }
@@ -125,24 +142,36 @@ export class Actions<S, M extends Envelope, E> {
   }
 
   /**
-   * Calls an action on the states of its actors, and records each resulting way as transitions. A way that
-   * changes no actor is left out, unless an observer, a property or a coverage goal notices it.
+   * Records each distinct result of an action as transitions. A way that changes no actor is left out, unless an
+   * observer, a property or a coverage goal notices it.
    */
-  private tabulate(table: ActionTable<S>, locals: Int32Array): Ways {
-    const { group } = table;
-    group.latestStates ??= this.statesIn(group, locals);
-    const results = table.next(group.latestStates as readonly S[]);
-    if (results.length === 0) return NO_WAYS;
+  private tabulate(table: ActionTable<S>, locals: Int32Array, results: readonly (readonly S[])[]): Ways {
+    if (results.length > 1) return this.tabulateSeveral(table, locals, results);
+    const way = this.internWay(table, locals, results[0] as readonly S[]);
+    const taken = this.addTransitions(table, locals, way, /* wayNumber */ 0);
+    return this.isListed(taken) ? [taken] : NO_WAYS;
+  }
 
-    const ways = this.internWays(table, locals, results);
-    const listed: number[][] = [];
-    for (let wayIndex = 0; wayIndex < ways.length; wayIndex++) {
-      const event = this.eventIdOf(table, ways.length > 1 ? wayIndex + 1 : 0);
-      const taken = this.addTransitions(table, locals, ways[wayIndex] as number[], event);
-      // `isListed` is true for a transition that changes its actor or is noticed, as described above.
-      if (taken.length > 1 || this.tabulation.isListed(taken[0] as number)) listed.push(taken);
-    }
-    return listed;
+  private tabulateSeveral(
+    table: ActionTable<S>,
+    locals: Int32Array,
+    results: readonly (readonly S[])[],
+  ): Ways {
+    const { actors } = this.tabulation;
+    // Sort the ways by their text, so that their order does not depend on ids.
+    const toWayKey = (way: readonly number[]) =>
+      `[${way.map((state, index) => actors[table.actorIndexes[index] as number]?.states.textOf(state))}]`;
+    const ways = results.map((result) => this.internWay(table, locals, result));
+    const distinct = [...new Map(ways.map((way) => [toWayKey(way), way]))].sort(([a], [b]) =>
+      a < b ? -1 : 1,
+    );
+    return distinct
+      .map(([, way], index) => this.addTransitions(table, locals, way, distinct.length > 1 ? index + 1 : 0))
+      .filter((taken) => this.isListed(taken));
+  }
+
+  private isListed(taken: readonly number[]): boolean {
+    return taken.length > 1 || this.tabulation.isListed(taken[0] as number);
   }
 
   /** An action reads only the `state` of each local state: the actor's variables, without its sent messages. */
@@ -150,57 +179,56 @@ export class Actions<S, M extends Envelope, E> {
     return actorIndexes.map((actor) => this.tabulation.localOf(actor, locals[actor] as number).state);
   }
 
-  /** Returns the distinct results of an action, each as the ids of its actors' new states. */
-  private internWays(
-    { actorIndexes }: ActionTable<S>,
-    locals: Int32Array,
-    results: readonly (readonly S[])[],
-  ): number[][] {
-    const { tabulation } = this;
-    const ways: number[][] = [];
-    for (const result of results) {
-      const way: number[] = [];
-      for (let index = 0; index < actorIndexes.length; index++) {
-        const actor = actorIndexes[index] as number;
-        way.push(tabulation.internNextState(actor, locals[actor] as number, result[index] as S));
-      }
-      ways.push(way);
+  /** Returns the ids of the actors' new states in one result of an action. */
+  private internWay({ actorIndexes }: ActionTable<S>, locals: Int32Array, result: readonly S[]): number[] {
+    const way = [...actorIndexes];
+    for (let index = 0; index < way.length; index++) {
+      const actor = actorIndexes[index] as number;
+      way[index] = this.tabulation.internNextState(actor, locals[actor] as number, result[index] as S);
     }
-    if (ways.length < 2) return ways;
-
-    // Sort the ways by their text, so that their order does not depend on ids.
-    const toWayKey = (way: readonly number[]) =>
-      `[${way.map((state, index) => tabulation.actors[actorIndexes[index] as number]?.states.textOf(state))}]`;
-    return [...new Map(ways.map((way) => [toWayKey(way), way]))]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([, way]) => way);
+    return way;
   }
 
-  /** Returns the transitions of the actors that a way changes. Without any, the first actor takes a self-loop. */
+  /**
+   * Returns the transitions of the actors that a way changes. Without any, the first actor takes a self-loop.
+   *
+   * @param wayNumber counts from 1, and is 0 if there is only one way
+   */
   private addTransitions(
-    { action: { name }, actorIndexes }: ActionTable<S>,
+    table: ActionTable<S>,
     locals: Int32Array,
     way: readonly number[],
-    event: number,
+    wayNumber: number,
   ): number[] {
     const { tabulation } = this;
-    const taken: number[] = [];
+    const { actorIndexes, eventIds, hasOwnTransitions } = table;
+    if (eventIds.get(wayNumber) === 0) eventIds.put(wayNumber, 1 + this.internEvent(table, wayNumber));
+    const event = eventIds.get(wayNumber) - 1;
+    // The lists stay in the tables, and one that has grown by `push` takes several times the memory.
+    let taken: number[] | undefined;
     for (let index = 0; index < way.length; index++) {
       const actor = actorIndexes[index] as number;
       const localId = locals[actor] as number;
-      if (way[index] !== tabulation.stateIdOf(actor, localId))
-        taken.push(tabulation.actionTransition(actor, localId, way[index] as number, event, name));
+      if (way[index] === tabulation.stateIdOf(actor, localId)) continue;
+      const id = tabulation.actionTransition(actor, localId, way[index] as number, event, hasOwnTransitions);
+      taken = taken ? taken.concat(id) : [id];
     }
-    if (taken.length > 0) return taken;
     const first = actorIndexes[0] as number;
-    return [tabulation.actionTransition(first, locals[first] as number, way[0] as number, event, name)];
+    return (
+      taken ?? [
+        tabulation.actionTransition(
+          first,
+          locals[first] as number,
+          way[0] as number,
+          event,
+          hasOwnTransitions,
+        ),
+      ]
+    );
   }
 
-  /** Returns the event id for an action. `way` counts from 1, and is 0 if there is only one way. */
-  private eventIdOf({ action: { name, of: actors }, eventIds }: ActionTable<S>, way: number): number {
-    return eventIds.getOrCompute(way, () =>
-      this.tabulation.internEvent({ type: 'action', name, actors, ...(way > 0 && { way }) } as E),
-    );
+  private internEvent({ action: { name, of: actors } }: ActionTable<S>, way: number): number {
+    return this.tabulation.internEvent({ type: 'action', name, actors, ...(way > 0 && { way }) } as E);
   }
 }
 

@@ -36,6 +36,8 @@ export interface ExpansionTables {
   readonly nextLocalByTransition: IntArray;
   /** The id of the check set to evaluate after each transition, indexed by transition id. */
   readonly checksAfter: IntArray;
+  /** The fields of the observers that notice each transition, in ascending order, indexed by transition id. */
+  readonly observedFields: readonly (readonly number[])[];
   /** Returns the id of the union of two check sets. The empty check set has id 0. */
   mergeChecks(firstId: number, secondId: number): number;
   /**
@@ -78,6 +80,10 @@ export class Expansion implements MultiActorStepVisitor {
   private readonly representative: Int32Array;
   private successorRecords = new Int32Array(0);
   private successorCount = 0;
+  /** The leading parts of `successorRecords`, indexed by length. Creating one for each state would be slow. */
+  private prefixes: (Int32Array | undefined)[] = [];
+  /** The queue record of the state that is being expanded. */
+  private record: Int32Array = new Int32Array(0);
 
   constructor(tables: ExpansionTables) {
     this.tables = tables;
@@ -124,23 +130,25 @@ export class Expansion implements MultiActorStepVisitor {
    * widen its states and try again. The returned array is reused.
    */
   computeSuccessors(record: Int32Array, { steps, count, skippedCount }: EnabledSteps): Int32Array | null {
-    const { locals } = this;
-    const { finder, actions, crashField, isBlocked } = this.tables;
+    const { locals, successorLocals } = this;
+    const { finder, actions, crashField, isBlocked, checksAfter } = this.tables;
+    this.record = record;
     this.successorCount = 0;
     for (let index = 0; index < count; index++) {
       // Each step has two words: its transition id, and the sleep set of its successor.
       const transition = steps[2 * index] as number;
       if (isBlocked?.(locals, transition)) continue;
-      if (this.changesObserver(transition))
-        this.addSuccessor(this.tables.checksAfter.data[transition] as number);
-      else this.addLocalStep(record, transition, steps[2 * index + 1] as number);
+      copyFields(locals, successorLocals);
+      this.applyTransition(transition, successorLocals);
+      this.addSuccessor(steps[2 * index + 1] as number, checksAfter.data[transition] as number);
     }
     finder.visitCrashes(locals, locals[crashField] as number, this);
     actions.visit(locals, this);
     this.transitionCount = skippedCount + this.successorCount;
-    return this.layout.overflows
-      ? null
-      : this.successorRecords.subarray(0, this.recordWords * this.successorCount);
+    if (this.layout.overflows) return null;
+    const length = this.recordWords * this.successorCount;
+    this.prefixes[length] ??= this.successorRecords.subarray(0, length);
+    return this.prefixes[length];
   }
 
   /**
@@ -151,17 +159,14 @@ export class Expansion implements MultiActorStepVisitor {
     return this.tables.symmetryGroup ? (records[offset + this.layout.words] as number) : 1;
   }
 
-  /** Adds the successor for a crash or an action. An action that changes no field has no successor. */
+  /** Adds the successor for a crash or an action. */
   visitMultiActorStep(transitions: readonly number[], isCrash: boolean): void {
     const { checksAfter, mergeChecks } = this.tables;
-    const { locals, successorLocals } = this;
-    this.applyTransitions(locals, transitions, isCrash, successorLocals);
-    let field = 0;
-    while (field < locals.length && successorLocals[field] === locals[field]) field++;
-    if (field === locals.length) return;
-    let checks = 0;
-    for (const id of transitions) checks = mergeChecks(checks, checksAfter.data[id] as number);
-    this.addSuccessor(checks);
+    this.applyTransitions(this.locals, transitions, isCrash, this.successorLocals);
+    let checks = checksAfter.data[transitions[0] as number] as number;
+    for (let index = 1; index < transitions.length; index++)
+      checks = mergeChecks(checks, checksAfter.data[transitions[index] as number] as number);
+    this.addSuccessor(/* sleepSet */ 0, checks);
   }
 
   /**
@@ -174,100 +179,73 @@ export class Expansion implements MultiActorStepVisitor {
     isCrash: boolean,
     after: Int32Array,
   ): void {
-    const { actorByTransition, nextLocalByTransition, crashField, observers } = this.tables;
-    // For so few fields, a loop is faster than `set`.
-    for (let field = 0; field <= crashField; field++) after[field] = locals[field] as number;
-    for (const id of transitions) {
-      after[actorByTransition.data[id] as number] = nextLocalByTransition.data[id] as number;
-      for (let index = 0; index < observers.length; index++) {
-        const field = crashField - observers.length + index;
-        after[field] = (observers[index] as (typeof observers)[number]).afterTransition(
-          after[field] as number,
-          id,
-          after,
-        );
-      }
-    }
+    const { crashField } = this.tables;
+    copyFields(locals, after);
+    for (let index = 0; index < transitions.length; index++)
+      this.applyTransition(transitions[index] as number, after);
     if (isCrash) after[crashField] = (locals[crashField] as number) + 1;
   }
 
-  /**
-   * Adds the successor for a step that changes only its actor's field, by patching a copy of the packed
-   * state. Adds nothing if the field keeps its value, or if the layout runs out of words.
-   */
-  private addLocalStep(record: Int32Array, transition: number, sleepSet: number): void {
-    const { actorByTransition, nextLocalByTransition, checksAfter } = this.tables;
-    const { layout, locals } = this;
-    const actor = actorByTransition.data[transition] as number;
-    const next = nextLocalByTransition.data[transition] as number;
-    if (next === locals[actor]) return;
-    layout.widen(actor, next);
-    if (layout.overflows) return;
-
-    const offset = this.allocateRecord();
-    for (let word = 0; word < layout.words; word++)
-      this.successorRecords[offset + word] = record[word] as number;
-    // `flip` XORs bits into a field, so this replaces the old id by `next`.
-    layout.flip(actor, next ^ (locals[actor] as number), this.successorRecords, offset);
-    this.finishRecord(offset, sleepSet, checksAfter.data[transition] as number);
-  }
-
-  /**
-   * Returns whether a transition changes the field of any observer in the state that is being expanded. If so, the
-   * successor is in `successorLocals`.
-   */
-  private changesObserver(transition: number): boolean {
-    const { observers, crashField } = this.tables;
-    if (observers.length === 0) return false;
-    const { locals, successorLocals } = this;
-    this.applyTransitions(locals, [transition], /* isCrash */ false, successorLocals);
-    for (let field = crashField - observers.length; field < crashField; field++)
-      if (successorLocals[field] !== locals[field]) return true;
-    return false;
-  }
-
-  /**
-   * Adds the state in `successorLocals` as a successor, with an empty sleep set. Adds nothing if the layout
-   * runs out of words.
-   */
-  private addSuccessor(checkSetId: number): void {
-    if (!this.layout.widenToFit(this.successorLocals)) return;
-    const offset = this.allocateRecord();
-    this.layout.pack(this.successorLocals, this.successorRecords, offset);
-    this.finishRecord(offset, /* sleepSet */ 0, checkSetId);
-  }
-
-  /** Makes room for one more successor record, and returns its offset. */
-  private allocateRecord(): number {
-    const offset = this.recordWords * this.successorCount++;
-    if (offset + this.recordWords > this.successorRecords.length) {
-      const longer = new Int32Array(2 * (offset + this.recordWords));
-      longer.set(this.successorRecords);
-      this.successorRecords = longer;
+  /** Applies one transition to a global state, in place. */
+  private applyTransition(transition: number, state: Int32Array): void {
+    const { actorByTransition, nextLocalByTransition, observedFields, crashField, observers } = this.tables;
+    state[actorByTransition.data[transition] as number] = nextLocalByTransition.data[transition] as number;
+    const fields = observedFields[transition] as readonly number[];
+    for (let index = 0; index < fields.length; index++) {
+      const field = fields[index] as number;
+      const observer = observers[field - crashField + observers.length] as (typeof observers)[number];
+      state[field] = observer.afterTransition(state[field] as number, transition, state);
     }
-    return offset;
   }
 
-  /** Writes the words that follow the packed state in a successor's record. */
-  private finishRecord(offset: number, sleepSet: number, checkSetId: number): void {
-    const { successorRecords: successors, layout, tables } = this;
-    const { words } = layout;
-    successors[offset + words] = sleepSet;
-    successors[offset + words + 1] = checkSetId;
-    if (tables.symmetryGroup) this.replaceByRepresentative(tables.symmetryGroup, offset);
+  /** Adds the state in `successorLocals` as a successor, unless it equals the state that is being expanded. */
+  private addSuccessor(sleepSet: number, checkSetId: number): void {
+    const { record, successorLocals, representative, recordWords } = this;
+    const { words } = this.layout;
+    const offset = recordWords * this.successorCount;
+    if (offset + recordWords > this.successorRecords.length) this.growRecords(2 * (offset + recordWords));
+    const records = this.successorRecords;
+    for (let word = 0; word < words; word++) records[offset + word] = record[word] as number;
+    if (!this.repack(this.locals, successorLocals, offset)) return;
+    this.successorCount += 1;
+    records[offset + words] = sleepSet;
+    records[offset + words + 1] = checkSetId;
+
+    const { symmetryGroup } = this.tables;
+    if (!symmetryGroup || this.layout.overflows) return;
+    // Move the state to the end of the record, and put its representative and orbit size in front.
+    const stateOffset = offset + this.checkedStateOffset;
+    for (let word = 0; word < words; word++) records[stateOffset + word] = records[offset + word] as number;
+    records[offset + words] = symmetryGroup.canonicalize(successorLocals, representative);
+    this.repack(successorLocals, representative, offset);
   }
 
   /**
-   * Moves a successor's state to the end of its record, and puts its representative and orbit size in front.
+   * Changes the packed state at `offset` from the fields `before` to the fields `after`, and returns whether these
+   * differ. The packed state is meaningless if the layout runs out of words.
    */
-  private replaceByRepresentative(
-    symmetryGroup: NonNullable<ExpansionTables['symmetryGroup']>,
-    offset: number,
-  ): void {
-    const { layout, successorLocals, representative, successorRecords: successors } = this;
-    successors.copyWithin(offset + this.checkedStateOffset, offset, offset + layout.words);
-    layout.unpack(successors, offset, successorLocals);
-    successors[offset + layout.words] = symmetryGroup.canonicalize(successorLocals, representative);
-    if (layout.widenToFit(representative)) layout.pack(representative, successors, offset);
+  private repack(before: Int32Array, after: Int32Array, offset: number): boolean {
+    const { layout } = this;
+    let differs = false;
+    for (let field = 0; field < after.length; field++) {
+      const changedBits = (before[field] as number) ^ (after[field] as number);
+      if (changedBits === 0) continue;
+      differs = true;
+      layout.widen(field, after[field] as number);
+      if (!layout.overflows) layout.flip(field, changedBits, this.successorRecords, offset);
+    }
+    return differs;
   }
+
+  private growRecords(length: number): void {
+    const longer = new Int32Array(length);
+    longer.set(this.successorRecords);
+    this.successorRecords = longer;
+    this.prefixes = [];
+  }
+}
+
+/** For so few fields, a loop is faster than `set`. */
+function copyFields(from: Int32Array, to: Int32Array): void {
+  for (let field = 0; field < from.length; field++) to[field] = from[field] as number;
 }

@@ -158,13 +158,15 @@ export class StepSources {
   }
 
   /**
-   * Visits the delivery sources whose outbox changes when the sender `actor` moves from the local state with
-   * id `from` to the one with id `to`. These sources may then offer new steps, so they must leave the sleep
-   * set.
+   * Returns the bit set of the delivery sources whose outbox changes when the sender `actor` moves from the local
+   * state with id `from` to the one with id `to`. These sources may then offer new steps, so they must leave the
+   * sleep set.
    */
-  forEachReenabled(actor: number, from: number, to: number, visit: (element: SleepSetElement) => void): void {
+  findReenabled(actor: number, from: number, to: number): number {
+    let bits = 0;
     for (const { sender, isInternal, outboxes, element } of this.latestSources)
-      if (!isInternal && sender === actor && outboxes.data[from] !== outboxes.data[to]) visit(element);
+      if (!isInternal && sender === actor && outboxes.data[from] !== outboxes.data[to]) bits |= element.bit;
+    return bits;
   }
 
   private addSource(

@@ -220,10 +220,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       this.reenabledSources.push(isObserved ? -1 : 0);
       return;
     }
-    let reenabled = 0;
-    this.finder.stepSources.forEachReenabled(actor, from, to, ({ bit }) => {
-      reenabled |= bit;
-    });
+    let reenabled = this.finder.stepSources.findReenabled(actor, from, to);
     for (const { element, readActors, viewIds } of this.jointSteps) {
       const ids = viewIds[readActors.indexOf(actor)]?.data;
       if (ids && ids[from] !== ids[to]) reenabled |= element.bit;

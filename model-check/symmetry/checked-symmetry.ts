@@ -10,7 +10,7 @@
  * each field.
  */
 
-import type { PropertyChecker } from '../properties/property-checker.ts';
+import type { PropertyChecker, TrackedProperty } from '../properties/property-checker.ts';
 import type { Tally } from '../properties/tally.ts';
 import type { Steps } from '../steps/steps.ts';
 import { canonicalSet } from '../system/canonical.ts';
@@ -73,16 +73,18 @@ export function createCheckedSymmetry<S, M extends Envelope, E>(
   // Properties and coverage goals must have the same result in a state and in all its images. The result is
   // `stepsToResult`: the number of steps from the state to the violation or the goal, or -1 if the state
   // shows neither.
+  const images: Int32Array[] = [];
   checker.onNewViews = (properties, locals) => {
     const expected = properties.map((tracked) => checker.stepsToResult(tracked, locals));
-    const images: Int32Array[] = [];
-    symmetry.forEachImage(locals, (image) => {
-      const asymmetricProperty = properties.find(
-        (tracked, index) => checker.stepsToResult(tracked, image) !== expected[index],
-      );
-      if (asymmetricProperty) refuse(asymmetricProperty.name);
-      images.push(image);
-    });
+    for (let element = 0; element < symmetry.order; element++) {
+      // The buffers are reused, because creating a typed array takes longer than the comparison.
+      images[element] ??= locals.slice();
+      const image = symmetry.writeImage(element, locals, images[element] as Int32Array);
+      for (let index = 0; index < properties.length; index++) {
+        const tracked = properties[index] as TrackedProperty;
+        if (checker.stepsToResult(tracked, image) !== expected[index]) refuse(tracked.name);
+      }
+    }
     // Renaming an image yields only states of the same orbit, which have just been compared. So the images
     // need no comparison of their own.
     checker.markCompared(properties, images);

@@ -73,6 +73,10 @@ export class Orbits {
       }
       into[field] = minValue;
       candidateCount = keptCount;
+      // Most steps lead from a representative to a representative. The identity is the first symmetry.
+      if (candidateCount === 1 && candidates[0] === 0) {
+        while (++field < locals.length) into[field] = locals[field] as number;
+      }
     }
 
     // The remaining candidates map the state to its representative. There are as many of them as there are

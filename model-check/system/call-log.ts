@@ -1,4 +1,5 @@
-import { canonical, frozenCopy, hasOwnKey, partsOf, writableCopy } from './canonical.ts';
+import { assertJson, frozenCopy, hasOwnKey, partsOf, WritableCopies } from './canonical.ts';
+import { isSameJson } from './equality.ts';
 import { SystemError } from './system-error.ts';
 
 /**
@@ -9,7 +10,7 @@ export interface Callee {
   /** Describes the call. Error messages start with this text. */
   describeCall(args: readonly unknown[]): string;
   /** Calls the function, and returns its validated response. */
-  call(args: readonly unknown[]): unknown;
+  readonly call: (args: readonly unknown[]) => unknown;
   /** Returns whether two unequal responses mean the same to the checker. */
   isAlike?(first: never, second: never): boolean;
   /** Whether the function is called so often that only a sample of its calls is recorded. */
@@ -61,17 +62,13 @@ const REVERSED_KEYS_FRACTION = 1 / 8;
 /** The number of calls between two yields. It is small because a call to an external program may be slow. */
 const CALLS_PER_YIELD = 1 << 3;
 
-/**
- * Copies of arguments, keyed by the original. `reversed` says whether the copies have their keys reversed.
- */
-class ArgumentCopies extends Map<object, object> {
-  readonly reversed: boolean;
+/** The key that marks a system whose functions have their own tests for purity. A spread copies the mark. */
+const KNOWN_PURE = Symbol('known to be pure');
 
-  constructor(reversed: boolean) {
-    super();
-    this.reversed = reversed;
-  }
-}
+/** Returns a copy of a system of which a check repeats only a small sample of calls. */
+export const asKnownPure = <T extends object>(system: T): T => ({ ...system, [KNOWN_PURE]: true });
+
+export const isKnownPure = (system: object): boolean => KNOWN_PURE in system;
 
 /**
  * Records the calls of a system's functions, in order to test that the functions are pure.
@@ -90,26 +87,38 @@ export class CallLog {
   private isClosed = false;
   private readonly callees: Callee[] = [];
 
+  private readonly samplesAll: boolean;
+
+  /** @param samplesAll whether to record only a sample of the calls of every function */
+  constructor(samplesAll = false) {
+    this.samplesAll = samplesAll;
+  }
+
   /** An estimate of the memory that the call log uses. */
   get bytes(): number {
     return 32 * this.calls.length;
   }
 
-  /** Registers a function, and returns a callback that records one of its calls, with a copy of the response. */
-  createRecorder(callee: Callee): (args: readonly unknown[], response: unknown) => void {
-    let count = 0;
+  /**
+   * Registers a function, and returns a callback that records a call with a copy of its response. The callback
+   * returns the number of the next call to record. The first call has the number 1, and must be recorded. The
+   * number 0 says that no more calls are needed.
+   */
+  createRecorder(callee: Callee): (count: number, args: readonly unknown[], response: unknown) => number {
+    const isSampled = callee.isSampled || this.samplesAll;
     this.callees.push(callee);
-    return (args, response) => {
-      count += 1;
-      if (this.isClosed) return;
-      const interval = callee.isSampled
-        ? SAMPLE_INTERVAL
-        : this.calls.length < 3 * CALLS_BEFORE_LONG_LOG
-          ? 1
-          : LONG_LOG_INTERVAL;
-      if (count <= CALLS_BEFORE_SAMPLING || count % interval === 0)
-        this.calls.push(callee, args, frozenCopy(response));
+    return (count, args, response) => {
+      if (this.isClosed) return 0;
+      const isLong = this.calls.push(callee, args, frozenCopy(response)) >= 3 * CALLS_BEFORE_LONG_LOG;
+      if (count < CALLS_BEFORE_SAMPLING) return count + 1;
+      return count + (isSampled ? SAMPLE_INTERVAL : isLong ? LONG_LOG_INTERVAL : 1);
     };
+  }
+
+  /** Keeps only about `maxCalls` evenly spaced calls. */
+  thinOut(maxCalls: number): void {
+    const stride = Math.ceil(this.calls.length / 3 / maxCalls);
+    this.calls = this.calls.filter((_, index) => Math.floor(index / 3) % stride === 0);
   }
 
   /**
@@ -121,8 +130,8 @@ export class CallLog {
     this.isClosed = true;
     const started = performance.now();
     const count = this.calls.length / 3;
-    const copies = new ArgumentCopies(/* reversed */ false);
-    const reversedCopies = new ArgumentCopies(/* reversed */ true);
+    const copies = new WritableCopies(/* isReversed */ false);
+    const reversedCopies = new WritableCopies(/* isReversed */ true);
 
     // The first pass runs backwards, and any further passes alternate in direction.
     for (
@@ -167,14 +176,14 @@ export class CallLog {
   findFirstMismatch(calls: readonly RecordedCall[]): RecordedCall | undefined {
     return calls.find(({ callee, args, response }) => {
       const registered = this.callees[callee];
-      return registered && !respondsAgainWith(registered, response, () => args);
+      return registered && !respondsAgainWith(registered, response, args);
     });
   }
 
   /** Returns whether a call gives its recorded response when it is repeated with copies of its arguments. */
-  private repeatsCorrectly(callIndex: number, copies: ArgumentCopies): boolean {
+  private repeatsCorrectly(callIndex: number, copies: WritableCopies): boolean {
     const [callee, args, response] = this.callAt(callIndex);
-    return respondsAgainWith(callee, response, () => args.map((arg) => writableCopy(arg, copies)));
+    return respondsAgainWith(callee, response, args, copies);
   }
 
   /**
@@ -183,7 +192,7 @@ export class CallLog {
    */
   private throwImpurityError(suspect: number): never {
     for (let callIndex = 0; callIndex < this.calls.length / 3; callIndex++) {
-      const copies = new ArgumentCopies(/* reversed */ true);
+      const copies = new WritableCopies(/* isReversed */ true);
       this.repeatsCorrectly(callIndex, copies);
       const [callee, args] = this.callAt(callIndex);
       if (wasModified(copies))
@@ -196,7 +205,7 @@ export class CallLog {
     const description = callee.describeCall(args);
     // If the original arguments still give the recorded response, the order of the keys is the cause. Try
     // several times, because a random function may give that response by chance.
-    if (Array.from({ length: 16 }).every(() => respondsAgainWith(callee, response, () => args)))
+    if (Array.from({ length: 16 }).every(() => respondsAgainWith(callee, response, args)))
       throw new SystemError(
         `${description}: the result depends on the order of an object's keys; equal values must give the same result`,
       );
@@ -206,13 +215,14 @@ export class CallLog {
   }
 
   private callAt(callIndex: number): [callee: Callee, args: readonly unknown[], response: unknown] {
-    return this.calls.slice(3 * callIndex, 3 * callIndex + 3) as [Callee, readonly unknown[], unknown];
+    const { calls } = this;
+    return [calls[3 * callIndex] as Callee, calls[3 * callIndex + 1] as unknown[], calls[3 * callIndex + 2]];
   }
 }
 
 function isJson(value: unknown): boolean {
   try {
-    canonical(value);
+    assertJson(value);
     return true;
   } catch {
     return false;
@@ -220,22 +230,26 @@ function isJson(value: unknown): boolean {
 }
 
 /** Returns whether a call gives the same or an equivalent response. An exception counts as a difference. */
-function respondsAgainWith(callee: Callee, response: unknown, getArgs: () => readonly unknown[]): boolean {
+function respondsAgainWith(
+  callee: Callee,
+  response: unknown,
+  args: readonly unknown[],
+  copies?: WritableCopies,
+): boolean {
   try {
-    const newResponse = callee.call(getArgs());
-    return (
-      isDeepEqual(response, newResponse) || callee.isAlike?.(response as never, newResponse as never) === true
-    );
+    const newResponse = callee.call(copies ? args.map(copies.copy) : args);
+    const isSame = callee.isInterned ? isSameJson(response, newResponse) : isDeepEqual(response, newResponse);
+    return isSame || callee.isAlike?.(response as never, newResponse as never) === true;
   } catch {
     return false;
   }
 }
 
 /** Returns whether any copy differs from its original, which means that a function has modified the copy. */
-function wasModified(copies: ArgumentCopies): boolean {
+function wasModified(copies: WritableCopies): boolean {
   // Nested objects have their own entries in `copies`, so it is enough to compare each object one level deep.
-  const isCopy = (part: unknown, copy: unknown) => Object.is(writableCopy(part, copies), copy);
-  for (const [value, copy] of copies) if (!isDeepEqual(value, copy, isCopy)) return true;
+  const isCopy = (part: unknown, copy: unknown) => Object.is(copies.copy(part), copy);
+  for (const [value, copy] of copies.byOriginal) if (!isDeepEqual(value, copy, isCopy)) return true;
   return false;
 }
 

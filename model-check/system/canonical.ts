@@ -170,55 +170,66 @@ function refuseChange(): never {
 export function frozenCopy<T>(value: T): T {
   if (value === null || typeof value !== 'object' || DeeplyFrozen.has(value)) return value;
   // Most actions are not enabled, and most transitions send nothing.
-  if (Array.isArray(value) && value.length === 0) return EMPTY_LIST as T;
-  if (!Array.isArray(value) && !isPlainObject(value)) return deepFreeze(mapParts(value, frozenCopy) as T);
-  return DeeplyFrozen.freeze(mapParts(value, frozenCopy)) as T;
+  if (Array.isArray(value))
+    return (value.length === 0 ? EMPTY_LIST : DeeplyFrozen.freeze(mapElements(value, frozenCopy))) as T;
+  if (isPlainObject(value)) return DeeplyFrozen.freeze(mapFields(value, frozenCopy)) as T;
+  return deepFreeze(mapParts(value, frozenCopy) as T);
 }
 
-/** Copies that were made before, keyed by the original. */
-interface CopyCache {
-  /** Whether the copies of plain objects have their keys in reverse order. */
-  readonly reversed?: boolean;
-  get(part: object): object | undefined;
-  set(part: object, copy: object): void;
+/** Makes writable deep copies, and reuses them. Instances of classes other than Map and Set are not copied. */
+export class WritableCopies {
+  /** The copies, keyed by the original. */
+  readonly byOriginal = new Map<object, object>();
+  private readonly isReversed: boolean;
+
+  /** @param isReversed whether the copies of plain objects have their keys in reverse order */
+  constructor(isReversed: boolean) {
+    this.isReversed = isReversed;
+  }
+
+  readonly copy = <T>(value: T): T => {
+    if (value === null || typeof value !== 'object') return value;
+    const cached = this.byOriginal.get(value);
+    if (cached) return cached as T;
+    const isReversed = this.isReversed && isPlainObject(value);
+    const copy = mapParts(
+      isReversed ? Object.fromEntries(Object.entries(value).reverse()) : value,
+      this.copy,
+    );
+    this.byOriginal.set(value, copy);
+    return copy as T;
+  };
 }
 
-/**
- * Returns a writable deep copy, and reuses the copies that are in `copies`. Instances of classes other than
- * Map and Set are not copied.
- */
-export function writableCopy<T>(value: T, copies: CopyCache): T {
-  if (value === null || typeof value !== 'object') return value;
-  const cached = copies.get(value);
-  if (cached) return cached as T;
-  const isReversed = copies.reversed && isPlainObject(value);
-  const source = isReversed ? Object.fromEntries(Object.entries(value).reverse()) : value;
-  const copy = mapParts(source, (part) => writableCopy(part, copies));
-  copies.set(value, copy);
-  return copy as T;
-}
+type CopyPart = <P>(part: P) => P;
 
 /**
  * Copies the top level of a value, and applies `copyPart` to its parts. An instance of a class other than Map
  * and Set is returned as it is.
  */
-function mapParts(value: object, copyPart: <P>(part: P) => P): object {
-  // `map` is slow on frozen arrays.
-  if (Array.isArray(value)) {
-    const copy: unknown[] = [];
-    for (let index = 0; index < value.length; index++) copy.push(copyPart(value[index]));
-    return copy;
-  }
+function mapParts(value: object, copyPart: CopyPart): object {
+  if (Array.isArray(value)) return mapElements(value, copyPart);
+  if (isPlainObject(value)) return mapFields(value, copyPart);
   if (value instanceof Map) return new Map([...value].map(copyPart));
   if (value instanceof Set) return new Set([...value].map(copyPart));
-  if (!isPlainObject(value)) {
-    // Refuse promises, which have no value yet, and iterators, which the first reader would use up.
-    if (['then', 'next'].some((method) => typeof (value as Record<string, unknown>)[method] === 'function'))
-      throw new TypeError(
-        `${Object.prototype.toString.call(value)}: expected a value that can be read more than once`,
-      );
-    return value;
-  }
+  // Refuse promises, which have no value yet, and iterators, which the first reader would use up.
+  const { then, next } = value as Record<string, unknown>;
+  if (typeof then === 'function' || typeof next === 'function')
+    throw new TypeError(
+      `${Object.prototype.toString.call(value)}: expected a value that can be read more than once`,
+    );
+  return value;
+}
+
+function mapElements(list: readonly unknown[], copyPart: CopyPart): unknown[] {
+  // `map` and `slice` are slow on frozen arrays, and `push` reserves room for 16 more elements.
+  const copy = [...list];
+  for (let index = 0; index < copy.length; index++)
+    if (typeof copy[index] === 'object') copy[index] = copyPart(copy[index]);
+  return copy;
+}
+
+function mapFields(value: object, copyPart: CopyPart): object {
   // If the result of a spread is frozen, V8 gives that one object a hidden class of its own, which slows down every
   // function that reads such objects. `Object.assign` avoids that, but would take `__proto__` for the prototype.
   const copy: Record<string, unknown> = hasOwnKey.call(value, '__proto__')

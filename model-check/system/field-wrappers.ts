@@ -25,6 +25,19 @@ interface CallContract<Part, F extends AnyFunction> {
   readonly isInterned?: boolean;
 }
 
+const selfValidatingFunctions = new WeakSet<AnyFunction>();
+
+/**
+ * Marks an actor's or action's function of this package that does not use `this`, never modifies its arguments, and that validates whatever it takes from the
+ * user's code. The gateway does not validate its responses a second time.
+ */
+export function markSelfValidating<F extends AnyFunction>(method: F): F {
+  selfValidatingFunctions.add(method);
+  return method;
+}
+
+export const isSelfValidating = (method: AnyFunction): boolean => selfValidatingFunctions.has(method);
+
 /** Returns a field wrapper that routes the calls of a function through the gateway. */
 export function wrapCall<Part, F extends AnyFunction>(
   contract: CallContract<Part, F>,
@@ -35,7 +48,9 @@ export function wrapCall<Part, F extends AnyFunction>(
     return gateway.wrapFunction({
       ...(isAlike && { isAlike }),
       describeCall: (args) => describeCall(part, ...(args as Parameters<F>)),
-      call: (args) => validate(invoke(method, part, args, copiesList), part),
+      call: isSelfValidating(method)
+        ? (args) => method(args[0] as never)
+        : (args) => validate(invoke(method, part, args, copiesList), part),
       isSampled,
       takesOnlyState,
       isInterned,
@@ -47,7 +62,7 @@ export function wrapCall<Part, F extends AnyFunction>(
 function invoke(method: AnyFunction, self: unknown, args: readonly unknown[], copiesList: boolean): unknown {
   if (args.length !== 1 && args.length !== 2) return method.apply(self, args as never[]);
   const last = args[args.length - 1];
-  const passed = (copiesList ? (last as unknown[]).slice() : last) as never;
+  const passed = (copiesList ? [...(last as unknown[])] : last) as never;
   return args.length === 1 ? method.call(self, passed) : method.call(self, args[0] as never, passed);
 }
 

@@ -113,7 +113,6 @@ export function validateOutcome(response: unknown, state: unknown, event: unknow
  * each actor.
  */
 export function validateWays(response: unknown, actors: readonly string[]): unknown {
-  if (Array.isArray(response) && response.length === 0) return response;
   if (
     !Array.isArray(response) ||
     !response.every((way) => Array.isArray(way) && way.length === actors.length)

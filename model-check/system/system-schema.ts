@@ -59,12 +59,16 @@ const Property = z.looseObject({
   possibleRun: z.looseObject({ steps: z.array(name), ends: Predicate.optional() }).optional(),
 });
 
+function isPlainInitialState(state: Readonly<Record<string, unknown>> | null): boolean {
+  if (typeof state !== 'object' || state?.constructor !== Object) return false;
+  for (const name in state) if (state[name] === undefined) return false;
+  return true;
+}
+
 const InitialState = z.record(z.string(), json);
 /** There may be very many initial states, so only an element that fails a quick test is passed to its schema. */
 const Initials = z.custom<Record<string, unknown>[]>().check(({ value, issues }) => {
-  const isValid = (state: unknown) =>
-    typeof state === 'object' && state?.constructor === Object && !Object.values(state).includes(undefined);
-  if (Array.isArray(value) && value.length > 0 && value.every(isValid)) return;
+  if (Array.isArray(value) && value.length > 0 && value.every(isPlainInitialState)) return;
   const schema = z.array(InitialState).min(1, { error: 'expected an initial state' });
   issues.push(...((schema.safeParse(value, { reportInput: true }).error?.issues ?? []) as typeof issues));
 });

@@ -4,11 +4,12 @@
  * how its result is validated. The *gateway* (`ValidatingGateway`) applies the tables, and then validates the
  * calls and records them for the test for purity. The entry point is `wrapSystem`.
  */
-import { canonical, frozenCopy } from './canonical.ts';
+import { addField, canonical, frozenCopy } from './canonical.ts';
 import { declarationForDigest, validateDeclaration } from './declaration.ts';
 import {
   describeView,
   type ElementOf,
+  isSelfValidating,
   type Named,
   unchanged,
   wrapCall,
@@ -56,8 +57,8 @@ function copyInitial(_: ValidatingGateway, value: unknown, { name }: Named): unk
 function copyInitialStates(states: Readonly<Record<string, unknown>>, index: number): unknown {
   try {
     results.validateJson(states);
-    const copy = { ...states };
-    for (const name in copy) copy[name] = frozenCopy(copy[name]);
+    const copy: Record<string, unknown> = {};
+    for (const name in states) addField(copy, name, frozenCopy(states[name]));
     return copy;
   } catch (error) {
     throw toSystemError(() => `initial state ${index + 1}`, error);
@@ -73,9 +74,12 @@ const actorFields = (system: System): FieldWrappers<AnyActor> => ({
   writeBehind: unchanged,
   stub: unchanged,
   initial: copyInitial,
-  transition: (gateway, _, actor) => {
+  transition: (gateway, transition, actor) => {
     const describeInput = (state: unknown, event: unknown) =>
       `${canonical(event)} in state ${canonical(state)}`;
+    const isValidated = isSelfValidating(transition);
+    const describeFailure = (problem: string, [state, event]: readonly unknown[], error: unknown) =>
+      toSystemError(() => `${actor.name}${problem} ${describeInput(state, event)}`, error);
     return gateway.wrapFunction({
       describeCall: ([state, event]) => `${actor.name} on ${describeInput(state, event)}`,
       call: (args) => {
@@ -83,11 +87,11 @@ const actorFields = (system: System): FieldWrappers<AnyActor> => ({
         const event = args[1];
         let problem = ' throws on';
         try {
-          const response = actor.transition(state, event as never);
+          const response = transition.call(actor, state, event as never);
           problem = '.transition returned an invalid result for';
-          return results.validateOutcome(response, state, event);
+          return isValidated ? response : results.validateOutcome(response, state, event);
         } catch (error) {
-          throw toSystemError(() => `${actor.name}${problem} ${describeInput(state, event)}`, error);
+          throw describeFailure(problem, args, error);
         }
       },
       // A repeated call must give an equivalent outcome. With links, the order of the messages to each recipient

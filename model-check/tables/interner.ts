@@ -8,10 +8,8 @@ export class Interner<T> {
   readonly values: T[] = [];
   /** The canonical JSON of each value, indexed by id and computed on demand. */
   private readonly texts: string[] = [];
-  /** The newest id, keyed by hash. It starts a *hash chain*, which lists all ids with that hash. */
-  private readonly newestByHash = new Map<number, number>();
-  /** The links of the hash chains: the previous id with the same hash, or -1, indexed by id. */
-  private readonly previousInChain: number[] = [];
+  /** A hash table with linear probing. Each slot has two words: an id plus 1, or 0 if it is free, and the hash. */
+  private slots = new Int32Array(2 * 16);
 
   /**
    * Returns the id of a value, and assigns the next id if the value is new.
@@ -19,14 +17,33 @@ export class Interner<T> {
    * @throws TypeError if the value is not JSON
    */
   id(value: T): number {
-    // Keep 30 bits, so that V8 can store the hash as a small integer without allocating.
-    const hash = hashOfJson(value) >> 2;
-    const newest = this.newestByHash.get(hash) ?? -1;
-    for (let id = newest; id !== -1; id = this.previousInChain[id] as number)
-      if (isSameJson(value, this.values[id])) return id;
-    this.newestByHash.set(hash, this.values.length);
-    this.previousInChain.push(newest);
-    return this.values.push(frozenCopy(value)) - 1;
+    const { slots, values } = this;
+    const hash = hashOfJson(value);
+    const mask = slots.length - 2;
+    let slot = (hash << 1) & mask;
+    for (; slots[slot] !== 0; slot = (slot + 2) & mask) {
+      const id = (slots[slot] as number) - 1;
+      if (slots[slot + 1] === hash && isSameJson(value, values[id])) return id;
+    }
+    slots[slot] = values.push(frozenCopy(value));
+    slots[slot + 1] = hash;
+    // Keep the table at most half full.
+    if (4 * values.length > slots.length) this.grow();
+    return values.length - 1;
+  }
+
+  private grow(): void {
+    const old = this.slots;
+    const slots = new Int32Array(4 * old.length);
+    const mask = slots.length - 2;
+    for (let oldSlot = 0; oldSlot < old.length; oldSlot += 2) {
+      if (old[oldSlot] === 0) continue;
+      let slot = ((old[oldSlot + 1] as number) << 1) & mask;
+      while (slots[slot] !== 0) slot = (slot + 2) & mask;
+      slots[slot] = old[oldSlot] as number;
+      slots[slot + 1] = old[oldSlot + 1] as number;
+    }
+    this.slots = slots;
   }
 
   /** Returns the canonical JSON of the value with this id. */
@@ -37,7 +54,7 @@ export class Interner<T> {
 }
 
 /**
- * Assigns consecutive ids, starting at 0, to distinct tuples of small integers. It is an open-addressing hash
+ * Assigns consecutive ids, starting at 0, to distinct tuples of small non-negative integers. It is an open-addressing hash
  * table with linear probing.
  */
 export class TupleInterner {
@@ -49,6 +66,9 @@ export class TupleInterner {
   private slots = new Int32Array(64);
   /** The tuples, concatenated in the order of their ids. */
   private readonly members = new IntArray();
+
+  /** For tuples of one integer, which need no hashing: the id plus 1, indexed by that integer. */
+  private readonly idsOfSingles = new IntArray();
 
   /** @param width the number of integers in each tuple, at least 1 */
   constructor(width: number) {
@@ -62,6 +82,7 @@ export class TupleInterner {
   /** Returns the id of a tuple, and assigns the next id if the tuple is new. */
   id(tuple: Int32Array): number {
     const { width, slots, members } = this;
+    if (width === 1) return this.idOfSingle(tuple[0] as number);
     const mask = slots.length - 1;
     const { data } = members;
     for (let slot = hashTuple(tuple, /* offset */ 0, width) & mask; ; slot = (slot + 1) & mask) {
@@ -83,7 +104,13 @@ export class TupleInterner {
   }
 
   get bytes(): number {
-    return this.slots.byteLength + this.members.data.byteLength;
+    return this.slots.byteLength + this.members.data.byteLength + this.idsOfSingles.data.byteLength;
+  }
+
+  private idOfSingle(member: number): number {
+    const { idsOfSingles } = this;
+    if (idsOfSingles.get(member) === 0) idsOfSingles.put(member, this.members.push(member) + 1);
+    return (idsOfSingles.data[member] as number) - 1;
   }
 
   private add(tuple: Int32Array, slot: number): number {

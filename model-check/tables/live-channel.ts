@@ -65,21 +65,24 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
     const { tabulation } = this;
     const id = this.labelIds.length;
     const actor = tabulation.actorIndexes.data[id];
-    const sendLabel = actor === this.sender ? this.labelOfSends(tabulation.effectOf(id).messages) : 0;
-    // A step of the recipient adds nothing, but needs a label so that the channel is swept.
-    const label =
-      sendLabel === 0 && actor === this.recipient && tabulation.changesLocal(id)
-        ? this.internLabel([])
-        : sendLabel;
+    const label = actor === this.sender ? this.labelOfSends(tabulation.effectOf(id).messages) : 0;
     this.labelIds.push(label);
-    return label !== 0;
+    // A step of the recipient adds nothing, but the channel must be swept.
+    return label !== 0 || (actor === this.recipient && tabulation.changesLocal(id));
   }
 
   /** @param locals the global state in which the transition's actor already has its new local state */
   override afterTransition(record: number, transition: number, locals?: Int32Array): number {
     const label = this.labelIds.data[transition] as number;
-    if (label === 0) return record;
-    return this.sweep(this.afterLabel(record, label), (locals as Int32Array)[this.recipient] as number);
+    const unswept = label === 0 ? record : this.afterLabel(record, label);
+    const localId = (locals as Int32Array)[this.recipient] as number;
+    const swept = this.sweptRecords.get(unswept, localId);
+    return swept === -1 ? this.sweep(unswept, localId) : swept;
+  }
+
+  /** Repeats all sweeps in their order, because the next pass may drop other messages. */
+  repeatSweeps(): void {
+    for (const { record, label } of this.sweeps.splice(0)) this.sweep(record, label - 1);
   }
 
   /** Returns the id of the record that holds the renamed messages of a record of another channel. */
@@ -103,19 +106,16 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
   }
 
   private sweep(record: number, localId: number): number {
-    let next = this.sweptRecords.get(record, localId);
-    if (next === -1) {
-      const messages = this.messageIdsIn(record);
-      // `filter` is slow on frozen arrays.
-      const live: number[] = [];
-      for (let index = 0; index < messages.length; index++) {
-        const message = messages[index] as number;
-        if (!this.forgetting.shouldDrop(this.recipient, localId, message)) live.push(message);
-      }
-      next = live.length === messages.length ? record : this.internRecord(live);
-      this.sweptRecords.set(record, localId, next);
-      this.sweeps.push({ record, label: localId + 1, next });
+    const messages = this.messageIdsIn(record);
+    // `filter` is slow on frozen arrays.
+    const live: number[] = [];
+    for (let index = 0; index < messages.length; index++) {
+      const message = messages[index] as number;
+      if (!this.forgetting.shouldDrop(this.recipient, localId, message)) live.push(message);
     }
+    const next = live.length === messages.length ? record : this.internRecord(live);
+    this.sweptRecords.set(record, localId, next);
+    this.sweeps.push({ record, label: localId + 1, next });
     return next;
   }
 }

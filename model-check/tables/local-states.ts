@@ -37,8 +37,12 @@ interface ActorTable<S, M extends Envelope, E> {
   readonly sentSets: IntSetInterner;
   /** The id of the first local state with each set of sent messages, keyed by the id of the set. */
   readonly firstLocalBySentSet: Map<number, number>;
-  /** Assigns the ids of local states. The tuples are (`state`, `sent`, `unsynced` + 1). */
-  readonly localIds: TupleInterner;
+  /** 1 plus the id of the first local state with each state, indexed by state. Many states have no other. */
+  readonly firstLocalByState: IntArray;
+  /** Interns all other local states as (`state`, `sent`, `unsynced` + 1). */
+  readonly laterLocals: TupleInterner;
+  /** The id of the local state, indexed by the id from `laterLocals`. */
+  readonly laterLocalIds: IntArray;
   readonly views: ViewTable<S, M>[];
   /** The channels from this actor, indexed by recipient. */
   readonly channels: readonly Channel[];
@@ -70,12 +74,14 @@ export class LocalStates<S, M extends Envelope, E> {
   /** Called once for each part of a channel, but not before the channel has a message in some outbox. */
   onPartOpened: ((recipient: number, part: ChannelPart) => void) | null = null;
   readonly messages: Interner<M>;
+  /** The index of the actor that sends a message, indexed by the id of the message. */
+  readonly senders: IntArray;
   protected readonly events: Interner<E | Receive<M> | Crash>;
   /** The id of the event that receives a message, indexed by the id of the message. */
   protected readonly receiveEventIds: IntArray;
   /** Present if dead messages are forgotten. Local states then keep only some sent messages, and have no outboxes. */
   private readonly history: SentHistory<M> | undefined;
-  /** A reusable buffer for lookups in `localIds`. */
+  /** A reusable buffer for lookups in `laterLocals`. */
   private readonly scratchTuple = new Int32Array(3);
   private readonly indexByName: Map<string, number>;
   /** The names of the ordered links, as `from->to`. */
@@ -85,6 +91,7 @@ export class LocalStates<S, M extends Envelope, E> {
   constructor(system: System<S, M, E>, history?: SentHistory<M>, previous?: LocalStates<S, M, E>) {
     this.history = history;
     this.messages = previous?.messages ?? new Interner();
+    this.senders = previous?.senders ?? new IntArray();
     this.events = previous?.events ?? new Interner();
     this.receiveEventIds = previous?.receiveEventIds ?? new IntArray();
     this.links = new Set(linksOf(system).map(({ from, to }) => `${from}->${to}`));
@@ -96,7 +103,9 @@ export class LocalStates<S, M extends Envelope, E> {
       locals: [],
       sentSets: new IntSetInterner(),
       firstLocalBySentSet: new Map(),
-      localIds: new TupleInterner(/* width */ 3),
+      firstLocalByState: new IntArray(),
+      laterLocals: new TupleInterner(/* width */ 3),
+      laterLocalIds: new IntArray(),
       views: [],
       channels: history ? [] : system.actors.map(() => new Channel(sender)),
     }));
@@ -246,11 +255,12 @@ export class LocalStates<S, M extends Envelope, E> {
     if (id < this.receiveEventIds.length) return id;
 
     const context = `a message of ${sender}`;
-    const { channels, locals } = this.tableOf(this.actorIndex(sender, context));
+    const { channels, locals, index } = this.tableOf(this.actorIndex(sender, context));
     for (const name of message.to) {
       const channel = channels[this.actorIndex(name, context)];
       if (!this.isLinked(sender, name)) channel?.add(id, locals.length);
     }
+    this.senders.push(index);
     this.receiveEventIds.push(this.events.id({ type: 'receive', message: this.messages.values[id] as M }));
     return id;
   }
@@ -265,13 +275,22 @@ export class LocalStates<S, M extends Envelope, E> {
     sent: number,
     unsynced: number,
   ): number {
-    const { scratchTuple: tuple } = this;
-    tuple[0] = state;
-    tuple[1] = sent;
-    tuple[2] = unsynced + 1;
-    const id = table.localIds.id(tuple);
-    if (id === table.locals.length) this.addLocal(table, state, sent, unsynced);
-    return id;
+    const { locals, firstLocalByState, laterLocals, laterLocalIds } = table;
+    const firstId = firstLocalByState.get(state) - 1;
+    if (firstId === -1) firstLocalByState.put(state, locals.length + 1);
+    else {
+      const first = locals[firstId] as LocalRecord<S, M>;
+      if (first.sent === sent && first.unsynced === unsynced) return firstId;
+      const { scratchTuple: tuple } = this;
+      tuple[0] = state;
+      tuple[1] = sent;
+      tuple[2] = unsynced + 1;
+      const index = laterLocals.id(tuple);
+      if (index < laterLocalIds.length) return laterLocalIds.data[index] as number;
+      laterLocalIds.push(locals.length);
+    }
+    this.addLocal(table, state, sent, unsynced);
+    return locals.length - 1;
   }
 
   private addLocal(table: ActorTable<S, M, E>, state: number, sent: number, unsynced: number): void {

@@ -150,14 +150,15 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       crash: false,
       action: false,
       state: outcome.state === states.values[state] ? state : states.id(outcome.state),
-      choiceEvents: outcome.choices && [
-        ...new Set(
-          outcome.choices.map((choice) => this.events.id({ ...(this.eventOf(event) as Receive<M>), choice })),
-        ),
-      ],
+      choiceEvents: outcome.choices && this.internChoiceEvents(event, outcome.choices),
     };
     outcomeIds.set(state, event, outcomes.push(interned) - 1);
     return interned;
+  }
+
+  private internChoiceEvents(event: number, choices: NonNullable<Outcome<S, M>['choices']>): number[] {
+    const received = this.eventOf(event) as Receive<M>;
+    return [...new Set(choices.map((choice) => this.events.id({ ...received, choice })))];
   }
 
   private internSends(

@@ -31,6 +31,8 @@ interface Reads<M> {
  */
 export class SentHistory<M> {
   isStale = false;
+  /** The number of times that any function has read sent messages. */
+  readCount = 0;
   private readonly reads: readonly Reads<M>[];
   private isClosed = false;
   /** The results of `selectSent`, keyed by the list of kept messages and by selector. */
@@ -74,7 +76,10 @@ export class SentHistory<M> {
 
   /** Creates the frozen local state that the system's functions see. `kept` holds the representatives. */
   createLocal<S>(actor: number, state: S, kept: readonly M[]): Local<S, M> {
-    const noteRead = (select?: Selector<M>) => this.noteRead(actor, select);
+    const noteRead = (select?: Selector<M>) => {
+      this.readCount += 1;
+      this.noteRead(actor, select);
+    };
     const local = {
       state,
       get sent() {

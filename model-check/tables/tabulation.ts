@@ -13,7 +13,6 @@ import {
   type Effect,
   NewTransition,
   NO_MESSAGES,
-  SENDS_NOTHING,
   type Transition,
 } from './transition.ts';
 
@@ -222,26 +221,46 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
   /**
    * Returns the transition id for an actor's part in an action. The action supplies the new `state`, so the
    * transition function is not called.
+   *
+   * @param isNew whether the caller knows that it has not asked for this transition before
    */
-  actionTransition(actor: number, localId: number, state: number, event: number, rule: string): number {
-    const { actionParts, actionTransitions } = this.memoOf(actor);
+  actionTransition(actor: number, localId: number, state: number, event: number, isNew: boolean): number {
     const to = this.localAfter(actor, localId, state, NO_MESSAGES);
+    const effect = this.actionEffects[event] ?? this.addActionEffect(event);
+    if (isNew) return this.addTransition(actor, localId, to, event, effect);
+    const { actionParts, actionTransitions } = this.memoOf(actor);
     const { actionKey } = this;
     actionKey[0] = localId;
     actionKey[1] = event;
     actionKey[2] = to;
     const id = actionParts.id(actionKey);
-    if (id === actionTransitions.length) {
-      this.actionEffects[event] ??= { ...SENDS_NOTHING, rule, action: true };
-      actionTransitions.push(this.addTransition(actor, localId, to, event, this.actionEffects[event]));
-    }
+    if (id === actionTransitions.length)
+      actionTransitions.push(this.addTransition(actor, localId, to, event, effect));
     return actionTransitions.data[id] as number;
+  }
+
+  private addActionEffect(event: number): Effect<M> {
+    const { name } = this.eventOf(event) as { readonly name: string };
+    // A spread would give each effect a hidden class of its own, which slows down all code that reads effects.
+    const effect = { rule: name, messages: NO_MESSAGES, queued: NO_MESSAGES, crash: false, action: true };
+    this.actionEffects[event] = effect;
+    return effect;
   }
 
   /** Builds the step list in which an actor handles one of the given events. */
   buildEventList(actor: number, localId: number, events: readonly E[]): number {
-    const transitions = events.map((event) => this.transitionFor(actor, localId, this.events.id(event)));
-    return this.storeListed(transitions.length < 2 ? transitions : [...new Set(transitions)]);
+    if (events.length === 0) return 0;
+    const transitions: number[] = [];
+    // Transition ids are consecutive, so the ids of new transitions ascend, and need no test for duplicates.
+    let isAscending = true;
+    let previous = -1;
+    for (let index = 0; index < events.length; index++) {
+      const id = this.transitionFor(actor, localId, this.events.id(events[index] as E));
+      isAscending &&= id > previous;
+      previous = id;
+      if (this.isListed(id)) transitions.push(id);
+    }
+    return this.storeList(isAscending ? transitions : [...new Set(transitions)]);
   }
 
   /** Returns the transition id for an actor's part in the crash of its group. */

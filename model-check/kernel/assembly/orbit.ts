@@ -77,6 +77,8 @@ export function canonicalize(successor: usize): bool {
     store<u32>(rows + WORD * field, <u32>row);
   }
   for (let field: u32 = 1; field < renamedFieldCount; field++) {
+    // Most steps lead from a representative to a representative. The identity is the first symmetry.
+    if (candidateCount == 1 && load<u32>(candidates) == 0) break;
     const originRow = origins + rowBytes * field;
     let least = <u32>-1;
     let kept: u32 = 0;
@@ -128,6 +130,7 @@ function chooseFirstField(successor: usize, locals: usize, candidates: usize): u
  */
 // @ts-ignore: decorator
 @inline function setImage(successor: usize, locals: usize, field: u32, image: u32): bool {
-  if (image != 0) replaceField(successor, field, wordAt(locals, field), image - 1);
+  const value = wordAt(locals, field);
+  if (image != 0 && image - 1 != value) replaceField(successor, field, value, image - 1);
   return image != 0;
 }

@@ -2,6 +2,8 @@
 /** The reduction of dead messages against the reference checker, on random systems. */
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { DeadMessages } from '../../../model-check/dead-messages/forgetting.ts';
+import { StepLists } from '../../../model-check/kernel/step-lists.ts';
+import { LiveChannel } from '../../../model-check/tables/live-channel.ts';
 import { SentHistory } from '../../../model-check/tables/sent-history.ts';
 import { budget, everyNth } from '../../budget.ts';
 import { kernelWork, little, roundWork, shared, withKernel, withRounds } from '../kernel/kernels.ts';
@@ -126,6 +128,45 @@ describe('the comparison notices', { timeout: TIMEOUT_MS }, () => {
     const samples = allSamples().filter(
       ({ system }) => !system.properties.some(({ alwaysReachable }) => alwaysReachable),
     );
+    await expect(compareInKernel(samples, plantFault)).rejects.toMatchObject({ name: 'AssertionError' });
+  });
+});
+
+/** A pass reuses the tables of the previous pass only if no property is violated, which is rare among the samples. */
+describe('passes that share their tables', { timeout: TIMEOUT_MS }, () => {
+  const samples = [];
+  beforeAll(async () => {
+    const startOver = vi.spyOn(DeadMessages.prototype, 'startOver');
+    const attach = vi.spyOn(DeadMessages.prototype, 'attach');
+    for (const { name, system, expected, combinations } of allSamples()) {
+      const properties = system.properties.filter(
+        (property) => expected.found[property.name] === undefined && !property.alwaysReachable,
+      );
+      const sample = { name, system: { ...system, properties, coverageGoals: [] }, expected, combinations };
+      startOver.mockClear();
+      attach.mockClear();
+      await expectSameRuns(sample);
+      // `attach` calls `startOver` too.
+      if (startOver.mock.calls.length > attach.mock.calls.length) samples.push(sample);
+    }
+    vi.restoreAllMocks();
+  }, TIMEOUT_MS);
+
+  test('agree with the reference checker, also in the kernel and with threads', async () => {
+    expect(samples.length).toBeGreaterThan(3);
+    await compareInKernel(samples);
+    withKernel(shared);
+    withRounds({ maxBlockStates: 4 });
+    await compareAll(expectSameRuns, samples, { workers: workerPools()[0] });
+  });
+
+  test("disagree if a pass keeps the previous pass's sweeps", async () => {
+    vi.spyOn(LiveChannel.prototype, 'repeatSweeps').mockImplementation(() => {});
+    await expect(compareAll(expectSameRuns, samples)).rejects.toMatchObject({ name: 'AssertionError' });
+  });
+
+  test("disagree if the kernel keeps the previous pass's sweeps", async () => {
+    const plantFault = () => vi.spyOn(StepLists.prototype, 'recopySweeps').mockImplementation(() => {});
     await expect(compareInKernel(samples, plantFault)).rejects.toMatchObject({ name: 'AssertionError' });
   });
 });

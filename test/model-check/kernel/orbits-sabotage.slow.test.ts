@@ -53,7 +53,8 @@ const inOrbits: Record<string, Fault> = {
     'load<u32>(rows + WORD * field)',
   ],
   'an orbit has one state too few': ['groupOrder / candidateCount);', 'groupOrder / candidateCount - 1);'],
-  'each state represents itself': ['if (image != 0) replaceField(', 'if (false) replaceField('],
+  'each state represents itself': ['if (image != 0 && image - 1 != value) replace', 'if (false) replace'],
+  'any last candidate is taken for the identity': [' && load<u32>(candidates) == 0) break;', ') break;'],
   'a state with an unknown image loses its successors': [
     'if (!canonicalize(successor)) return MISSING;',
     'if (!canonicalize(successor)) return from;',

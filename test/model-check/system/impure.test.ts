@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
-import { CallLog } from '../../../model-check/system/call-log.ts';
+import { asKnownPure, CallLog } from '../../../model-check/system/call-log.ts';
 import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { SystemError } from '../../../model-check/system/system-error.ts';
 import { simulate } from '../../../model-check/walks/simulate.ts';
@@ -202,6 +202,22 @@ describe('the purity check', () => {
     expect((await other('internal', () => twice)).verdict).toBe('holds');
   });
 
+  test('repeats only a sample of the calls of a system that is known to be pure', async () => {
+    const countCalls = async (mark: (system: Small) => Small) => {
+      let calls = 0;
+      const transition = ({ n }: Count) => {
+        calls += 1;
+        return { rule: 'count', state: { n: (n + 1) % 2000, log: [] }, send: [] };
+      };
+      const initial = { n: 0, log: [] };
+      const actors = [{ name: 'a', role: 'a', initial, internal: () => [{ type: 'count' }], transition }];
+      await check(mark({ name: 'counter', covers: [], actors, properties: [] }));
+      return calls;
+    };
+    expect(await countCalls((system) => system)).toBe(2 * 2000);
+    expect(await countCalls(asKnownPure)).toBeLessThan(1.5 * 2000);
+  });
+
   test('rejects a frequently called function whose responses change only for late calls', () => {
     const log = new CallLog();
     let late = false;
@@ -211,7 +227,7 @@ describe('the purity check', () => {
       isSampled: true,
     };
     const record = log.createRecorder(callee);
-    for (let at = 0; at < 100_000; at++) record([at], false);
+    for (let at = 1; at < 100_000; ) at = record(at, [at], false);
     late = true;
     expect(() => [...log.repeat()]).toThrow(/^call 9\d{4}: a repeated call returned a different result/);
   });
