@@ -4,10 +4,10 @@
  * cache, which exposes them.
  */
 
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, test } from 'vitest';
-import { spawnSynod, temporaryFile } from './run.ts';
+import { describe, expect, test } from 'vitest';
+import { built, spawnSynod, temporaryFile } from './run.ts';
 
 const cache = `const known = new Map();
   export const cached = (key, make) => known.get(key) ?? known.set(key, make()).get(key);`;
@@ -45,6 +45,40 @@ test.each([
     'the result differs after the module is loaded again; the function must be pure and must not depend on earlier calls',
   );
   expect(status).toBe(2);
+});
+
+describe('a module that imports only synod', () => {
+  async function checkCounter(setUp, key) {
+    const source = `import { protocol } from 'synod';
+      ${setUp}
+      const cached = (key, make) => known.get(key) ?? known.set(key, make()).get(key);
+      const { actor, always, system } = protocol();
+      const count = (self) => { if (self.x < 20) self.x = cached(${key}, () => self.x + 1); };
+      const a = actor('a', { state: { x: 0 }, steps: { count } });
+      export default system('memo', { actors: [a], properties: [always('small', [a], ({ x }) => x < 33)] });`;
+    const file = temporaryFile('memo.mjs', source);
+    mkdirSync(join(dirname(file), 'node_modules'));
+    symlinkSync(built, join(dirname(file), 'node_modules/synod'), 'junction');
+    return await spawnSynod(['check', file]);
+  }
+
+  test.each([
+    ['its own variable', 'const known = new Map();'],
+    ['the global object', 'const known = (globalThis.known ??= new Map());'],
+    ['a built-in object', 'Math.known ??= new Map(); const { known } = Math;'],
+  ])('is refused if it keeps a cache with colliding keys in %s', async (_, setUp) => {
+    const { status, stderr } = await checkCounter(setUp, 'self.x % 7');
+    expect([status, stderr]).toEqual([2, expect.stringContaining('after the module is loaded again')]);
+  });
+
+  test('holds with a correct cache', async () => {
+    expect(await checkCounter('const known = new Map();', 'self.x')).toMatchObject({ status: 0, stderr: '' });
+  });
+
+  test('prints only once while it is loaded', async () => {
+    const { stdout } = await checkCounter("const known = new Map(); console.log('loading');", 'self.x');
+    expect(stdout.match(/loading/g)).toHaveLength(1);
+  });
 });
 
 test('the fresh realm builds a design with the same variant and parameters', async () => {
