@@ -42,6 +42,12 @@ import { loadRequestedSystem, runWalks, withSearchOptions } from './check.ts';
  */
 const MAX_REPEATED_CALLS = 2000;
 
+/**
+ * The default check reduces a scenario that has more states than this. In a smaller scenario, the additional calls
+ * that the reduction makes take longer than the states that it saves.
+ */
+const MAX_FULL_STATES = 2_000_000;
+
 /** Lets a command that supplies the wrapper add its own assumptions to a report, or refuse the report. */
 type ReportReview = <R extends AnyReport>(report: R) => R;
 
@@ -79,6 +85,7 @@ export async function runServers(
         callOptions: getExternalCallLimits(run),
         // With `since`, all scenarios share one time limit.
         checkOptions: { ...options, since: startedAt, maxAlternativePaths: MAX_REPEATED_CALLS },
+        ...(!hasExplicitBounds(request) && { maxFullStates: MAX_FULL_STATES }),
         onFinished(line) {
           if (isSilent) return;
           createProgressLine(/* quiet */ false).end();

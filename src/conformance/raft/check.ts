@@ -6,7 +6,6 @@
  * ../programs/check.ts): once after the cheap scenarios, and once at the end.
  */
 import type { Report } from '../../../model-check/index.ts';
-import { formatInteger } from '../../words.ts';
 import {
   type CheckLimits,
   createCheckLimits,
@@ -28,6 +27,7 @@ import { ServerRepetitions } from './repetition.ts';
 import { QUICK_SCENARIOS, type ServerScenario } from './scenarios.ts';
 import {
   combineReports,
+  describeSize,
   markIncompleteIfVacuous,
   mergeProgramReports,
   type SearchResult,
@@ -88,23 +88,32 @@ function listUncheckedCrashes(results: readonly SearchResult[], roles: readonly 
 
 async function searchAndRepeat(
   scenarios: readonly ServerScenario[],
-  { checkOptions, onFinished }: ServerPrograms,
+  { checkOptions, maxFullStates, onFinished }: ServerPrograms,
   servers: RunningServers,
   repetitions: ServerRepetitions,
   limits: CheckLimits,
 ): Promise<SearchResult[]> {
-  const search = (scenario: ServerScenario) =>
-    searchScenario(scenario, servers.getRoles(scenario), checkOptions, limits);
+  const search = async (scenario: ServerScenario) => {
+    const searchWith = (options: ExternalCheckOptions) =>
+      searchScenario(scenario, servers.getRoles(scenario), { ...checkOptions, ...options }, limits);
+    const { reduce, maxStates = Infinity } = checkOptions;
+    if (reduce !== undefined || maxFullStates === undefined || maxStates <= maxFullStates)
+      return await searchWith({});
+    const full = await searchWith({ maxStates: maxFullStates });
+    const isTooLarge = full.report.verdict === 'incomplete' && full.report.stopped?.kind === 'state-limit';
+    // The roles remember the programs' responses, so the second search repeats no call.
+    return isTooLarge ? await searchWith({ reduce: true }) : full;
+  };
   const countFindings = () => servers.started.flat().flatMap(({ findings }) => findings).length;
 
   const results: SearchResult[] = [];
   for (const [index, scenario] of scenarios.entries()) {
     const result = await search(scenario);
     results.push(result);
-    const { verdict, distinctStates, seconds, counterexample } = result.report;
+    const { verdict, seconds, counterexample } = result.report;
     const outcome = verdict === 'holds' ? 'no violation' : verdict;
     onFinished?.(
-      `${index + 1} of ${scenarios.length}: ${result.bounds}: ${outcome} (${formatInteger(distinctStates)} states, ${seconds.toFixed(1)} s)`,
+      `${index + 1} of ${scenarios.length}: ${result.bounds}: ${outcome} (${describeSize(result.report)}, ${seconds.toFixed(1)} s)`,
     );
 
     const findingsBefore = countFindings();

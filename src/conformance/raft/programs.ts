@@ -15,6 +15,8 @@ import type { ServerScenario } from './scenarios.ts';
 export interface ServerPrograms extends ProgramsUnderTest<readonly string[]> {
   /** Returns the connection to a program. By default, the command is run as a child process. */
   readonly connect?: (command: string) => LineTransport;
+  /** A scenario with more states than this is searched with reductions, unless the option `reduce` is given. */
+  readonly maxFullStates?: number;
   /** Called with a line of text for each finished part of the check. */
   readonly onFinished?: (line: string) => void;
 }

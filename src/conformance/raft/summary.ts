@@ -19,19 +19,25 @@ export interface SearchResult {
 const sumOf = <T>(items: readonly T[], count: (item: T) => number) =>
   items.reduce((sum, item) => sum + count(item), 0);
 
+export const describeSize = ({ distinctStates, deadMessages }: DraftReport): string =>
+  `${formatInteger(distinctStates)} ${deadMessages ? 'reduced states' : 'states'}`;
+
 /** Returns the report of the last search, with the totals and the coverage of all searches. */
 export function combineReports(results: readonly SearchResult[]): DraftReport {
   const reports = results.map(({ report }) => report);
   const last = reports.at(-1) as DraftReport;
   const alsoCovered = results
     .slice(0, -1)
-    .map(({ report, bounds }) => `also (${formatInteger(report.distinctStates)} states): ${bounds}`);
+    .map(({ report, bounds }) => `also (${describeSize(report)}): ${bounds}`);
   const goalsByName = groupBy(
     reports.flatMap(({ reached }) => reached),
     ({ name }) => name,
   );
+  // The default check reduces only its large scenarios, and the report must say if it has reduced any.
+  const { reductions, deadMessages } = reports.findLast((report) => report.deadMessages) ?? last;
   return {
     ...last,
+    ...(reductions && deadMessages && { reductions, deadMessages }),
     covers: [...last.covers, ...alsoCovered],
     distinctStates: sumOf(reports, ({ distinctStates }) => distinctStates),
     transitions: sumOf(reports, ({ transitions }) => transitions),

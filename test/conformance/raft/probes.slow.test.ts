@@ -1,6 +1,6 @@
 // @ts-nocheck: tests need no annotations.
 /** The reduced check of external servers, whose probes must never count against a program. */
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { canonical, type Report } from '../../../model-check/index.ts';
 import { server } from '../../../spec/raft/server.ts';
 import { staleReason } from '../../../src/conformance/programs/lock/lock.ts';
@@ -37,6 +37,32 @@ test('the reduced check holds with fewer states', async () => {
   expect(report.distinctStates).toBeLessThan(full.distinctStates);
 });
 
+describe('a check that reduces only large scenarios', () => {
+  const small = createScenario({ campaigns: [1, 0, 0], entries: 1 });
+  const checkBoth = async (respond, checkOptions = {}) => {
+    const connect = () => transportOf(respond());
+    const maxFullStates = Math.floor(full.distinctStates / 2);
+    const programs = { commands: ['a function'], callOptions, checkOptions, connect, maxFullStates };
+    return (await checkServers([scenario, small], programs)).report;
+  };
+
+  test('says which scenario was reduced', async () => {
+    const { verdict, covers, reductions } = await checkBoth(() => correct);
+    expect([verdict, reductions[0]]).toEqual(['holds', { name: 'dead-messages' }]);
+    expect(covers.filter((line) => line.includes('reduced states'))).toHaveLength(1);
+  });
+
+  test("keeps the user's limit on states", async () => {
+    expect((await checkBoth(() => correct, { maxStates: 20 })).verdict).toBe('incomplete');
+  });
+
+  test('does not blame a program that a probe has broken', async () => {
+    const { verdict, covers, reductions } = await checkBoth(createBrokenByProbe);
+    expect([verdict, reductions[0].skipped]).toEqual(['holds', expect.stringContaining('probed')]);
+    expect(covers.join()).not.toContain('reduced states');
+  });
+});
+
 test.each(['death', 'hang', 'garbage', 'malformed'])(
   'a probe that ends in %s is no finding',
   async (kind) => {
@@ -66,16 +92,17 @@ test.each(['death', 'hang', 'garbage', 'malformed'])(
   },
 );
 
-test('a program that a probe breaks for later calls is checked again without probes', async () => {
-  const connect = () => {
-    let isBroken = false;
-    return transportOf((call) => {
-      if (isBroken && call.type === 'step') return { state: 'broken' };
-      isBroken ||= call.type === 'step' && !realCalls.has(keyOf(call));
-      return correct(call);
-    });
+function createBrokenByProbe() {
+  let isBroken = false;
+  return (call) => {
+    if (isBroken && call.type === 'step') return { state: 'broken' };
+    isBroken ||= call.type === 'step' && !realCalls.has(keyOf(call));
+    return correct(call);
   };
-  const report = await checkServer(connect);
+}
+
+test('a program that a probe breaks for later calls is checked again without probes', async () => {
+  const report = await checkServer(() => transportOf(createBrokenByProbe()));
   expect([report.verdict, report.distinctStates]).toEqual(['holds', full.distinctStates]);
   expect(report.reductions[0].skipped).toContain('probed');
 });
