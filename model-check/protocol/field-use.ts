@@ -104,9 +104,10 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
         const isOfList = Array.isArray(target);
         if (isOfList && /^-?\d/.test(field)) return watch(owner, target[Number(field)], [...path, '[]']);
         if (path.length === 0) topLevelReads.add(`${owner} ${field}`);
-        const key = JSON.stringify([owner, path, field]);
-        if (!(field in target) && !BUILT_IN_NAMES.includes(field) && !missing.has(key))
-          missing.set(key, { owner, path, field, reader, isOfList });
+        if (!(field in target) && !BUILT_IN_NAMES.includes(field)) {
+          const key = JSON.stringify([owner, path, field]);
+          if (!missing.has(key)) missing.set(key, { owner, path, field, reader, isOfList });
+        }
         return isOfList ? target[field as Any] : watch(owner, target[field], [...path, field]);
       },
       set: (target, field, newValue) => {
