@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
 import { PredecessorFilter } from '../../../model-check/search/predecessor-filter.ts';
@@ -45,7 +45,7 @@ test('the comparison detects a state that is skipped while tracing back', async 
   spy.mockRestore();
 });
 
-test('the comparison notices a filter of predecessors that overlooks the steps of one actor', async () => {
+test('the comparison notices a filter of predecessors that sees the steps of only one actor', async () => {
   const mutant = findMutant('promise-not-durable')!;
   const system = mutated(PaxosConfiguration.parse(mutant.smallest), mutant);
   const { mayBePredecessor } = PredecessorFilter.prototype;
@@ -53,11 +53,17 @@ test('the comparison notices a filter of predecessors that overlooks the steps o
     this: never,
     locals,
   ) {
-    const { movers } = this as { movers: number[][] };
-    return mayBePredecessor.call(Object.create(this, { movers: { value: movers.slice(1) } }), locals);
+    const { actorSets } = this as { actorSets: number[][] };
+    return mayBePredecessor.call(
+      Object.create(this, { actorSets: { value: actorSets.slice(0, 1) } }),
+      locals,
+    );
   });
-  await expect(compareCounterexamples(system)).rejects.toThrow();
-  spy.mockRestore();
+  onTestFinished(() => spy.mockRestore());
+  // A TypeError would come from the mock itself, and say nothing about the comparison.
+  await expect(compareCounterexamples(system)).rejects.toMatchObject({
+    name: expect.not.stringMatching('TypeError'),
+  });
 });
 
 describe('counterexamples of Paxos mutants match the reference checker', () => {
