@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, reactive, shallowRef, watch } from 'vue';
-import type { QuorumSizes, QuorumVerdict } from '../site/fast-paxos.ts';
+import type { QuorumVerdict } from '../site/fast-paxos.ts';
+import { type Asking, ask } from './ask.ts';
 import CommandLine from './CommandLine.vue';
-import type { Request } from './mail.ts';
 
 /** Lets the reader set the quorum sizes of Fast Paxos, and shows the checker's verdict next to the inequalities. */
 const sizes = reactive({ acceptors: 3, phase1: 2, classic: 2, fast: 2 });
@@ -36,42 +36,23 @@ const command = computed(() =>
 
 const result = shallowRef<QuorumVerdict>();
 const failure = shallowRef<string>();
-let worker: Worker | undefined;
-let latestCheck = 0;
+let asking: Asking | undefined;
 
-function stopCheck() {
-  latestCheck++;
-  worker?.terminate();
-}
+const stopCheck = () => asking?.forget();
 
-async function startCheck() {
+function startCheck() {
   stopCheck();
-  const thisCheck = latestCheck;
   result.value = undefined;
   failure.value = undefined;
-  try {
-    const { default: Checker } = await import('./worker.ts?worker&inline');
-    if (thisCheck !== latestCheck) return;
-    worker = new Checker();
-    worker.onmessage = ({ data }: MessageEvent<QuorumVerdict | { wrong: string }>) => {
-      if (thisCheck !== latestCheck) return;
-      if ('wrong' in data) failure.value = data.wrong;
-      else result.value = data;
-      stopCheck();
-    };
-    worker.onerror = ({ message }) => {
-      failure.value = message || 'the checker could not be started';
-    };
-    const quorums: QuorumSizes = { ...sizes };
-    worker.postMessage({ quorums } satisfies Request);
-  } catch (error) {
-    failure.value = `the checker could not be loaded: ${error}`;
-  }
+  asking = ask<QuorumVerdict>({ quorums: { ...sizes } }, (response) => {
+    if ('wrong' in response) failure.value = response.wrong;
+    else result.value = response;
+  });
 }
 
 watch(sizes, () => {
   for (const { name } of QUORUMS) sizes[name] = Math.min(sizes[name], sizes.acceptors);
-  void startCheck();
+  startCheck();
 });
 onMounted(startCheck);
 onBeforeUnmount(stopCheck);

@@ -1,4 +1,5 @@
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
+import type { QuorumSizes } from '../site/fast-paxos.ts';
 import type { Request, Response } from './mail.ts';
 
 export interface Asking {
@@ -9,7 +10,10 @@ export interface Asking {
 }
 
 /** Asks the checker, in a worker of its own; `receive` gets its progress, and at last the answer or what is wrong. */
-export function ask(question: CheckSpec, receive: (response: Response) => void): Asking {
+export function ask<Result = Response>(
+  question: CheckSpec | { readonly quorums: QuorumSizes },
+  receive: (response: Result | { readonly wrong: string }) => void,
+): Asking {
   let worker: Worker | undefined;
   let isStopped = false;
   let isForgotten = false;
@@ -19,7 +23,7 @@ export function ask(question: CheckSpec, receive: (response: Response) => void):
     if (isForgotten) return;
     const checker = new Checker();
     worker = checker;
-    checker.onmessage = ({ data }: MessageEvent<Response>) => {
+    checker.onmessage = ({ data }: MessageEvent<Result & object>) => {
       if (!('progress' in data)) checker.terminate();
       receive(data);
     };
