@@ -121,8 +121,7 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
       if (!this.routedMessages.has(message)) this.route(actor, message);
   }
 
-  shouldDrop(recipient: number, localId: number, message: number): boolean {
-    const state = this.tables.tabulation.stateIdOf(recipient, localId);
+  shouldDrop(recipient: number, state: number, message: number): boolean {
     if (!this.isDead(recipient, state, message, this.decisions, /* isVerifying */ false)) return false;
     // The search need not take the renamed steps, so the renamed messages count as dropped too.
     this.addOrbit(this.droppedKeys, recipient, state, message, 1, this.appendDropped);

@@ -83,7 +83,7 @@ export class ImageTables {
     exports.origins.value = space.store(
       upTo(actors).flatMap((actor) => origins.map((originFields) => 4 * (originFields[actor] as number))),
     );
-    exports.orbitScratch.value = space.allocateScratch(exports.localsSize.value / 4 + actors + order);
+    exports.orbitScratch.value = space.allocateScratch(exports.localsSize.value / 4 + order);
     group.onNewImage = (actor, local) => this.changed[actor]?.add(local);
   }
 

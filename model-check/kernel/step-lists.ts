@@ -26,7 +26,7 @@ export class StepLists {
   private readonly search: SearchTables;
   /** A table for each observer, which maps a label and the observer's record to the next record. */
   private readonly observerTables: readonly KernelPairTable[];
-  /** A table for each channel of live messages, which maps the recipient's local state and a record to the next. */
+  /** A table for each channel of live messages, which maps the recipient's state and a record to the next. */
   private readonly sweepTables: readonly (KernelPairTable | undefined)[];
   /** The reused buffer for the bits that a step flips in a packed state. */
   private readonly flips: Int32Array;
@@ -38,6 +38,9 @@ export class StepLists {
     this.search = search;
     this.observerTables = search.observers.map(() => new KernelPairTable(space));
     this.sweepTables = search.observers.map(({ sweeps }) => sweeps && new KernelPairTable(space));
+    // Have the copies made now, so that each update keeps them complete.
+    for (const { recipientStates } of search.observers)
+      if (recipientStates) space.handleOfCopy(recipientStates);
     this.flips = new Int32Array(search.layout.words);
   }
 
@@ -134,27 +137,26 @@ export class StepLists {
   }
 
   /**
-   * Returns three words for each effect of a step: the observer's field, the label, and the address of the
-   * observer's table. The observers' fields come directly before the field that counts crashes.
+   * Returns the words of a step's `Effect`s in `assembly/successors.ts`. The observers' fields come directly before
+   * the field that counts crashes.
    */
   private effectsOf(transitions: readonly number[]): number[] {
     const { observers, observedFields, crashField, actorByTransition, nextLocalByTransition } = this.search;
     const effects: number[] = [];
-    observers.forEach(({ labelIds, recipient }, observerIndex) => {
+    observers.forEach(({ labelIds, recipient, recipientStates }, observerIndex) => {
       const field = crashField - observers.length + observerIndex;
       for (const id of transitions) {
         if (!observedFields[id]?.includes(field)) continue;
         const label = labelIds.data[id] as number;
-        if (label !== 0)
-          effects.push(field, label, (this.observerTables[observerIndex] as KernelPairTable).address);
-        if (recipient === undefined) continue;
-        // A sweep needs the recipient's local state after the step. Unless the recipient takes the step, the kernel
-        // reads that state from the field that the complemented label names.
-        const sweepLabel =
-          actorByTransition.data[id] === recipient
-            ? (nextLocalByTransition.data[id] as number) + 1
-            : ~recipient;
-        effects.push(field, sweepLabel, (this.sweepTables[observerIndex] as KernelPairTable).address);
+        const { address } = this.observerTables[observerIndex] as KernelPairTable;
+        if (label !== 0) effects.push(field, label, address, /* labels */ 0);
+        if (recipient === undefined || !recipientStates) continue;
+        // A sweep needs the recipient's state after the step. Unless the recipient takes the step, the kernel finds
+        // that state from the recipient's field.
+        const sweeps = (this.sweepTables[observerIndex] as KernelPairTable).address;
+        if (actorByTransition.data[id] === recipient)
+          effects.push(field, recipientStates.get(nextLocalByTransition.get(id)) + 1, sweeps, /* labels */ 0);
+        else effects.push(field, recipient, sweeps, this.space.handleOfCopy(recipientStates));
       }
     });
     return effects;

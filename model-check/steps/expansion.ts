@@ -49,7 +49,7 @@ export interface ExpansionTables {
     ObserverTable<unknown, Envelope, unknown>,
     'afterTransition' | 'labelIds' | 'entries'
   > &
-    Partial<Pick<LiveChannel<unknown, Envelope, unknown>, 'recipient' | 'sweeps'>>)[];
+    Partial<Pick<LiveChannel<unknown, Envelope, unknown>, 'recipient' | 'recipientStates' | 'sweeps'>>)[];
   /**
    * Null without symmetry reduction. `canonicalize` writes the representative of a state's orbit to `into`,
    * and returns the size of the orbit.

@@ -1,3 +1,4 @@
+import type { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import type { Envelope, Link } from '../system/system.ts';
 import { type Observation, ObserverTable } from './observers.ts';
@@ -13,8 +14,8 @@ export interface Forgetting<S, M extends Envelope, E> {
   readonly previous: Tabulation<S, M, E> | undefined;
   /** Is called for each new transition, with its id. */
   noteTransition(transition: Transition<S, M, E>, id: number): void;
-  /** Returns whether to drop a message, given by its id, in a local state of its recipient. */
-  shouldDrop(recipient: number, localId: number, message: number): boolean;
+  /** Returns whether to drop a message in a state of its recipient. Both are given by their ids. */
+  shouldDrop(recipient: number, state: number, message: number): boolean;
 }
 
 /**
@@ -26,9 +27,11 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
   readonly link: Link;
   readonly sender: number;
   readonly recipient: number;
-  /** The sweeps so far, in order. Their `label` is the id of the recipient's local state plus 1, since no label is 0. */
+  /** The id of the recipient's state, which is its variables without its sent messages, indexed by local state. */
+  readonly recipientStates: IntArray;
+  /** The sweeps so far, in order. Their `label` is the id of the recipient's state plus 1, since no label is 0. */
   readonly sweeps: Observation[] = [];
-  /** The id of the record after a sweep, keyed by the ids of the record and of the recipient's local state. */
+  /** The id of the record after a sweep, keyed by the ids of the record and of the recipient's state. */
   private readonly sweptRecords = new PairTable();
   /** The id of the label, keyed by the list of messages that an outcome sends to all its recipients. */
   private readonly labelsBySends = new Map<readonly number[], number>();
@@ -51,6 +54,7 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
     this.link = link;
     this.sender = sender;
     this.recipient = recipient;
+    this.recipientStates = tabulation.actors[recipient]?.stateIds as IntArray;
     this.tabulation = tabulation;
     this.forgetting = forgetting;
   }
@@ -68,16 +72,16 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
     const label = actor === this.sender ? this.labelOfSends(tabulation.effectOf(id).messages) : 0;
     this.labelIds.push(label);
     // A step of the recipient adds nothing, but the channel must be swept.
-    return label !== 0 || (actor === this.recipient && tabulation.changesLocal(id));
+    return label !== 0 || (actor === this.recipient && tabulation.changesState(id));
   }
 
   /** @param locals the global state in which the transition's actor already has its new local state */
   override afterTransition(record: number, transition: number, locals?: Int32Array): number {
     const label = this.labelIds.data[transition] as number;
     const unswept = label === 0 ? record : this.afterLabel(record, label);
-    const localId = (locals as Int32Array)[this.recipient] as number;
-    const swept = this.sweptRecords.get(unswept, localId);
-    return swept === -1 ? this.sweep(unswept, localId) : swept;
+    const state = this.recipientStates.data[(locals as Int32Array)[this.recipient] as number] as number;
+    const swept = this.sweptRecords.get(unswept, state);
+    return swept === -1 ? this.sweep(unswept, state) : swept;
   }
 
   /** Repeats all sweeps in their order, because the next pass may drop other messages. */
@@ -105,17 +109,17 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
     return label;
   }
 
-  private sweep(record: number, localId: number): number {
+  private sweep(record: number, state: number): number {
     const messages = this.messageIdsIn(record);
     // `filter` is slow on frozen arrays.
     const live: number[] = [];
     for (let index = 0; index < messages.length; index++) {
       const message = messages[index] as number;
-      if (!this.forgetting.shouldDrop(this.recipient, localId, message)) live.push(message);
+      if (!this.forgetting.shouldDrop(this.recipient, state, message)) live.push(message);
     }
     const next = live.length === messages.length ? record : this.internRecord(live);
-    this.sweptRecords.set(record, localId, next);
-    this.sweeps.push({ record, label: localId + 1, next });
+    this.sweptRecords.set(record, state, next);
+    this.sweeps.push({ record, label: state + 1, next });
     return next;
   }
 }

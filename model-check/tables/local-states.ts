@@ -30,6 +30,8 @@ interface ActorTable<S, M extends Envelope, E> {
   readonly states: Interner<S>;
   /** The local states, indexed by id. */
   readonly locals: LocalRecord<S, M>[];
+  /** The id of the state, indexed by the id of the local state. */
+  readonly stateIds: IntArray;
   /**
    * The sets of sent messages. Id 0 is the empty set. `with` returns the id of a set with one more message,
    * and `members` lists the message ids of each set.
@@ -101,6 +103,7 @@ export class LocalStates<S, M extends Envelope, E> {
       index: sender,
       states: previous?.tableOf(sender).states ?? new Interner<S>(),
       locals: [],
+      stateIds: new IntArray(),
       sentSets: new IntSetInterner(),
       firstLocalBySentSet: new Map(),
       firstLocalByState: new IntArray(),
@@ -173,7 +176,7 @@ export class LocalStates<S, M extends Envelope, E> {
 
   /** Returns the id of the actor's variables in a local state. */
   stateIdOf(actor: number, localId: number): number {
-    return this.recordOf(actor, localId).state;
+    return this.tableOf(actor).stateIds.data[localId] as number;
   }
 
   /** Interns an actor's variables after a step from a local state. Most steps return the very same object. */
@@ -310,6 +313,7 @@ export class LocalStates<S, M extends Envelope, E> {
       this.history?.createLocal(table.index, variables, messages) ??
       Object.freeze({ state: variables, sent: messages });
     this.totalLocalStates += 1;
+    table.stateIds.push(state);
     table.locals.push({ local, messages, state, sent, unsynced });
     for (const view of table.views) view.add(local);
   }

@@ -41,10 +41,7 @@ export let leastImages: usize = 0;
 export let leastImageCount: u32 = 0;
 /** The size in bytes of a row in the table of a `LeastImage`. */
 export let leastImageSize: u32 = 0;
-/**
- * Per-thread scratch space: an unpacked state, the address of the current image row of each renamed field,
- * and the list of candidate symmetries.
- */
+/** Per-thread scratch space: an unpacked state, and the list of candidate symmetries. */
 export let orbitScratch: usize = 0;
 
 /**
@@ -63,8 +60,7 @@ export let orbitScratch: usize = 0;
  */
 export function canonicalize(successor: usize): bool {
   const locals = threadScratch(orbitScratch);
-  const rows = locals + localsSize;
-  const candidates = rows + WORD * renamedFieldCount;
+  const candidates = locals + localsSize;
   // Property checks need the original state, so save it at the end of the successor's record.
   copyState(successor + stateSize + 2 * WORD, successor);
   unpack(successor, locals);
@@ -72,10 +68,6 @@ export function canonicalize(successor: usize): bool {
   if (candidateCount == 0) return false;
 
   const rowBytes = WORD * groupOrder;
-  for (let field: u32 = 0; field < renamedFieldCount; field++) {
-    const row = arrayAddress(wordAt(images, field)) + rowBytes * wordAt(locals, field);
-    store<u32>(rows + WORD * field, <u32>row);
-  }
   for (let field: u32 = 1; field < renamedFieldCount; field++) {
     // Most steps lead from a representative to a representative. The identity is the first symmetry.
     if (candidateCount == 1 && load<u32>(candidates) == 0) break;
@@ -85,7 +77,9 @@ export function canonicalize(successor: usize): bool {
     for (let index: u32 = 0; index < candidateCount; index++) {
       const symmetry = load<u32>(candidates + WORD * index);
       // Find the field that the symmetry moves here, then that field's row, and in the row the image plus 1.
-      const image = load<u32>(<usize>load<u32>(rows + load<u32>(originRow + symmetry)) + symmetry);
+      const origin = load<u32>(originRow + symmetry);
+      const row = arrayAddress(load<u32>(images + origin)) + rowBytes * load<u32>(locals + origin);
+      const image = load<u32>(row + symmetry);
       if (image > least) continue;
       if (image < least) kept = 0;
       least = image;

@@ -11,7 +11,7 @@ import { COLUMN_BYTES, FIELDS, SKIPPED, SLEEP_SETS } from './columns';
 import { canonicalize, groupOrder } from './orbit';
 import { lookUp, Pairs, UNKNOWN } from './pairs';
 import { cells, maskColumn, sourceAt, sourceCount, StepList, StepSource } from './sources';
-import { isSameState, replaceField, stateSize, WORD, xorStates } from './state';
+import { arrayAddress, isSameState, replaceField, stateSize, WORD, wordAt, xorStates } from './state';
 
 /**
  * The size of a successor's record in bytes. The record holds the packed state, its note (the sleep set), and
@@ -47,9 +47,13 @@ export let skippedSteps: u32 = 0;
  */
 @unmanaged class Effect {
   field: u32;
-  /** A negative value is the complement of a field. The label is then 1 plus that field's value in the state. */
-  label: i32;
+  label: u32;
   table: Pairs;
+  /**
+   * The handle of an array, or 0. With an array, `label` is a field, and the real label is 1 plus the array's element
+   * for that field's value.
+   */
+  labels: usize;
 }
 
 /**
@@ -142,10 +146,12 @@ function applyEffects(step: StoredStep, lane: usize, successor: usize): bool {
     const effect = changetype<Effect>(address);
     if (effect.field != field) record = load<u32>(lane + COLUMN_BYTES * effect.field, FIELDS);
     field = effect.field;
-    const label = effect.label < 0 ? load<u32>(lane + COLUMN_BYTES * <u32>~effect.label, FIELDS) + 1 : <u32>effect.label;
+    let label = effect.label;
+    if (effect.labels != 0)
+      label = wordAt(arrayAddress(effect.labels), load<u32>(lane + COLUMN_BYTES * label, FIELDS)) + 1;
     const next = lookUp(effect.table, label, record);
     if (next == UNKNOWN) return false;
-    replaceField(successor, field, record, next);
+    if (next != record) replaceField(successor, field, record, next);
     record = next;
   }
   return true;

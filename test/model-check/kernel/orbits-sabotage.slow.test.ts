@@ -48,10 +48,7 @@ const inOrbits: Record<string, Fault> = {
     'u32 = 1; field < renamedFieldCount;',
     'u32 = 1; field < renamedFieldCount - 1;',
   ],
-  'a value is looked for in another field': [
-    'load<u32>(rows + load<u32>(originRow + symmetry))',
-    'load<u32>(rows + WORD * field)',
-  ],
+  'a value is looked for in another field': ['load<u32>(originRow + symmetry)', '<u32>WORD * field'],
   'an orbit has one state too few': ['groupOrder / candidateCount);', 'groupOrder / candidateCount - 1);'],
   'each state represents itself': ['if (image != 0 && image - 1 != value) replace', 'if (false) replace'],
   'any last candidate is taken for the identity': [' && load<u32>(candidates) == 0) break;', ') break;'],
