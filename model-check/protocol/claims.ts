@@ -53,18 +53,18 @@ function createFact(views: readonly View[]): Fact<Any, Any, unknown[]> {
     return {
       name,
       of,
-      view: ({ state }) => [valueOf(first, state)],
+      view: ({ state }) => [readView(first, state)],
       combine: (values) => values[0] as unknown[],
     };
   return {
     name,
     of,
-    view: ({ state }, actor) => viewsByActor.get(actor)?.map((view) => valueOf(view, state)),
+    view: ({ state }, actor) => viewsByActor.get(actor)?.map((view) => readView(view, state)),
     combine: (valuesByActor) => positions.map(([actor, index]) => (valuesByActor[actor] as unknown[])[index]),
   };
 }
 
-function valueOf({ pick }: View, state: unknown): unknown {
+function readView({ pick }: View, state: unknown): unknown {
   const value = pick ? pick(state) : state;
   return value === undefined ? UNDEFINED_VIEW : value;
 }

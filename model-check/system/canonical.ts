@@ -50,6 +50,13 @@ export function assertJson(value: unknown): void {
   if (DeeplyFrozen.has(value)) return;
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index++) assertJson(value[index]);
+    // A list that was taken for a map stays empty. Looking for fields in all lists would be slow.
+    if (value.length === 0)
+      for (const key in value)
+        if (hasOwnKey.call(value, key))
+          throw new TypeError(
+            `not a JSON value: a list with the field "${key}"; use an object, {}, for a map`,
+          );
     return;
   }
   if (!isPlainObject(value)) throw notJsonError(value);

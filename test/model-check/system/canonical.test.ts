@@ -90,3 +90,7 @@ test('a frozen copy keeps the fields whose keys are symbols or __proto__', () =>
   expect(frozenCopy({ [key]: 1 })[key]).toBe(1);
   expect(canonical(frozenCopy(JSON.parse('{"__proto__":{"a":1}}')))).toBe('{"__proto__":{"a":1}}');
 });
+
+test('an empty list with a named field is not JSON', () => {
+  expect(() => assertJson({ votes: Object.assign([], { a: true }) })).toThrow('a list with the field "a"');
+});
