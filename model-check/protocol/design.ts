@@ -86,7 +86,33 @@ export function design<P extends Parameters>(declaration: {
     expectThat(Array.isArray(built?.actors), 'design: the result of system', built, 'the result of system()');
     return built;
   };
+  const variant = getOwn(variants, firstBuild?.mutant ?? '');
+  if (variant || firstBuild?.parameters) {
+    try {
+      build({ ...variant?.parameters, ...firstBuild?.parameters } as Partial<P>);
+    } catch {
+      // The parameters may be meant for another design of the module.
+    }
+  }
   return { ...build({}), parameters: defaults, variants, with: build };
+}
+
+/** The name of a variant or null, and the parameters that replace those of the design and of the variant. */
+interface Selection {
+  readonly mutant: string | null;
+  readonly parameters?: Parameters | undefined;
+}
+
+let firstBuild: Selection | undefined;
+
+/** Has each design that is created while `load` runs build the selected system before its default system. */
+export async function withFirstBuild<T>(selection: Selection, load: () => Promise<T>): Promise<T> {
+  firstBuild = selection;
+  try {
+    return await load();
+  } finally {
+    firstBuild = undefined;
+  }
 }
 
 const describeType = (value: unknown) =>

@@ -26,7 +26,7 @@ export interface Callee {
   readonly isTransition?: boolean;
 }
 
-/** A call in a form that can be sent to another thread. */
+/** A call in a form that can be sent to another process. */
 export interface RecordedCall {
   /** The index of the function, in the order in which the functions of the system were wrapped. */
   readonly callee: number;

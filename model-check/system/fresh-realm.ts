@@ -3,7 +3,7 @@
  *
  * `CallLog` repeats calls in the same thread. That does not expose a function with a faulty cache of its own,
  * which simply gives the same wrong response again. A sample of the calls is therefore also repeated in a
- * *fresh realm*: a worker thread that loads the system's module anew, and so starts with empty caches.
+ * *fresh realm*: a new instance of the system's module, which starts with empty caches.
  */
 import type { RecordedCall } from './call-log.ts';
 import type { ValidatingGateway } from './gateway.ts';
@@ -74,12 +74,12 @@ export async function verifyPurity(
     calls[(await realm({ properties: names, hasCoverageGoals: coverageGoals.length > 0, calls })) ?? -1];
   if (mismatch)
     throw new SystemError(
-      `${callLog.describeCall(mismatch)}: the result differs after the module is loaded again; the function must be pure and must not depend on earlier calls`,
+      `${callLog.describeCall(mismatch)}: the result differs after the module is loaded again; the function must be pure and must not depend on earlier calls, or on a value that differs from load to load, such as the time`,
     );
   return true;
 }
 
-/** Runs in the worker: repeats the calls, and returns the index of the first mismatch. */
+/** Runs in the fresh realm: repeats the calls, and returns the index of the first mismatch. */
 export function findFirstMismatchIndex<S, M extends Envelope, E>(
   original: System<S, M, E>,
   { properties: names, hasCoverageGoals, calls }: CallRecording,

@@ -17,7 +17,7 @@ import { filterProgramActors } from '../conformance/programs/program.ts';
 import { describeThrownValue, InputError, previewValue, zodToInputError } from '../input-error.ts';
 import { findExport, isDesign, type Parameters, type Selection, selectSystem } from '../select-system.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { createFreshRealm } from '../workers/fresh-realm.ts';
+import { createFreshRealm, rememberSurroundings } from '../workers/fresh-realm.ts';
 import { placeInFile } from './files.ts';
 import { parseParameters } from './parameters.ts';
 import { printToStderr } from './report/terminal.ts';
@@ -122,11 +122,18 @@ function validateSystem(system: unknown, path: string, selection: Selection): An
       `${path}: crashes.budget: ${plain.crashes.budget}: expected at least one actor with a restart function, because only such actors can crash`,
     );
   // To detect functions that depend on module-level variables, the checker replays its calls in a *fresh
-  // realm*: a new thread that loads the module again. A system with external programs does not need that
-  // thread, because their calls are repeated in separate processes.
-  return hasPrograms
-    ? plain
-    : withFreshRealm(plain, createFreshRealm(pathToFileURL(resolve(path)).href, selection));
+  // realm*: a new instance of the module. A system with external programs does not need that instance, because
+  // their calls are repeated in separate processes.
+  if (hasPrograms) return plain;
+  let hasWarned = false;
+  const warn = (reason: string) => {
+    if (!hasWarned)
+      printToStderr(
+        `warning: ${path} was not tested for faulty caches, because it could not be loaded a second time: ${reason}`,
+      );
+    hasWarned = true;
+  };
+  return withFreshRealm(plain, createFreshRealm(pathToFileURL(resolve(path)).href, selection, warn));
 }
 
 /**
@@ -168,8 +175,10 @@ async function importModule(path: string): Promise<Record<string, unknown>> {
   const file = resolve(path);
   if (!existsSync(file))
     throw new InputError(`${path}: no such file: expected a module that exports a system`);
+  const url = pathToFileURL(file).href;
+  rememberSurroundings(url);
   try {
-    return (await import(pathToFileURL(file).href)) as Record<string, unknown>;
+    return (await import(url)) as Record<string, unknown>;
   } catch (error) {
     if ((error as NodeJS.ErrnoException | null)?.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
       throw new InputError(

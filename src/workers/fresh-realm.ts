@@ -2,82 +2,96 @@
  * Replays recorded calls in a *fresh realm*: a new instance of the user's module, which has its own module-level
  * variables. The checker uses the replay to detect system functions that depend on hidden state.
  */
+import { fork } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { Worker } from 'node:worker_threads';
-import {
-  type CallRecording,
-  type FreshRealm,
-  findFirstMismatchIndex,
-  type System,
-} from '../../model-check/internal.ts';
-import { type Selection, selectSystem } from '../select-system.ts';
+import { type CallRecording, type FreshRealm, findFirstMismatchIndex } from '../../model-check/internal.ts';
+import { describeThrownValue } from '../input-error.ts';
+import { importSelected, type Selection } from '../select-system.ts';
 import { resolveWorkerScript } from './file.ts';
+import { isSelfContained } from './self-contained.ts';
 
-const IMPORT_OF_SYNOD = /^import\s*\{[\w\s,]*\}\s*from\s*(['"])synod(\/[a-z-]+)?\1/gm;
-/** The ways in which a module can reach state outside itself, or have an effect when it is loaded. */
-const OUTSIDE_ACCESSES = [
-  /\b(import|require)\b|\bfrom\s*['"]/,
-  /\b(global|globalThis|eval|Function|Reflect|constructor|prototype|__proto__)\b/,
-  /\b(console|setInterval|setTimeout|fetch|process(?!\.env\b))\b/,
-  // An assignment to a field of a built-in object, as in `Math.cache ??= new Map()`.
-  /\b([A-Z]\w*|env)(\.\w+|\[[^\]]*\])\s*(\?\?|\|\|)?=[^=>]/,
-];
+/** What realm-worker.ts is asked to do. `module` is the URL of the module that exports the system. */
+export interface RealmRequest {
+  readonly module: string;
+  readonly selection: Selection;
+  readonly recording: CallRecording;
+}
 
+/** The index of the first call whose response differs, if there is one, or the reason why no call was repeated. */
+export type RealmResult = { readonly mismatch: number | undefined } | { readonly failure: string };
+
+/** The folder and the environment in which each module was first loaded, keyed by its URL. */
+const surroundings = new Map<string, { readonly cwd: string; readonly env: NodeJS.ProcessEnv }>();
 let instanceCount = 0;
+
+/** Call this function before a module is loaded, because the module may change its folder or environment. */
+export function rememberSurroundings(module: string): void {
+  if (!surroundings.has(module)) surroundings.set(module, { cwd: process.cwd(), env: { ...process.env } });
+}
 
 /**
  * Creates the function that replays calls. It resolves to the index of the first call whose response differs, or to
- * undefined if all responses match or the module cannot be loaded again.
+ * undefined if there is none.
  *
- * @param module the URL of the module that exports the system
+ * @param onFailure receives the reason if the module cannot be loaded again
  */
 export const createFreshRealm =
-  (module: string, selection: Selection): FreshRealm =>
+  (module: string, selection: Selection, onFailure: (reason: string) => void): FreshRealm =>
   async (recording) => {
-    try {
-      const system = await loadInThisThread(module, selection);
-      if (system) return findFirstMismatchIndex(system, recording);
-    } catch {
-      // A loader may refuse the second import, which does not keep a worker from loading the module.
-    }
-    return await replayInWorker(module, selection, recording);
+    const request = { module, selection, recording };
+    // A loader may refuse the second import, which does not keep a new process from loading the module.
+    const result =
+      (await replayInThisProcess(request).catch(() => undefined)) ?? (await replayInNewProcess(request));
+    if ('mismatch' in result) return result.mismatch;
+    onFailure(result.failure);
+    return undefined;
   };
 
 /**
- * Loads a new instance of a module that keeps all its state in itself, and returns undefined for any other module.
- * This takes a tenth of the time of a worker thread, which must load the whole package again.
+ * Replays the calls in a new instance of a module that keeps all its state in itself, and returns undefined for any
+ * other module. This takes a tenth of the time of a new process, which must load the whole package again.
  */
-async function loadInThisThread(module: string, selection: Selection): Promise<System | undefined> {
-  const source = await readFile(new URL(module), 'utf8');
-  const rest = source.replaceAll(IMPORT_OF_SYNOD, '');
-  // Without an import, the module may be CommonJS, which Node would not load a second time.
-  if (rest === source || OUTSIDE_ACCESSES.some((access) => access.test(rest))) return undefined;
-  const [original, fresh] = [await import(module), await import(`${module}?instance=${++instanceCount}`)];
-  // A loader for TypeScript may ignore the query.
-  if (Object.keys(fresh).some((name) => typeof fresh[name] === 'object' && fresh[name] === original[name]))
-    return undefined;
-  return selectSystem(fresh, selection).system as System;
+async function replayInThisProcess({
+  module,
+  selection,
+  recording,
+}: RealmRequest): Promise<RealmResult | undefined> {
+  if (!isSelfContained(await readFile(new URL(module), 'utf8'))) return undefined;
+  const original = await import(module);
+  const { moduleExports, system } = await importSelected(`${module}?instance=${++instanceCount}`, selection);
+  // A loader for TypeScript may ignore the query, and return the same instance.
+  const isShared = ([name, value]: [string, unknown]) =>
+    typeof value === 'object' && value === original[name];
+  if (Object.entries(moduleExports).some(isShared)) return undefined;
+  return { mismatch: findFirstMismatchIndex(system, recording) };
 }
 
-function replayInWorker(
-  module: string,
-  selection: Selection,
-  recording: CallRecording,
-): Promise<number | undefined> {
+/** A worker thread would start faster, but it lacks some loaders for TypeScript, and parts of `process`. */
+function replayInNewProcess(request: RealmRequest): Promise<RealmResult> {
   return new Promise((resolve) => {
-    const thread = new Worker(resolveWorkerScript(import.meta.url, 'realm-worker'), {
-      workerData: { module, selection, recording },
-      argv: process.argv.slice(2),
-      // Do not forward the thread's output: the main thread has already shown what the module prints.
-      stdout: true,
-      stderr: true,
+    const child = fork(resolveWorkerScript(import.meta.url, 'realm-worker'), process.argv.slice(2), {
+      ...surroundings.get(request.module),
+      serialization: 'advanced',
+      // The first load has already shown what the module prints.
+      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
-    const finish = (mismatchIndex: number | undefined) => {
-      resolve(mismatchIndex);
-      void thread.terminate();
+    const finish = (result: RealmResult) => {
+      resolve(result);
+      child.kill('SIGKILL');
     };
-    thread.once('message', finish);
-    thread.once('error', () => finish(undefined));
-    thread.once('exit', () => finish(undefined));
+    // The module may send messages of its own.
+    child.on(
+      'message',
+      (message: { readonly realm?: RealmResult }) => message?.realm && finish(message.realm),
+    );
+    child.on('error', (error) => finish({ failure: describeThrownValue(error) }));
+    child.once('close', (status, signal) =>
+      finish({ failure: `its process ended with ${signal ?? `status ${status}`}` }),
+    );
+    try {
+      child.send(request);
+    } catch (error) {
+      finish({ failure: describeThrownValue(error) });
+    }
   });
 }

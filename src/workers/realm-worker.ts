@@ -1,17 +1,21 @@
 /**
- * The entry point of the thread that fresh-realm.ts starts. Loads the user's module again, replays the
- * recorded calls, and posts the index of the first call whose response differs, or undefined if none does.
+ * The entry point of the process that fresh-realm.ts starts. Loads the user's module again, replays the recorded
+ * calls, and sends the result.
  */
-import { parentPort, workerData } from 'node:worker_threads';
-import { type CallRecording, findFirstMismatchIndex, type System } from '../../model-check/internal.ts';
-import { type Selection, selectSystem } from '../select-system.ts';
+import { findFirstMismatchIndex } from '../../model-check/internal.ts';
+import { describeThrownValue } from '../input-error.ts';
+import { importSelected } from '../select-system.ts';
+import type { RealmRequest, RealmResult } from './fresh-realm.ts';
 
-const { module, selection, recording } = workerData as {
-  /** The URL of the module that exports the system. */
-  readonly module: string;
-  readonly selection: Selection;
-  readonly recording: CallRecording;
-};
+async function replay({ module, selection, recording }: RealmRequest): Promise<RealmResult> {
+  try {
+    const { system } = await importSelected(module, selection);
+    return { mismatch: findFirstMismatchIndex(system, recording) };
+  } catch (error) {
+    return { failure: describeThrownValue(error) };
+  }
+}
 
-const { system } = selectSystem(await import(module), selection);
-parentPort?.postMessage(findFirstMismatchIndex(system as System, recording));
+process.once('message', async (request: RealmRequest) => process.send?.({ realm: await replay(request) }));
+// The module may have started timers, which would keep this process alive after the check has ended.
+process.once('disconnect', () => process.exit());

@@ -47,7 +47,7 @@ test.each([
   expect(status).toBe(2);
 });
 
-describe('a module that imports only synod', () => {
+describe('a module that imports synod', () => {
   async function checkCounter(setUp, key) {
     const source = `import { protocol } from 'synod';
       ${setUp}
@@ -56,15 +56,21 @@ describe('a module that imports only synod', () => {
       const count = (self) => { if (self.x < 20) self.x = cached(${key}, () => self.x + 1); };
       const a = actor('a', { state: { x: 0 }, steps: { count } });
       export default system('memo', { actors: [a], properties: [always('small', [a], ({ x }) => x < 33)] });`;
+    return await checkSource(source);
+  }
+
+  async function checkSource(source, ...options) {
     const file = temporaryFile('memo.mjs', source);
     mkdirSync(join(dirname(file), 'node_modules'));
     symlinkSync(built, join(dirname(file), 'node_modules/synod'), 'junction');
-    return await spawnSynod(['check', file]);
+    return await spawnSynod(['check', file, ...options]);
   }
 
   test.each([
     ['its own variable', 'const known = new Map();'],
     ['the global object', 'const known = (globalThis.known ??= new Map());'],
+    ['a function of synod', 'const known = (protocol.known ??= new Map());'],
+    ['a variable, and changes the folder', "process.chdir('..'); const known = new Map();"],
     ['a built-in object', 'Math.known ??= new Map(); const { known } = Math;'],
   ])('is refused if it keeps a cache with colliding keys in %s', async (_, setUp) => {
     const { status, stderr } = await checkCounter(setUp, 'self.x % 7');
@@ -73,6 +79,33 @@ describe('a module that imports only synod', () => {
 
   test('holds with a correct cache', async () => {
     expect(await checkCounter('const known = new Map();', 'self.x')).toMatchObject({ status: 0, stderr: '' });
+  });
+
+  test('gets a warning if it cannot be loaded twice', async () => {
+    const setUp =
+      "import { mkdirSync } from 'node:fs'; mkdirSync(new URL('out', import.meta.url)); const known = new Map();";
+    const { status, stderr } = await checkCounter(setUp, 'self.x');
+    expect([status, stderr]).toEqual([
+      0,
+      expect.stringMatching(/^warning: .* not tested for faulty caches.*EEXIST/),
+    ]);
+  });
+
+  test.each([
+    ['--param', 'limit=1'],
+    ['--mutant', 'low'],
+  ])('is refused if a cache hides %s from the system', async (...options) => {
+    const source = `import { design, protocol } from 'synod';
+      const { actor, always, system } = protocol();
+      let cachedLimit;
+      export default design({ parameters: { limit: 5 }, variants: { low: { parameters: { limit: 1 } } },
+        system(parameters) {
+          const limit = (cachedLimit ??= parameters.limit);
+          const a = actor('a', { state: { x: 0 }, steps: { count(self) { if (self.x < 3) self.x++; } } });
+          return system('memo', { actors: [a], properties: [always('small', [a], ({ x }) => x <= limit)] });
+        } });`;
+    const { status, stderr } = await checkSource(source, ...options);
+    expect([status, stderr]).toEqual([2, expect.stringContaining('after the module is loaded again')]);
   });
 
   test('prints only once while it is loaded', async () => {
