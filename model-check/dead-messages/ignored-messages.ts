@@ -1,10 +1,19 @@
 import { PairTable } from '../containers/pair-table.ts';
 import type { SystemTables } from '../search/system-tables.ts';
-import type { Envelope, LocalStep } from '../system/system.ts';
+import type { Actor, Envelope, Local } from '../system/system.ts';
 import type { SentHistory } from '../tables/sent-history.ts';
 
 /** The count of tested local states if the result holds for all local states, including future ones. */
 const ALL_LOCALS = 2 ** 30 - 1;
+
+/**
+ * A copy of a local state that only the tests in this file see. `wasRead` says whether any of them has ever read its
+ * sent messages. One test alone would not show that, because a function may cache what it has read of an object.
+ */
+interface WatchedCopy<S, M> {
+  readonly local: Local<S, M>;
+  wasRead: boolean;
+}
 
 /**
  * Finds out whether an actor *ignores* a message in a state: receiving it has no effect that anything can see.
@@ -23,6 +32,8 @@ export class IgnoredMessages<S, M extends Envelope, E> {
   /** The ids of the local states that have each state, indexed by actor and state. */
   private readonly localsByState: number[][][];
   private readonly indexedLocalCounts: number[];
+  /** The copy of the first local state of each state, indexed by actor, and keyed by the id of that local state. */
+  private readonly watchedCopies: Map<number, WatchedCopy<S, M>>[];
 
   constructor(tables: SystemTables<S, M, E>, history: SentHistory<M>) {
     const { actors } = tables.system;
@@ -31,6 +42,7 @@ export class IgnoredMessages<S, M extends Envelope, E> {
     this.testedCounts = actors.map(() => new PairTable());
     this.localsByState = actors.map(() => []);
     this.indexedLocalCounts = actors.map(() => 0);
+    this.watchedCopies = actors.map(() => new Map());
   }
 
   /**
@@ -71,19 +83,42 @@ export class IgnoredMessages<S, M extends Envelope, E> {
     const locals = this.localsWith(actor, state);
     for (let index = start; index < end; index++) {
       const localId = locals[index] as number;
-      const { readCount } = this.history;
-      for (const { event, rule } of idleEvents)
-        if (this.isNoticed(tabulation.buildLocalStep(actor, localId, localId, event, rule))) return -1;
+      const watched = index === 0 ? this.watchedCopyOf(actor, localId) : undefined;
+      const local = watched?.local ?? tabulation.localOf(actor, localId);
+      for (const { event, rule } of idleEvents) if (this.isNoticed(actor, local, event, rule)) return -1;
       // Functions that have not read the sent messages cannot tell this local state from the others.
-      if (this.history.readCount === readCount) return ALL_LOCALS;
+      if (watched && !watched.wasRead) return ALL_LOCALS;
     }
     return end;
   }
 
-  private isNoticed(step: LocalStep<S, M, E>): boolean {
-    const { checker, system } = this.tables;
+  /** Returns whether a property, a coverage goal or an observer notices a step that has no effect. */
+  private isNoticed(actor: number, local: Local<S, M>, eventId: number, rule: string | null): boolean {
+    const { tabulation, checker, system } = this.tables;
+    const { name, role } = system.actors[actor] as Actor<S, M, E>;
+    const event = tabulation.eventOf(eventId);
+    const step = Object.freeze({ actor: name, role, event, rule, before: local, after: local });
     if (checker.testStep(step).length > 0) return true;
-    return system.observers?.some((observer) => observer.label(step) !== undefined) ?? false;
+    for (const observer of system.observers ?? []) if (observer.label(step) !== undefined) return true;
+    return false;
+  }
+
+  private watchedCopyOf(actor: number, localId: number): WatchedCopy<S, M> {
+    const copies = this.watchedCopies[actor] as Map<number, WatchedCopy<S, M>>;
+    return copies.get(localId) ?? this.addWatchedCopy(actor, localId);
+  }
+
+  private addWatchedCopy(actor: number, localId: number): WatchedCopy<S, M> {
+    const { tabulation } = this.tables;
+    const { state } = tabulation.localOf(actor, localId);
+    const copy: WatchedCopy<S, M> = {
+      wasRead: false,
+      local: this.history.createLocal(actor, state, tabulation.keptMessagesOf(actor, localId), () => {
+        copy.wasRead = true;
+      }),
+    };
+    this.watchedCopies[actor]?.set(localId, copy);
+    return copy;
   }
 
   private localsWith(actor: number, state: number): readonly number[] {

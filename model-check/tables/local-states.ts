@@ -174,6 +174,11 @@ export class LocalStates<S, M extends Envelope, E> {
     return this.recordOf(actor, localId).local;
   }
 
+  /** Returns the sent messages that a local state keeps, without counting as a read of them. */
+  keptMessagesOf(actor: number, localId: number): readonly M[] {
+    return this.recordOf(actor, localId).messages;
+  }
+
   /** Returns the id of the actor's variables in a local state. */
   stateIdOf(actor: number, localId: number): number {
     return this.tableOf(actor).stateIds.data[localId] as number;

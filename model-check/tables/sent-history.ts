@@ -31,8 +31,6 @@ interface Reads<M> {
  */
 export class SentHistory<M> {
   isStale = false;
-  /** The number of times that any function has read sent messages. */
-  readCount = 0;
   private readonly reads: readonly Reads<M>[];
   private isClosed = false;
   /** The results of `selectSent`, keyed by the list of kept messages and by selector. */
@@ -74,10 +72,14 @@ export class SentHistory<M> {
     return representative;
   }
 
-  /** Creates the frozen local state that the system's functions see. `kept` holds the representatives. */
-  createLocal<S>(actor: number, state: S, kept: readonly M[]): Local<S, M> {
+  /**
+   * Creates the frozen local state that the system's functions see. `kept` holds the representatives.
+   *
+   * @param onRead is called whenever a function reads the sent messages of this object
+   */
+  createLocal<S>(actor: number, state: S, kept: readonly M[], onRead?: () => void): Local<S, M> {
     const noteRead = (select?: Selector<M>) => {
-      this.readCount += 1;
+      onRead?.();
       this.noteRead(actor, select);
     };
     const local = {

@@ -34,6 +34,21 @@ test('a message stays alive if only some local states with equal variables notic
   expect(report.counterexample?.length).toBe(3);
 });
 
+test('a message stays alive if the property that notices it caches what it has read', async () => {
+  const counts = new WeakMap();
+  const countSent = (local) => counts.get(local) ?? counts.set(local, local.sent.length).get(local);
+  // The fact fills the cache for each local state before any step is tested.
+  const fact = { name: 'sent', of: ['b'], view: countSent, combine: ([count]) => count };
+  const property = {
+    ...system.properties[0],
+    clauses: [{ facts: [fact], check: () => undefined }],
+    step: ({ actor, event, before }) =>
+      actor === 'b' && event.type === 'receive' && countSent(before) > 0 ? 'b hears a note' : undefined,
+  };
+  const report = await check({ ...system, properties: [property] }, { reduce: true, passive: false });
+  expect(report.counterexample?.length).toBe(3);
+});
+
 test('goals are searched if the search goes on after a violation, and dead ends are not reported', async () => {
   const report = await check(system, { reduce: true, passive: false, enough: () => false });
   expect([report.reached[0].reached, report.deadEnds]).toEqual([true, undefined]);
