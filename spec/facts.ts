@@ -107,6 +107,7 @@ export function findChosenProposals(
   quorums: QuorumSystem,
   votes: readonly { readonly acceptor: ActorId; readonly votes: readonly Proposal[] }[],
 ): Proposal[] {
+  // `votesOfQuorum` would do the same, but it builds a string for every vote, and the checker calls this function often.
   const chosen: Proposal[] = [];
   for (const { votes: cast } of votes)
     for (let index = 0; index < cast.length; index++) {

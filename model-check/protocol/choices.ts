@@ -41,13 +41,12 @@ function runWith<T>(select: NonNullable<typeof selectOption>, run: () => T): T |
   const outer = selectOption;
   selectOption = select;
   try {
-    const result = run();
-    selectOption = outer;
-    return result;
+    return run();
   } catch (error) {
-    selectOption = outer;
     if (error === NO_OPTION) return undefined;
     throw error;
+  } finally {
+    selectOption = outer;
   }
 }
 

@@ -140,7 +140,10 @@ export class SystemTables<S, M extends Envelope, E> {
     return enabledSteps;
   }
 
-  /** Writes the global state after a step to `next`, and returns it. A step has several transitions only if actors take it together. */
+  /**
+   * Writes the global state after a step to `next`, and returns it. A step has several transitions only if actors
+   * take it together.
+   */
   successor(
     locals: Int32Array,
     transitions: readonly number[],

@@ -33,7 +33,10 @@ interface ActionGroup {
 /** The tabulated results of one action. */
 interface ActionTable<S> {
   readonly action: Action<S>;
-  /** Whether no two calls share a transition: the action reads one actor, and no other action has its event. */
+  /**
+   * Whether no two calls share a transition, which is true if the action reads one actor. Another action cannot have
+   * the same event, because a system with two actions of the same name and actors is refused.
+   */
   readonly hasOwnTransitions: boolean;
   readonly next: Action<S>['next'];
   readonly group: ActionGroup;
@@ -65,9 +68,6 @@ export class Actions<S, M extends Envelope, E> {
   constructor({ actions = [] }: System<S, M, E>, tabulation: Tabulation<S, M, E>) {
     this.tabulation = tabulation;
     const groups = new Map<string, ActionGroup>();
-    const eventKeyOf = ({ name, of }: Action<S>) => JSON.stringify([name, of]);
-    const countsByEvent = new Map<string, number>();
-    for (const key of actions.map(eventKeyOf)) countsByEvent.set(key, (countsByEvent.get(key) ?? 0) + 1);
     this.tables = actions.map((action) => {
       const actorIndexes = action.of.map((name) =>
         tabulation.actorIndex(name, `the action "${action.name}"`),
@@ -84,7 +84,7 @@ export class Actions<S, M extends Envelope, E> {
       groups.set(actorIndexes.join(), group);
       const next = bindForInterning(action, 'next');
       const indexInGroup = group.actionCount++;
-      const hasOwnTransitions = actorIndexes.length === 1 && countsByEvent.get(eventKeyOf(action)) === 1;
+      const hasOwnTransitions = actorIndexes.length === 1;
       return { action, hasOwnTransitions, next, group, actorIndexes, indexInGroup, eventIds: new IntArray() };
     });
   }

@@ -28,8 +28,8 @@ interface CallContract<Part, F extends AnyFunction> {
 const selfValidatingFunctions = new WeakSet<AnyFunction>();
 
 /**
- * Marks an actor's or action's function of this package that does not use `this`, never modifies its arguments, and that validates whatever it takes from the
- * user's code. The gateway does not validate its responses a second time.
+ * Marks an actor's or action's function of this package that does not use `this`, never modifies its arguments,
+ * and validates whatever it takes from the user's code. The gateway does not validate its responses a second time.
  */
 export function markSelfValidating<F extends AnyFunction>(method: F): F {
   selfValidatingFunctions.add(method);

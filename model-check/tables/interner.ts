@@ -54,8 +54,8 @@ export class Interner<T> {
 }
 
 /**
- * Assigns consecutive ids, starting at 0, to distinct tuples of small non-negative integers. It is an open-addressing hash
- * table with linear probing.
+ * Assigns consecutive ids, starting at 0, to distinct tuples of small non-negative integers. It is an
+ * open-addressing hash table with linear probing.
  */
 export class TupleInterner {
   readonly width: number;
