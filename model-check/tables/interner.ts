@@ -53,6 +53,9 @@ export class Interner<T> {
   }
 }
 
+/** A tuple of one integer below this limit is looked up in an array, which then takes at most a few MiB. */
+const MAX_DIRECT_MEMBER = 1 << 20;
+
 /**
  * Assigns consecutive ids, starting at 0, to distinct tuples of small non-negative integers. It is an
  * open-addressing hash table with linear probing.
@@ -67,7 +70,7 @@ export class TupleInterner {
   /** The tuples, concatenated in the order of their ids. */
   private readonly members = new IntArray();
 
-  /** For tuples of one integer, which need no hashing: the id plus 1, indexed by that integer. */
+  /** For tuples of one small integer, which need no hashing: the id plus 1, indexed by that integer. */
   private readonly idsOfSingles = new IntArray();
 
   /** @param width the number of integers in each tuple, at least 1 */
@@ -82,7 +85,7 @@ export class TupleInterner {
   /** Returns the id of a tuple, and assigns the next id if the tuple is new. */
   id(tuple: Int32Array): number {
     const { width, slots, members } = this;
-    if (width === 1) return this.idOfSingle(tuple[0] as number);
+    if (width === 1 && (tuple[0] as number) < MAX_DIRECT_MEMBER) return this.idOfSingle(tuple[0] as number);
     const mask = slots.length - 1;
     const { data } = members;
     for (let slot = hashTuple(tuple, /* offset */ 0, width) & mask; ; slot = (slot + 1) & mask) {
@@ -123,7 +126,10 @@ export class TupleInterner {
   }
 
   private grow(): void {
-    const slots = new Int32Array(4 * this.slots.length);
+    // The tuples that `idOfSingle` has added count too, so the size may have grown by any factor.
+    let length = 4 * this.slots.length;
+    while (length < 2 * this.size) length *= 2;
+    const slots = new Int32Array(length);
     const mask = slots.length - 1;
     const { data } = this.members;
     for (let id = 0; id < this.size; id++) {
