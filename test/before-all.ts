@@ -11,6 +11,9 @@ export default async function setUp(): Promise<() => void> {
   const before = process.env['TMPDIR'];
   const folder = mkdtempSync(join(tmpdir(), 'synod-run-'));
   process.env['TMPDIR'] = folder;
+  // With this variable, every Node process parses all root certificates at start-up, which takes 0.1 s. No test
+  // connects to a server outside this machine.
+  delete process.env['NODE_EXTRA_CA_CERTS'];
   await bundleAsPackage(join(folder, 'package'));
   return () => {
     rmSync(folder, { recursive: true, force: true });
