@@ -7,6 +7,7 @@
  */
 import { addField, assertJson, hasOwnKey, isDeepFrozen, sortedKeys } from '../system/canonical.ts';
 import { isSameJson } from '../system/equality.ts';
+import { assertSurvivesCopy } from '../system/plain-data.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -154,6 +155,8 @@ export class Drafts<S> {
    * @throws TypeError if the state is not JSON
    */
   close(draft: Draft<S>): S {
+    // This test is too slow for every step of the search, so only the calls that test for purity make it.
+    if (draft.isReversed) assertSurvivesCopy(draft.value as object);
     if (draft.isUntouched()) {
       // The caller may still modify an original that is not frozen.
       if (!draft.isReversed) this.untouched = draft;

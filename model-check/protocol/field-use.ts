@@ -5,7 +5,6 @@
 import { isSimilarName } from '../system/declaration.ts';
 import { actionEventOf, isFault } from '../system/describe-step.ts';
 import type { Explored } from '../system/system.ts';
-import { SystemError } from '../system/system-error.ts';
 import { dispatch } from './actor.ts';
 import { tryAlternatives } from './choices.ts';
 import { type Reader, SOURCE } from './claims.ts';
@@ -37,7 +36,7 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
     actorNames.includes(owner)
       ? explored.statesOf(owner)
       : explored.messages.filter(({ type }) => messageOwner(type) === owner);
-  const { missing, topLevelReads } = traceReads(parts, explored);
+  const { missing, topLevelReads, droppedFields } = traceReads(parts, explored);
 
   const unknownReads = missing.flatMap(({ owner, path, field, reader, isOfList }) => {
     // A name or a number is a key of a map, which may well be absent.
@@ -67,7 +66,7 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
         : [];
     });
   });
-  return [...unknownReads, ...unknownWrites];
+  return [...unknownReads, ...unknownWrites, ...droppedFields];
 }
 
 /** Swapped letters count as a misspelling even in a short name. Shorter names still are keys of maps. */
@@ -95,10 +94,21 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
   const missing = new Map<string, Read>();
   const topLevelReads = new Set<string>();
   let reader = '';
-  let lostWrite: string | undefined;
+  // A field that is set to undefined is removed after the step. Only code that looks at the keys can tell.
+  const undefinedWrites = new Map<string, string>();
+  const keyReaders = new Map<string, string>();
   const watch = (owner: string, value: Any, path: readonly string[] = []): Any => {
     if (typeof value !== 'object' || value === null) return value;
+    const place = path.length > 0 ? `${path.join('.')} of ${owner}` : owner;
     return new Proxy(value, {
+      has: (target, field) => {
+        keyReaders.set(place, reader);
+        return field in target;
+      },
+      ownKeys: (target) => {
+        keyReaders.set(place, reader);
+        return Reflect.ownKeys(target);
+      },
       get: (target, field) => {
         if (typeof field === 'symbol') return target[field];
         const isOfList = Array.isArray(target);
@@ -111,8 +121,8 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
         return isOfList ? target[field as Any] : watch(owner, target[field], [...path, field]);
       },
       set: (target, field, newValue) => {
-        if (Array.isArray(target) && typeof field === 'string' && !/^(\d+|length)$/.test(field))
-          lostWrite ??= `${reader} writes "${field}" into the list ${path.join('.')} of ${owner}, where it is lost; use an object, {}, for a map`;
+        if (newValue === undefined && !Array.isArray(target))
+          undefinedWrites.set(place, `${reader} sets "${String(field)}" in ${place} to undefined`);
         return Reflect.set(target, field, newValue);
       },
     });
@@ -169,6 +179,12 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
       for (const step of Object.keys(behaviour?.steps ?? {}))
         runHandler(name, sampleStates(explored, [name], sample)[0], createEvent(step));
   }
-  if (lostWrite !== undefined) throw new SystemError(lostWrite);
-  return { missing: [...missing.values()], topLevelReads };
+  const droppedFields = [...undefinedWrites].flatMap(([place, write]) =>
+    keyReaders.has(place)
+      ? [
+          `${write}, which removes the field, and ${keyReaders.get(place)} looks at the keys; use null or delete`,
+        ]
+      : [],
+  );
+  return { missing: [...missing.values()], topLevelReads, droppedFields };
 }

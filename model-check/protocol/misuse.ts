@@ -3,7 +3,8 @@
  * may be JavaScript or may run without a type check.
  */
 import { isPlainObject } from '../system/canonical.ts';
-import { SystemError } from '../system/system-error.ts';
+import { assertSurvivesCopy } from '../system/plain-data.ts';
+import { SystemError, withErrorContext } from '../system/system-error.ts';
 import type { Any, Behaviour, Typed, View } from './types.ts';
 
 /** A handler has broken a rule of `protocol`. Unlike the handler's own exceptions, this is not a violation. */
@@ -98,8 +99,13 @@ export function validateBehaviour<S, M extends Typed>(name: string, behaviour: B
       initial,
       'an object, such as { value: 0 }',
     );
-    refuseGetters(name, initial as object, /* depth */ 0);
   }
+  withErrorContext(
+    () => `${name}: state`,
+    () => {
+      for (const initial of initials) assertSurvivesCopy(initial as object);
+    },
+  );
 
   const forEachHandler = (
     field: string,
@@ -127,23 +133,6 @@ export function validateBehaviour<S, M extends Typed>(name: string, behaviour: B
   });
   if (accepts !== undefined) expectFunction(`${name}: accepts`, accepts, ['self', 'message']);
   if (crash !== undefined) expectFunction(`${name}: crash`, crash, ['self']);
-}
-
-/** A state that is nested more deeply than this is taken to contain itself. */
-const MAX_STATE_DEPTH = 200;
-
-/** Refuses getters, because a copy of the state would keep only the value that the getter had at first. */
-function refuseGetters(name: string, value: object, depth: number): void {
-  if (depth > MAX_STATE_DEPTH)
-    throw new SystemError(`${name}: state: the state contains itself, and so is not JSON`);
-  for (const key of Object.keys(value)) {
-    const { get, value: part } = Object.getOwnPropertyDescriptor(value, key) as PropertyDescriptor;
-    if (get)
-      throw new SystemError(
-        `${name}: state: "${key}" is a getter, but a state must be plain data; use a function of the state instead`,
-      );
-    if (typeof part === 'object' && part !== null) refuseGetters(name, part, depth + 1);
-  }
 }
 
 /** Returns a function that refuses more arguments than `create` declares, such as a second predicate. */

@@ -1,6 +1,7 @@
 import { assertJson, frozenCopy, hasOwnKey, partsOf, WritableCopies } from './canonical.ts';
 import { isSameJson } from './equality.ts';
-import { SystemError } from './system-error.ts';
+import { isLostInCopy } from './plain-data.ts';
+import { SystemError, toSystemError } from './system-error.ts';
 
 /**
  * A function of the system, as it is passed to the call log and to `ValidatingGateway`, which makes and
@@ -229,7 +230,10 @@ function isJson(value: unknown): boolean {
   }
 }
 
-/** Returns whether a call gives the same or an equivalent response. An exception counts as a difference. */
+/**
+ * Returns whether a call gives the same or an equivalent response. An exception counts as a difference, except for
+ * the mistakes that a protocol looks for only in repeated calls.
+ */
 function respondsAgainWith(
   callee: Callee,
   response: unknown,
@@ -240,7 +244,8 @@ function respondsAgainWith(
     const newResponse = callee.call(copies ? args.map(copies.copy) : args);
     const isSame = callee.isInterned ? isSameJson(response, newResponse) : isDeepEqual(response, newResponse);
     return isSame || callee.isAlike?.(response as never, newResponse as never) === true;
-  } catch {
+  } catch (error) {
+    if (isLostInCopy(error)) throw toSystemError(() => callee.describeCall(args), error);
     return false;
   }
 }

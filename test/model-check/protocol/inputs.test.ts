@@ -226,6 +226,49 @@ describe('mistakes that passed in silence', () => {
     expect(() => actor('box', { state })).toThrow('"isFull" is a getter');
   });
 
+  class Stack extends Array {}
+
+  test('a subclass of Array in an initial state is refused', () => {
+    expect(() => actor('box', { state: { items: new Stack() } })).toThrow('"items" is an instance of Stack');
+  });
+
+  describe.each([
+    ['"log.owner" is a named field in a list', (self) => (self.log.owner = 'ann')],
+    ['"log" is an instance of Stack', (self) => (self.log = Stack.of(2))],
+    [
+      '"lease.isValid" is a getter',
+      (self) => {
+        self.lease = {
+          get isValid() {
+            return self.count < 300;
+          },
+        };
+      },
+    ],
+  ])('a handler after which %s', (message, spoil) => {
+    // The mistake shows in only one state of 300.
+    const handler = (self) => {
+      if (self.count === 137) spoil(self);
+      if (self.count < 300) self.count++;
+    };
+    const state = { count: 0, log: [1], lease: null };
+
+    test('is refused in a step', async () => {
+      const design = alone({ state, steps: { tick: handler } });
+      await expect(check(design)).rejects.toThrow(message);
+    });
+
+    test('is refused in an action', async () => {
+      const node = actor('node', { state });
+      const design = system('s', {
+        actors: [node],
+        actions: [action('tick', [node], handler)],
+        properties: [always('bounded', [node], ({ count }) => count <= 300)],
+      });
+      await expect(check(design)).rejects.toThrow(message);
+    });
+  });
+
   test('a handler that depends on the order of keys is refused', async () => {
     const design = alone(
       {
