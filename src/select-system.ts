@@ -1,16 +1,10 @@
 /** Selects one system from the exports of a user's module. The command and its fresh realm must agree on it. */
 import { isDeepStrictEqual } from 'node:util';
-import { type Design, type System, withFirstBuild } from '../model-check/internal.ts';
+import { type Design, type Selection, type System, withFirstBuild } from '../model-check/internal.ts';
 
 export type Parameters = Readonly<Record<string, unknown>>;
 
-/** Which of a module's systems to check. */
-export interface Selection {
-  /** The name of a variant or of an export, or null for the module's main system. */
-  readonly mutant: string | null;
-  /** The parameters that replace those of the design and of its variant. */
-  readonly parameters?: Parameters | undefined;
-}
+export type { Selection };
 
 export function isDesign(value: unknown): value is Design {
   const design = value as Partial<Design> | null | undefined;

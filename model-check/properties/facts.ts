@@ -15,7 +15,7 @@
  */
 
 import { IntArray } from '../containers/int-array.ts';
-import { toSystemError } from '../system/system-error.ts';
+import { withErrorContext } from '../system/system-error.ts';
 import type { Bijection } from '../tables/bijection.ts';
 import { Interner, TupleInterner } from '../tables/interner.ts';
 import type { ViewIds } from '../tables/view.ts';
@@ -190,11 +190,10 @@ export function internFactValue(table: FactTable): number {
 }
 
 function internNewFactValue(table: FactTable): number {
-  try {
-    return table.values.id(computeFactValue(table));
-  } catch (error) {
-    throw toSystemError(() => `the fact "${table.name}"`, error);
-  }
+  return withErrorContext(
+    () => `the fact "${table.name}"`,
+    () => table.values.id(computeFactValue(table)),
+  );
 }
 
 /**

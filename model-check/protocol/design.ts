@@ -97,9 +97,11 @@ export function design<P extends Parameters>(declaration: {
   return { ...build({}), parameters: defaults, variants, with: build };
 }
 
-/** The name of a variant or null, and the parameters that replace those of the design and of the variant. */
-interface Selection {
+/** Says which of a module's systems to check. */
+export interface Selection {
+  /** The name of a variant or of an export, or null for the module's main system. */
   readonly mutant: string | null;
+  /** The parameters that replace those of the design and of its variant. */
   readonly parameters?: Parameters | undefined;
 }
 

@@ -42,7 +42,7 @@ interface ActionTable<S> {
   readonly group: ActionGroup;
   readonly actorIndexes: readonly number[];
   readonly indexInGroup: number;
-  /** 1 plus the id of the event, indexed by the number of the way, or by 0 if there is only one way. */
+  /** Caches the id of the event, indexed by the number of the way, or by 0 if there is only one way. */
   readonly eventIds: IntArray;
 }
 
@@ -202,8 +202,7 @@ export class Actions<S, M extends Envelope, E> {
   ): number[] {
     const { tabulation } = this;
     const { actorIndexes, eventIds, hasOwnTransitions } = table;
-    if (eventIds.get(wayNumber) === 0) eventIds.put(wayNumber, 1 + this.internEvent(table, wayNumber));
-    const event = eventIds.get(wayNumber) - 1;
+    const event = eventIds.getOrCompute(wayNumber, () => this.internEvent(table, wayNumber));
     // The lists stay in the tables, and one that has grown by `push` takes several times the memory.
     let taken: number[] | undefined;
     for (let index = 0; index < way.length; index++) {
