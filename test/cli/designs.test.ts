@@ -131,6 +131,14 @@ describe('assertHolds', () => {
     );
   });
 
+  test.each([{ mutant: 'small' }, { configuration: { limit: 2 } }])(
+    'refuses the option %j, which would only label the report',
+    async (options) => {
+      await expect(assertHolds(counter, options)).rejects.toThrow('would not change what is checked');
+      await expect(assertVariants(counter, options)).rejects.toThrow('would not change what is checked');
+    },
+  );
+
   test('prints other warnings to standard error', async () => {
     const write = vi.spyOn(process.stderr, 'write').mockImplementation(() => true);
     try {
