@@ -5,7 +5,7 @@
 import { canonical } from '../system/canonical.ts';
 import { isSameJson } from '../system/equality.ts';
 import type { CoverageGoal, Fact, Observer, Predicate, Property, StateConstraint } from '../system/system.ts';
-import { expectFunction, expectName, expectThat, expectViews, isNameList } from './misuse.ts';
+import { expectFunction, expectName, expectThat, expectViews, isNameList, preview } from './misuse.ts';
 import type { Any, FairnessOptions, StatesOf, StateTest, View } from './types.ts';
 
 /** A user's function of the states of some actors. */
@@ -117,7 +117,7 @@ function toViolation(result: unknown, describe: () => string): string | undefine
       `the function returns undefined where ${describe()}: expected true, false or a string`,
     );
   if (result && typeof result !== 'string')
-    throw new TypeError(`${String(result)}: expected true, false or a string`);
+    throw new TypeError(`the function returns ${preview(result)}: expected true, false or a string`);
   return (result as string) || describe();
 }
 

@@ -10,8 +10,8 @@ import { tryAlternatives } from './choices.ts';
 import { type Reader, SOURCE } from './claims.ts';
 import { copyJson } from './drafts.ts';
 import { createEvent, type HandlerEvent } from './events.ts';
-import { sampleStates } from './forced-choices.ts';
 import type { ProtocolParts } from './parts.ts';
+import { sampleStates } from './samples.ts';
 import type { Any, AnyMessage } from './types.ts';
 
 const SAMPLED_STEPS = 200;
@@ -36,7 +36,7 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
     actorNames.includes(owner)
       ? explored.statesOf(owner)
       : explored.messages.filter(({ type }) => messageOwner(type) === owner);
-  const { missing, topLevelReads, droppedFields } = traceReads(parts, explored);
+  const { missing, topLevelReads } = traceReads(parts, explored);
 
   const unknownReads = missing.flatMap(({ owner, path, field, reader, isOfList }) => {
     // A name or a number is a key of a map, which may well be absent.
@@ -66,7 +66,7 @@ export function findMisspeltFields(parts: ProtocolParts, explored: Explored<Any,
         : [];
     });
   });
-  return [...unknownReads, ...unknownWrites, ...droppedFields];
+  return [...unknownReads, ...unknownWrites];
 }
 
 /** Swapped letters count as a misspelling even in a short name. Shorter names still are keys of maps. */
@@ -94,21 +94,9 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
   const missing = new Map<string, Read>();
   const topLevelReads = new Set<string>();
   let reader = '';
-  // A field that is set to undefined is removed after the step. Only code that looks at the keys can tell.
-  const undefinedWrites = new Map<string, string>();
-  const keyReaders = new Map<string, string>();
   const watch = (owner: string, value: Any, path: readonly string[] = []): Any => {
     if (typeof value !== 'object' || value === null) return value;
-    const place = path.length > 0 ? `${path.join('.')} of ${owner}` : owner;
     return new Proxy(value, {
-      has: (target, field) => {
-        keyReaders.set(place, reader);
-        return field in target;
-      },
-      ownKeys: (target) => {
-        keyReaders.set(place, reader);
-        return Reflect.ownKeys(target);
-      },
       get: (target, field) => {
         if (typeof field === 'symbol') return target[field];
         const isOfList = Array.isArray(target);
@@ -119,11 +107,6 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
           if (!missing.has(key)) missing.set(key, { owner, path, field, reader, isOfList });
         }
         return isOfList ? target[field as Any] : watch(owner, target[field], [...path, field]);
-      },
-      set: (target, field, newValue) => {
-        if (newValue === undefined && !Array.isArray(target))
-          undefinedWrites.set(place, `${reader} sets "${String(field)}" in ${place} to undefined`);
-        return Reflect.set(target, field, newValue);
       },
     });
   };
@@ -179,12 +162,5 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
       for (const step of Object.keys(behaviour?.steps ?? {}))
         runHandler(name, sampleStates(explored, [name], sample)[0], createEvent(step));
   }
-  const droppedFields = [...undefinedWrites].flatMap(([place, write]) =>
-    keyReaders.has(place)
-      ? [
-          `${write}, which removes the field, and ${keyReaders.get(place)} looks at the keys; use null or delete`,
-        ]
-      : [],
-  );
-  return { missing: [...missing.values()], topLevelReads, droppedFields };
+  return { missing: [...missing.values()], topLevelReads };
 }

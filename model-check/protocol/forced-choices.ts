@@ -10,6 +10,7 @@ import { forEachAlternative } from './choices.ts';
 import { copyJson } from './drafts.ts';
 import { createEvent } from './events.ts';
 import type { ProtocolParts } from './parts.ts';
+import { sampleStates } from './samples.ts';
 import type { Any, AnyMessage } from './types.ts';
 
 /** The number of states, or combinations of states, in which each fair step is tried. */
@@ -46,18 +47,6 @@ export function findForcedChoices(
           `fairness keeps "${name}" from always choosing an alternative that does nothing; if that alternative is a failure, let it change the state, and if it is only not enabled, leave it out of the options`,
         ];
     return [];
-  });
-}
-
-/** Returns one explored state of each actor. Each position takes its own stride, so that the combinations vary. */
-export function sampleStates(
-  explored: Explored<Any, AnyMessage, Any>,
-  actors: readonly string[],
-  sample: number,
-): unknown[] {
-  return actors.map((name, position) => {
-    const states = explored.statesOf(name);
-    return states[Math.floor(((sample * (position + 1) * Math.SQRT2) % 1) * states.length)];
   });
 }
 

@@ -6,8 +6,8 @@
 import type { Explored } from '../system/system.ts';
 import { type Reader, SOURCE } from './claims.ts';
 import { copyJson } from './drafts.ts';
-import { sampleStates } from './forced-choices.ts';
 import type { ProtocolParts } from './parts.ts';
+import { sampleStates } from './samples.ts';
 import type { Any, AnyMessage, View } from './types.ts';
 
 type Search = Explored<Any, AnyMessage, Any>;

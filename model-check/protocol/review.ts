@@ -19,6 +19,7 @@ import { findLostEffects } from './source-text.ts';
 import { tryHandlers } from './trials.ts';
 import type { Any, AnyMessage, View } from './types.ts';
 import { findUnlistedActors } from './unlisted-actors.ts';
+import { findObjectAssumptions } from './value-semantics.ts';
 
 type Search = Explored<Any, AnyMessage, Any>;
 
@@ -46,6 +47,7 @@ export async function reviewProtocol(
     findUnhandledMessages,
     findOversizedSteps,
     findMisspeltFields,
+    findObjectAssumptions,
     ...checks,
   ].flatMap((check) => check(parts, explored));
   return { covers: describeCoverage(parts, explored), warnings: [...new Set(warnings)] };

@@ -3,91 +3,24 @@
  * `message.to` with a name. After the search, the handlers are tried again on a sample of the explored states.
  */
 import { canonical } from '../system/canonical.ts';
-import { actionEventOf, isFault } from '../system/describe-step.ts';
 import type { Explored } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
-import { dispatch, listHandlerNames } from './actor.ts';
-import { tryAlternatives } from './choices.ts';
 import { copyJson } from './drafts.ts';
-import { createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
-import { sampleStates } from './forced-choices.ts';
 import type { ProtocolParts } from './parts.ts';
-import type { Any, AnyMessage, Send } from './types.ts';
+import { attempt, listHandlerTrials, type Trial } from './samples.ts';
+import type { Any, AnyMessage } from './types.ts';
 
-const SAMPLED_STEPS = 100;
 /** The number of states in which each handler is tried, in addition to the sampled steps. */
 const SAMPLED_STATES = 8;
-const MAX_SAMPLED_ALTERNATIVES = 8;
 /** The length of the longest chain of promises whose end is awaited. */
 const MAX_PROMISE_TURNS = 32;
 
-/** One call of a user's function. `run` takes copies of `states` and of `input`. */
-interface Trial {
-  readonly place: string;
-  /** The names of the actors whose states the function takes. */
-  readonly of: readonly string[];
-  readonly states: readonly unknown[];
-  /** The received message, or the gathered messages. */
-  readonly input?: AnyMessage | readonly AnyMessage[] | undefined;
-  run(states: Any[], input: Any, send: Send<Any>): unknown;
-}
-
 /** @throws SystemError for the first mistake */
 export async function tryHandlers(parts: ProtocolParts, explored: Explored<Any, AnyMessage, Any>) {
-  const trials = listTrials(parts, explored);
+  const trials = listHandlerTrials(parts, explored, SAMPLED_STATES);
   await refuseDeferredWork(trials);
   for (const trial of trials) refuseComparedRecipients(trial);
 }
-
-function listTrials({ actors, actions }: ProtocolParts, explored: Explored<Any, AnyMessage, Any>): Trial[] {
-  const trials: Trial[] = [];
-  const addSamples = (trial: Omit<Trial, 'states'>, inputs: readonly Trial['input'][] = []) => {
-    for (let sample = 0; sample < SAMPLED_STATES; sample++) {
-      const input = inputs[Math.floor((sample * inputs.length) / SAMPLED_STATES)];
-      trials.push({ ...trial, input, states: sampleStates(explored, trial.of, sample) });
-    }
-  };
-  const steps = explored.sampleSteps(SAMPLED_STEPS).filter((step) => !isFault(step) && !actionEventOf(step));
-
-  for (const { name, behaviour } of actors) {
-    if (!behaviour) continue;
-    const of = [name];
-    const toTrial = (event: HandlerEvent): Omit<Trial, 'states'> => ({
-      place: `the handler "${handlerNameOf(event)}" of ${name}`,
-      of,
-      run: ([self], input, send) => void dispatch(behaviour, self, event, input, send),
-    });
-    for (const { actor, event, before } of steps)
-      if (actor === name)
-        trials.push({ ...toTrial(event), states: [before.state], input: event.message ?? event.messages });
-
-    // A handler with one of these mistakes may never have an effect, and is then not among the sampled steps.
-    const { receive = {}, gather = {}, accepts, crash } = behaviour;
-    const received = explored.messages.filter(({ to }) => to.includes(name));
-    for (const step of listHandlerNames(behaviour.steps ?? {})) addSamples(toTrial(createEvent(step)));
-    for (const type of new Set(received.map((message) => message.type))) {
-      const messages = received.filter((message) => message.type === type);
-      if (Object.hasOwn(receive, type))
-        addSamples(toTrial({ type: 'receive', message: messages[0] as AnyMessage }), messages);
-      if (Object.hasOwn(gather, type))
-        addSamples(
-          toTrial({ ...createEvent(type), messages }),
-          messages.map((message) => [message]),
-        );
-      if (accepts)
-        addSamples(
-          { place: `"accepts" of ${name}`, of, run: ([self], input) => accepts(self, input) },
-          messages,
-        );
-    }
-    if (crash) addSamples({ place: `the handler "crash" of ${name}`, of, run: ([self]) => void crash(self) });
-  }
-  for (const { name, of, handler } of actions)
-    if (handler) addSamples({ place: `the action "${name}"`, of, run: (states) => void handler(...states) });
-  return trials;
-}
-
-const attempt = (run: () => void): void => tryAlternatives(run, MAX_SAMPLED_ALTERNATIVES);
 
 /** Runs the handlers and then the work that they have deferred, which must neither change a state nor send. */
 async function refuseDeferredWork(trials: readonly Trial[]): Promise<void> {

@@ -208,7 +208,7 @@ export class CallLog {
     // several times, because a random function may give that response by chance.
     if (Array.from({ length: 16 }).every(() => respondsAgainWith(callee, response, args)))
       throw new SystemError(
-        `${description}: the result depends on the order of an object's keys; equal values must give the same result`,
+        `${description}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns`,
       );
     throw new SystemError(
       `${description}: a repeated call returned a different result; the function must be pure and depend only on its arguments`,

@@ -211,18 +211,6 @@ describe('a mistake of shape', () => {
     expect(await warningsOf(design)).toEqual([expect.stringContaining('has fewer parameters')]);
   });
 
-  test('in setting a field to undefined gets a warning only if the keys are read', async () => {
-    const behaviour = {
-      state: { votes: { ann: 1 } },
-      steps: { clear: (self) => (self.votes.ann = undefined) },
-    };
-    const counting = alone(behaviour, (self) => Object.keys(self.votes).length <= 1);
-    expect(await warningsOf(counting)).toEqual([
-      expect.stringContaining('sets "ann" in votes of node to undefined'),
-    ]);
-    expect(await warningsOf(alone(behaviour, (self) => self.votes.ann !== 2))).toBeUndefined();
-  });
-
   test('in using a list as a map is refused', async () => {
     const design = alone({ state: { votes: [] }, steps: { vote: (self) => (self.votes.alice = true) } });
     await expect(check(design)).rejects.toThrow('"votes.alice" is a named field in a list');

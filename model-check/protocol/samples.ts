@@ -1,0 +1,122 @@
+/** Samples calls of the user's functions on explored states, so that the review can try them again. */
+import { actionEventOf, isFault } from '../system/describe-step.ts';
+import type { Explored } from '../system/system.ts';
+import { dispatch, listHandlerNames } from './actor.ts';
+import { tryAlternatives } from './choices.ts';
+import { SOURCE } from './claims.ts';
+import { createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
+import type { ProtocolParts } from './parts.ts';
+import type { Any, AnyMessage, Send } from './types.ts';
+
+const SAMPLED_STEPS = 100;
+const MAX_SAMPLED_ALTERNATIVES = 8;
+
+/** One call of a user's function. `run` takes copies of `states` and of `input`. */
+export interface Trial {
+  readonly place: string;
+  /** The names of the actors whose states the function takes. */
+  readonly of: readonly string[];
+  readonly states: readonly unknown[];
+  /** The received message, or the gathered messages. */
+  readonly input?: AnyMessage | readonly AnyMessage[] | undefined;
+  run(states: Any[], input: Any, send: Send<Any>): unknown;
+}
+
+/** Runs the first alternatives of a function, and ignores its exceptions. */
+export const attempt = (run: () => void): void => tryAlternatives(run, MAX_SAMPLED_ALTERNATIVES);
+
+/** Returns one explored state of each actor. Each position takes its own stride, so that the combinations vary. */
+export function sampleStates(
+  explored: Explored<Any, AnyMessage, Any>,
+  actors: readonly string[],
+  sample: number,
+): unknown[] {
+  return actors.map((name, position) => {
+    const states = explored.statesOf(name);
+    return states[Math.floor(((sample * (position + 1) * Math.SQRT2) % 1) * states.length)];
+  });
+}
+
+/**
+ * Lists calls of every handler and action.
+ *
+ * @param stateCount the number of states in which each handler is tried, in addition to the sampled steps
+ */
+export function listHandlerTrials(
+  { actors, actions }: ProtocolParts,
+  explored: Explored<Any, AnyMessage, Any>,
+  stateCount: number,
+): Trial[] {
+  const trials: Trial[] = [];
+  const addSamples = (trial: Omit<Trial, 'states'>, inputs: readonly Trial['input'][] = []) => {
+    for (let sample = 0; sample < stateCount; sample++) {
+      const input = inputs[Math.floor((sample * inputs.length) / stateCount)];
+      trials.push({ ...trial, input, states: sampleStates(explored, trial.of, sample) });
+    }
+  };
+  const steps = explored.sampleSteps(SAMPLED_STEPS).filter((step) => !isFault(step) && !actionEventOf(step));
+
+  for (const { name, behaviour } of actors) {
+    if (!behaviour) continue;
+    const of = [name];
+    const toTrial = (event: HandlerEvent): Omit<Trial, 'states'> => ({
+      place: `the handler "${handlerNameOf(event)}" of ${name}`,
+      of,
+      run: ([self], input, send) => void dispatch(behaviour, self, event, input, send),
+    });
+    for (const { actor, event, before } of steps)
+      if (actor === name)
+        trials.push({ ...toTrial(event), states: [before.state], input: event.message ?? event.messages });
+
+    // A handler with a mistake may never have an effect, and is then not among the sampled steps.
+    const { receive = {}, gather = {}, accepts, crash } = behaviour;
+    const received = explored.messages.filter(({ to }) => to.includes(name));
+    for (const step of listHandlerNames(behaviour.steps ?? {})) addSamples(toTrial(createEvent(step)));
+    for (const type of new Set(received.map((message) => message.type))) {
+      const messages = received.filter((message) => message.type === type);
+      if (Object.hasOwn(receive, type))
+        addSamples(toTrial({ type: 'receive', message: messages[0] as AnyMessage }), messages);
+      if (Object.hasOwn(gather, type))
+        addSamples(
+          toTrial({ ...createEvent(type), messages }),
+          messages.map((message) => [message]),
+        );
+      if (accepts)
+        addSamples(
+          { place: `"accepts" of ${name}`, of, run: ([self], input) => accepts(self, input) },
+          messages,
+        );
+    }
+    if (crash) addSamples({ place: `the handler "crash" of ${name}`, of, run: ([self]) => void crash(self) });
+  }
+  for (const { name, of, handler } of actions)
+    if (handler) addSamples({ place: `the action "${name}"`, of, run: (states) => void handler(...states) });
+  return trials;
+}
+
+/** Lists `stateCount` calls of each function of a property, a coverage goal or a constraint. */
+export function listClaimTrials(
+  { claims }: ProtocolParts,
+  explored: Explored<Any, AnyMessage, Any>,
+  stateCount: number,
+): Trial[] {
+  return claims.flatMap((claim) =>
+    (claim[SOURCE]?.readers ?? []).flatMap(({ views, read, takesLists }) => {
+      const names = views.map(({ name }) => name);
+      const pickViews = (states: Any[]) =>
+        views.map(({ pick = (state) => state }, position) => pick(states[position]));
+      const run = (states: Any[]) =>
+        takesLists
+          ? read(pickViews(states), pickViews(states.slice(names.length)))
+          : read(...pickViews(states));
+      // A property of steps gets the same states for before and after the step.
+      const repeat = <T>(list: T[]) => (takesLists ? [...list, ...list] : list);
+      return Array.from({ length: stateCount }, (_, sample) => ({
+        place: `"${claim.name}"`,
+        of: repeat(names),
+        states: repeat(sampleStates(explored, names, sample)),
+        run,
+      }));
+    }),
+  );
+}
