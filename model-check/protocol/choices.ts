@@ -85,9 +85,9 @@ export function forEachAlternative<T>(
 
 /**
  * Runs the first alternatives of a function on sampled states. These states need not occur together, so an exception
- * is no finding, and is ignored.
+ * is no finding. Returns false if the function has thrown one.
  */
-export function tryAlternatives(run: () => unknown, maxRuns: number): void {
+export function tryAlternatives(run: () => unknown, maxRuns: number): boolean {
   let runs = 0;
   try {
     forEachAlternative(
@@ -95,7 +95,10 @@ export function tryAlternatives(run: () => unknown, maxRuns: number): void {
       () => {},
       /* needsChoice */ false,
     );
-  } catch {}
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 const NO_CHOICE: Choice = [];

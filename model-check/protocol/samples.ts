@@ -22,8 +22,8 @@ export interface Trial {
   run(states: Any[], input: Any, send: Send<Any>): unknown;
 }
 
-/** Runs the first alternatives of a function, and ignores its exceptions. */
-export const attempt = (run: () => void): void => tryAlternatives(run, MAX_SAMPLED_ALTERNATIVES);
+/** Runs the first alternatives of a function. Returns false if the function throws. */
+export const attempt = (run: () => void): boolean => tryAlternatives(run, MAX_SAMPLED_ALTERNATIVES);
 
 /** Returns one explored state of each actor. Each position takes its own stride, so that the combinations vary. */
 export function sampleStates(

@@ -3,7 +3,7 @@
  * has no identity, and no fields that are undefined. After the search, sampled calls are therefore repeated with
  * arguments in which one of these two things is restored. A different result shows that the function depends on it.
  */
-import { addField, canonical } from '../system/canonical.ts';
+import { addField, canonical, deepFreeze } from '../system/canonical.ts';
 import type { Explored } from '../system/system.ts';
 import { copyJson } from './drafts.ts';
 import type { ProtocolParts } from './parts.ts';
@@ -81,26 +81,22 @@ function restoreUndefined(trial: Trial, args: Arguments, undefinedFields: Undefi
 }
 
 function findUseOfIdentity(trial: Trial): string[] {
-  const sharedTexts = new Map<object, string>();
-  shareEqualObjects(copyArguments(trial), sharedTexts);
-  if (sharedTexts.size === 0) return [];
-  if (describeResults(trial) === describeResults(trial, (args) => shareEqualObjects(args, sharedTexts)))
-    return [];
-  // A write to a shared object shows in all its places, which would change the result of a correct handler too.
-  for (const [object, text] of sharedTexts) if (JSON.stringify(object) !== text) return [];
+  if (!shareEqualObjects(copyArguments(trial))) return [];
+  const sharedResults = describeResults(trial, shareEqualObjects);
+  // A write to a shared object throws. That call says nothing, since the write would show in all places at once.
+  if (sharedResults === null || sharedResults === describeResults(trial)) return [];
   return [
     `${trial.place} compares objects or lists by identity, as ===, includes and Set do, but the checker makes copies, so equal values are not identical; compare their fields instead`,
   ];
 }
 
 /**
- * Replaces equal objects in the arguments by one object. The states themselves stay apart, because `a !== b` is a
- * correct way to tell two actors apart.
- *
- * @param sharedTexts receives each object that is now in several places, with its JSON
+ * Replaces equal objects in the arguments by one frozen object, and returns whether there were any. The states
+ * themselves stay apart, because `a !== b` is a correct way to tell two actors apart.
  */
-function shareEqualObjects({ states, messages }: Arguments, sharedTexts: Map<object, string>): void {
+function shareEqualObjects({ states, messages }: Arguments): boolean {
   const firstByText = new Map<string, object>();
+  let hasShared = false;
   const shareParts = (whole: Any) => {
     for (const [key, part] of Object.entries(whole)) {
       if (typeof part !== 'object' || part === null) continue;
@@ -108,31 +104,34 @@ function shareEqualObjects({ states, messages }: Arguments, sharedTexts: Map<obj
       const text = JSON.stringify(part);
       const first = firstByText.get(text);
       if (first) {
-        addField(whole, key, first);
-        sharedTexts.set(first, text);
+        addField(whole, key, deepFreeze(first));
+        hasShared = true;
       } else {
         firstByText.set(text, part);
         shareParts(part);
       }
     }
   };
-  for (const whole of [...states, messages]) shareParts(whole);
+  // An actor that the search has not explored has no sampled state.
+  for (const whole of [...states, messages]) if (whole) shareParts(whole);
+  return hasShared;
 }
 
 /**
- * Returns a text for the results of a trial, including the changed states and the sent messages.
+ * Returns a text for the results of a trial, including the changed states and the sent messages. Returns null if
+ * the function throws.
  *
  * @param vary changes the arguments before each call
  */
-function describeResults(trial: Trial, vary?: (args: Arguments) => void): string {
+function describeResults(trial: Trial, vary?: (args: Arguments) => unknown): string | null {
   const results: string[] = [];
-  attempt(() => {
+  const hasReturned = attempt(() => {
     const args = copyArguments(trial);
     vary?.(args);
     const { result = null, sent } = call(trial, args);
     results.push(canonical([args.states, sent, result]));
   });
-  return results.join();
+  return hasReturned ? results.join() : null;
 }
 
 const copyArguments = ({ states, input = [] }: Trial): Arguments =>

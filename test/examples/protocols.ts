@@ -37,6 +37,7 @@ export function testProtocols(chosen: readonly Row[]): void {
       const report = await check(await load());
       expect(report).toMatchObject({ verdict: 'holds', distinctStates: states });
       expect(unreached(report)).toEqual([]);
+      expect(report.warnings).toBeUndefined();
       if (!Number.isNaN(published)) expect(states).toBe(published);
     });
 

@@ -92,6 +92,15 @@ describe('a comparison of objects by identity', () => {
     expect(await claiming(always('apart', actors, (a, b) => a !== b))).toEqual([]);
   });
 
+  test('is not suspected of a handler that moves an element between two equal objects', async () => {
+    const move = (self) => {
+      delete self.from.token;
+      self.to.token = true;
+    };
+    const state = { from: { token: true }, to: { token: true } };
+    expect(await warningsOf(alone({ state, steps: { move } }))).toEqual([]);
+  });
+
   test('is not suspected of a handler that writes to one of two equal objects', async () => {
     const node = actor('node', { state: { peers: [{ hasAcked: false }, { hasAcked: false }] } });
     const ack = action('ack', [node], (self) => (choose(self.peers).hasAcked = true));
