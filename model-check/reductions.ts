@@ -43,7 +43,9 @@ export async function checkWithReductions<S, M extends Envelope, E>(
   });
 
   const { passive, ...rest } = report;
-  const noReceiveOnly = passive?.actors.length ? undefined : (passive?.undone ?? 'no actor is receive-only');
+  const noReceiveOnly = passive?.actors.length
+    ? undefined
+    : (passive?.undone ?? explainNoDerivedActor(passive?.others ?? {}));
   const reasons = [
     ['dead-messages', deadMessages],
     ['symmetry', report.symmetry ? undefined : symmetry],
@@ -88,4 +90,13 @@ function explainNoSymmetry<S, M extends Envelope, E>(
   );
   if (!renames) return 'the system declares no interchangeable actors';
   return observers.length > 0 ? 'the system has observers, which cannot be renamed' : undefined;
+}
+
+/** @param reasonByActor why each actor has been explored instead of derived */
+function explainNoDerivedActor(reasonByActor: Readonly<Record<string, string>>): string {
+  const actors = Object.keys(reasonByActor);
+  const reasons = [...new Set(Object.values(reasonByActor))].map(
+    (reason) => ` (${actors.filter((actor) => reasonByActor[actor] === reason).join(', ')}: ${reason})`,
+  );
+  return `no actor can be derived${reasons.join('')}`;
 }

@@ -260,6 +260,12 @@ describe('options', () => {
     expect(broken.counterexample).toMatchObject({ property: 'agreement', length: 8 });
   });
 
+  test('--reduce says why it derives no actor', async () => {
+    expect((await synod('check', ...small, '--reduce')).stdout).toMatch(
+      /skipped receive-only actors: no actor can be derived \(p1, p2, a1, a2: it sends messages\)/,
+    );
+  });
+
   test('--derive-receive-only on derives the learners and gives the same verdicts', async () => {
     const learner = [...small, '--learners', '1'];
     const [all, apart] = [await report(...learner), await report(...learner, '--derive-receive-only', 'on')];
