@@ -37,9 +37,16 @@ async function checkSystem(system: AnySystem, options: CheckOptions): Promise<Re
   return await checkUserSystem(system, DEFAULT_CALL_LIMITS, options);
 }
 
-/** Refuses the options that only label a report, because a user would take them to select what is checked. */
-function refuseLabels(caller: string, options: CheckOptions): void {
-  const label = (['mutant', 'configuration'] as const).find((name) => options?.[name] !== undefined);
+/**
+ * Refuses the options that only label a report, because a user would take them to select what is checked. `check`
+ * validates the other options.
+ */
+function validateOptions(caller: string, options: CheckOptions): void {
+  if (typeof options !== 'object' || options === null)
+    throw new SystemError(
+      `${caller}: ${String(options)}: expected an object of options as the second argument`,
+    );
+  const label = (['mutant', 'configuration'] as const).find((name) => options[name] !== undefined);
   if (label)
     throw new SystemError(
       `${caller}: the option "${label}" would not change what is checked; pass design.with(parameters) to assertHolds, or use assertVariants for all variants`,
@@ -47,7 +54,7 @@ function refuseLabels(caller: string, options: CheckOptions): void {
 }
 
 export async function assertHolds(system: AnySystem, options: CheckOptions): Promise<Report> {
-  refuseLabels('assertHolds', options);
+  validateOptions('assertHolds', options);
   const report = await checkSystem(system, options);
   if (report.verdict !== 'holds' || findCoverageGaps(report).some(({ kind }) => kind === 'unreached-goal'))
     throw createFailure(formatReportLines(report, system));
@@ -57,7 +64,7 @@ export async function assertHolds(system: AnySystem, options: CheckOptions): Pro
 
 export async function assertVariants(design: Design, options: CheckOptions): Promise<void> {
   if (!isDesign(design)) throw new SystemError('assertVariants: expected the result of design()');
-  refuseLabels('assertVariants', options);
+  validateOptions('assertVariants', options);
   if (options.properties)
     throw new SystemError(
       'assertVariants: the option "properties" is not allowed, because a variant names its own',

@@ -139,6 +139,10 @@ describe('assertHolds', () => {
     },
   );
 
+  test.each([60, null, 'big'])('refuses %j in place of the options', async (options) => {
+    await expect(assertVariants(counter, options as never)).rejects.toThrow('expected an object of options');
+  });
+
   test('prints other warnings to standard error', async () => {
     const write = vi.spyOn(process.stderr, 'write').mockImplementation(() => true);
     try {
