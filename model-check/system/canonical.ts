@@ -49,7 +49,13 @@ export function assertJson(value: unknown): void {
   // A value that the checker has frozen has been validated before.
   if (DeeplyFrozen.has(value)) return;
   if (Array.isArray(value)) {
-    for (let index = 0; index < value.length; index++) assertJson(value[index]);
+    for (let index = 0; index < value.length; index++) {
+      if (value[index] === undefined)
+        throw new TypeError(
+          `not a JSON value: undefined at index ${index} of a list; fill the gap with null`,
+        );
+      assertJson(value[index]);
+    }
     // A list that was taken for a map stays empty. Looking for fields in all lists would be slow.
     if (value.length === 0)
       for (const key in value)

@@ -92,5 +92,6 @@ test('a frozen copy keeps the fields whose keys are symbols or __proto__', () =>
 });
 
 test('an empty list with a named field is not JSON', () => {
+  expect(() => assertJson({ log: Object.assign([], { 1: 'x' }) })).toThrow('undefined at index 0 of a list');
   expect(() => assertJson({ votes: Object.assign([], { a: true }) })).toThrow('a list with the field "a"');
 });
