@@ -23,6 +23,8 @@ export interface ClaimSource {
   readonly fairness?: FairnessOptions | readonly string[] | undefined;
   /** The observer that a linearizability property needs. */
   readonly observer?: Observer<Any, Any, Any>;
+  /** The sequential model of a linearizability property. */
+  readonly model?: { readonly state: unknown; apply(self: Any, input: Any): unknown };
 }
 
 /** The key under which a claim holds its `ClaimSource`. An object spread copies it along with the claim. */

@@ -94,15 +94,18 @@ function traceReads({ actors, actions, claims }: ProtocolParts, explored: Explor
   const missing = new Map<string, Read>();
   const topLevelReads = new Set<string>();
   let reader = '';
+  // Generic code such as `assert.deepEqual` asks for an object's tag, and then probes for fields such as `size`.
+  const probedObjects = new WeakSet<object>();
   const watch = (owner: string, value: Any, path: readonly string[] = []): Any => {
     if (typeof value !== 'object' || value === null) return value;
     return new Proxy(value, {
       get: (target, field) => {
+        if (field === Symbol.toStringTag) probedObjects.add(target);
         if (typeof field === 'symbol') return target[field];
         const isOfList = Array.isArray(target);
         if (isOfList && /^-?\d/.test(field)) return watch(owner, target[Number(field)], [...path, '[]']);
         if (path.length === 0) topLevelReads.add(`${owner} ${field}`);
-        if (!(field in target) && !BUILT_IN_NAMES.includes(field)) {
+        if (!(field in target) && !BUILT_IN_NAMES.includes(field) && !probedObjects.has(target)) {
           const key = JSON.stringify([owner, path, field]);
           if (!missing.has(key)) missing.set(key, { owner, path, field, reader, isOfList });
         }

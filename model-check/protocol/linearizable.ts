@@ -110,8 +110,10 @@ export function linearizable<State, Input>(
     view: ({ state }: Any) => state.violation ?? null,
     combine: ([text]: readonly unknown[]) => text,
   };
+  // The review of the search calls `read`. It thereby sees an output that is undefined, which is taken for no output.
+  const read = (...lists: (readonly Operation[])[]) => lists.flat().map((operation) => 'output' in operation);
   return {
-    ...createRequirement(name, { readers: [{ views: clients, read: () => true }], observer }),
+    ...createRequirement(name, { readers: [{ views: clients, read }], observer, model }),
     clauses: [{ facts: [violation], check: (text) => (text as string | null) ?? undefined }],
   };
 }

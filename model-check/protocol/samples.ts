@@ -1,12 +1,15 @@
 /** Samples calls of the user's functions on explored states, so that the review can try them again. */
+import { upTo } from '../containers/int-array.ts';
 import { actionEventOf, isFault } from '../system/describe-step.ts';
+import { getOwn } from '../system/get-own.ts';
 import type { Explored } from '../system/system.ts';
 import { dispatch, listHandlerNames } from './actor.ts';
 import { tryAlternatives } from './choices.ts';
-import { SOURCE } from './claims.ts';
+import { type ClaimSource, type Reader, SOURCE } from './claims.ts';
 import { createEvent, type HandlerEvent, handlerNameOf } from './events.ts';
+import { readOperations } from './linearizable.ts';
 import type { ProtocolParts } from './parts.ts';
-import type { Any, AnyMessage, Send } from './types.ts';
+import type { Any, AnyMessage, Send, View } from './types.ts';
 
 const SAMPLED_STEPS = 100;
 const MAX_SAMPLED_ALTERNATIVES = 8;
@@ -76,11 +79,9 @@ export function listHandlerTrials(
       const messages = received.filter((message) => message.type === type);
       if (Object.hasOwn(receive, type))
         addSamples(toTrial({ type: 'receive', message: messages[0] as AnyMessage }), messages);
-      if (Object.hasOwn(gather, type))
-        addSamples(
-          toTrial({ ...createEvent(type), messages }),
-          messages.map((message) => [message]),
-        );
+      const gatherer = getOwn(gather, type);
+      if (gatherer)
+        addSamples(toTrial({ ...createEvent(type), messages }), listBatches(messages, gatherer.from));
       if (accepts)
         addSamples(
           { place: `"accepts" of ${name}`, of, run: ([self], input) => accepts(self, input) },
@@ -94,29 +95,87 @@ export function listHandlerTrials(
   return trials;
 }
 
-/** Lists `stateCount` calls of each function of a property, a coverage goal or a constraint. */
+/**
+ * Lists inputs for a gather handler: each message on its own, and for each group the first message of every sender,
+ * then the second message of every sender, and so on.
+ */
+function listBatches(
+  messages: readonly AnyMessage[],
+  groups: readonly (readonly string[])[],
+): AnyMessage[][] {
+  const batches = groups.flatMap((group) => {
+    const bySender = group.map((sender) => messages.filter(({ from }) => from === sender));
+    const count = Math.max(...bySender.map(({ length }) => length));
+    return upTo(count).map((index) => bySender.flatMap((sent) => sent[index] ?? []));
+  });
+  return [...messages.map((message) => [message]), ...batches];
+}
+
+/** Lists about `stateCount` calls of each function of a property, a coverage goal or a constraint. */
 export function listClaimTrials(
   { claims }: ProtocolParts,
   explored: Explored<Any, AnyMessage, Any>,
   stateCount: number,
 ): Trial[] {
-  return claims.flatMap((claim) =>
-    (claim[SOURCE]?.readers ?? []).flatMap(({ views, read, takesLists }) => {
-      const names = views.map(({ name }) => name);
-      const pickViews = (states: Any[]) =>
-        views.map(({ pick = (state) => state }, position) => pick(states[position]));
-      const run = (states: Any[]) =>
-        takesLists
-          ? read(pickViews(states), pickViews(states.slice(names.length)))
-          : read(...pickViews(states));
-      // A property of steps gets the same states for before and after the step.
-      const repeat = <T>(list: T[]) => (takesLists ? [...list, ...list] : list);
-      return Array.from({ length: stateCount }, (_, sample) => ({
-        place: `"${claim.name}"`,
-        of: repeat(names),
-        states: repeat(sampleStates(explored, names, sample)),
-        run,
-      }));
-    }),
+  return claims.flatMap(({ name, [SOURCE]: source }) =>
+    (source?.readers ?? []).flatMap((reader) => [
+      ...(reader.takesLists ? listStepTrials : listStateTrials)(`"${name}"`, reader, explored, stateCount),
+      ...(source?.model ? listModelTrials(name, source.model, reader.views, explored, stateCount) : []),
+    ]),
   );
+}
+
+const pickViews = (views: readonly View[], states: readonly Any[]) =>
+  views.map(({ pick = (state) => state }, position) => pick(states[position]));
+
+function listStateTrials(
+  place: string,
+  { views, read }: Reader,
+  explored: Explored<Any, AnyMessage, Any>,
+  count: number,
+): Trial[] {
+  const of = views.map(({ name }) => name);
+  const run = (states: Any[]) => read(...pickViews(views, states));
+  return upTo(count).map((sample) => ({ place, of, states: sampleStates(explored, of, sample), run }));
+}
+
+/** The states of each trial are those before a step of one actor, followed by those after it. */
+function listStepTrials(
+  place: string,
+  { views, read }: Reader,
+  explored: Explored<Any, AnyMessage, Any>,
+  count: number,
+): Trial[] {
+  const names = views.map(({ name }) => name);
+  const run = (states: Any[]) => read(pickViews(views, states), pickViews(views, states.slice(names.length)));
+  return explored
+    .sampleSteps(count * names.length)
+    .filter(({ actor, before, after }) => names.includes(actor) && before.state !== after.state)
+    .map(({ actor, before, after }, sample) => {
+      const others = sampleStates(explored, names, sample);
+      const states = [before, after].flatMap(({ state }) =>
+        names.map((name, position) => (name === actor ? state : others[position])),
+      );
+      return { place, of: [...names, ...names], states, run };
+    });
+}
+
+/** Each trial applies the operations of the clients, one after the other, to the initial state of the model. */
+function listModelTrials(
+  property: string,
+  model: NonNullable<ClaimSource['model']>,
+  clients: readonly View[],
+  explored: Explored<Any, AnyMessage, Any>,
+  count: number,
+): Trial[] {
+  const names = clients.map(({ name }) => name);
+  return upTo(count).map((sample) => ({
+    place: `the model of "${property}"`,
+    of: ['model', ...names],
+    states: [model.state, ...sampleStates(explored, names, sample)],
+    run: ([self, ...states]) =>
+      clients
+        .flatMap((client, position) => readOperations(client, states[position]))
+        .map(({ input }) => model.apply(self, input) ?? null),
+  }));
 }

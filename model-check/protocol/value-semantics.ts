@@ -10,7 +10,9 @@ import type { ProtocolParts } from './parts.ts';
 import { attempt, listClaimTrials, listHandlerTrials, type Trial } from './samples.ts';
 import type { Any, AnyMessage } from './types.ts';
 
-const STATES_PER_HANDLER = 8;
+/** The handlers share this number of calls, but each gets at least `MIN_STATES_PER_HANDLER`. */
+const HANDLER_CALLS = 256;
+const MIN_STATES_PER_HANDLER = 8;
 const STATES_PER_CLAIM = 64;
 const SAMPLED_INITIAL_STATES = 64;
 
@@ -28,15 +30,17 @@ export function findObjectAssumptions(
   parts: ProtocolParts,
   explored: Explored<Any, AnyMessage, Any>,
 ): string[] {
-  const trials = [
-    ...listHandlerTrials(parts, explored, STATES_PER_HANDLER),
-    ...listClaimTrials(parts, explored, STATES_PER_CLAIM),
+  const handlerCount = parts.actions.length + parts.actors.flatMap(({ rules = [] }) => rules).length;
+  const stateCount = Math.max(MIN_STATES_PER_HANDLER, Math.floor(HANDLER_CALLS / (handlerCount || 1)));
+  const handlerTrials = listHandlerTrials(parts, explored, stateCount);
+  const claimTrials = listClaimTrials(parts, explored, STATES_PER_CLAIM);
+  const undefinedFields = collectUndefinedFields(parts, handlerTrials);
+  return [
+    ...[...handlerTrials, ...claimTrials].flatMap((trial) => findUseOfUndefined(trial, undefinedFields)),
+    // A handler may pick an element of a list, and then correctly find that very element again by its identity.
+    ...handlerTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ false)),
+    ...claimTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ true)),
   ];
-  const undefinedFields = collectUndefinedFields(parts, trials);
-  return trials.flatMap((trial) => [
-    ...findUseOfUndefined(trial, undefinedFields),
-    ...findUseOfIdentity(trial),
-  ]);
 }
 
 /** Finds the fields that are undefined in an initial state, after a handler, or in a sent message. */
@@ -80,21 +84,24 @@ function restoreUndefined(trial: Trial, args: Arguments, undefinedFields: Undefi
   });
 }
 
-function findUseOfIdentity(trial: Trial): string[] {
-  if (!shareEqualObjects(copyArguments(trial))) return [];
-  const sharedResults = describeResults(trial, shareEqualObjects);
+function findUseOfIdentity(trial: Trial, sharesSiblings: boolean): string[] {
+  const share = (args: Arguments) => shareEqualObjects(args, sharesSiblings);
+  if (!share(copyArguments(trial))) return [];
+  const sharedResults = describeResults(trial, share);
   // A write to a shared object throws. That call says nothing, since the write would show in all places at once.
   if (sharedResults === null || sharedResults === describeResults(trial)) return [];
   return [
-    `${trial.place} compares objects or lists by identity, as ===, includes and Set do, but the checker makes copies, so equal values are not identical; compare their fields instead`,
+    `${trial.place} compares objects or lists by identity, as ===, includes and Set do, but the checker makes copies, so equal values are not identical; if they should count as the same, compare their fields`,
   ];
 }
 
 /**
  * Replaces equal objects in the arguments by one frozen object, and returns whether there were any. The states
  * themselves stay apart, because `a !== b` is a correct way to tell two actors apart.
+ *
+ * @param sharesSiblings whether to replace equal elements of one list too
  */
-function shareEqualObjects({ states, messages }: Arguments): boolean {
+function shareEqualObjects({ states, messages }: Arguments, sharesSiblings: boolean): boolean {
   const firstByText = new Map<string, object>();
   let hasShared = false;
   const shareParts = (whole: Any) => {
@@ -103,11 +110,11 @@ function shareEqualObjects({ states, messages }: Arguments): boolean {
       // The copies have sorted keys, so equal values have the same text.
       const text = JSON.stringify(part);
       const first = firstByText.get(text);
-      if (first) {
+      if (first && (sharesSiblings || !Array.isArray(whole) || !whole.includes(first))) {
         addField(whole, key, deepFreeze(first));
         hasShared = true;
       } else {
-        firstByText.set(text, part);
+        if (!first) firstByText.set(text, part);
         shareParts(part);
       }
     }

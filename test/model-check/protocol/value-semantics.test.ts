@@ -1,8 +1,9 @@
 // @ts-nocheck: tests need no annotations.
 /** The warnings about functions that depend on undefined fields, or on the identity of objects. */
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import { action, actor, alone, always, choose, everyStep, system } from './helpers.ts';
+import { action, actor, alone, always, choose, everyStep, linearizable, system, view } from './helpers.ts';
 
 async function warningsOf(design) {
   const { warnings = [] } = await check(design);
@@ -14,6 +15,14 @@ function sending(message, behaviour, holds = () => true) {
   const client = actor('client', { state: {}, steps: { go: (_, send) => send('server', message()) } });
   const server = actor('server', behaviour);
   return system('s', { actors: [client, server], properties: [always('safe', [server], holds)] });
+}
+
+/** Returns a system in which one client performs one operation, which ends at once. */
+function performing(operation, model) {
+  const go = (self) => self.operations.length === 0 && self.operations.push(operation());
+  const client = actor('client', { state: { operations: [] }, steps: { go } });
+  const property = linearizable('atomic', [view(client, ({ operations }) => operations)], model);
+  return system('s', { actors: [client], properties: [property] });
 }
 
 describe('a field that is undefined', () => {
@@ -37,6 +46,15 @@ describe('a field that is undefined', () => {
       receive: { patch: (self, { fields }) => (self.record = { ...self.record, ...fields }) },
     });
     expect(await warningsOf(design)).toEqual([expect.stringContaining('(<patch message>.fields.owner)')]);
+  });
+
+  test('gets a warning as the output of an operation, which would count as open', async () => {
+    const reading = (output) =>
+      performing(() => ({ input: 'read', output }), { state: {}, apply: () => null });
+    expect(await warningsOf(reading(undefined))).toEqual([
+      expect.stringContaining('(client.operations[].output)'),
+    ]);
+    expect(await warningsOf(reading(null))).toEqual([]);
   });
 
   test('gets no warning if a spread only copies it', async () => {
@@ -82,10 +100,60 @@ describe('a comparison of objects by identity', () => {
   );
   const claiming = (property) => warningsOf(system('s', { actors, properties: [property] }));
 
-  test('gets a warning across two actors, and across a step', async () => {
+  test('gets a warning across two actors', async () => {
     expect(await claiming(always('apart', actors, (a, b) => !a.lock || a.lock !== b.lock))).toHaveLength(1);
-    const keepsLock = ([before], [after]) => !before.lock || before.lock === after.lock;
-    expect(await claiming(everyStep('kept', [actors[0]], keepsLock))).toHaveLength(1);
+  });
+
+  test('gets a warning in a property of steps that holds because of it', async () => {
+    const node = actor('node', {
+      state: { config: {}, epoch: 0 },
+      steps: { bump: (self) => (self.epoch = 1) },
+    });
+    const property = everyStep('p', [node], ([a], [b]) => a.config !== b.config || a.epoch === b.epoch);
+    expect(await warningsOf(system('s', { actors: [node], properties: [property] }))).toHaveLength(1);
+  });
+
+  test('gets a warning in a gather handler', async () => {
+    const vote = (_, send) => send('leader', { type: 'vote', ballot: { round: 1 } });
+    const voters = ['a', 'b'].map((name) => actor(name, { state: {}, steps: { vote } }));
+    const handle = (self, [first, second]) => {
+      if (first.ballot === second?.ballot) self.wins = true;
+    };
+    const leader = actor('leader', {
+      state: { wins: false },
+      gather: { vote: { from: [['a', 'b']], handle } },
+    });
+    const properties = [always('never wins', [leader], ({ wins }) => !wins)];
+    expect(await warningsOf(system('s', { actors: [...voters, leader], properties }))).toEqual([
+      expect.stringContaining('the handler "vote" of leader'),
+    ]);
+  });
+
+  test('gets a warning in a sequential model', async () => {
+    const model = {
+      state: { value: { version: 0 } },
+      apply: (self, { expected }) => self.value === expected,
+    };
+    const design = performing(() => ({ input: { expected: { version: 0 } }, output: false }), model);
+    expect(await warningsOf(design)).toEqual([expect.stringContaining('the model of "atomic"')]);
+  });
+
+  test('gets no warning if a handler finds the element that it has chosen', async () => {
+    const work = (self) => {
+      const job = choose(self.jobs);
+      self.jobs = self.jobs.filter((other) => other !== job);
+    };
+    expect(await warningsOf(alone({ state: { jobs: [{ size: 1 }, { size: 1 }] }, steps: { work } }))).toEqual(
+      [],
+    );
+  });
+
+  test("can be replaced by Node's deep equality without any warning", async () => {
+    const fill = (self) => Object.assign(self, { left: [1], right: [1] });
+    const design = alone({ state: { left: [], right: [] }, steps: { fill } }, (self) =>
+      isDeepStrictEqual(self.left, self.right),
+    );
+    expect((await check(design)).warnings).toBeUndefined();
   });
 
   test('gets no warning if it only tells two actors apart', async () => {
