@@ -26,9 +26,6 @@ const VARIANTS_BY_REASON: Readonly<Record<string, readonly string[]>> = {
   'The refusal only tells a former leader the new term, and may be lost anyway.': [
     "answer_leader: return (server, [{**answer, 'success': False, 'index': 0}]) => return server, []",
   ],
-  'A confirmation of index 0 confirms nothing, and tells the term as the refusal does.': [
-    'answer_leader: False => True',
-  ],
   'The leader may take the refusal for a mismatch at index 1, and then only sends more entries.': [
     'answer_leader: 0 => 1',
   ],
@@ -43,7 +40,6 @@ const VARIANTS_BY_REASON: Readonly<Record<string, readonly string[]>> = {
     "count_copy: index != server['next'][name] - 1 => index > server['next'][name] - 1",
     "count_copy: index != server['next'][name] - 1 => index < server['next'][name] - 1",
     "count_copy: index != server['next'][name] - 1 => False",
-    "count_copy: index == 0 or index != server['next'][name] - 1 => index == 0 and index != server['next'][name] - 1",
   ],
   'A late response lowers `match`, which counts fewer copies. The commit index cannot fall.': [
     "count_copy: max(server['match'][name], index) => index",
