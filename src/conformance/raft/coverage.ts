@@ -145,11 +145,13 @@ export function createServerCoverageGoals(
     },
     {
       name: 'majority-commits',
-      statement: 'An entry is committed while a server has none.',
+      statement: 'An entry is committed while only a majority of the servers has entries.',
       notApplicable: notApplicableUnless(servers.length > 2 && entries > 0, '3 servers and an entry'),
       state: predicate(
         [logTerms],
-        (logs) => logs.some(({ commits }) => commits) && logs.some(({ terms }) => terms.length === 0),
+        (logs) =>
+          logs.some(({ commits }) => commits) &&
+          logs.filter(({ terms }) => terms.length > 0).length <= Math.floor(servers.length / 2) + 1,
       ),
     },
     {

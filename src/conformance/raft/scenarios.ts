@@ -60,6 +60,8 @@ export const QUICK_SCENARIOS: readonly ServerScenario[] = [
 export const DEFAULT_SCENARIOS: readonly ServerScenario[] = [
   ...QUICK_SCENARIOS,
   ...[
+    // Only this scenario both has an entry and delivers empty appends. See lost-messages.ts.
+    { campaigns: [1, 0, 0], entries: 1 },
     { servers: 4, campaigns: [1, 0, 0, 0], entries: 1 },
     { servers: 5, campaigns: [1, 1, 0, 0, 0], entries: 0 },
     { campaigns: [1, 1, 0], entries: 0, timers: 1 },

@@ -20,12 +20,13 @@ describe.skipIf(!hasPython)('the variants of the example server', () => {
     expect(variants.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(HARMLESS_VARIANTS)));
   });
 
-  // The rows of the long suite need the configurations beyond `--quick`.
+  // The rows of the long suite need the larger configurations beyond `--quick`.
   testEach([
     ['the own vote is not on disk', 'violated', 'one-vote'],
     ['a leader commits its whole log with one entry', 'violated', 'majority-keeps'],
     ['a follower appends without looking for duplicates', 'violated', 'leader-has-entries'],
     ['the term of an append is not adopted', 'violated', 'log-in-order'],
+    ["count_copy: server['match'][name] + 1 => server['match'][name]", 'violated', 'well-behaved'],
     ...atNight(
       ['half of the servers commit', 'violated', 'majority-keeps with --servers 4'],
       ['counts duplicate votes', 'violated', 'one-leader'],
@@ -58,6 +59,11 @@ describe.skipIf(!hasPython)('the variants of the example server', () => {
 
   test.each([
     ['count_copy: copies >= majority => copies > majority', '--campaigns 1,0,0', 'majority-commits'],
+    [
+      'count_copy: copies >= majority => copies > majority',
+      '--servers 5 --campaigns 1,0,0,0,0',
+      'majority-commits',
+    ],
     [
       "answer_leader: max(server['commit'], min(message['commit'], index)) => server['commit']",
       '--campaigns 1,0,0 --entries 2',
