@@ -17,6 +17,8 @@ const (
 	maxProbeWait = 3 * time.Second
 	// idleTime is how long the leader's heartbeats are observed.
 	idleTime = 1500 * time.Millisecond
+	// maxSilence is the longest time without a heartbeat that the probe accepts. The lab suggests 100 ms.
+	maxSilence = time.Second
 	// minLeaderPeriod covers the timers that the probe cannot observe. The lab suggests 100 ms for heartbeats.
 	minLeaderPeriod = 100 * time.Millisecond
 	// maxApplyWait is how long the clock of a follower may run without a risk of an election.
@@ -81,6 +83,10 @@ func (lab *solution) probe() probeSummary {
 	idleStart := len(c.delivered) - 1
 	end := c.now + idleTime
 	c.runUntil(func() bool { return c.now >= end })
+	if c.now-c.deliveredAt[len(c.deliveredAt)-1] > maxSilence {
+		giveUp("a leader without commands sends no RPC for %v: expected periodic heartbeats. "+
+			"Finish the lab's leader election first"+unlessTestsPass, maxSilence)
+	}
 	period := max(minLeaderPeriod, firstDelay, secondDelay)
 	for index := idleStart + 1; index < len(c.deliveredAt); index++ {
 		period = max(period, c.deliveredAt[index]-c.deliveredAt[index-1])

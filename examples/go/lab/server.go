@@ -123,6 +123,9 @@ func (s *server) step(e event) []message {
 		if len(results) > 0 && results[0].CanInt() {
 			s.checkStartIndex(e.Command, int(results[0].Int()))
 		}
+		if len(results) == 3 && results[1].CanInt() {
+			s.checkStartTerm(int(results[1].Int()), results[2].Interface() == true)
+		}
 		s.runLeaderTimers()
 	case e.Type == "compact":
 		s.compact(e.Index)

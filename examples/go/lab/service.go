@@ -197,6 +197,14 @@ func (s *server) checkStartIndex(command string, index int) {
 	}
 }
 
+// checkStartTerm compares the other results of a Start that claims success with GetState. The tester starts over
+// if the two terms differ, and fails after a few attempts.
+func (s *server) checkStartTerm(returnedTerm int, hasAccepted bool) {
+	if term, isLeader := s.getState(); hasAccepted && isLeader && returnedTerm != term {
+		reportViolation("Start of %s returns the term %d, but GetState returns %d", s.self.ID, returnedTerm, term)
+	}
+}
+
 // listCommands returns the commands up to an index of the log, including the compacted commands. They are not
 // known while Raft has a snapshot that the service has yet to receive.
 func (s *server) listCommands(lastIndex int) (commands []any, isKnown bool) {

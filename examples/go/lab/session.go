@@ -139,7 +139,7 @@ func (s *session) describeDisk() string {
 		}
 	}
 	if saved := s.lab.readSavedSnapshot(s.server.disk); saved.Index > 0 {
-		parts = append(parts, fmt.Sprint("snapshot:", saved.Commands))
+		parts = append(parts, fmt.Sprint("ReadSnapshot():", saved.Commands))
 	}
 	slices.Sort(parts)
 	return strings.Join(parts, " ")

@@ -1,5 +1,6 @@
 /** Turns the checker's report on the adapter into a report on the student's solution. */
 import { CHANGED_RESPONSE } from '../../conformance/programs/show.ts';
+import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/system.ts';
 import { InputError } from '../../input-error.ts';
 import type { ProgramFinding } from '../commands/servers.ts';
 import type { AnyReport } from '../report/rows.ts';
@@ -26,6 +27,10 @@ export class HiddenStateError extends InputError {
   }
 }
 
+/** The checker's own statement is about the adapter's protocol, which a student never sees. */
+const WELL_BEHAVED_IN_LAB =
+  "A server does not panic or stop responding, and gives its service what the course's tester expects.";
+
 /** Returns the report with more lines about what it covers, and with its run in the terms of the solution. */
 export function translateReport<R extends AnyReport>(report: R, assumptions: readonly string[]): R {
   const covers = [...report.covers, ...assumptions];
@@ -33,7 +38,9 @@ export function translateReport<R extends AnyReport>(report: R, assumptions: rea
   if (!counterexample) return { ...report, covers };
   const facts = describeCause(counterexample.facts, counterexample.steps.at(-1)?.actor);
   const steps = describeRpcs(counterexample.steps);
-  return { ...report, covers, counterexample: { ...counterexample, steps, facts } };
+  const statement =
+    counterexample.property === WELL_BEHAVED_PROPERTY ? WELL_BEHAVED_IN_LAB : counterexample.statement;
+  return { ...report, covers, counterexample: { ...counterexample, statement, steps, facts } };
 }
 
 /** Returns what the adapter leaves out in every check. */
@@ -45,7 +52,7 @@ export function describeAssumptions(
   return [
     `the lab adapter reads the log from rf.${log}, and the commit index from rf.${commit}`,
     'one order of goroutines within a step, so no data races, and no goroutine that overtakes another',
-    'no timing, so missing heartbeats and election timers that are not reset or not random go unnoticed',
+    'no timing, so election timers that are not reset or not random go unnoticed',
     ...(abandonsCalls
       ? ['no replies to calls that the leader has replaced by newer ones, because it ignores late replies']
       : []),

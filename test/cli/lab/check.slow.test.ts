@@ -72,7 +72,7 @@ describe('a correct solution holds', () => {
 
     const covers = reportIn(ended).covers.join('\n');
     expect(covers).toContain('reads the log from rf.log, and the commit index from rf.commitIndex');
-    expect(covers).toContain('no timing, so missing heartbeats');
+    expect(covers).toContain('no timing, so election timers');
     expect(covers).not.toContain('no lemmas about');
     expect(covers.includes('no snapshots: ')).toBe(!style.includes('snapshots'));
     expect(covers.includes('it ignores late replies')).toBe(style.includes('call-timeouts'));
@@ -95,6 +95,7 @@ describe('a planted bug is found', () => {
   testEach<Row>([
     ['counts-failed-calls', 'placeholder', '--campaigns 1,0,0 --entries 1', 'majority-keeps', '1 of 3 logs'],
     ['forgets-snapshot', 'snapshots', `${ONE_ENTRY} --crashes 1`, 'well-behaved', 'persisted no snapshot'],
+    ['returns-no-term', 'placeholder', ONE_ENTRY, 'well-behaved', 'returns the term -1, but GetState'],
     ...atNight<Row>(
       ['votes-twice', 'from-0', '--quick', 'one-vote', 'votes for'],
       ['ignores-logs', 'one-in-flight', '--campaigns 1,1,0 --entries 1', 'votes-by-log', 'whose log ends'],
@@ -108,6 +109,7 @@ describe('a planted bug is found', () => {
     expect(covers.join()).not.toContain('no lemmas about');
     expect(counterexample?.property).toContain(property);
     expect(counterexample?.facts).toContain(facts);
+    expect(counterexample?.statement).not.toContain('external program');
     expect(counterexample?.facts).not.toMatch(/panic|stderr|synod-violation/);
   });
 });
@@ -222,6 +224,7 @@ describe('a solution that cannot be checked gets an explanation instead of a ver
     ['STYLE=no-elections', "Finish the lab's leader election first"],
     ['STYLE=hidden-state', 'depends on something that the adapter cannot see'],
     ['STYLE=impatient-leader', 'a leader steps down if it gets no reply for'],
+    ['MISTAKE=no-heartbeats', 'expected periodic heartbeats'],
     ['MISTAKE=forgets-unlock', 'rf.mu is still locked from raft.go:'],
     ...atNight(['MISTAKE=panics-at-once', 'panic: Start is not written yet']),
   ])('%s', async (settings, explanation) => {
