@@ -31,7 +31,7 @@ async function deliver(key: string, event: Event) {
       <button type="button" class="pill" @click="moves.push({ toggle: card.id })">{{ card.note === 'down' ? 'Restart' : 'Crash' }}</button>
     </VoteTable>
     <div class="transit">
-      <b>In transit</b>
+      <b>In flight</b>
       <div v-for="({ id }, at) in shown.cards" :key="id" role="group" :aria-label="`Messages of server ${at + 1}`" tabindex="-1">
         <button v-for="({ key, type, text, ballot, value, desk }, place) in shown.transit.filter(({ server }) => server === id)" :key="place"
           type="button" :class="`of-${desk}`" @click="deliver(key, $event)">
