@@ -27,12 +27,19 @@ const PAST_TERM_REFUSALS: MessageKind = {
     Number(received.term) < Number(term),
 };
 
+const isEmptyAppend = ({ type, entries, prevIndex, commit }: ServerMessage): boolean =>
+  type === 'append' && Array.isArray(entries) && entries.length === 0 && prevIndex === 0 && commit === 0;
+
+/**
+ * An empty append that follows a refusal is delivered, and so is the answer to it. A leader may look for the end of
+ * the common log in that way, and send its entries only afterwards.
+ */
 const EMPTY_APPENDS: MessageKind = {
   name: 'appends of nothing to an empty log, and answers to them',
-  matches: ({ type, entries, prevIndex, commit, success, index }) =>
-    type === 'append'
-      ? Array.isArray(entries) && entries.length === 0 && prevIndex === 0 && commit === 0
-      : type === 'appended' && success === true && index === 0,
+  matches: (message, received) =>
+    message.type === 'appended'
+      ? message.success === true && message.index === 0 && !(received && isEmptyAppend(received))
+      : isEmptyAppend(message) && !(received?.type === 'appended' && received.success === false),
 };
 
 /** Returns the kinds of messages that are never delivered in a scenario. */

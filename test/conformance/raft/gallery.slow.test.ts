@@ -36,6 +36,10 @@ test.runIf(nightly).each(stuck)('$name does not hold', async ({ server: mutant }
   expect(await firstFailure(mutant)).toBeDefined();
 });
 
+test('a leader that backs up with empty appends reaches a follower with an empty log', async () => {
+  expect(await firstFailure(server, [createScenario({ campaigns: [1, 1, 0], entries: 2 })])).toBeUndefined();
+});
+
 test('a leader that never retries is reported as incomplete', async () => {
   const mutant = withRules({
     'back-up': (context, state, event) => backUp(context, state, event) && { state, send: [] },
