@@ -105,9 +105,13 @@ function warnOfCountedPastResponses(role: ExternalRole, actor: string): string[]
 
 const isFilledList = (value: unknown) => Array.isArray(value) && value.length > 0;
 
+/** The election timer needs no capability, because it has the event `time-out`. */
+const listsOtherTimer = (timers: unknown) =>
+  Array.isArray(timers) && timers.some((name) => !/elect/i.test(JSON.stringify(name)));
+
 /** The capabilities that add a field to the state, and what the check leaves out without them. */
 const CAPABILITY_FIELDS = [
-  { capability: 'timers', field: 'timers', isUsed: isFilledList, gap: 'no such timer fires' },
+  { capability: 'timers', field: 'timers', isUsed: listsOtherTimer, gap: 'no such timer fires' },
   { capability: 'failingCalls', field: 'calls', isUsed: isFilledList, gap: 'no call fails' },
   {
     capability: 'snapshots',

@@ -105,9 +105,20 @@ export class RecoverySchedule {
   }
 
   private timeOut(): void {
+    if (this.timeoutCount === 0) this.exposeOldLeaders();
     const candidates = this.connected.filter((server) => this.run.stateOf(server).role !== 'leader');
     const turn = Math.floor(this.timeoutCount++ / TIMEOUTS_PER_TURN);
     this.act(candidates[turn % candidates.length] as string, { type: 'time-out' });
+  }
+
+  /**
+   * A leader without heartbeats hears of a later term only in the reply to a command. Until then it does not time
+   * out, although it may have the only log that can win a pre-vote.
+   */
+  private exposeOldLeaders(): void {
+    for (const server of this.connected)
+      if (this.run.stateOf(server).role === 'leader' && !this.cluster.capabilitiesOf(server).timers)
+        for (const event of this.listEvents(server, 'command')) this.act(server, event);
   }
 
   private giveCommand(leader: string): void {

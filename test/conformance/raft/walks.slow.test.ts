@@ -63,6 +63,11 @@ synod.stateless(lambda me: {**raft.initial(me), "ticks": 0, "timers": []}, step,
     expect((await walkServer(ticking, '--walks 3')).verdict).toBe(verdict);
   });
 
+  test('lets an old leader without heartbeats hear of a later term', async () => {
+    const preVote = python(`'${join(root, 'test/conformance/raft/servers/variations.py')}' pre-vote`);
+    expect((await walkServer(preVote, '--walks 6')).namedWarnings).toBeUndefined();
+  });
+
   test('gives a warning if the leader lists calls that cannot fail', async () => {
     const waits = changed(`${STALLS}\n    server["calls"] = ["s2:1"]`, 'timers=True');
     const { namedWarnings } = await walkServer(waits, '--walks 10');
@@ -85,6 +90,18 @@ synod.stateless(lambda me: {**raft.initial(me), "ticks": 0, "timers": []}, step,
 });
 
 describe('a field of the state whose capability is not announced', needsTool('python3'), () => {
+  test.each([
+    ['election', undefined],
+    ['heartbeat', 'unannounced-capability'],
+  ])('with the timer %s, gives the warning %s', async (timer, warning) => {
+    const server = python(`-c '
+import raft_callbacks, synod
+raft_callbacks.Wrapper.state = lambda self: {**self.node.state, "timers": ["${timer}"]}
+synod.raft_server(raft_callbacks.Wrapper)'`);
+    const { verdict, namedWarnings } = await checkServer(server, '--campaigns 1,0,0 --entries 0');
+    expect([verdict, namedWarnings?.[0]?.name]).toEqual(['holds', warning]);
+  });
+
   test.each([
     ['server["calls"] = ["s2:1"]', '', 'failingCalls'],
     ['server["snapshot"] = None', '', 'snapshots'],

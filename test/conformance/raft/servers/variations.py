@@ -50,8 +50,14 @@ def pre_vote(me, server, event):
         server = {**raft.follower(server["term"], server["vote"], log, server["commit"]), "preVotes": [me["id"]]}
         others = [each for each in me["servers"] if each != me["id"]]
         return server, [{"to": others, "type": "request-pre-vote", "term": server["term"] + 1, "last": last}]
+    if message.get("type") == "later-term":
+        is_behind = message["term"] > server["term"]
+        return raft.follower(message["term"], None, log, server["commit"]) if is_behind else server, []
     if message.get("type") == "request-pre-vote":
-        would_vote = message["term"] > server["term"] and tuple(message["last"]) >= last
+        if message["term"] <= server["term"]:
+            # Without this reply, a server with the longest log but an old term could never be elected.
+            return server, [{"to": message["from"], "type": "later-term", "term": server["term"]}]
+        would_vote = tuple(message["last"]) >= last
         return server, [{"to": message["from"], "type": "pre-vote", "term": message["term"]}] if would_vote else []
     if message.get("type") != "pre-vote":
         return plain["step"](me, server, event)
