@@ -93,7 +93,8 @@ func (s *server) reportHeldMutex() {
 		}
 	}
 	giveUp("the solution is stuck: GetState does not return within %v%s. Look for a missing Unlock, or for a "+
-		"mutex that is held during an RPC, whose reply may never come", maxBlockedTime, holders)
+		"mutex that is held during an RPC, whose reply may never come. The adapter also cannot run a loop that "+
+		"sleeps with the mutex in every round", maxBlockedTime, holders)
 }
 
 // reportStuckCalls runs on the real clock. The fake clock advances only while every goroutine is blocked, which

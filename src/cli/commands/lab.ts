@@ -7,8 +7,9 @@ import { z } from 'zod';
 import { Counterexample } from '../../../model-check/internal.ts';
 import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
 import { InputError, parseInput, previewValue } from '../../input-error.ts';
+import { parseJson } from '../../json.ts';
 import { requirePosix } from '../../posix.ts';
-import { describeInputPath, readJson } from '../../read-input.ts';
+import { describeInputPath, readText } from '../../read-input.ts';
 import { shellQuote } from '../../shell-quote.ts';
 import { formatCount } from '../../words.ts';
 import { placeInFile } from '../files.ts';
@@ -76,12 +77,27 @@ export async function runLabCheck(
   return status;
 }
 
+const EXPECTED_REPORT = 'a report of synod lab check --json';
+
 /** The fields that a replay needs from a report of `synod lab check --json`. */
 const LabReport = z.object({
-  system: z.literal('raft', { error: 'expected a report of synod lab check --json' }),
+  system: z.literal('raft', { error: `expected ${EXPECTED_REPORT}` }),
   configuration: RaftConfiguration,
   counterexample: Counterexample,
 });
+
+/** @throws InputError unless the file has the JSON report of a violation */
+function readViolation(file: string): z.infer<typeof LabReport> {
+  const name = describeInputPath(file);
+  const text = readText(file, EXPECTED_REPORT);
+  if (!text.trimStart().startsWith('{'))
+    throw new InputError(`${name} is ${text.trim() ? 'not JSON' : 'empty'}: expected ${EXPECTED_REPORT}`);
+  const report = parseJson(text, name);
+  const { verdict, counterexample } = Object(report);
+  if (verdict !== undefined && !counterexample)
+    throw new InputError(`${name} has no run to replay: its verdict is ${previewValue(verdict)}`);
+  return parseInput(LabReport, report, placeInFile(name));
+}
 
 /**
  * Runs `synod lab replay`.
@@ -93,7 +109,7 @@ export async function runLabReplay(path: string, file: string): Promise<number> 
   requirePosix('synod lab replay');
   const solution = findSolution(path);
   const locate = placeInFile(describeInputPath(file));
-  const { configuration, counterexample } = parseInput(LabReport, readJson(file), locate);
+  const { configuration, counterexample } = readViolation(file);
   const { servers } = raftTopologyOf(configuration);
 
   return await withBuiltServer(

@@ -128,6 +128,6 @@ function runProbe(solution: Solution, buildFolder: string, assertNoProblem: () =
   const panicIndex = lines.findIndex((line) => /^(panic|fatal error): /.test(line));
   printOutput(lines.slice(panicIndex < 0 ? -MAX_SHOWN_LINES : panicIndex).join('\n'));
   throw new InputError(
-    `${solution.folder}: the solution ends in a run without failures, with the output above: make it pass the lab's first tests`,
+    `${solution.folder}: the solution ends in a run without failures, with the output above: make it pass the lab's first tests. If they pass, the limit is the adapter's, which for example runs the solution in an empty temporary folder`,
   );
 }

@@ -211,7 +211,7 @@ function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
   const isGrave = violated.some(({ kind, name }) => kind === 'requirement' || RAFT_GUARANTEES.includes(name));
   if (!isExternalRaft(system, properties) || isGrave) return [];
   return [
-    '  Only a lemma is violated. To search for a run that commits conflicting entries, which may need larger bounds, add --property state-machine-safety and leave out --quick.',
+    '  Only a lemma is violated, but that is usually a bug too. To search for a run that commits conflicting entries, which may need larger bounds, add --property state-machine-safety and leave out --quick.',
   ];
 }
 

@@ -211,6 +211,15 @@ describe('synod lab replay', needsRecentGo, () => {
     expect(readFileSync(join(labOf('2026'), 'raft.go'), 'utf8')).toContain('const Debug = false');
   });
 
+  test.each([
+    ['', 'is empty: expected a report of synod lab check --json'],
+    ['raft  servers 3', 'is not JSON: expected a report'],
+    ['{"verdict": "holds"}', 'has no run to replay: its verdict is "holds"'],
+  ])('refuses the report %j', async (text, problem) => {
+    const ended = await synod('lab', 'replay', labOf('2026'), temporaryFile('found.json', text));
+    expect(problemIn(ended)).toContain(problem);
+  });
+
   test('does not confirm a bug that is fixed', async () => {
     const { status, stderr } = await lab('STYLE=placeholder', 'replay', labOf('2026'), found);
     expect(status).toBe(2);
