@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { Counterexample } from '../../../model-check/internal.ts';
 import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { createUnboundedScenario } from '../../conformance/raft/scenarios.ts';
 import { InputError, parseInput, previewValue } from '../../input-error.ts';
 import { parseJson } from '../../json.ts';
 import { requirePosix } from '../../posix.ts';
@@ -96,7 +97,11 @@ function readViolation(file: string): z.infer<typeof LabReport> {
   const { verdict, counterexample } = Object(report);
   if (verdict !== undefined && !counterexample)
     throw new InputError(`${name} has no run to replay: its verdict is ${previewValue(verdict)}`);
-  return parseInput(LabReport, report, placeInFile(name));
+  const parsed = parseInput(LabReport, report, placeInFile(name));
+  // The report of an unbounded walk leaves out the bounds that do not apply, which must not get their defaults.
+  const isUnbounded = Object(report).configuration.campaigns === undefined;
+  const { configuration } = isUnbounded ? createUnboundedScenario(parsed.configuration.servers) : parsed;
+  return { ...parsed, configuration };
 }
 
 /**

@@ -136,10 +136,8 @@ describe('walks', () => {
       'majority-keeps',
       'no search, because rf.isPestered',
     ],
-    ...atNight(
-      ['MISTAKE=ignores-refusals', WALKS, 'recovers', 'reads the log'],
-      ['STYLE=placeholder MISTAKE=commits-old-terms', '--quick', 'counts-own-term', 'only sampled'],
-    ),
+    ['MISTAKE=ignores-refusals', WALKS, 'recovers', 'reads the log'],
+    ...atNight(['STYLE=placeholder MISTAKE=commits-old-terms', WALKS, 'counts-own-term', 'reads the log']),
   ])(
     'with %s and %s, find a violation of %s, which replays',
     async (settings, options, property, covered) => {
