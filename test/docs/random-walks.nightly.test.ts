@@ -56,8 +56,8 @@ async function packed(): Promise<string> {
   const [tar = ''] = page.match(/^tar .*$/m) ?? [];
   expect(await start(['sh', '-c', tar], { cwd: built }).ended).toMatchObject({ status: 0 });
   const path = join(built, 'synod.tgz');
-  // The archive must fit into a ConfigMap (1 MiB) after base64 encoding.
-  expect((statSync(path).size * 4) / 3).toBeLessThan(2 ** 20);
+  // The archive must fit into a ConfigMap (1 MiB). Kubernetes' ValidateConfigMap counts the decoded bytes.
+  expect(statSync(path).size).toBeLessThan(2 ** 20);
   return path;
 }
 

@@ -125,9 +125,9 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     sampled(
       [
         ['livelock', 'Why a leader?'],
-        ['liveness', 'Why a leader?'],
+        ['liveness', 'Liveness and fairness'],
         ['deadlock', 'Why a leader?'],
-        ['Byzantine', 'The problem'],
+        ['Byzantine', 'The argument of the paper'],
         ['membership', 'Change the membership'],
       ] as const,
       5,

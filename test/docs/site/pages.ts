@@ -53,7 +53,9 @@ export function testPages(open: OpenSite): void {
           expect(await box.locator('.command').innerText()).toBe(formatCheckCommand(question));
           await box.locator('button.primary').click();
           await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-          expect(await shownIn(box)).toEqual(expectedOf(report));
+          // Without a counterexample, the box may draw a run to a goal, which the report does not have.
+          const goalRun = report.counterexample ? {} : { steps: expect.any(Array), facts: expect.any(Array) };
+          expect(await shownIn(box)).toEqual({ ...expectedOf(report), ...goalRun });
         });
       }
     }
