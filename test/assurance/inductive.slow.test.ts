@@ -15,7 +15,6 @@ import {
   enumerateLocalStates,
   leadersAndAcceptors,
 } from '../../spec/proof/induction.ts';
-import { atNight, testEach } from '../budget.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 import type { Any, AnyFact, AnyProperty, AnyState, AnySystem } from '../model-check/untyped.ts';
 
@@ -40,9 +39,9 @@ describe('the invariant of Paxos', () => {
   });
 
   type Row = [name: string, topology: Topology, broken: string, rule: string | undefined];
-  testEach<Row>([
+  test.each<Row>([
     ['remembers-highest', one, 'promise-reports-truly', '1b'],
-    ...atNight<Row>(['accepted-is-promised', topology, 'promise-reports-truly', '1b']),
+    ['accepted-is-promised', topology, 'promise-reports-truly', '1b'],
     ['promise-binds', one, 'promise-reports-truly', '2b'],
     ['promise-reports-truly', one, 'P2c', '2a'],
     ['accepted-is-issued', one, 'one-value-per-ballot', '2a'],

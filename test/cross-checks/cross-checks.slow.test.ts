@@ -14,7 +14,7 @@ import {
   describeCrossCheck,
   findMissingSpinTool,
 } from '../../scripts/cross-check-runs.ts';
-import { sampled, testEach } from '../budget.ts';
+import { everyNth } from '../budget.ts';
 import { needsTool } from '../needs.ts';
 
 const large = process.env['CROSS_CHECKS'] === 'large';
@@ -26,7 +26,7 @@ describe(
   'Spin counts what our engine counts',
   needsTool('spin with gcc', findMissingSpinTool() === undefined),
   () => {
-    testEach(sampled(cases, 3))('%s', async (_name, configuration) => {
+    test.each(everyNth(cases, 3))('%s', async (_name, configuration) => {
       expect(await countWithSpin(configuration)).toEqual(await countWithSynod(configuration));
     });
   },

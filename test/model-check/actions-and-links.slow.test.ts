@@ -11,7 +11,7 @@ import {
 } from '../../model-check/index.ts';
 import { canonical } from '../../model-check/json/canonical.ts';
 import { initialStatesUnvalidated, stepsFromUnvalidated } from '../../model-check/reference/steps.ts';
-import { budget, nightly } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { eventuallyByDefinition, inductiveByDefinition, refinesByDefinition } from './by-definition.ts';
 import { byOracleWithin, explored, transitionsOf, withSymmetry } from './compare.ts';
 import { compareCounterexamples } from './compare-counterexamples.ts';
@@ -46,27 +46,24 @@ const samples = (seed: number, numRuns: number, change = (spec: Spec) => spec) =
     .map(([spec, additions]) => extended(build(change(light(spec))), additions));
 const withoutObservers = (spec: Spec) => ({ ...spec, observers: [] });
 
-test.runIf(nightly)(
-  'the random systems include several initial states, actions, link breaks, crashes and queues',
-  () => {
-    const searches = samples(5, 150)
-      .map((system) => explored(system, 240))
-      .filter(({ done }) => done);
-    const share = (isSuch: (search: (typeof searches)[number]) => boolean) =>
-      searches.filter(isSuch).length / searches.length;
-    const takes = (isSuch: (step: AnyStep, system: AnySystem) => unknown) =>
-      share((search) => transitionsOf(search).some(({ step }) => isSuch(step, search.system)));
-    const hasQueue = ({ link, records }: Any) =>
-      link && records.values.some(({ sent }: AnyLocal) => sent.length > 1);
-    expect(searches.length).toBeGreaterThan(90);
-    expect(share(({ initials }) => initials.length > 1)).toBeGreaterThan(0.2);
-    expect(takes(({ event }) => event.type === 'action')).toBeGreaterThan(0.4);
-    expect(takes(({ event }) => event.way === 2)).toBeGreaterThan(0.1);
-    expect(takes(({ event }) => event.type === 'break')).toBeGreaterThan(0.05);
-    expect(takes(({ event }, { links }) => links && event.type === 'crash')).toBeGreaterThan(0.1);
-    expect(share(({ observers }) => observers.some(hasQueue))).toBeGreaterThan(0.1);
-  },
-);
+test('the random systems include several initial states, actions, link breaks, crashes and queues', () => {
+  const searches = samples(5, 150)
+    .map((system) => explored(system, 240))
+    .filter(({ done }) => done);
+  const share = (isSuch: (search: (typeof searches)[number]) => boolean) =>
+    searches.filter(isSuch).length / searches.length;
+  const takes = (isSuch: (step: AnyStep, system: AnySystem) => unknown) =>
+    share((search) => transitionsOf(search).some(({ step }) => isSuch(step, search.system)));
+  const hasQueue = ({ link, records }: Any) =>
+    link && records.values.some(({ sent }: AnyLocal) => sent.length > 1);
+  expect(searches.length).toBeGreaterThan(90);
+  expect(share(({ initials }) => initials.length > 1)).toBeGreaterThan(0.2);
+  expect(takes(({ event }) => event.type === 'action')).toBeGreaterThan(0.4);
+  expect(takes(({ event }) => event.way === 2)).toBeGreaterThan(0.1);
+  expect(takes(({ event }) => event.type === 'break')).toBeGreaterThan(0.05);
+  expect(takes(({ event }, { links }) => links && event.type === 'crash')).toBeGreaterThan(0.1);
+  expect(share(({ observers }) => observers.some(hasQueue))).toBeGreaterThan(0.1);
+});
 
 test('an actor that only actions change needs no transition function', async () => {
   const variable = (name: string) => ({ name, role: 'variable', initial: 0 }) as AnyActor;
@@ -103,28 +100,25 @@ test('a saved and resumed search ends like an uninterrupted search', () => {
   }
 });
 
-test.runIf(nightly)(
-  'the counts match the reference checker when receive-only actors are derived',
-  async () => {
-    let derived = 0;
-    const sampled = fc.sample(fc.tuple(QuietSpec, Additions), {
-      seed: 13,
-      numRuns: 120,
-    });
-    for (const [at, [spec, additions]] of sampled.entries()) {
-      // In a system with links, no actor is receive-only.
-      const links = at % 3 === 0 ? additions.links : null;
-      const system = extended(unclaimed(buildQuiet(spec)), { ...additions, links });
-      const oracle = byOracleWithin(system, 150);
-      if (!oracle) continue;
-      const { transitions, ...expected } = oracle;
-      const { counts, actors } = await countsApart(system);
-      expect(counts).toEqual(expected);
-      if (actors.length > 0) derived += 1;
-    }
-    expect(derived).toBeGreaterThan(3);
-  },
-);
+test('the counts match the reference checker when receive-only actors are derived', async () => {
+  let derived = 0;
+  const specs = fc.sample(fc.tuple(QuietSpec, Additions), {
+    seed: 13,
+    numRuns: 120,
+  });
+  for (const [at, [spec, additions]] of specs.entries()) {
+    // In a system with links, no actor is receive-only.
+    const links = at % 3 === 0 ? additions.links : null;
+    const system = extended(unclaimed(buildQuiet(spec)), { ...additions, links });
+    const oracle = byOracleWithin(system, 150);
+    if (!oracle) continue;
+    const { transitions, ...expected } = oracle;
+    const { counts, actors } = await countsApart(system);
+    expect(counts).toEqual(expected);
+    if (actors.length > 0) derived += 1;
+  }
+  expect(derived).toBeGreaterThan(3);
+});
 
 test('random walks match the brute-force walks step by step', async () => {
   const options = { seed: 4, walks: 6, steps: 15 };
@@ -132,7 +126,7 @@ test('random walks match the brute-force walks step by step', async () => {
     expect(tallied(await simulate(system, options))).toEqual(tallyByReference(system, options));
 });
 
-describe.runIf(nightly)('compared with a direct evaluation of the definition', () => {
+describe('compared with a direct evaluation of the definition', () => {
   const goalOf = ({ actors }: AnySystem, at: number): AnyPredicate => ({
     facts: [{ name: 'at', of: [actors[0]!.name], view: ({ state }) => state.at, combine: ([seen]) => seen }],
     holds: (seen) => seen === at,

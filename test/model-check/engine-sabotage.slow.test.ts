@@ -18,7 +18,7 @@ import { Fields } from '../../model-check/tables/fields.ts';
 import { TupleInterner } from '../../model-check/tables/interner.ts';
 import { OrderedLink } from '../../model-check/tables/ordered-link.ts';
 import { Tabulation } from '../../model-check/tables/tabulation.ts';
-import { atNight, testEach } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { byEngine } from './compare.ts';
 import type { Event, Msg, State } from './random-system.ts';
 import { extendedSystems, firstSeen, systems } from './sabotage.ts';
@@ -132,9 +132,9 @@ describe('the differential test with faults planted in the engine', () => {
     expect(await firstSeen(byEngine)).toBeDefined();
   });
 
-  testEach([
+  test.each([
     // With this fault one search ends only at its time limit.
-    ...atNight<[string, boolean, number]>(['no crash', false, 0]),
+    ...budget<[string, boolean, number][]>({ ci: [], night: [['no crash', false, 0]] }),
     ['no step that comes first', true, 1],
   ])('detects an alwaysReachable search that takes %s', async (_fault, crashes, first) => {
     vi.spyOn(Reachability.prototype as unknown as Search, 'forEachSuccessor').mockImplementation(function (

@@ -7,12 +7,12 @@ import { paxosControls } from '../../spec/proof/paxos-controls.ts';
 import { buildProofQueries } from '../../spec/proof/queries.ts';
 import { raft } from '../../spec/proof/raft.ts';
 import { raftControls } from '../../spec/proof/raft-controls.ts';
-import { nightly } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { isAction, stepsOf, text } from './correspondence.ts';
 import { isTrue, parse } from './structure.ts';
 
 const small = [
-  { acceptors: 1, proposers: 2, ballots: nightly ? 2 : [2, 1] },
+  { acceptors: 1, proposers: 2, ballots: budget<number | number[]>({ ci: [2, 1], night: 2 }) },
   { acceptors: 2, proposers: 2, ballots: 1, crashes: 1 },
 ];
 

@@ -6,7 +6,7 @@ import { raft as theory } from '../../spec/proof/raft.ts';
 import { extensionsOf } from '../../spec/raft/configuration.ts';
 import { raftDemonstration, restrictRaftDeliveries } from '../../spec/raft/mutants/mutant.ts';
 import { server } from '../../spec/raft/server.ts';
-import { atNight, sampled, testEach } from '../budget.ts';
+import { budget, everyNth } from '../budget.ts';
 import { createStepMatcher, structureOf } from './raft-correspondence.ts';
 import { claimsOfState, exactFactsOf, withSenderLogs } from './raft-mapping.ts';
 import { isTrue, parse } from './structure.ts';
@@ -38,13 +38,13 @@ async function checkAgainstModel(system: RaftSystem) {
   return { verdict: report.verdict, actionsSeen };
 }
 
-testEach([
+test.each([
   { servers: 2, campaigns: [2, 1], entries: 2, crashes: 1 },
   { campaigns: [1, 0, 0], entries: 2, crashes: 1 },
   { campaigns: [2, 1, 0], crashes: 1 },
   { servers: 4, campaigns: [1, 1, 0, 0] },
   { servers: 5, campaigns: [1, 0, 0, 0, 0], crashes: 1 },
-  ...atNight<object>({ campaigns: [2, 1, 1], crashes: 1 }),
+  ...budget<object[]>({ ci: [], night: [{ campaigns: [2, 1, 1], crashes: 1 }] }),
 ])('the shipped server takes all actions of the model, and no other steps: %j', async (configuration) => {
   const { verdict, actionsSeen } = await checkAgainstModel(raft(configuration));
   expect(verdict).toBe('holds');
@@ -86,7 +86,7 @@ test.each(unsafeMutants)('the model rejects $name', async (mutant) => {
   expect((await checkAgainstModel(raftDemonstration(mutant))).verdict).toBe('violated');
 });
 
-testEach(sampled(unsafeMutants, 4))(
+test.each(everyNth(unsafeMutants, 4))(
   'the model accepts the shipped server in the runs that expose $name',
   async (mutant) => {
     const system = restrictRaftDeliveries(raft(mutant.smallest), mutant.hears);

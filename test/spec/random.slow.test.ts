@@ -8,7 +8,7 @@ import { LemmaError, type Subjects, shippedSubjects } from '../../spec/random/ru
 import { checkRandomRuns } from '../../src/systems/suite/random-runs.ts';
 import { randomStatements } from '../../src/systems/suite/random-statements.ts';
 import { formatViolation } from '../../src/systems/suite/statement.ts';
-import { nightly } from '../budget.ts';
+import { budget } from '../budget.ts';
 
 type CheckName = keyof typeof randomStatements;
 const { paxos, log } = shippedSubjects;
@@ -108,7 +108,7 @@ const faultsByLemma: Record<CheckName, Record<string, string>> = {
 };
 
 describe.each(Object.keys(randomStatements) as CheckName[])('the check %s', (name) => {
-  const { check, sample, decideSample } = randomStatements[name];
+  const { check, sample } = randomStatements[name];
 
   test.each(Object.keys(check.lemmas))('finds a fault that violates %s', (lemma) => {
     // A fault often violates several lemmas, so a run that violates another lemma first counts as passed.
@@ -127,14 +127,18 @@ describe.each(Object.keys(randomStatements) as CheckName[])('the check %s', (nam
     );
     expect([verdict, wrong?.split(':')[0]]).toEqual(['violated', lemma]);
   });
-
-  test.runIf(nightly)('holds in ten times as many runs from the seed of the day', () => {
-    const seed = Math.floor(Date.now() / 86_400_000);
-    expect(decideSample({ seed, runs: 10 * sample.runs }), `seed ${seed}`).toMatchObject({
-      verdict: 'holds',
-    });
-  });
 });
+
+// A smaller sample would be incomplete, so CI tries one cheap check. `npm run check` runs them all with their own seeds.
+test.each(budget<CheckName[]>({ ci: ['learner'], night: Object.keys(randomStatements) as CheckName[] }))(
+  'the check %s holds in runs from another seed',
+  (name) => {
+    const { sample, decideSample } = randomStatements[name];
+    const seed = budget({ ci: 2001, night: Math.floor(Date.now() / 86_400_000) });
+    const runs = sample.runs * budget({ ci: 2, night: 10 });
+    expect(decideSample({ seed, runs }), `seed ${seed}`).toMatchObject({ verdict: 'holds' });
+  },
+);
 
 test('a failure is shrunk, and printed as a run that ends with the cause', () => {
   const { check, sample } = randomStatements.proposer;

@@ -8,7 +8,7 @@ import { check, type Report, selectSent } from '../../../model-check/index.ts';
 import { SentHistory } from '../../../model-check/tables/sent-history.ts';
 import { raft } from '../../../spec/index.ts';
 import { buildSystem, systems } from '../../../src/systems/registry.ts';
-import { budget, sampled, testEach } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { checkTuned } from '../compare.ts';
 import { createSamples, FAMILIES, withCombinations } from '../dead-messages/samples.ts';
 import { expectReplay } from '../protocol/helpers.ts';
@@ -113,7 +113,7 @@ const mutants = systems.flatMap(({ name: system, mutants }) =>
   mutants.map(({ name: mutant, smallest: configuration }) => ({ system, mutant, configuration })),
 );
 
-testEach(sampled(mutants, 12))('$system with $mutant keeps its verdict', async (recipe) => {
+test.each(everyNth(mutants, 12))('$system with $mutant keeps its verdict', async (recipe) => {
   const { system } = buildSystem({ ...recipe, demonstration: true }, String);
   const report = await checkCovering(system);
   expect(report.verdict).toBe((await check(system, { reduce: true })).verdict);

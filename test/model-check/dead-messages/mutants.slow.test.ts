@@ -1,8 +1,8 @@
 /** Every mutant of the galleries gets the same verdict with all reductions as without. */
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { check, type Report } from '../../../model-check/index.ts';
 import { buildSystem, systems } from '../../../src/systems/registry.ts';
-import { sampled, testEach } from '../../budget.ts';
+import { everyNth } from '../../budget.ts';
 
 const rows = systems.flatMap(({ name: system, mutants }) =>
   mutants.map(({ name: mutant, smallest: configuration }) => ({ system, mutant, configuration })),
@@ -16,7 +16,7 @@ const summarize = ({ verdict, counterexample, properties }: Report) => ({
     .map(({ name, length }) => [name, length]),
 });
 
-testEach(sampled(rows, 20))('$system with $mutant', async (recipe) => {
+test.each(everyNth(rows, 20))('$system with $mutant', async (recipe) => {
   const { system } = buildSystem({ ...recipe, demonstration: true }, String);
   expect(summarize(await check(system, { reduce: true }))).toEqual(summarize(await check(system)));
 });

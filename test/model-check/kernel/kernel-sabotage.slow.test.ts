@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
 import type { Tuning } from '../../../model-check/tables/tuning.ts';
 import { compileKernel, readKernelSource } from '../../../scripts/assembly.ts';
-import { sampled, testEach } from '../../budget.ts';
+import { everyNth } from '../../budget.ts';
 import { counters, reversed } from '../counters.ts';
 import { isMiscounted } from './brute-force.ts';
 import { everything, lamport, little, noKernel } from './kernels.ts';
@@ -98,12 +98,12 @@ test('the comparisons find no difference without a fault', async () => {
   expect(explored(tuning)).toEqual(explored(noKernel));
 });
 
-testEach(sampled(Object.entries(faults), 4))('detects a kernel fault: %s', async (_name, fault) => {
+test.each(everyNth(Object.entries(faults), 4))('detects a kernel fault: %s', async (_name, fault) => {
   const tuning = await tuningFor(planted(...fault));
   expect(isMiscounted(tuning)).toBe(true);
 });
 
-testEach(sampled(Object.entries(inSparseTables), 4))(
+test.each(everyNth(Object.entries(inSparseTables), 4))(
   'detects a kernel fault with sparse tables: %s',
   async (_name, fault) => {
     const tuning = await tuningFor(planted(...fault));
@@ -111,7 +111,7 @@ testEach(sampled(Object.entries(inSparseTables), 4))(
   },
 );
 
-testEach(sampled(Object.entries(inLargeSystems), 4))(
+test.each(everyNth(Object.entries(inLargeSystems), 4))(
   'detects a kernel fault in large systems: %s',
   async (_name, fault) => {
     const tuning = await tuningFor(planted(...fault));

@@ -9,7 +9,7 @@ import { Symmetry } from '../../../model-check/symmetry/symmetry.ts';
 import type { Envelope } from '../../../model-check/system/system.ts';
 import type { Tuning } from '../../../model-check/tables/tuning.ts';
 import { compileKernel, readKernelSource } from '../../../scripts/assembly.ts';
-import { sampled, testEach } from '../../budget.ts';
+import { everyNth } from '../../budget.ts';
 import { buildSymmetric, SymmetricSpec, type SymmetricSystem } from '../symmetry/symmetric-system.ts';
 import { again, everything, kernelWork, little, noKernel } from './kernels.ts';
 import { differs, type Fault, planted } from './planted.ts';
@@ -71,7 +71,7 @@ describe('the comparison of orbits with and without the kernel', () => {
     expect(work.states).toBeGreaterThan(1000);
   });
 
-  testEach(sampled(Object.entries(inOrbits), 4))('detects: %s', async (_name, fault) => {
+  test.each(everyNth(Object.entries(inOrbits), 4))('detects: %s', async (_name, fault) => {
     const kernelCode = await compileKernel(planted(...fault));
     expect(isSeenInOrbits({ kernelCode })).toBe(true);
   });

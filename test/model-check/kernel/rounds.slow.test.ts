@@ -17,7 +17,7 @@ import type { Tuning } from '../../../model-check/tables/tuning.ts';
 import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import type { WorkerThreads } from '../../../src/workers/worker-pool.ts';
-import { atNight, budget, nightly, sampled, testEach } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { checkTuned } from '../compare.ts';
 import { alike, counters, expectedAlike } from '../counters.ts';
 import { exploreOrbits } from '../symmetry/orbits.ts';
@@ -115,7 +115,7 @@ test('with symmetries have the orbits that one thread and the reference canonica
 });
 
 describe('several threads', () => {
-  testEach(sampled(familiar, 2))(
+  test.each(everyNth(familiar, 2))(
     '%s: produce exactly the state set and the log of one thread',
     (_name, symmetric, system) => {
       const alone = explored(system, null, shared, symmetric);
@@ -145,7 +145,7 @@ describe('the report', () => {
     expect(work.states).toBeGreaterThan((times * distinctStates) / 2);
   });
 
-  testEach([true, ...atNight(false)])(
+  test.each([true, ...budget({ ci: [], night: [false] })])(
     'is the same with receive-only actors derived, symmetry: %s',
     async (symmetry) => {
       const tuning = { ...shared, maxBlockStates: 16 };
@@ -171,9 +171,15 @@ describe('the report', () => {
     await expectCounterexample('accepted-not-durable', started(), { ...shared, maxBlockStates: 5 });
   });
 
-  testEach([
+  test.each([
     { limits: [9, 9, 9, 9], inert: 46 },
-    ...atNight({ limits: [25, 25, 25], inert: 45 }, { limits: [300, 20], inert: 50 }),
+    ...budget({
+      ci: [],
+      night: [
+        { limits: [25, 25, 25], inert: 45 },
+        { limits: [300, 20], inert: 50 },
+      ],
+    }),
   ])(
     'has the right counts for $limits counters whose fields are widened in mid-search',
     async ({ limits, inert }) => {
@@ -194,25 +200,22 @@ describe('the report', () => {
     expect(work.states).toBeGreaterThan(2000);
   });
 
-  test.runIf(nightly)(
-    'has the right counts after a reported fallback to one thread when the kernel’s memory runs out',
-    async () => {
-      const system = lamport(3);
-      const { distinctStates, transitions } = await check(system);
-      withStripes(2 ** 12);
-      const tuning = { ...shared, maxBlockStates: 2, maxBlockSuccessors: 8 };
-      const work = roundWork();
-      const onSingleThread = vi.fn();
-      expect(
-        await checkTuned(system, tuning, { workers: started()[1] as WorkerThreads, onSingleThread }),
-      ).toMatchObject({
-        distinctStates,
-        transitions,
-      });
-      expect(work.states).toBeGreaterThan(1000);
-      expect(onSingleThread.mock.calls).toEqual([["the visited states have outgrown the kernel's memory"]]);
-    },
-  );
+  test('has the right counts after a reported fallback to one thread when the kernel’s memory runs out', async () => {
+    const system = lamport(3);
+    const { distinctStates, transitions } = await check(system);
+    withStripes(2 ** 12);
+    const tuning = { ...shared, maxBlockStates: 2, maxBlockSuccessors: 8 };
+    const work = roundWork();
+    const onSingleThread = vi.fn();
+    expect(
+      await checkTuned(system, tuning, { workers: started()[1] as WorkerThreads, onSingleThread }),
+    ).toMatchObject({
+      distinctStates,
+      transitions,
+    });
+    expect(work.states).toBeGreaterThan(1000);
+    expect(onSingleThread.mock.calls).toEqual([["the visited states have outgrown the kernel's memory"]]);
+  });
 });
 
 describe('errors with several threads', () => {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type Design, unreached } from '../../../model-check/index.ts';
-import { atNight, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 
 const folder = new URL('../../../examples/protocols/public/', import.meta.url);
 
@@ -52,7 +52,7 @@ describe.each(loaded)('$file', ({ file, states, variantStates = {}, slowVariants
     expect(unreached(report)).toEqual([]);
   });
 
-  testEach(variants.flatMap((variant) => (slowVariants?.test(variant.name) ? atNight(variant) : [variant])))(
+  test.each(budget({ ci: variants.filter(({ name }) => !slowVariants?.test(name)), night: variants }))(
     'the variant $name gets its expected verdict',
     async ({ name, parameters, violates }) => {
       const report = await check(design.with(parameters));

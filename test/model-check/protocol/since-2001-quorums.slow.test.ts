@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import fastPaxos from '../../../examples/protocols/since-2001/fast-paxos.ts';
 import { check } from '../../../model-check/index.ts';
-import { sampled, testEach } from '../../budget.ts';
+import { everyNth } from '../../budget.ts';
 
 function listAllSizes(acceptors: number) {
   const sizes = Array.from({ length: acceptors }, (_, index) => index + 1);
@@ -11,7 +11,7 @@ function listAllSizes(acceptors: number) {
   );
 }
 
-testEach([...listAllSizes(3), ...sampled(listAllSizes(4), 9)])(
+test.each([...listAllSizes(3), ...everyNth(listAllSizes(4), 9)])(
   'of $acceptors acceptors, quorums of $phase1 (phase 1), $classic (classic) and $fast (fast) get the predicted verdict',
   async (sizes) => {
     const { acceptors, phase1, classic, fast } = sizes;

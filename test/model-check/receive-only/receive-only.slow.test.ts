@@ -2,16 +2,19 @@ import { expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { PaxosConfiguration } from '../../../spec/single-decree/configuration.ts';
 import { paxos } from '../../../spec/single-decree/system.ts';
-import { budget, nightly } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { compareApart } from './receive-only-system.ts';
 
-test.runIf(nightly)(
-  '3 acceptors, 2 proposers with 2 ballots each, a learner, a crash: 337,628,866 states, of which 3,018,526 are explored',
-  async () => {
-    const system = paxos(PaxosConfiguration.parse({ learners: 1, crashes: 1, ballots: 2 }));
+test.each([
+  { ballots: 1, explored: 2_158, represented: 45_634 },
+  ...budget({ ci: [], night: [{ ballots: 2, explored: 3_018_526, represented: 337_628_866 }] }),
+])(
+  '3 acceptors, 2 proposers with $ballots ballots each, a learner, a crash: $explored of $represented states are explored',
+  async ({ ballots, explored, represented }) => {
+    const system = paxos(PaxosConfiguration.parse({ learners: 1, crashes: 1, ballots }));
     const report = await check(system, { passive: true, symmetry: true });
-    expect(report).toMatchObject({ verdict: 'holds', frontier: 0, distinctStates: 3_018_526 });
-    expect(report.passive).toMatchObject({ actors: ['l1'], represented: 337_628_866 });
+    expect(report).toMatchObject({ verdict: 'holds', frontier: 0, distinctStates: explored });
+    expect(report.passive).toMatchObject({ actors: ['l1'], represented });
   },
 );
 

@@ -11,7 +11,7 @@ import { PaxosConfiguration, topologyOf } from '../../../spec/single-decree/conf
 import { createPaxosFacts, type PaxosFact } from '../../../spec/single-decree/facts.ts';
 import type { PaxosProperty } from '../../../spec/single-decree/properties.ts';
 import { paxos } from '../../../spec/single-decree/system.ts';
-import { atNight, budget, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { byEngine, byOracle, explored } from '../compare.ts';
 import { compareCounterexamples } from '../compare-counterexamples.ts';
 
@@ -125,9 +125,9 @@ describe('a choice in single-decree Paxos', () => {
       ).toMatchObject({ verdict: 'holds', outOfReach: none });
   });
 
-  testEach([
+  test.each([
     { acceptors: 1, proposers: 2, crashes: 1 },
-    ...atNight({ acceptors: 1, proposers: 2, crashes: 1, nacks: true }),
+    { acceptors: 1, proposers: 2, crashes: 1, nacks: true },
     { acceptors: 1, proposers: 1, ballots: 2, crashes: 2 },
   ])('is unreachable from as many states as the reference checker finds: %o', async (small) => {
     const system = choosing(small, false);

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
-import { atNight, nightly, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { byEngine, byOracle } from '../compare.ts';
 import { type Counters, counters, expected } from '../counters.ts';
 
@@ -18,14 +18,17 @@ function wordsInTurn(system: Counters) {
 }
 
 describe('widening in mid-run', () => {
-  testEach([
+  test.each([
     { limits: [9, 9, 9, 9], inert: 56, least: 3 },
-    ...atNight(
-      { limits: [600, 20], inert: 50, least: 5 },
-      { limits: [25, 25, 25], inert: 45, least: 3 },
-      { limits: [2000], inert: 62, least: 5 },
-      { limits: [100, 130], inert: 61, least: 5 },
-    ),
+    ...budget({
+      ci: [],
+      night: [
+        { limits: [600, 20], inert: 50, least: 5 },
+        { limits: [25, 25, 25], inert: 45, least: 3 },
+        { limits: [2000], inert: 62, least: 5 },
+        { limits: [100, 130], inert: 61, least: 5 },
+      ],
+    }),
   ])(
     'gives the right counts for $limits counters and $inert inert actors',
     async ({ limits, inert, least }) => {
@@ -77,7 +80,7 @@ describe('widening in mid-run', () => {
     expect(new Set(before).size).toBe(61 * 61);
   });
 
-  test.runIf(nightly)('matches the reference checker with observer records and group crashes', async () => {
+  test('matches the reference checker with observer records and group crashes', async () => {
     const tight = counters([3, 3], 40);
     const system: Counters = {
       ...tight,

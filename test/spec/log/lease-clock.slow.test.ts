@@ -3,7 +3,7 @@ import { check } from '../../../model-check/index.ts';
 import { leaseClockModel } from '../../../spec/log/lease-clock/model.ts';
 import { leaseClockMutants } from '../../../spec/log/lease-clock/mutants.ts';
 import { leaseClockBounds } from '../../../src/systems/suite/statements.ts';
-import { nightly } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 
 const VIOLATED_PROPERTY: Readonly<Record<string, string>> = {
   'starts-at-the-checkpoint': 'never-early',
@@ -16,8 +16,10 @@ const VIOLATED_PROPERTY: Readonly<Record<string, string>> = {
 };
 
 // `npm run check` checks the correct rules with a lease of one tick.
-test.runIf(nightly)('no key expires early with a longer lease and a longer run', async () => {
-  const report = await check(leaseClockModel({ ...leaseClockBounds, time: 3, lease: 2, horizon: 2 }));
+test('no key expires early with a longer lease', async () => {
+  const report = await check(
+    leaseClockModel({ ...leaseClockBounds, time: budget({ ci: 2, night: 3 }), lease: 2, horizon: 2 }),
+  );
   expect(report.verdict).toBe('holds');
   expect(report.reached.map(({ reached }) => reached)).toEqual([true]);
 });

@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
+import { MultiPaxosConfiguration } from '../../../spec/log/configuration.ts';
+import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
+import { logMutants } from '../../../spec/log/mutants/index.ts';
 import { findMutant } from '../../../src/systems/registry.ts';
+import { everyNth } from '../../budget.ts';
 
 test('two replicas that skip gaps violate prefix, no-gap, in-order and same-replies', async () => {
   const system = findMutant('multi-paxos', 'gap-applied')?.build({ acceptors: 1, leaders: 1, replicas: 2 });
@@ -9,3 +13,12 @@ test('two replicas that skip gaps violate prefix, no-gap, in-order and same-repl
   const found = properties.flatMap(({ name, length }) => (length === undefined ? [] : [[name, length]]));
   expect(Object.fromEntries(found)).toEqual({ prefix: 9, 'no-gap': 7, 'in-order': 9, 'same-replies': 10 });
 });
+
+const caught = logMutants.filter(({ harmless }) => harmless === undefined);
+const bounds = new Set(caught.map(({ smallest }) => JSON.stringify(MultiPaxosConfiguration.parse(smallest))));
+test.each(everyNth([...bounds], 8))(
+  'the correct rules hold in a configuration that catches a mutant: %s',
+  async (text) => {
+    expect((await check(multiPaxos(JSON.parse(text)))).verdict).toBe('holds');
+  },
+);

@@ -8,6 +8,7 @@ import { voting } from '../../../spec/abstract/voting.ts';
 import { findMutant, type Mutant, mutated } from '../../../spec/mutants/index.ts';
 import { PaxosConfiguration } from '../../../spec/single-decree/configuration.ts';
 import { paxos } from '../../../spec/single-decree/system.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { explored, withSymmetry } from '../compare.ts';
 import { exploreOrbits } from './orbits.ts';
 import { buildSymmetric, permutationsAmong, SymmetricSpec } from './symmetric-system.ts';
@@ -81,17 +82,22 @@ describe('paxos has the same report with symmetry', () => {
     else expect(reduced.distinctStates).toBeLessThan(without.distinctStates * 0.8);
   });
 
-  test.each([
-    ['half-is-a-quorum', undefined],
-    ['promise-counted-twice', undefined],
-    ['value-recomputed', undefined],
-    ['one-is-asked', undefined],
-    ['learner-counts-values', undefined],
-    ['learner-believes-one', { acceptors: 3, proposers: 1, learners: 2 }],
-    ['shared-ballots', { acceptors: 3, proposers: 2 }],
-    ['promise-not-durable', { acceptors: 2, proposers: 2, crashes: 1 }],
-    ['send-before-write', { acceptors: 2, proposers: 2, crashes: 1 }],
-  ])('the mutant %s', async (name, bounds) => {
+  test.each(
+    everyNth(
+      [
+        ['half-is-a-quorum', undefined],
+        ['promise-counted-twice', undefined],
+        ['value-recomputed', undefined],
+        ['one-is-asked', undefined],
+        ['learner-counts-values', undefined],
+        ['learner-believes-one', { acceptors: 3, proposers: 1, learners: 2 }],
+        ['shared-ballots', { acceptors: 3, proposers: 2 }],
+        ['promise-not-durable', { acceptors: 2, proposers: 2, crashes: 1 }],
+        ['send-before-write', { acceptors: 2, proposers: 2, crashes: 1 }],
+      ],
+      5,
+    ),
+  )('the mutant %s', async (name, bounds) => {
     const mutant = findMutant(name) as Mutant;
     const system = mutated(PaxosConfiguration.parse(bounds ?? mutant.smallest), mutant);
     const { reduced, without } = await bothWays(system);
@@ -121,7 +127,7 @@ describe('random symmetric systems', () => {
         const reference = orbitsWithin(spec, 120);
         if (reference) expect(await withSymmetry(reference.system)).toEqual(reference.expected);
       }),
-      { numRuns: 80 },
+      { numRuns: budget({ ci: 10, night: 80 }) },
     );
   });
 
@@ -154,7 +160,7 @@ describe('random symmetric systems', () => {
 
   test('have the same counterexamples as without symmetry', async () => {
     let compared = 0;
-    for (const spec of fc.sample(SymmetricSpec, { seed: 4, numRuns: 150 })) {
+    for (const spec of fc.sample(SymmetricSpec, { seed: 4, numRuns: budget({ ci: 40, night: 150 }) })) {
       const system = buildSymmetric(spec);
       if (explored(system, 400).states.size > 400) continue;
       for (const { name } of system.properties) {
@@ -167,7 +173,7 @@ describe('random symmetric systems', () => {
         if ((without.counterexample?.length ?? 0) > 1) compared += 1;
       }
     }
-    expect(compared).toBeGreaterThan(20);
+    expect(compared).toBeGreaterThan(budget({ ci: 3, night: 20 }));
   });
 
   test('are not trivial', () => {

@@ -6,7 +6,7 @@ import { Stripes } from '../../../model-check/kernel/stripes.ts';
 import { hashState, keyToState } from '../../../model-check/states/hash.ts';
 import { SegmentShape } from '../../../model-check/states/shape.ts';
 import { StateSet } from '../../../model-check/states/state-set.ts';
-import { atNight, budget, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 
 const stripes = () =>
   new Stripes(
@@ -56,22 +56,19 @@ test.each([false, true])('keeps all added states as they are widened; in the ker
   }
 });
 
-testEach([...atNight(false), true])(
-  'a large segment keeps its keys at every scale; in the kernel: %s',
-  (inKernel) => {
-    const set = new StateSet({ words: 2, bits: 50 });
-    if (inKernel) set.moveInto(stripes());
-    const total = 240_000;
-    const keyOf = (at: number) => Int32Array.of(random(at) >>> 6, at);
-    for (let at = 0; at < total; at++) set.addKey(keyOf(at));
-    const seen = new Set<number>();
-    for (const keys of set.keys(0))
-      for (let at = 0; at < keys.length; at += 2)
-        if (keys[at] === keyOf(keys[at + 1]!)[0]) seen.add(keys[at + 1]!);
-    expect(seen.size).toBe(total);
-    expect(set.bytes / total).toBeLessThan(6);
-  },
-);
+test.each([false, true])('a large segment keeps its keys at every scale; in the kernel: %s', (inKernel) => {
+  const set = new StateSet({ words: 2, bits: 50 });
+  if (inKernel) set.moveInto(stripes());
+  const total = 240_000;
+  const keyOf = (at: number) => Int32Array.of(random(at) >>> 6, at);
+  for (let at = 0; at < total; at++) set.addKey(keyOf(at));
+  const seen = new Set<number>();
+  for (const keys of set.keys(0))
+    for (let at = 0; at < keys.length; at += 2)
+      if (keys[at] === keyOf(keys[at + 1]!)[0]) seen.add(keys[at + 1]!);
+  expect(seen.size).toBe(total);
+  expect(set.bytes / total).toBeLessThan(6);
+});
 
 test.each([false, true])(
   'entries take three bytes while their keys allow it; in the kernel: %s',

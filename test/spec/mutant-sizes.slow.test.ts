@@ -4,6 +4,7 @@ import { check } from '../../model-check/index.ts';
 import type { GalleryEntry } from '../../scripts/gallery-entry.ts';
 import { PaxosConfiguration } from '../../spec/index.ts';
 import { listSmallerSizes, mutants, mutated, sizeOf, totalSize } from '../../spec/mutants/index.ts';
+import { budget } from '../budget.ts';
 
 const file = new URL('../../spec/mutants/gallery.json', import.meta.url);
 const entries = (JSON.parse(readFileSync(file, 'utf8')) as { mutants: GalleryEntry[] }).mutants;
@@ -21,7 +22,10 @@ describe('the smallest configuration', () => {
 
   // Where there is more to search, `npm run gallery -- --all` does it.
   const quickly = searched.filter(({ name }) =>
-    entries.some((entry) => entry.name === name && (entry.smaller?.distinctStates ?? 0) < 600_000),
+    entries.some(
+      (entry) =>
+        entry.name === name && (entry.smaller?.distinctStates ?? 0) < budget({ ci: 1_000, night: 600_000 }),
+    ),
   );
 
   test.each(quickly)('of $name is minimal: every smaller configuration holds', async (mutant) => {
@@ -37,20 +41,21 @@ describe('the smallest configuration', () => {
   });
 });
 
-// The largest, with five acceptors, takes more memory than a test should: npm run gallery -- --all.
-describe('configurations of some ten million states', () => {
-  const large = mutants.flatMap((mutant) =>
-    (mutant.large ?? []).map((bounds, at) => ({ mutant, name: mutant.name, bounds, at })),
-  );
-
-  // The nightly run checks one configuration. `npm run gallery -- --all` checks the rest.
-  const some = large.filter(({ bounds }) => bounds.acceptors === 3).slice(0, 1);
+describe('further configurations', () => {
+  // `npm run gallery -- --all` checks the rest. The largest, with five acceptors, takes more memory than a test should.
+  const list = budget<'also' | 'large'>({ ci: 'also', night: 'large' });
+  const rows = mutants
+    .filter(({ harmless }) => harmless !== undefined)
+    .flatMap((mutant) =>
+      (mutant[list] ?? []).map((bounds, at) => ({ mutant, name: mutant.name, bounds, at })),
+    );
+  const some = rows.filter(({ bounds }) => bounds.acceptors === 3).slice(0, 1);
   test.each(some)('$name holds with the recorded state count in $bounds', async ({ mutant, bounds, at }) => {
     const report = await check(mutated(PaxosConfiguration.parse(bounds), mutant), {
       properties: requirements,
       symmetry: true,
     });
-    const recorded = entries.find(({ name }) => name === mutant.name)?.large[at];
+    const recorded = entries.find(({ name }) => name === mutant.name)?.[list][at];
     expect(report.verdict).toBe('holds');
     expect(report.symmetry?.represented).toBe(recorded?.distinctStates);
   });

@@ -6,6 +6,7 @@ import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { type Mutant, mutants, mutated } from '../../../spec/mutants/index.ts';
 import { PaxosConfiguration } from '../../../spec/single-decree/configuration.ts';
 import { paxos } from '../../../spec/single-decree/system.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { byEngine, byOracle, byOracleWithin } from '../compare.ts';
 import { renameAll } from '../symmetry/symmetric-system.ts';
 import {
@@ -38,8 +39,8 @@ async function bothWays<S, M extends Envelope, E>(system: System<S, M, E>, symme
 
 describe('random systems with actors that send nothing', () => {
   test('match the reference checker in states, diameter, calls, rules and shortest lengths', async () => {
-    await compareApart(100, 200);
-  }, 90_000);
+    await compareApart(budget({ ci: 5, night: 100 }), 200);
+  });
 
   test('take no crash once the crash budget is used up', async () => {
     const { transitions, distinctStates, outOfReach, ...expected } = byOracle(lateNews);
@@ -52,7 +53,7 @@ describe('random systems with actors that send nothing', () => {
 
   test('have the same verdicts, lengths and counterexamples as a search of all actors', async () => {
     let violated = 0;
-    for (const spec of fc.sample(QuietSpec, { seed: 2001, numRuns: 90 })) {
+    for (const spec of fc.sample(QuietSpec, { seed: 2001, numRuns: budget({ ci: 20, night: 90 }) })) {
       const system = buildQuiet(spec);
       if (!byOracleWithin(system, 200)) continue;
       for (const { name } of system.properties) {
@@ -68,8 +69,8 @@ describe('random systems with actors that send nothing', () => {
         if ((whole.counterexample?.length ?? 0) > 1) violated += 1;
       }
     }
-    expect(violated).toBeGreaterThan(15);
-  }, 60_000);
+    expect(violated).toBeGreaterThan(budget({ ci: 2, night: 15 }));
+  });
 
   test('are not trivial', async () => {
     const seen: Record<string, number> = {};
@@ -120,7 +121,7 @@ describe('random systems with actors that send nothing', () => {
       'a coverage goal far away': 8,
     };
     for (const [what, count] of Object.entries(least)) expect(seen[what], what).toBeGreaterThanOrEqual(count);
-  }, 60_000);
+  });
 });
 
 type Bounds = Parameters<typeof PaxosConfiguration.parse>[0];
@@ -137,7 +138,7 @@ const small: [actors: string[], bounds: Bounds][] = [
 ];
 
 describe('paxos has the same report with receive-only actors derived', () => {
-  test.each(small)('%o derived: %o', async (actors, bounds) => {
+  test.each(everyNth(small, 2))('%o derived: %o', async (actors, bounds) => {
     const system = paxos(PaxosConfiguration.parse(bounds));
     const { apart, whole } = await bothWays(system);
     expect(apart.passive?.actors).toEqual(actors);
@@ -154,7 +155,7 @@ describe('paxos has the same report with receive-only actors derived', () => {
       (bounds) => [mutant.name, bounds, mutant] as [string, Bounds, Mutant],
     );
   });
-  test.each(configurations)('the mutant %s, %o', async (_name, bounds, mutant) => {
+  test.each(everyNth(configurations, 6))('the mutant %s, %o', async (_name, bounds, mutant) => {
     const { apart } = await bothWays(mutated(PaxosConfiguration.parse(bounds), mutant));
     if (apart.verdict !== 'violated') return;
     expect(apart.passive).toMatchObject({ actors: [], undone: expect.stringContaining('violated') });

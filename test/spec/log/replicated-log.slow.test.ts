@@ -17,7 +17,7 @@ import { type LogRoles, logRoles } from '../../../spec/log/multi-paxos.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import { topologyOf } from '../../../spec/single-decree/configuration.ts';
 import { paxosRoles, type Roles } from '../../../spec/single-decree/system.ts';
-import { atNight, sampled, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 
 type Bounds = z.input<typeof ReplicatedLogConfiguration>;
@@ -25,28 +25,33 @@ const of = (bounds: Bounds) => ReplicatedLogConfiguration.parse(bounds);
 const deciders = ['single-server', 'single-decree', 'multi-paxos'] as const;
 
 describe('the search of the replicated log', () => {
-  testEach([
+  test.each([
     { decider: 'single-server', replicas: 2, crashes: 1 },
     { decider: 'single-server', replicas: 1, crashes: 1, unrepaired: true },
     { decider: 'single-decree', acceptors: 1, proposers: 1, ballots: 2, replicas: 0, slots: 1, crashes: 1 },
-    ...atNight({
-      decider: 'single-decree',
-      acceptors: 2,
-      proposers: 2,
-      replicas: 0,
-      slots: 1,
-      crashes: 1,
-      unrepaired: true,
-    } as const),
-    ...atNight({ decider: 'multi-paxos', acceptors: 1, proposers: 2, replicas: 1, crashes: 1 } as const),
-    ...atNight({
-      decider: 'multi-paxos',
-      acceptors: 2,
-      proposers: 1,
-      replicas: 0,
-      crashes: 1,
-      unrepaired: true,
-    } as const),
+    ...budget({
+      ci: [],
+      night: [
+        {
+          decider: 'single-decree',
+          acceptors: 2,
+          proposers: 2,
+          replicas: 0,
+          slots: 1,
+          crashes: 1,
+          unrepaired: true,
+        } as const,
+        { decider: 'multi-paxos', acceptors: 1, proposers: 2, replicas: 1, crashes: 1 } as const,
+        {
+          decider: 'multi-paxos',
+          acceptors: 2,
+          proposers: 1,
+          replicas: 0,
+          crashes: 1,
+          unrepaired: true,
+        } as const,
+      ],
+    }),
   ] as const)('matches the reference checker: %o', async (bounds) => {
     const system = replicatedLog(of(bounds));
     const counts = await byEngine(system);
@@ -203,7 +208,7 @@ describe('the properties catch', () => {
     return { ...replica, rules: Object.fromEntries(rules) } as LogRoles['replica'];
   };
 
-  testEach(sampled(deciders, 3))('faulty replicas over %s', async (decider) => {
+  test.each(deciders)('faulty replicas over %s', async (decider) => {
     const configuration = of({ ...small, crashes: 0, decider });
     const over = (replica: LogRoles['replica']) => violated(replicatedLog(configuration, undefined, replica));
     expect(await over(wrongly(({ decided }) => ({ applied: decided.length })))).toContain('no-gap');

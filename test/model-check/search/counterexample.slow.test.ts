@@ -4,9 +4,9 @@ import { check } from '../../../model-check/check.ts';
 import { canonical } from '../../../model-check/json/canonical.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
 import { PredecessorFilter } from '../../../model-check/search/predecessor-filter.ts';
-import { findMutant, mutated } from '../../../spec/mutants/index.ts';
+import { findMutant, mutants, mutated } from '../../../spec/mutants/index.ts';
 import { PaxosConfiguration } from '../../../spec/single-decree/configuration.ts';
-import { budget, sampled, testEach } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { byOracleWithin } from '../compare.ts';
 import { compareCounterexamples } from '../compare-counterexamples.ts';
 import { build, most, Spec } from '../random-system.ts';
@@ -18,12 +18,12 @@ describe('counterexamples of random systems', () => {
     await fc.assert(
       fc.asyncProperty(Spec, async (spec) => {
         const system = build(spec);
-        if (byOracleWithin(system, most(spec, budget({ ci: 60, night: 120 }))))
+        if (byOracleWithin(system, most(spec, budget({ ci: 60, night: 300 }))))
           lengths.push(await compareCounterexamples(system));
       }),
-      { numRuns: budget({ ci: 25, night: 60 }) },
+      { numRuns: budget({ ci: 25, night: 100 }) },
     );
-    expect(lengths.filter((length) => length >= 0).length).toBeGreaterThan(4);
+    expect(lengths.filter((length) => length >= 0).length).toBeGreaterThan(budget({ ci: 4, night: 10 }));
     expect(lengths.filter((length) => length > 1).length).toBeGreaterThan(0);
   });
 });
@@ -67,8 +67,8 @@ test('the comparison notices a filter of predecessors that sees the steps of onl
 });
 
 describe('counterexamples of Paxos mutants match the reference checker', () => {
-  testEach(
-    sampled(
+  test.each(
+    everyNth(
       [
         'own-value',
         'accepted-not-durable',
@@ -114,4 +114,19 @@ describe('replaying a counterexample', () => {
     expect(flaw(system, { ...right, facts: 'something else' })).toBeDefined();
     expect(flaw(system, { ...right, property: 'validity' })).toBeDefined();
   });
+});
+
+test('counterexamples of all small mutants match the reference checker', async () => {
+  let compared = 0;
+  for (const mutant of mutants) {
+    const system = mutated(PaxosConfiguration.parse(mutant.smallest), mutant);
+    const { stopped, properties } = await check(system, { maxStates: budget({ ci: 50, night: 2_500 }) });
+    // For the other mutants, the reference checker would take too long, or nothing is violated.
+    if (stopped !== 'a violation was found') continue;
+    const broken = properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
+    const shown = { ...system, properties: system.properties.filter(({ name }) => broken.includes(name)) };
+    expect(await compareCounterexamples(shown), mutant.name).toBeGreaterThan(3);
+    compared += 1;
+  }
+  expect(compared).toBeGreaterThan(2);
 });

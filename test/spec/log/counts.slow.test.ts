@@ -1,23 +1,34 @@
 /** Multi-Paxos under the checker: counts against the reference checker, the price of a command, clients. */
+
 import { describe, expect, test } from 'vitest';
 import { check, type Property } from '../../../model-check/index.ts';
 import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../../../spec/log/configuration.ts';
 import { type LogEvent, type LogRoleState, logFactsOf } from '../../../spec/log/facts.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
 import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
+import { budget } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 
 type Bounds = Parameters<typeof MultiPaxosConfiguration.parse>[0];
 const systemOf = (bounds: Bounds) => multiPaxos(MultiPaxosConfiguration.parse(bounds));
 
 describe('the search of Multi-Paxos', () => {
-  test.each([
-    [{ acceptors: 1, leaders: 2, replicas: 1, crashes: 1 }, 690],
+  test.each<[Bounds, number]>([
     [{ acceptors: 2, leaders: 1, replicas: 1, requests: 'any', window: 1 }, 28],
-    [{ acceptors: 1, leaders: 1, ballots: 2, crashes: 1, nacks: true }, 380],
     [{ acceptors: 1, leaders: 1, replicas: 1, slots: 2, clients: 'w,r', reads: 'log' }, 115],
-    [{ acceptors: 2, leaders: 1, replicas: 1, slots: 1, clients: 'w,r' }, 336],
-  ] as const)('matches the reference checker: %o', async (bounds, states) => {
+    ...budget<[Bounds, number][]>({
+      ci: [],
+      night: [
+        [{ acceptors: 1, leaders: 2, replicas: 1, crashes: 1 }, 690],
+        [{ acceptors: 1, leaders: 1, ballots: 2, crashes: 1, nacks: true }, 380],
+        [{ acceptors: 2, leaders: 1, replicas: 1, slots: 1, clients: 'w,r' }, 336],
+        [{ acceptors: 2, leaders: 2, slots: 1, nacks: true }, 763],
+        [{ acceptors: 1, leaders: 2, replicas: 2, slots: 2, window: 1, learning: 'distinguished' }, 1_123],
+        [{ acceptors: 1, leaders: 2, replicas: 2, slots: 2, crashes: 1 }, 1_844],
+        [{ acceptors: 1, leaders: 2, replicas: 1, slots: 3 }, 985],
+      ],
+    }),
+  ])('matches the reference checker: %o', async (bounds, states) => {
     const system = systemOf(bounds);
     const counts = await byEngine(system);
     expect(counts).toEqual(byOracle(system));
@@ -34,6 +45,15 @@ describe('the search of Multi-Paxos', () => {
     expect(reduced.distinctStates).toBeLessThan(plain.distinctStates / 3);
     expect([reduced.verdict, reduced.diameter]).toEqual([plain.verdict, plain.diameter]);
     expect(reduced.reached).toEqual(plain.reached);
+  });
+
+  test('holds with 3 acceptors, 2 leaders, 2 slots and a crash, with and without symmetry reduction', async () => {
+    const system = systemOf({ crashes: 1 });
+    const plain = await check(system);
+    expect(plain).toMatchObject({ distinctStates: 405_554, verdict: 'holds', frontier: 0 });
+    const reduced = await check(system, { symmetry: true });
+    expect(reduced).toMatchObject({ distinctStates: 72_464, verdict: 'holds' });
+    expect(reduced.symmetry?.represented).toBe(plain.distinctStates);
   });
 });
 

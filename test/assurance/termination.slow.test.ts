@@ -9,7 +9,7 @@ import {
   isDue,
   withPatientProposers,
 } from '../../spec/single-decree/distinguished-proposer.ts';
-import { atNight, budget, testEach } from '../budget.ts';
+import { budget } from '../budget.ts';
 import type { AnyLocal, AnyPredicate, AnyStep, AnySystem, IsDue } from '../model-check/untyped.ts';
 
 const bounds = { acceptors: 1, proposers: 2, learners: 1, ballots: [2, 1], nacks: true };
@@ -21,21 +21,16 @@ const verdict = (configuration: Parameters<typeof paxos>[0], due: IsDue = isDue)
   );
 
 describe('with a distinguished proposer every fair run chooses a value, and learns it', () => {
-  testEach([
-    bounds,
-    ...atNight<object>({ ...bounds, ballots: [3, 1], crashes: 1 }, { ...bounds, acceptors: 2, learners: 0 }),
-  ])('holds for %o', (configuration) => expect(verdict(configuration).verdict).toBe('holds'));
+  test.each([bounds, { ...bounds, ballots: [3, 1], crashes: 1 }, { ...bounds, acceptors: 2, learners: 0 }])(
+    'holds for %o',
+    (configuration) => expect(verdict(configuration).verdict).toBe('holds'),
+  );
 
   const withoutDeliveries = (step: AnyStep) => isDue(step) && step.event.type !== 'receive';
   const withoutLearning = (step: AnyStep) => isDue(step) && step.role !== 'learner';
-  testEach<[string, object, IsDue, number]>([
+  test.each<[string, object, IsDue, number]>([
     ['it is told when it is refused', { ...bounds, nacks: false }, isDue, 3],
-    ...atNight<[string, object, IsDue, number]>([
-      'the other proposer comes to an end',
-      { ...bounds, ballots: 2 },
-      isDue,
-      6,
-    ]),
+    ['the other proposer comes to an end', { ...bounds, ballots: 2 }, isDue, 6],
     ['it has a ballot left after a crash', { ...bounds, crashes: 1 }, isDue, 8],
     ['messages arrive', bounds, withoutDeliveries, 1],
     ['learners hear of votes', bounds, withoutLearning, 4],

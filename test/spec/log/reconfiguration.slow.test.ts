@@ -20,7 +20,6 @@ import {
   withDecided,
 } from '../../../spec/log/reconfiguration.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
-import { atNight, nightly, testEach } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accepted, decision, nack, promise, receive, request, timeOut } from './log.ts';
@@ -272,17 +271,17 @@ describe('a system with reconfiguration', () => {
   const parsed = (more: object) => MultiPaxosConfiguration.parse({ ...bounds, ...more });
   const atOnce = logMutants.find(({ name }) => name === 'change-at-once');
 
-  test.runIf(nightly)('has the same counts as in the reference checker', async () => {
+  test('has the same counts as in the reference checker', async () => {
     const system = multiPaxos(parsed({ acceptors: 1, slots: 2, window: 1, reconfigure: 'a2' }));
     const counts = await byEngine(system);
     expect(counts).toEqual(byOracle(system));
     expect(counts.distinctStates).toBe(195);
   });
 
-  testEach([
+  test.each([
     ['only one slot is open at a time', { acceptors: 1, window: 1, reconfigure: 'a2' }, 'holds'],
-    ...atNight(['one is added', { acceptors: 2, window: 2, reconfigure: 'a1,a2,a3' }, 'holds'] as const),
-    ...atNight(['one is removed', { acceptors: 2, window: 2, reconfigure: 'a1' }, 'holds'] as const),
+    ['one is added', { acceptors: 2, window: 2, reconfigure: 'a1,a2,a3' }, 'holds'],
+    ['one is removed', { acceptors: 2, window: 2, reconfigure: 'a1' }, 'holds'],
     ['nobody stays', { acceptors: 1, window: 2, reconfigure: 'a2' }, 'violated'],
   ] as const)(
     'gives the expected verdict on agreement if a change takes effect at once and %s',

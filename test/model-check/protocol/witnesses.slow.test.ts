@@ -4,8 +4,10 @@
  * Each cell has two designs. The correct one must hold, and its verdict shows what the checker claims. The other one
  * has a bug that needs exactly the claimed behaviour. The bug must be found wherever the claim is made.
  */
+
 import { describe, expect, test } from 'vitest';
 import { check, type Delivery, type Report, type Send } from '../../../model-check/index.ts';
+import { budget } from '../../budget.ts';
 import {
   type Any,
   type Claim,
@@ -138,10 +140,20 @@ async function checkCell({ createProperty, links, feature }: Cell, variation: Va
   }
 }
 
+/**
+ * CI rotates through the features, so that each pair of a property, a network and a feature is still tried. Links
+ * refuse gather, which would leave a network without a witness, so gather is always tried in addition.
+ */
+function selectFeatures(kind: string, networkIndex: number): string[] {
+  const rotating = FEATURES.filter((feature) => feature !== 'gather');
+  const turn = Object.keys({ ...SAFETY, ...PROGRESS }).indexOf(kind) + networkIndex;
+  return budget({ ci: [rotating[turn % rotating.length]!, 'gather'], night: FEATURES });
+}
+
 const listCells = (properties: Record<string, CreateClaim>) =>
   Object.entries(properties).flatMap(([kind, createProperty]) =>
-    Object.entries(NETWORKS).flatMap(([network, links]) =>
-      FEATURES.map((feature) => ({
+    Object.entries(NETWORKS).flatMap(([network, links], networkIndex) =>
+      selectFeatures(kind, networkIndex).map((feature) => ({
         name: `${kind}, ${network}, ${feature}`,
         kind,
         network,
@@ -221,7 +233,7 @@ describe.each(FAULTS)('$fault', ({ claim, isClaimed, correct = {}, bugFor }) => 
         expect((await checkCell(cell, { ...correct, ...bugFor(cell) }))?.verdict, cell.name).toBe('violated');
         witnessCount++;
       }
-      expect(witnessCount).toBeGreaterThanOrEqual(FEATURES.length - 1);
+      expect(witnessCount).toBeGreaterThanOrEqual(budget({ ci: 1, night: FEATURES.length - 1 }));
     },
   );
 });
@@ -315,7 +327,7 @@ test.each(ASSUMPTIONS)('$assumption assumes no more than it says', async (row) =
     expect((await checkCell(cell, { ...behaviour, options: enough }))?.verdict, cell.name).toBe('holds');
     witnessCount++;
   }
-  expect(witnessCount).toBeGreaterThanOrEqual(20);
+  expect(witnessCount).toBeGreaterThanOrEqual(budget({ ci: 4, night: 20 }));
 });
 
 test('a claim that covers only some properties names the others', async () => {

@@ -3,9 +3,8 @@ import { expect, test } from 'vitest';
 import { check, protocol } from '../../../model-check/index.ts';
 import { checkUserSystem } from '../../../src/conformance/programs/own-system.ts';
 import { program } from '../../../src/conformance/programs/program.ts';
-import { atNight, testEachIf } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
-import { has } from '../../programs.ts';
+import { needsTool } from '../../needs.ts';
 
 type Message =
   | { type: 'batch'; items: number[] }
@@ -74,32 +73,28 @@ test('rejects misspelt fields, invalid states, reserved message fields and async
   );
 });
 
-testEachIf(has('python3'))([...atNight(['', 'holds']), ['careless', 'violated']])(
-  'an external program is an actor: customer.py %s %s',
-  async (flag, expected) => {
-    const customer = program({
-      name: 'customer',
-      role: 'customer',
-      command: `python3 ${root}docs/examples/customer.py ${flag}`,
-      internal: (_next: number) => [{ type: 'time-out' }],
-    });
-    const shop = actor('shop', {
-      state: { paid: 0 },
-      initials: [{ paid: 0 }, { paid: 1 }],
-      receive: {
-        pay(self, { from, order }, send) {
-          self.paid = Math.max(self.paid, order);
-          send(from, { type: 'receipt', order });
-        },
+test.each([
+  ['', 'holds'],
+  ['careless', 'violated'],
+])('an external program is an actor: customer.py %s %s', needsTool('python3'), async (flag, expected) => {
+  const customer = program({
+    name: 'customer',
+    role: 'customer',
+    command: `python3 ${root}docs/examples/customer.py ${flag}`,
+    internal: (_next: number) => [{ type: 'time-out' }],
+  });
+  const shop = actor('shop', {
+    state: { paid: 0 },
+    initials: [{ paid: 0 }, { paid: 1 }],
+    receive: {
+      pay(self, { from, order }, send) {
+        self.paid = Math.max(self.paid, order);
+        send(from, { type: 'receipt', order });
       },
-    });
-    const isPaid = always(
-      'paid',
-      [view(customer, (next) => next - 1), shop],
-      (done, { paid }) => done <= paid,
-    );
-    const both = system('shop', { actors: [customer, shop], properties: [isPaid] });
-    const report = await checkUserSystem(both, { timeout: 60, maxDeliveries: 4 }, { enough: () => true });
-    expect(report.verdict).toBe(expected);
-  },
-);
+    },
+  });
+  const isPaid = always('paid', [view(customer, (next) => next - 1), shop], (done, { paid }) => done <= paid);
+  const both = system('shop', { actors: [customer, shop], properties: [isPaid] });
+  const report = await checkUserSystem(both, { timeout: 60, maxDeliveries: 4 }, { enough: () => true });
+  expect(report.verdict).toBe(expected);
+});

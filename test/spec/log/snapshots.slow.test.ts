@@ -9,7 +9,6 @@ import type { LogMessage } from '../../../spec/log/message.ts';
 import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { restart } from '../../../spec/role.ts';
-import { atNight, nightly, testEach } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accept, accepted, at, decision, prepare, promise, receive, request, timeOut } from './log.ts';
@@ -134,8 +133,8 @@ describe('the search of a system with snapshots', () => {
       MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 2, replicas: 2, snapshots: true, ...bounds }),
     );
 
-  testEach([
-    ...atNight([{ leaders: 1, slots: 2 }, 227] as const),
+  test.each([
+    [{ leaders: 1, slots: 2 }, 227],
     [{ slots: 1, crashes: 1, replicas: 1 }, 235],
   ] as const)('matches the reference checker: %o', async (bounds, states) => {
     const system = systemOf(bounds);
@@ -144,7 +143,7 @@ describe('the search of a system with snapshots', () => {
     expect(counts.distinctStates).toBe(states);
   });
 
-  test.runIf(nightly)('represents the same states with symmetry reduction', async () => {
+  test('represents the same states with symmetry reduction', async () => {
     const system = systemOf({ acceptors: 3, replicas: 1, slots: 1 });
     const plain = await check(system);
     const reduced = await check(system, { symmetry: true });

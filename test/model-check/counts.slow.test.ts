@@ -8,20 +8,21 @@ import { voting } from '../../spec/abstract/voting.ts';
 import { raft } from '../../spec/raft/system.ts';
 import { PaxosConfiguration } from '../../spec/single-decree/configuration.ts';
 import { paxos } from '../../spec/single-decree/system.ts';
-import { atNight, budget, nightly, testEach } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { byEngine, byOracle } from './compare.ts';
 
 describe('counts that were published or found independently', () => {
   test.each([
     [2, 3_921, 9_442, 16],
     [3, 185_369, 491_535, 24],
+    ...budget({ ci: [], night: [[4, 8_220_065, 23_340_612, 32]] }),
   ])('lamport-paxos, 3 acceptors, 2 values, %i ballots', async (ballots, ...counts) => {
     const report = await check(lamportPaxos(AbstractConfiguration.parse({ ballots })));
     expect([report.distinctStates, report.transitions, report.diameter]).toEqual(counts);
     expect(report.verdict).toBe('holds');
   });
 
-  test.runIf(nightly)('paxos, 3 acceptors, 2 proposers, ballots [2, 1]', async () => {
+  test('paxos, 3 acceptors, 2 proposers, ballots [2, 1]', async () => {
     const report = await check(paxos(PaxosConfiguration.parse({ ballots: [2, 1] })));
     expect(report).toMatchObject({ distinctStates: 119_865, verdict: 'holds', frontier: 0 });
     expect(report.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
@@ -51,20 +52,27 @@ describe('the engine matches the reference checker on the abstract levels', () =
     { acceptors: 3, values: 1, ballots: 2 },
     { acceptors: 3, values: 2, ballots: 1 },
     { acceptors: 2, ballots: 2, quorums: { phase1: [['a1']], phase2: [['a2']] }, allowDisjointQuorums: true },
+    ...budget({ ci: [], night: [{ acceptors: 3, values: 2, ballots: 2 }] }),
   ])('voting, %o', async (bounds) => {
     const system = voting(AbstractConfiguration.parse(bounds));
     expect(await byEngine(system)).toEqual(byOracle(system));
   });
 
-  testEach([
+  test.each([
     { acceptors: 1, values: 2, ballots: 2 },
     { acceptors: 2, values: 2, ballots: 2 },
     { acceptors: 3, values: 2, ballots: 1 },
-    ...atNight({
-      acceptors: 2,
-      ballots: 2,
-      quorums: { phase1: [['a1']], phase2: [['a2']] },
-      allowDisjointQuorums: true,
+    ...budget({
+      ci: [],
+      night: [
+        {
+          acceptors: 2,
+          ballots: 2,
+          quorums: { phase1: [['a1']], phase2: [['a2']] },
+          allowDisjointQuorums: true,
+        },
+        { acceptors: 3, values: 2, ballots: 2 },
+      ],
     }),
   ])('lamport-paxos, %o', async (bounds) => {
     const system = lamportPaxos(AbstractConfiguration.parse(bounds));
@@ -83,22 +91,31 @@ const small = [
   { acceptors: 2, proposers: 1, crashes: 1 },
   { acceptors: 2, proposers: 1, learners: 2, learning: 'distinguished' },
   { acceptors: 2, proposers: 1, quorums: { phase1: [['a1', 'a2']], phase2: [['a1'], ['a2']] }, learners: 1 },
-  ...atNight<object>(
-    { acceptors: 2, proposers: 2 },
-    { acceptors: 1, proposers: 2, ballots: [2, 1] },
-    {
-      acceptors: 2,
-      proposers: 2,
-      quorums: { phase1: [['a1']], phase2: [['a2']] },
-      allowDisjointQuorums: true,
-    },
-  ),
+  ...budget<object[]>({
+    ci: [],
+    night: [
+      { acceptors: 2, proposers: 2 },
+      { acceptors: 1, proposers: 2, ballots: [2, 1] },
+      { acceptors: 2, proposers: 2, ballots: [2, 1] },
+      { acceptors: 2, proposers: 2, nacks: true },
+      { acceptors: 2, proposers: 2, crashes: 1, learners: 1 },
+      { acceptors: 2, proposers: 2, learners: 2, learning: 'distinguished' },
+      { acceptors: 1, proposers: 2, ballots: [2, 1], crashes: 1, nacks: true },
+      { acceptors: 3, proposers: 1, learners: 2, learning: 'distinguished', crashes: 1 },
+      {
+        acceptors: 2,
+        proposers: 2,
+        quorums: { phase1: [['a1']], phase2: [['a2']] },
+        allowDisjointQuorums: true,
+      },
+    ],
+  }),
 ];
 
 describe('the engine matches the reference checker on Raft', () => {
-  testEach([
+  test.each([
     { servers: 2, crashes: 1 },
-    ...atNight({ servers: 2, campaigns: [2, 1] }, { campaigns: [1, 1, 0] }),
+    ...budget({ ci: [], night: [{ servers: 2, campaigns: [2, 1] }, { campaigns: [1, 1, 0] }] }),
   ])('%o', async (bounds) => {
     const system = raft(bounds);
     expect(await byEngine(system)).toEqual(byOracle(system));
@@ -106,9 +123,11 @@ describe('the engine matches the reference checker on Raft', () => {
 });
 
 describe('the engine matches the reference checker on Paxos', () => {
-  testEach(small)('%o', async (bounds) => {
+  test.each(small)('%o', async (bounds) => {
     const system = paxos(PaxosConfiguration.parse(bounds));
     const counts = await byEngine(system);
+    // The reference checker is a hundred times slower than the engine, so the number of states is limited.
+    expect(counts.distinctStates).toBeLessThanOrEqual(30_000);
     expect(counts).toEqual(byOracle(system));
     expect(counts.distinctStates).toBeGreaterThan(4);
   });

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { lockMutants } from '../../../spec/log/locks/mutants.ts';
 import { LocksConfiguration, locks } from '../../../spec/log/locks/system.ts';
-import { sampled, testEach } from '../../budget.ts';
 
 /** The property that each mutant breaks, and in how many steps. */
 const expected = {
@@ -22,7 +21,7 @@ describe('locks', () => {
     expect(report.reached.filter(({ reached }) => !reached)).toEqual([]);
   });
 
-  testEach(sampled(lockMutants, 3))(
+  test.each(lockMutants)(
     'violate the expected property with the mutant $name',
     async ({ name, rules, smallest }) => {
       const { properties, counterexample } = await check(locks(smallest, rules));

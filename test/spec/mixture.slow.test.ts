@@ -1,6 +1,7 @@
 /** The table of docs/is-my-code-paxos.md: each mixture breaks in the listed number of steps. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { budget } from '../budget.ts';
 import { report } from '../cli/run.ts';
 
 const page = readFileSync(new URL('../../docs/is-my-code-paxos.md', import.meta.url), 'utf8');
@@ -11,7 +12,10 @@ const rows = [...page.matchAll(/\| (\d+) \| `(--mutant [^`]+)` \|/g)].map(([, le
 
 test('docs/is-my-code-paxos.md lists several mixtures', () => expect(rows.length).toBeGreaterThan(1));
 
-test.each(rows)('$args breaks agreement in $length steps', async ({ length, args }) => {
-  const { counterexample } = await report(...args.split(' '), '--property', 'agreement');
-  expect(counterexample?.length).toBe(length);
-});
+test.each(budget({ ci: rows.slice(-1), night: rows }))(
+  '$args breaks agreement in $length steps',
+  async ({ length, args }) => {
+    const { counterexample } = await report(...args.split(' '), '--property', 'agreement');
+    expect(counterexample?.length).toBe(length);
+  },
+);

@@ -1,5 +1,5 @@
 /** Every local state that a log role reaches in a whole system also occurs in the proof's environment. */
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { canonical, check } from '../../model-check/index.ts';
 import { type LogTopology, logTopologyOf, multiPaxos } from '../../spec/index.ts';
 import { NO_OP } from '../../spec/log/entry.ts';
@@ -7,7 +7,7 @@ import { openAcceptor } from '../../spec/log/proof/acceptor.ts';
 import { openLeader } from '../../spec/log/proof/leader.ts';
 import { explore } from '../../spec/log/proof/open-actor.ts';
 import { openReplica } from '../../spec/log/proof/replica.ts';
-import { atNight, testEach } from '../budget.ts';
+import { budget } from '../budget.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { recorded } from '../mutation/behaviour.ts';
 
@@ -50,17 +50,22 @@ function votesIn({ ballots, acceptors, commands }: LogTopology, log: Entry[]) {
     );
 }
 
-testEach<Parameters<typeof multiPaxos>[0]>([
-  ...atNight({
-    acceptors: 1,
-    leaders: 2,
-    replicas: 1,
-    slots: 2,
-    commands: 1,
-    nacks: true,
-    learning: 'distinguished' as const,
+test.each<Parameters<typeof multiPaxos>[0]>([
+  ...budget({
+    ci: [],
+    night: [
+      {
+        acceptors: 1,
+        leaders: 2,
+        replicas: 1,
+        slots: 2,
+        commands: 1,
+        nacks: true,
+        learning: 'distinguished' as const,
+      },
+      { acceptors: 2, leaders: 2, replicas: 1, slots: 1, commands: 2, crashes: 1 },
+    ],
   }),
-  ...atNight({ acceptors: 2, leaders: 2, replicas: 1, slots: 1, commands: 2, crashes: 1 }),
   { acceptors: 1, leaders: 2, replicas: 2, slots: 1, clients: 'w,r', snapshots: true },
 ])('the proof explores every reachable local state of %o', async (configuration) => {
   const states = await reachable(configuration);

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/check.ts';
+import { budget } from '../budget.ts';
 import { counters } from './counters.ts';
 import { Spec } from './random-system.ts';
 import { statisticsOf } from './statistics.ts';
@@ -34,12 +35,14 @@ test('the random systems are not trivial', async () => {
   }
 });
 
-test('an "eventually" property is incomplete beyond five million states', async () => {
+test('an "eventually" property is incomplete beyond the state limit', async () => {
+  // The long suite reaches the default limit.
+  const options = budget<{ maxStates?: number }>({ ci: { maxStates: 5_000 }, night: {} });
   const system = counters([2_600, 2_000], 0);
   const [{ clauses, ...property } = {}] = system.properties;
   const facts = clauses?.[0]?.facts ?? [];
   const eventually = { facts, holds: () => false };
-  const report = await check({ ...system, properties: [{ ...property, eventually }] } as never);
+  const report = await check({ ...system, properties: [{ ...property, eventually }] } as never, options);
   expect(report).toMatchObject({ verdict: 'incomplete', properties: [{ verdict: 'incomplete' }] });
-  expect(report.stopped).toMatch(/^the bound of 5000000 states/);
+  expect(report.stopped).toMatch(new RegExp(`^the bound of ${options.maxStates ?? 5_000_000} states`));
 });

@@ -12,7 +12,9 @@ import {
   type LamportBounds,
   tlcPath,
 } from '../../scripts/cross-check-runs.ts';
+import { budget, everyNth } from '../budget.ts';
 import { root, start, temporaryFile } from '../cli/run.ts';
+import { needsTool } from '../needs.ts';
 import { compileCost, compileLimit, compileSearch, measured, missingForCpp } from './native.ts';
 import { planSearches, smallestQuestions } from './questions.ts';
 import { readRun } from './results.ts';
@@ -21,9 +23,7 @@ import { explorersOf, smallestSpaces } from './spaces.ts';
 import { document } from './table.ts';
 
 const missing = { cpp: await missingForCpp(), spin: await findMissingSpinTool() };
-for (const what of new Set(Object.values(missing))) {
-  if (what) process.stdout.write(`\nSKIPPED: programs of the benchmark are not run, because ${what}.\n`);
-}
+const needsCompiler = needsTool('g++', missing.cpp === undefined);
 
 /** A folder for what is compiled. */
 function folder(): string {
@@ -43,17 +43,22 @@ async function searched(bounds: LamportBounds, room: number) {
   return measured(cost, 'search', command);
 }
 
-describe.skipIf(missing.cpp !== undefined)('the programs in C++', () => {
+describe('the programs in C++', needsCompiler, () => {
   test.each([
-    [1, 1, 1],
-    [2, 2, 3],
-    [3, 1, 3],
     [3, 2, 2],
-    [3, 2, 3],
-    [3, 4, 2],
-    [4, 2, 2],
-    [4, 3, 2],
-    [5, 2, 1],
+    ...budget<[number, number, number][]>({
+      ci: [],
+      night: [
+        [1, 1, 1],
+        [2, 2, 3],
+        [3, 1, 3],
+        [3, 2, 3],
+        [3, 4, 2],
+        [4, 2, 2],
+        [4, 3, 2],
+        [5, 2, 1],
+      ],
+    }),
   ])('the search counts what our engine counts: %i acceptors, %i values, %i ballots', async (...bounds) => {
     const [acceptors, values, ballots] = bounds;
     const configuration = { acceptors, values, ballots };
@@ -79,13 +84,18 @@ describe.skipIf(missing.cpp !== undefined)('the programs in C++', () => {
     await expect(searched({ acceptors: 5, values: 5, ballots: 5 }, 1)).rejects.toThrow(/do not fit 128 bits/);
   });
 
-  test.each([
-    [1, 0],
-    [5, 4],
-    [5, 10],
-    [3_921, 9_442],
-    [100_000, 1_000_003],
-  ])(
+  test.each(
+    everyNth(
+      [
+        [1, 0],
+        [5, 4],
+        [5, 10],
+        [3_921, 9_442],
+        [100_000, 1_000_003],
+      ],
+      3,
+    ),
+  )(
     'the bare hash table makes the requested insertions: %i states, %i transitions',
     async (states, transitions) => {
       const command = await compileLimit(folder(), { states, transitions });
@@ -96,31 +106,32 @@ describe.skipIf(missing.cpp !== undefined)('the programs in C++', () => {
   );
 });
 
-const TIMES = 2;
+const TIMES = budget({ ci: 1, night: 2 });
+const spaces = everyNth(smallestSpaces, 4);
+const questions = everyNth(smallestQuestions, 2);
 
-test.skipIf(missing.cpp !== undefined)(
-  'the benchmark measures every available tool on the smallest spaces',
-  async () => {
-    const run = await runBenchmark(smallestSpaces, smallestQuestions, TIMES, () => {});
-    const expected = smallestSpaces.flatMap((space) =>
-      explorersOf(space).filter(({ tool }) => tool !== 'spin' || !missing.spin),
-    );
-    expect(run.rows).toMatchObject(expected);
-    expect(run.rows.map(({ costs }) => costs.length)).toEqual(expected.map(() => TIMES));
-    expect(run.timings?.map(({ name, reduce, costs }) => ({ name, reduce, times: costs.length }))).toEqual(
-      smallestQuestions.flatMap((question) =>
-        planSearches(question, TIMES).map((search) => ({ name: question.name, ...search })),
-      ),
-    );
-    expect(run.skipped.map((line) => line.split(':')[0])).toEqual([
-      ...(missing.spin ? ['Spin'] : []),
-      ...(tlcPath ? [] : ['TLC']),
-    ]);
-    expect(run.timings?.filter(({ tlcCosts }) => tlcCosts)).toHaveLength(tlcPath ? 2 : 0);
-    expect(readRun([{ path: 'run.json', text: JSON.stringify(run) }])).toEqual(run);
-    expect(document(run)).toContain('spaces so small');
-  },
-);
+test('the benchmark measures every available tool on the smallest spaces', needsCompiler, async () => {
+  const run = await runBenchmark(spaces, questions, TIMES, () => {});
+  const expected = spaces.flatMap((space) =>
+    explorersOf(space).filter(({ tool }) => tool !== 'spin' || !missing.spin),
+  );
+  expect(run.rows).toMatchObject(expected);
+  expect(run.rows.map(({ costs }) => costs.length)).toEqual(expected.map(() => TIMES));
+  expect(run.timings?.map(({ name, reduce, costs }) => ({ name, reduce, times: costs.length }))).toEqual(
+    questions.flatMap((question) =>
+      planSearches(question, TIMES).map((search) => ({ name: question.name, ...search })),
+    ),
+  );
+  expect(run.skipped.map((line) => line.split(':')[0])).toEqual([
+    ...(missing.spin ? ['Spin'] : []),
+    ...(tlcPath ? [] : ['TLC']),
+  ]);
+  expect(run.timings?.filter(({ tlcCosts }) => tlcCosts)).toHaveLength(
+    tlcPath ? budget({ ci: 1, night: 2 }) : 0,
+  );
+  expect(readRun([{ path: 'run.json', text: JSON.stringify(run) }])).toEqual(run);
+  expect(document(run)).toContain('spaces so small');
+});
 
 test('npm run bench prints a saved run and rejects invalid arguments', async () => {
   const bench = (...args: readonly string[]) =>

@@ -5,7 +5,6 @@ import { AbstractConfiguration } from '../../spec/abstract/bounds.ts';
 import { consensus, lamportPaxos, PaxosConfiguration, paxos, topologyOf, voting } from '../../spec/index.ts';
 import { demonstration, findMutant } from '../../spec/mutants/index.ts';
 import { lamportPaxosAsVoting, rolesAsLamportPaxos, votingAsConsensus } from '../../spec/proof/mappings.ts';
-import { atNight, testEach } from '../budget.ts';
 import type { AnySystem } from '../model-check/untyped.ts';
 
 const bounds = AbstractConfiguration.parse({ acceptors: 3, values: 2, ballots: 2 });
@@ -22,8 +21,8 @@ function asLamportPaxos(given: unknown, system: AnySystem) {
   return refines(system, level, rolesAsLamportPaxos(topology));
 }
 
-testEach<[object, number]>([
-  ...atNight<[object, number]>([{ acceptors: 3, proposers: 2, ballots: 1 }, 2905]),
+test.each<[object, number]>([
+  [{ acceptors: 3, proposers: 2, ballots: 1 }, 2905],
   [{ acceptors: 2, proposers: 2, ballots: 1, crashes: 1 }, 546],
 ])('the roles refine Lamport’s Paxos: %o', (configuration, distinctStates) => {
   const found = asLamportPaxos(configuration, paxos(configuration));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulate } from '../../../model-check/walks/simulate.ts';
 import { demonstration, type Mutant, mutants } from '../../../spec/mutants/index.ts';
+import { budget } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { flaw } from '../shortest.ts';
 
@@ -15,21 +16,24 @@ async function caught(mutant: Mutant, walks: number): Promise<boolean> {
   return properties.some(({ kind, first }) => kind === 'requirement' && first);
 }
 
-test('walks catch as many of the unsafe variants as docs/random-walks.md says, and none that is harmless', async () => {
+const few = { walks: 300, caughtCount: 17 };
+const many = { walks: 3_000, caughtCount: 22 };
+
+test.each(budget({ ci: [few], night: [few, many] }))(
+  '$walks walks catch $caughtCount unsafe variants, and none that is harmless',
+  async ({ walks, caughtCount }) => {
+    const found: Mutant[] = [];
+    for (const mutant of mutants) if (await caught(mutant, walks)) found.push(mutant);
+    expect(found.filter(({ harmless }) => harmless)).toEqual([]);
+    expect(found).toHaveLength(caughtCount);
+  },
+);
+
+test('docs/random-walks.md has these counts', () => {
   const unsafe = mutants.filter(({ harmless }) => !harmless);
-  const numbers: number[] = [];
-  for (const walks of [300, 3_000]) {
-    let count = 0;
-    for (const mutant of mutants) {
-      const found = await caught(mutant, walks);
-      if (mutant.harmless) expect({ name: mutant.name, found }).toEqual({ name: mutant.name, found: false });
-      else if (found) count += 1;
-    }
-    numbers.push(count);
-  }
   const page = readFileSync(join(root, 'docs/random-walks.md'), 'utf8').replaceAll(/\s+/g, ' ');
   expect(page).toContain(
     `Of the ${unsafe.length} unsafe variants in [the gallery](../spec/mutants/README.md), each in its smallest configuration,` +
-      ` 300 walks from seed 1 catch ${numbers[0]}, and 3,000 catch ${numbers[1]};`,
+      ` 300 walks from seed 1 catch ${few.caughtCount}, and 3,000 catch ${many.caughtCount};`,
   );
 });

@@ -6,7 +6,6 @@ import { StateSet } from '../../../model-check/states/state-set.ts';
 import type { System } from '../../../model-check/system/system.ts';
 import { AbstractConfiguration, lamportPaxos, PaxosConfiguration, paxos } from '../../../spec/index.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
-import { atNight, testEach } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { noKernel } from '../kernel/kernels.ts';
 
@@ -83,18 +82,16 @@ describe('sleep sets', () => {
 
   const page = readFileSync(join(root, 'docs/reductions.md'), 'utf8');
 
-  testEach([
+  test.each([
     [
       'lamport-paxos, 3 acceptors, 2 values, ballots 0..1',
       lamportPaxos(AbstractConfiguration.parse({ ballots: 2 })),
     ],
-    ...atNight<[string, AnySystem]>(
-      [
-        'lamport-paxos, 3 acceptors, 2 values, ballots 0..2',
-        lamportPaxos(AbstractConfiguration.parse({ ballots: 3 })),
-      ],
-      ['paxos, 3 acceptors, ballots [2, 1]', paxos(PaxosConfiguration.parse({ ballots: [2, 1] }))],
-    ),
+    [
+      'lamport-paxos, 3 acceptors, 2 values, ballots 0..2',
+      lamportPaxos(AbstractConfiguration.parse({ ballots: 3 })),
+    ],
+    ['paxos, 3 acceptors, ballots [2, 1]', paxos(PaxosConfiguration.parse({ ballots: [2, 1] }))],
     ['paxos, 3 acceptors, 1 ballot each, 1 learner', paxos(PaxosConfiguration.parse({ learners: 1 }))],
   ])('%s: save as many lookups as docs/reductions.md says', (name, system) => {
     const { states, transitions, lookedUp } = explored(system);

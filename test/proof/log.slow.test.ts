@@ -1,4 +1,5 @@
 /** The lemmas of the log's roles: kept by those that ship, and each broken by a mutant that no other lemma notices. */
+
 import { describe, expect, test } from 'vitest';
 import { logMutants, logRoles, logTopologyOf } from '../../spec/index.ts';
 import {
@@ -8,6 +9,7 @@ import {
   openLeaders,
   openReplicas,
 } from '../../spec/log/proof/domains.ts';
+import { budget, everyNth } from '../budget.ts';
 
 const open: Record<string, (roles?: typeof logRoles) => Parameters<typeof checkOpenActors>[0]> = {
   acceptor: openAcceptors,
@@ -19,11 +21,15 @@ const changed = (name: string) => {
   return mutant!.roles!(logRoles, logTopologyOf(leaderDomains[0]!));
 };
 
-test.each(Object.keys(open))('the shipped %s keeps its lemmas', (role) => {
-  const found = checkOpenActors(open[role]!());
-  expect(found.broken).toBeUndefined();
-  expect(found.states).toBeGreaterThan(500);
-});
+// `npm run check` covers all three roles in CI.
+test.each(budget({ ci: ['acceptor'], night: Object.keys(open) }))(
+  'the shipped %s keeps its lemmas',
+  (role) => {
+    const found = checkOpenActors(open[role]!());
+    expect(found.broken).toBeUndefined();
+    expect(found.states).toBeGreaterThan(500);
+  },
+);
 
 /** What each broken role of the gallery breaks first. */
 const broken = {
@@ -68,16 +74,19 @@ const broken = {
 };
 
 describe.each(Object.entries(broken))('a mutant of the %s', (role, mutants) => {
-  test.each(Object.entries(mutants))('%s breaks %s', (mutant, lemma) => {
+  test.each(everyNth(Object.entries(mutants), 4))('%s breaks %s', (mutant, lemma) => {
     expect(checkOpenActors(open[role]!(changed(mutant))).broken?.lemma).toBe(lemma);
   });
 });
 
 test('harmless mutants break no lemma', () => {
-  for (const [role, mutant] of [
-    ['acceptor', 'accepts-truncated'],
-    ['leader', 'hole-filled-with-commands'],
-    ['leader', 'read-confirmed-by-phase-1-quorum'],
-  ] as const)
+  for (const [role, mutant] of everyNth(
+    [
+      ['acceptor', 'accepts-truncated'],
+      ['leader', 'hole-filled-with-commands'],
+      ['leader', 'read-confirmed-by-phase-1-quorum'],
+    ] as const,
+    3,
+  ))
     expect(checkOpenActors(open[role]!(changed(mutant))).broken, mutant).toBeUndefined();
 });
