@@ -37,7 +37,7 @@ export type Holds = (...states: Any[]) => boolean | string;
 export type Claim = SystemOptions['properties'][number];
 export type Options = Partial<SystemOptions>;
 
-/** Returns the functions of `protocol` without type inference, which protocol/types.test.ts tests. */
+/** Returns the functions of `protocol` without type inference, which protocol/types.slow.test.ts tests. */
 export function untypedProtocol() {
   const functions = protocol<Any>();
   const actor: (name: string, behaviour: AnyBehaviour) => ProtocolActor = functions.actor;
