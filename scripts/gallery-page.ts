@@ -1,4 +1,4 @@
-/** Generates the tables of a gallery's page on the site from the results of `npm run gallery`. */
+/** Generates the tables of a gallery's page from the results of `npm run gallery`. */
 
 import { logMutantTopics } from '../spec/log/mutants/index.ts';
 import { gallerySections } from '../spec/mutants/index.ts';
@@ -9,28 +9,32 @@ import { formatInteger } from '../src/words.ts';
 import type { Configuration, GalleryEntry, GalleryResult, ViolatedProperty } from './gallery-entry.ts';
 import { type Cells, regenerateTables, renderTable } from './markdown.ts';
 
-/** Returns the README of a gallery with its tables in place of their placeholders. */
+/** Returns the README of a gallery with current tables. The site has all runs, and the repository only the first. */
 export function fillGalleryPage(
   readme: string,
   system: NamedSystem,
   entries: readonly GalleryEntry[],
+  { hasAllRuns = true } = {},
 ): string {
   return regenerateTables(readme, {
     rooms: () => gallerySections.map((room) => renderSection(system, room, entries)).join('\n\n'),
     'section-2-2': () => renderInterpretationsTable(system, entries),
     others: () => renderOtherConfigurationsTable(system, entries),
     smaller: () => renderSmallerTable(system, entries),
-    mutants: () => renderLinkedMutants(system, entries),
+    mutants: () => renderMutants(system, entries, hasAllRuns),
     topics: () =>
       logMutantTopics
         .map(({ title, introduction, mutants }) => {
           const ofTopic = entries.filter(({ name }) => mutants.some((mutant) => mutant.name === name));
-          return `### ${title}\n\n${introduction}\n\n${renderLinkedMutants(system, ofTopic)}`;
+          return `### ${title}\n\n${introduction}\n\n${renderMutants(system, ofTopic, hasAllRuns)}`;
         })
         .join('\n\n'),
     properties: () => renderPropertiesTable(system, entries),
     smallest: () => renderReducedTable(system, entries),
-    stories: () => entries.map((entry) => renderMutantDetails(system, entry)).join('\n\n'),
+    stories: () =>
+      (hasAllRuns ? entries : entries.slice(0, 1))
+        .map((entry) => renderMutantDetails(system, entry))
+        .join('\n\n'),
   });
 }
 
@@ -123,12 +127,21 @@ const MUTANT_TABLE_HEAD = [
   'violated lemmas, with steps',
 ];
 
-/** Renders a table of mutants, each with a link to its own section. */
-function renderLinkedMutants(system: NamedSystem, entries: readonly GalleryEntry[]): string {
-  return renderTable(
-    MUTANT_TABLE_HEAD,
-    entries.map((entry) => [`[\`${entry.name}\`](#${entry.name})`, ...renderMutantCells(system, entry)]),
-  );
+/** Renders a table of mutants. A row links to the mutant's section, or else has the notes of that section. */
+function renderMutants(system: NamedSystem, entries: readonly GalleryEntry[], hasSections: boolean): string {
+  const rows = entries.map((entry) => {
+    const { name, harmless, source } = getMutant(system, entry);
+    const cells = renderMutantCells(system, entry);
+    if (hasSections) return [`[\`${name}\`](#${name})`, ...cells];
+    const [mistake, who, ...results] = cells;
+    return [
+      `\`${name}\``,
+      `${mistake}${harmless ? ` *Why it is harmless:* ${harmless}` : ''}`,
+      `${who}${source ? ` ([source](${source}))` : ''}`,
+      ...results,
+    ];
+  });
+  return renderTable(MUTANT_TABLE_HEAD, rows);
 }
 
 /** Returns the cells of a mutant's row that follow its name. */

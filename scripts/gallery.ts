@@ -1,6 +1,6 @@
 /**
  * npm run gallery: checks the mutants of Paxos, Multi-Paxos and Raft, and writes the results to each system's
- * gallery.json, from which the site's build generates the tables of the gallery.
+ * gallery.json, from which `npm run pages` generates the tables of the gallery.
  *
  *   NAME...  check only these mutants
  *   --check  write nothing; exit with 1 if a file is stale

@@ -1,3 +1,22 @@
+import { posix } from 'node:path';
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '{': '&#123;',
+  '}': '&#125;',
+};
+
+/** Escapes the characters that Markdown, HTML or Vue would interpret. VitePress also reads `{...}` as attributes. */
+export const escapeText = (text: string): string =>
+  text.replace(/[\\`*_[\]~]/g, '\\$&').replace(/[&<>{}]/g, (character) => ENTITIES[character] ?? character);
+
+export const fence = (language: string, code: string): string => `\`\`\`${language}\n${code}\n\`\`\``;
+
+/** Returns the link from a page to a file, given their paths in the repository. */
+export const linkFrom = (page: string, file: string): string => posix.relative(posix.dirname(page), file);
+
 /** The cells of one row of a table. */
 export type Cells = readonly string[];
 

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { excerpt } from '../../docs/.vitepress/build/excerpt.ts';
 import { galleryText } from '../../docs/.vitepress/build/gallery.ts';
 import { slug } from '../../docs/.vitepress/build/markdown.ts';
 import { linkOnSite } from '../../docs/.vitepress/build/paths.ts';
@@ -10,6 +9,8 @@ import { sourceFiles } from '../../docs/.vitepress/build/sources.ts';
 import { type Experiment, experiments } from '../../docs/.vitepress/site/experiments.ts';
 import { configurationOf, fieldsOf } from '../../docs/.vitepress/site/fields.ts';
 import { systemOf } from '../../docs/.vitepress/site/question.ts';
+import { excerpt } from '../../scripts/pages/excerpt.ts';
+import { replaceParts } from '../../scripts/pages/parts.ts';
 import { logMutants } from '../../spec/log/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { raftMutants } from '../../spec/raft/mutants/index.ts';
@@ -78,7 +79,7 @@ describe('the tutorial pages', () => {
   test('contain no hard-coded counts of states or steps', () => {
     expect(pages.length).toBeGreaterThan(8);
     for (const page of pages) {
-      const prose = readFileSync(join(root, page), 'utf8')
+      const prose = replaceParts(readFileSync(join(root, page), 'utf8'), () => '')
         .replace(/^```[\s\S]*?^```$/gm, '')
         .replace(/<[^>]*>|`[^`]*`|\([^)]*\d{4}[^)]*\)|\]\([^)]*\)/g, '');
       const typed = [

@@ -1,16 +1,10 @@
-/** The links of documents, and how the commands that they show are read: `commands.slow.test.ts` runs them. */
+/** How the commands that documents show are read: `commands.slow.test.ts` runs them. */
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { root } from '../cli/run.ts';
 import { expectShown, lookAlike } from './console.ts';
-import { deadLinks, documents, isSlow, matches, normalised, notRun, shownIn } from './documents.ts';
-
-describe('links', () => {
-  test.each(documents())('%s has no dead links', (document) => {
-    expect(deadLinks(document, readFileSync(join(root, document), 'utf8'))).toEqual([]);
-  });
-});
+import { matches, normalised, shownIn } from './documents.ts';
 
 describe('the documentation checker', () => {
   test('extracts commands and their output from console blocks', () => {
@@ -110,32 +104,5 @@ describe('the documentation checker', () => {
     await expectShown({ ...shown, output }, folder);
     await expect(expectShown({ ...shown, output: [...output, '3'] }, folder)).rejects.toThrow();
     expect(() => readFileSync(join(root, 'status'))).toThrow(/ENOENT/);
-  });
-
-  test('classifies commands as skipped, slow or quick', () => {
-    expect(notRun('npm ci && npm run check')).toMatch(/installs/);
-    expect(notRun('npm test')).toBeDefined();
-    expect(notRun('npm run bench')).toBeDefined();
-    expect(notRun('npm run -s synod -- check paxos')).toBeUndefined();
-    expect(notRun('npm run check')).toBeUndefined();
-    const slow = (command: string, ...output: string[]) => isSlow({ line: 1, command, output });
-    expect(slow('npm run check')).toBe(true);
-    expect(slow('npm run -s synod -- suite --json')).toBe(true);
-    expect(slow('npm run -s synod -- check paxos', '0.3 s, 5 states a second')).toBe(false);
-    expect(slow('npm run -s synod -- check paxos', '31.0 s, 5 states a second')).toBe(true);
-  });
-
-  test('reports dead links and ignores links inside code', () => {
-    const links = (text: string) => deadLinks('docs/install.md', text);
-    expect(
-      links('[a](../README.md) [b](https://example.org/no-such) [c](schemas/) [d](#one-two)\n\n# One *two*'),
-    ).toEqual([]);
-    expect(links('`[a](nowhere.md)`\n```\n[b](nowhere.md)\n```')).toEqual([]);
-    expect(links('[a](nowhere.md), [b][c]\n\n[c]: gone.md')).toEqual(['nowhere.md', 'gone.md']);
-    expect(links('[a](../../outside.md) [b](../README.md#no-such-heading) [c](#nor-this)')).toEqual([
-      '../../outside.md',
-      '../README.md#no-such-heading',
-      '#nor-this',
-    ]);
   });
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MOVED_PAGES, writeRedirects } from '../../docs/.vitepress/build/moved-pages.ts';
 import { root, temporaryFolder } from '../cli/run.ts';
-import { deadLinks } from './documents.ts';
+import { findDeadLinks } from './plain-markdown.ts';
 
 /** The pages that released versions name in their help, errors and reports. */
 const PRINTED_PAGES = [
@@ -24,7 +24,7 @@ test('each page that a released version names exists or has moved', () => {
 test('each moved page is gone, and leads to a page and a heading that exist', () => {
   expect(Object.keys(MOVED_PAGES).filter(exists)).toEqual([]);
   const links = Object.values(MOVED_PAGES).map((to) => `[page](${to})`);
-  expect(deadLinks('README.md', links.join('\n'))).toEqual([]);
+  expect(findDeadLinks('README.md', links.join('\n'))).toEqual([]);
 });
 
 test('the site redirects the former address of a page', () => {

@@ -7,7 +7,10 @@ test('every page of the manual but the front page and the source viewer has a si
   const sidebars = Object.entries(createSidebars());
   const files = ['docs', 'docs/reading']
     .flatMap((folder) => readdirSync(`${root}${folder}`).map((name) => `${folder}/${name}`))
-    .filter((file) => file.endsWith('.md') && !['docs/index.md', 'docs/source.md'].includes(file));
+    .filter(
+      (file) =>
+        file.endsWith('.md') && !['docs/index.md', 'docs/source.md', 'docs/reading/README.md'].includes(file),
+    );
   const unlisted = files.filter((file) => {
     const path = `/${pageOf(file)}`;
     const groups = sidebars.find(([key]) => path.startsWith(key))?.[1] ?? [];

@@ -53,6 +53,17 @@ export function galleryText(): string {
   return [START, ...GALLERIES.flatMap(renderGallery)].join('\n\n');
 }
 
+/** Returns the gallery as plain Markdown: the names in each group, and links to the tables that describe them. */
+export function renderGalleryIndex(): string {
+  return GALLERIES.flatMap(({ heading, system, groups }) => [
+    `## ${heading}`,
+    `[The table of these mutants](../${GALLERY_FOLDERS[system]}/README.md#the-mutants) describes each mistake, and \`synod check ${system} --mutant NAME\` checks it.`,
+    groups
+      .map(({ title, mutants }) => `- **${title}:** ${mutants.map(({ name }) => `\`${name}\``).join(', ')}.`)
+      .join('\n'),
+  ]).join('\n\n');
+}
+
 function renderGallery({ heading, system: name, groups }: Gallery): string[] {
   const system = findSystem(name, String);
   const entries: GalleryEntry[] = JSON.parse(

@@ -1,30 +1,37 @@
-/**
- * The pages whose tables are generated when the site is built. In the repository, such a page has only its prose,
- * and a placeholder between `<!-- table NAME -->` and `<!-- end -->` for each generated part.
- */
-import { execFileSync } from 'node:child_process';
+/** Turns a page of the repository, which is complete as plain Markdown, into its interactive form for the site. */
 import { readFileSync } from 'node:fs';
 import { GALLERY_FOLDERS } from '../../../scripts/gallery-entry.ts';
 import { fillGalleryPage } from '../../../scripts/gallery-page.ts';
-import { regenerateTables } from '../../../scripts/markdown.ts';
+import { type Part, replaceParts } from '../../../scripts/pages/parts.ts';
 import { findSystem } from '../../../src/systems/registry.ts';
+import { galleryText } from './gallery.ts';
 import { root } from './paths.ts';
 
-let commandReference: string | undefined;
+/** Matches text that only the site shows, such as how to operate a figure. */
+const SITE_ONLY_TEXT = /<!-- site: (.+?) -->/g;
 
-/** The command line runs in a process of its own, because reading its help replaces standard output. */
-function readCommandReference(): string {
-  const args = ['--import', './register.mjs', 'scripts/cli-reference.ts'];
-  commandReference ??= execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
-  return commandReference;
+/** Returns the Markdown that the site renders for a page, given the page's path in the repository. */
+export function toSitePage(file: string, page: string): string {
+  if (!file.startsWith('docs/')) return fillGalleryTables(file, page, { hasAllRuns: true });
+  return replaceParts(page, toSitePart).replace(SITE_ONLY_TEXT, '$1');
 }
 
-/** Returns a page with its generated parts, given its path in the repository. Other pages stay as they are. */
-export function fillGeneratedParts(file: string, page: string): string {
-  if (file === 'docs/cli.md') return regenerateTables(page, { commands: readCommandReference });
+function toSitePart({ kind, argument, content }: Part): string {
+  if (kind === 'still') return argument;
+  if (kind === 'list' && argument === 'mutants') return galleryText();
+  // The first line of an excerpt is the link to its file.
+  if (kind === 'source') return unwrapComments(content).replace('\n', ' {.source-of}\n');
+  return content;
+}
+
+/** Joins the lines of each paragraph of a comment, which the page wraps at its own width. */
+const unwrapComments = (code: string): string => code.replace(/(?<=^ *\* .+)\n *\* (?![@ -])/gm, ' ');
+
+/** Regenerates the tables in the README of a gallery. Other pages stay as they are. */
+export function fillGalleryTables(file: string, page: string, options: { hasAllRuns: boolean }): string {
   const [system, folder] =
     Object.entries(GALLERY_FOLDERS).find(([, path]) => file === `${path}/README.md`) ?? [];
   if (system === undefined) return page;
   const { mutants } = JSON.parse(readFileSync(`${root}${folder}/gallery.json`, 'utf8'));
-  return fillGalleryPage(page, findSystem(system, String), mutants);
+  return fillGalleryPage(page, findSystem(system, String), mutants, options);
 }

@@ -5,9 +5,9 @@ import { groupBy } from '../../../src/collections.ts';
 import { type Source, sourceDataPath } from '../site/source.ts';
 import { root } from './paths.ts';
 
-/** The files that the source viewer shows: whatever a document links to or quotes, except for tests. */
+/** The files that the source viewer shows: whatever a document links to, except for tests. */
 export function sourceFiles(): string[] {
-  const files = documents().flatMap((document) => [...linkedFrom(document), ...quotedIn(document)]);
+  const files = documents().flatMap(linkedFrom);
   return [...new Set(files)].filter((file) => !file.startsWith('test/')).sort();
 }
 
@@ -30,12 +30,6 @@ function linkedFrom(document: string): string[] {
       ? []
       : filesIn(path).filter((file) => dirname(file) === path && !file.endsWith('.md'));
   });
-}
-
-/** The files of a document's `source` blocks, whose captions link to them. */
-function quotedIn(document: string): string[] {
-  const blocks = readFileSync(`${root}${document}`, 'utf8').matchAll(/```source\s+(\S+)/g);
-  return [...blocks].map(([, file = '']) => file);
 }
 
 const IMAGE = /\.(svg|png|jpe?g|gif)$/;

@@ -16,10 +16,25 @@ import { listed, sentence } from './words.ts';
 export interface Commentary {
   /** One for each step; without steps, that of the initial state. */
   readonly bars: readonly Bar[];
-  readonly notes: readonly { readonly number: number; readonly text: string }[];
+  readonly notes: readonly Note[];
+}
+
+interface Note {
+  readonly number: number;
+  /** The step in brief, followed by the remark. */
+  readonly text: string;
+  /** Says why the step matters. It is empty if the step only sets the scene. */
+  readonly remark: string;
 }
 
 const MOST_NOTES = 3;
+
+/** Returns the text of a step without the actor's role and the name of the phase. */
+export function shortenStep({ actor, text }: { readonly actor: string; readonly text: string }): string {
+  return text
+    .replace(/ \(Phase \w+\)/, '')
+    .replace(/^[a-z]+ (\w+)/, (both, name) => (name === actor ? actor : both));
+}
 
 /** @param correct if the system is a mutant, the same with every rule in place */
 export function commentaryOn(
@@ -59,16 +74,14 @@ export function commentaryOn(
     .filter((moment) => moment !== undefined)
     .slice(0, MOST_NOTES)
     .map((moment) => {
-      const { number, role, actor, text, bar } = moment;
+      const { number, bar } = moment;
+      const step = shortenStep(moment).replace(/receives the promise of \w+, which makes a quorum, and /, '');
       const parts = [
-        text
-          .replace(/ \(Phase \w+\)/, '')
-          .replace(`${role} ${actor}`, actor)
-          .replace(/receives the promise of \w+, which makes a quorum, and /, ''),
         moment === last ? (violation ?? facts) : moment === choice && bar.fact,
         number === cause?.number && cause.text,
       ];
-      return { number, text: parts.flatMap((part) => (part ? sentence(part) : [])).join(' ') };
+      const remark = parts.flatMap((part) => (part ? sentence(part) : [])).join(' ');
+      return { number, text: `${sentence(step)} ${remark}`.trim(), remark };
     });
   return { bars: moments.map(({ bar }) => bar), notes: notes.sort((a, b) => a.number - b.number) };
 }

@@ -29,7 +29,14 @@ export function overlap(voted: readonly string[], asked: readonly string[]) {
       shared: row.filter((id) => column.includes(id)).length,
     })),
   );
-  return { all, witnesses, bar, pairs, caption: reason(voted.length, asked.length, witnesses.length) };
+  return {
+    all,
+    witnesses,
+    bar,
+    pairs,
+    rows: seat.rows(),
+    caption: reason(voted.length, asked.length, witnesses.length),
+  };
 }
 
 function reason(voted: number, asked: number, shared: number): string {

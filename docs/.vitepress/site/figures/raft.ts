@@ -20,7 +20,13 @@ const TERMS = [
   { leader: 's1', up: ALL, reaches: ['s1', 's2'], command: undefined },
   { leader: 's3', up: ['s2', 's3'], reaches: ['s2', 's3'], command: undefined },
 ] as const;
-type Term = (typeof TERMS)[number];
+
+interface Term {
+  readonly leader: string;
+  readonly up: readonly string[];
+  readonly reaches: readonly string[];
+  readonly command: string | undefined;
+}
 
 class Raft extends Network<RaftMessage> {
   readonly servers;
@@ -92,6 +98,17 @@ class Raft extends Network<RaftMessage> {
           : 'Nothing committed',
     };
   }
+}
+
+/** Server 1 is elected and commits Ann's entry, which never reaches server 3. */
+export function firstSale() {
+  const raft = new Raft();
+  const term = { ...TERMS[0], reaches: ['s1', 's2'] };
+  raft.campaign(term);
+  const cards = raft.cards(term);
+  const { owners, knowledge } = raft.committed();
+  const row = { label: 'Index 1', votes: cards.map(({ log }) => log[0]?.command ?? ''), chosen: owners[0] };
+  return { cards, rows: [row], bar: seatBar(owners, knowledge) };
 }
 
 /** The same four leaders in both. With `countsOldEntries`, Raft is the mutant `old-entry-committed`. */

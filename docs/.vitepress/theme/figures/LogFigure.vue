@@ -25,8 +25,8 @@ const HUE_BY_LEADER: Readonly<Record<string, string>> = { p1: 'of-none', p2: 'of
           <tr><th scope="row">Status</th><td v-for="(state, at) in frame.slots" :key="at" :class="state">{{ state }}</td></tr>
         </tbody>
       </table>
-      <p class="key">Gray votes are for the ballot of server 1, and green votes for that of server 2.</p>
-      <div v-for="(trips, label) in { 'Round trips': frame.trips, 'Asking each time': frame.tripsIfAsking }" :key="label" class="trips">
+      <p class="key">Gray votes are for the ballot of server 1, and green votes for that of server 2. The counters compare the round trips so far with those that the same bookings would take without a leader.</p>
+      <div v-for="(trips, label) in { 'Round trips': frame.trips, 'Without a leader': frame.tripsIfAsking }" :key="label" class="trips">
         <span>{{ label }}</span><i v-for="(type, at) in trips" :key="at" :class="type" /><b>{{ trips.length }}</b>
       </div>
     </RunPlayer>

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
-import { root } from './paths.ts';
+import { root } from '../../docs/.vitepress/build/paths.ts';
 
 /**
  * The text of some of the top-level declarations of a TypeScript file, each with its comment, as they stand there.
@@ -19,9 +19,6 @@ export function excerpt(file: string, names: readonly string[]): string {
     })
     .join('\n\n');
 }
-
-/** Joins the lines of each paragraph of a comment, which the page wraps at its own width. */
-export const unwrapped = (code: string): string => code.replace(/(?<=^ *\* .+)\n *\* (?![@ -])/gm, ' ');
 
 function declares(statement: ts.Statement, name: string): boolean {
   if (ts.isVariableStatement(statement))

@@ -1,0 +1,27 @@
+/** The committed pages and pictures are what `npm run pages` generates. */
+import { expect, test } from 'vitest';
+import { readGeneratedFile } from '../../scripts/generated.ts';
+import { fillPage, listGeneratedPages } from '../../scripts/pages/fill.ts';
+import { drawPictures } from '../../scripts/pages/pictures.ts';
+
+test.each(listGeneratedPages())('%s is current; npm run pages regenerates it', async (path) => {
+  const page = readGeneratedFile(path);
+  expect(page).toBe(await fillPage(path, page));
+});
+
+test.each(drawPictures())('%s is current; npm run pages redraws it', (path, svg) => {
+  expect(readGeneratedFile(path)).toBe(svg);
+});
+
+test.each([
+  ['docs/reading/acceptors.md', /(?<=open -->)\d+/],
+  ['docs/reading/acceptors.md', /is violated/],
+  ['docs/your-own-server.md', /export interface/],
+  ['docs/cli.md', /--max-states/],
+  ['spec/raft/mutants/README.md', /`votes-twice`/],
+])('%s is repaired after an edit of %s', async (path, generatedText) => {
+  const page = readGeneratedFile(path);
+  expect(listGeneratedPages()).toContain(path);
+  expect(page).toMatch(generatedText);
+  expect(await fillPage(path, page.replace(generatedText, 'stale'))).toBe(page);
+});
