@@ -3,7 +3,6 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { InputError } from '../../src/input-error.ts';
-import { atNight, testEach } from '../budget.ts';
 import { reportIn, spawnSynod, synod, temporaryFolder } from './run.ts';
 import { modules, refused, type Words } from './words.ts';
 
@@ -161,15 +160,13 @@ describe('command-line validation', () => {
     expect(ended.stderr).toMatch(/^Usage: synod /);
   });
 
-  testEach([
+  test.each([
     [['check', '--acceptors', 'abc'], 'synod: --acceptors: "abc": expected a whole number of acceptors\n'],
-    ...atNight<[string[], string]>(
-      [['chekc'], "synod: unknown command 'chekc' (Did you mean check?)\n"],
-      [
-        ['replay', 'no-such-file.json'],
-        'synod: cannot read no-such-file.json: ENOENT (expected a JSON file)\n',
-      ],
-    ),
+    [['chekc'], "synod: unknown command 'chekc' (Did you mean check?)\n"],
+    [
+      ['replay', 'no-such-file.json'],
+      'synod: cannot read no-such-file.json: ENOENT (expected a JSON file)\n',
+    ],
   ])('%j exits with 2 in a separate process', async (args, stderr) => {
     expect(await spawnSynod(args)).toEqual({ status: 2, stdout: '', stderr });
   });

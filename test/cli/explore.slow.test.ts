@@ -7,7 +7,7 @@ import { systemOf } from '../../docs/.vitepress/site/question.ts';
 import { serveFolder } from '../../src/cli/explorer/serve.ts';
 import { parseLink } from '../../src/runs/link.ts';
 import { decodeRun } from '../../src/runs/stepping.ts';
-import { atNight, testEach } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { needsLinux } from '../needs.ts';
 import { type Ended, refusal, reportIn, synod, temporaryFolder } from './run.ts';
 
@@ -67,11 +67,14 @@ describe('in a browser', needsLinux, () => {
     expect({ status, stdout }).toEqual({ status: 0, stdout: `${await opened()}  (Ctrl-C to stop)\n` });
   });
 
-  testEach([
+  test.each([
     'paxos --mutant own-value',
     'paxos --mutant accepted-not-durable --acceptors 3 --crashes 1 --property agreement --symmetry on',
     'paxos --mutant learner-counts-values --learning distinguished --derive-receive-only on',
-    ...atNight('paxos --mutant half-is-a-quorum --nacks --acceptors 2', 'paxos --mutant most-often-reported'),
+    ...budget({
+      ci: [],
+      night: ['paxos --mutant half-is-a-quorum --nacks --acceptors 2', 'paxos --mutant most-often-reported'],
+    }),
     'multi-paxos --mutant applied-twice',
     'replicated-log --decider single-server --crashes 1 --unrepaired',
     'paxos --mutant own-value --random-walks --walks 200',

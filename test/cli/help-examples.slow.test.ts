@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { nightly } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { has } from '../programs.ts';
 import { root, start, synod, synodOnPath, temporaryFolder } from './run.ts';
 
@@ -27,9 +27,10 @@ test('the examples in the help run', async () => {
   // A correct external program takes long to check within the default bounds, and so do 500 random walks and the larger bounds.
   // The commands of docs/long-runs.md use checkpoints in the same way.
   const examples = all.filter((example) =>
-    nightly
-      ? hasPython || !example.includes('python3')
-      : !/python3|random-walks|merge|--learners|--ballots 3|checkpoint/.test(example),
+    budget({
+      ci: !/python3|random-walks|merge|--learners|--ballots 3|checkpoint/.test(example),
+      night: hasPython || !example.includes('python3'),
+    }),
   );
   for (const example of examples) {
     const ended = await start(['sh', '-c', example], { cwd: folder, env }).ended;

@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { nightly } from '../budget.ts';
 import { command, type Ended, reportIn, spawnSynod, start, startBusy, temporaryFolder } from './run.ts';
 
 /** Hundreds of millions of states. */
@@ -45,7 +44,7 @@ describe('SIGINT', () => {
     expect(stdout).not.toMatch(/✓ (holds|agreement)/);
   });
 
-  test.runIf(nightly)('a check with --json prints one incomplete report', async () => {
+  test('a check with --json prints one incomplete report', async () => {
     const ended = await interrupted([...endless, '--json']);
     expect({ status: ended.status, stderr: ended.stderr }).toEqual({ status: 3, stderr: '' });
     expect(ended.late).toBeLessThan(20);
@@ -77,7 +76,7 @@ describe('SIGINT', () => {
     expect(Number(finished) + Number(missing)).toBe(Number(all));
   });
 
-  test.runIf(nightly)('the suite with --json prints one object with the finished entries', async () => {
+  test('the suite with --json prints one object with the finished entries', async () => {
     const { status, stdout, stderr, late } = await interrupted(['suite', '--json']);
     expect({ status, stderr }).toEqual({ status: 3, stderr: '' });
     expect(late).toBeLessThan(20);

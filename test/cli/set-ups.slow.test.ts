@@ -5,7 +5,6 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runNode } from '../../src/store/server.ts';
-import { nightly } from '../budget.ts';
 import { place } from '../store/node/machine.ts';
 import { built, command, refusal, root, start, synod, temporaryFolder } from './run.ts';
 
@@ -61,8 +60,7 @@ test.each([
   expect(stderr.split('\n').at(-2)).toMatch(new RegExp(`^synod: ${name}: .*${hint}`));
 });
 
-// Installing Jest takes longer than CI can afford.
-test.runIf(nightly)('Jest runs checks with the option that the manual gives', async () => {
+test('Jest runs checks with the option that the manual gives', async () => {
   const cwd = temporaryFolder();
   execFileSync('npm', ['install', '--prefix', '.', '--no-audit', '--no-fund', 'jest@30'], { cwd });
   for (const name of ['dist', 'package.json'])

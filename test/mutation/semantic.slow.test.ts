@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type * as LogDomains from '../../spec/log/proof/domains.ts';
 import { randomStatements } from '../../src/systems/suite/random-statements.ts';
-import { atNight, sampled, testEach } from '../budget.ts';
+import { budget, everyNth } from '../budget.ts';
 import { findBrokenLemma, findBrokenLemmaInRaftScripts, findBrokenLemmaInRandomRuns } from './lemmas.ts';
 import { editedModule } from './load.ts';
 import { applySemanticEdit, semanticEdits } from './semantic.ts';
@@ -44,17 +44,17 @@ test('every edit still applies to the sources, and changes them', () => {
 });
 
 describe('an edit of the log', () => {
-  testEach(sampled(semanticEdits.filter(isHarmful), 14))('$name breaks $outcome.breaks', (edit) => {
+  test.each(everyNth(semanticEdits.filter(isHarmful), 14))('$name breaks $outcome.breaks', (edit) => {
     expect(findBrokenLogLemmas(edit, [edit.role])).toEqual(recordedLemmas(edit));
   });
 
-  testEach(atNight(...semanticEdits.filter(isHarmless)))('$name breaks nothing', (edit) => {
+  test.each(everyNth(semanticEdits.filter(isHarmless), 14))('$name breaks nothing', (edit) => {
     expect(findBrokenLogLemmas(edit, ['acceptor', 'leader', 'replica'])).toEqual([]);
   });
 });
 
 describe('an edit whose harm needs large inputs', () => {
-  testEach(sampled(largeEdits, 3))('$name breaks a lemma of $check', ({ name, file, changes, check }) => {
+  test.each(everyNth(largeEdits, 3))('$name breaks a lemma of $check', ({ name, file, changes, check }) => {
     const broken = findBrokenLemmaInRandomRuns(applyChanges(name, file, changes), [check]);
     expect(Object.keys(randomStatements[check].check.lemmas)).toContain(broken?.lemma);
   });
@@ -63,20 +63,23 @@ describe('an edit whose harm needs large inputs', () => {
 describe('an edit of Raft or of the locks', () => {
   const harmful = [
     ...onceEscapedEdits,
-    ...sampled(raftEdits.filter(isHarmful), 5),
-    ...sampled(lockEdits.filter(isHarmful), 2),
+    ...everyNth(raftEdits.filter(isHarmful), 5),
+    ...everyNth(lockEdits.filter(isHarmful), 2),
   ];
-  testEach(harmful)('$name breaks $outcome.breaks', (edit) => {
+  test.each(harmful)('$name breaks $outcome.breaks', (edit) => {
     expect(findBrokenLemmas(edit)).toEqual(recordedLemmas(edit));
   });
 
-  testEach(sampled(largeRaftEdits, 3))('$name breaks $outcome.breaks in a scripted run', (edit) => {
+  test.each(everyNth(largeRaftEdits, 3))('$name breaks $outcome.breaks in a scripted run', (edit) => {
     const broken = findBrokenLemmaInRaftScripts(applyChanges(edit.name, edit.file, edit.changes));
     expect([broken?.lemma]).toEqual(recordedLemmas(edit));
   });
 
-  const harmless = [...lockEdits.filter(isHarmless), ...atNight(...raftEdits.filter(isHarmless))];
-  testEach(harmless)('$name breaks nothing', (edit) => {
+  const harmless = [
+    ...lockEdits.filter(isHarmless),
+    ...budget({ ci: [], night: raftEdits.filter(isHarmless) }),
+  ];
+  test.each(harmless)('$name breaks nothing', (edit) => {
     expect(findBrokenLemmas(edit)).toEqual([]);
   });
 });

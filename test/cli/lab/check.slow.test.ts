@@ -7,7 +7,7 @@ import { appendFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync }
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { getOrAdd } from '../../../src/collections.ts';
-import { atNight, budget, nightly, testEachIf } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { matches } from '../../docs/documents.ts';
 import { needsTool } from '../../needs.ts';
 import {
@@ -27,8 +27,6 @@ const folder = folderForAll();
 const labs = new Map<LayoutName, string>();
 const labOf = (layout: LayoutName) => getOrAdd(labs, layout, () => writeLab(join(folder, layout), layout));
 const needsRecentGo = needsTool('go 1.25', hasRecentGo);
-const testEach = testEachIf(hasRecentGo, 'go 1.25');
-const testAtNight = test.runIf(nightly && hasRecentGo);
 
 /** Runs `synod lab`. The words of `settings` are environment variables, such as `STYLE=placeholder`. */
 function lab(settings: string, ...args: string[]): Promise<Ended> {
@@ -53,17 +51,20 @@ function problemIn({ status, stdout, stderr }: Ended): string {
 const ELECTIONS = '--campaigns 1,1,0 --entries 0 --crashes 1 --failed-calls 0';
 const ONE_ENTRY = '--campaigns 1,0,0 --entries 1 --failed-calls 0';
 
-describe('a correct solution holds', () => {
-  testEach<[LayoutName, string, string]>([
+describe('a correct solution holds', needsRecentGo, () => {
+  test.each<[LayoutName, string, string]>([
     ['2020', 'from-0,one-in-flight,commit-ticker', ONE_ENTRY],
     ['2017', 'placeholder,sleeps-with-mutex,busy-loop', ONE_ENTRY],
     ['2026', 'placeholder,call-timeouts,vote-ticker,apply-ticker,snapshots,relative-commit', ONE_ENTRY],
-    ...atNight<[LayoutName, string, string]>(
-      ['2021 without go.mod', 'placeholder', ELECTIONS],
-      ['2021', 'placeholder,snapshots', ONE_ENTRY],
-      ['2023', 'one-in-flight', '--campaigns 1,0,0 --entries 1'],
-      ['2025', 'placeholder,no-op,call-timeouts,vote-ticker', ONE_ENTRY],
-    ),
+    ...budget<[LayoutName, string, string][]>({
+      ci: [],
+      night: [
+        ['2021 without go.mod', 'placeholder', ELECTIONS],
+        ['2021', 'placeholder,snapshots', ONE_ENTRY],
+        ['2023', 'one-in-flight', '--campaigns 1,0,0 --entries 1'],
+        ['2025', 'placeholder,no-op,call-timeouts,vote-ticker', ONE_ENTRY],
+      ],
+    }),
   ])('in the layout %s, with the style %s and %s', async (layout, style, options) => {
     const raft = labOf(layout);
     const filesBefore = readdirSync(join(raft, '..'), { recursive: true });
@@ -80,7 +81,7 @@ describe('a correct solution holds', () => {
     expect(readdirSync(join(raft, '..'), { recursive: true })).toEqual(filesBefore);
   });
 
-  test('in a working directory behind a symbolic link', needsRecentGo, async () => {
+  test('in a working directory behind a symbolic link', async () => {
     const link = join(temporaryFolder(), 'link');
     symlinkSync(join(labOf('2026'), '../..'), link);
     const script = 'cd "$0" && exec "$@" lab check --campaigns 1,0,0 --entries 0';
@@ -89,19 +90,17 @@ describe('a correct solution holds', () => {
   });
 });
 
-describe('a planted bug is found', () => {
+describe('a planted bug is found', needsRecentGo, () => {
   type Row = [mistake: string, style: string, options: string, property: string, facts: string];
   const TWO_ENTRIES = '--campaigns 1,0,0 --entries 2 --failed-calls 0';
-  testEach<Row>([
+  test.each<Row>([
     ['counts-failed-calls', 'placeholder', '--campaigns 1,0,0 --entries 1', 'majority-keeps', '1 of 3 logs'],
     ['forgets-snapshot', 'snapshots', `${ONE_ENTRY} --crashes 1`, 'well-behaved', 'persisted no snapshot'],
     ['returns-no-term', 'placeholder', ONE_ENTRY, 'well-behaved', 'returns the term -1, but GetState'],
-    ...atNight<Row>(
-      ['votes-twice', 'from-0', '--quick', 'one-vote', 'votes for'],
-      ['ignores-logs', 'one-in-flight', '--campaigns 1,1,0 --entries 1', 'votes-by-log', 'whose log ends'],
-      ['truncates-always', 'placeholder,commit-ticker', TWO_ENTRIES, '', ''],
-      ['applies-uncommitted', 'call-timeouts', ONE_ENTRY, 'well-behaved', 'not among its committed entries'],
-    ),
+    ['votes-twice', 'from-0', '--quick', 'one-vote', 'votes for'],
+    ['ignores-logs', 'one-in-flight', '--campaigns 1,1,0 --entries 1', 'votes-by-log', 'whose log ends'],
+    ['truncates-always', 'placeholder,commit-ticker', TWO_ENTRIES, '', ''],
+    ['applies-uncommitted', 'call-timeouts', ONE_ENTRY, 'well-behaved', 'not among its committed entries'],
   ])('%s, with the style %s', async (mistake, style, options, property, facts) => {
     const ended = await check(`STYLE=${style} MISTAKE=${mistake}`, labOf('2026'), `${options} --json`);
     expect(ended).toMatchObject({ status: 1 });
@@ -126,10 +125,10 @@ test('two leaders in one term are not played down as only a lemma', needsRecentG
   expect(ended.stdout).not.toMatch(/Only a lemma|\\"/);
 });
 
-describe('walks', () => {
+describe('walks', needsRecentGo, () => {
   const WALKS = '--random-walks --episodes --walks 200';
   // Each mistake always violates the same property first, so the results do not depend on the choices of a walk.
-  testEach([
+  test.each([
     [
       'STYLE=unseen-counter MISTAKE=counts-failed-calls',
       '--quick',
@@ -137,7 +136,12 @@ describe('walks', () => {
       'no search, because rf.isPestered',
     ],
     ['MISTAKE=ignores-refusals', WALKS, 'recovers', 'reads the log'],
-    ...atNight(['STYLE=placeholder MISTAKE=commits-old-terms', WALKS, 'counts-own-term', 'reads the log']),
+    [
+      'STYLE=placeholder MISTAKE=commits-old-terms',
+      '--quick',
+      'counts-own-term',
+      'within the bounds of --quick',
+    ],
   ])(
     'with %s and %s, find a violation of %s, which replays',
     async (settings, options, property, covered) => {
@@ -156,14 +160,17 @@ describe('walks', () => {
     },
   );
 
-  testEach([
+  test.each([
     'placeholder,call-timeouts,vote-ticker,apply-ticker,snapshots,check-quorum',
     'retries-votes',
-    ...atNight(
-      'from-0,one-in-flight,commit-ticker',
-      'no-op,sleeps-with-mutex,busy-loop',
-      'heartbeat-first,unseen-counter',
-    ),
+    ...budget({
+      ci: [],
+      night: [
+        'from-0,one-in-flight,commit-ticker',
+        'no-op,sleeps-with-mutex,busy-loop',
+        'heartbeat-first,unseen-counter',
+      ],
+    }),
   ])('find nothing in a correct solution with the style %s', async (style) => {
     const walks = budget({ ci: 4, night: 60 });
     const ended = await check(
@@ -174,9 +181,11 @@ describe('walks', () => {
     expect(JSON.parse(ended.stdout)).toMatchObject({ verdict: 'incomplete', walked: walks });
   });
 
-  testAtNight('are part of --quick, which says what the full check adds', async () => {
-    const { status, stderr } = await check('STYLE=snapshots', labOf('2026'), '--quick --verbose');
+  test('are part of --quick, which says what the full check adds', async () => {
+    const style = budget({ ci: 'placeholder', night: 'snapshots' });
+    const { status, stdout, stderr } = await check(`STYLE=${style}`, labOf('2026'), '--quick --verbose');
     expect(status).toBe(0);
+    expect(stdout).toContain('only sampled');
     expect(stderr).toMatch(/walks of 4 servers: no violation.*The full check adds \d+ configurations/s);
   });
 });
@@ -225,27 +234,27 @@ describe('synod lab replay', needsRecentGo, () => {
   });
 });
 
-describe('a solution that cannot be checked gets an explanation instead of a verdict', () => {
-  testEach([
+describe('a solution that cannot be checked gets an explanation instead of a verdict', needsRecentGo, () => {
+  test.each([
     ['STYLE=no-persistence', '--without-persistence'],
     ['STYLE=no-elections', "Finish the lab's leader election first"],
     ['STYLE=hidden-state', 'depends on something that the adapter cannot see'],
     ['STYLE=impatient-leader', 'a leader steps down if it gets no reply for'],
     ['MISTAKE=no-heartbeats', 'expected periodic heartbeats'],
     ['MISTAKE=forgets-unlock', 'rf.mu is still locked from raft.go:'],
-    ...atNight(['MISTAKE=panics-at-once', 'panic: Start is not written yet']),
+    ['MISTAKE=panics-at-once', 'panic: Start is not written yet'],
   ])('%s', async (settings, explanation) => {
     expect(problemIn(await check(settings, labOf('2026'), ELECTIONS))).toContain(explanation);
   });
 
-  test('code that does not compile', needsRecentGo, async () => {
+  test('code that does not compile', async () => {
     const raft = writeLab(temporaryFolder(), '2021', (source) =>
       source.replace('rf.persist()', 'rf.persist('),
     );
     expect(problemIn(await check('', raft, '--quick'))).toMatch(/raft\.go:\d+.*does not compile/s);
   });
 
-  test('an adapter that cannot be started', needsRecentGo, async () => {
+  test('an adapter that cannot be started', async () => {
     const bin = temporaryFolder();
     // This go builds a program that nobody may execute.
     const script = 'echo go version go1.25; while [ $# -gt 0 ]; do [ "$1" = -o ] && : > "$2"; shift; done';
@@ -254,7 +263,7 @@ describe('a solution that cannot be checked gets an explanation instead of a ver
     expect(problemIn(ended)).toContain('the adapter could not be started (exit status 126)');
   });
 
-  testAtNight('code that the edits of the build would break is compiled as it is', async () => {
+  test('code that the edits of the build would break is compiled as it is', async () => {
     const raft = writeLab(temporaryFolder(), '2021', (source) =>
       source.replace('var styles', 'var _ = (*sync.RWMutex).RLocker\n$&'),
     );
@@ -263,14 +272,14 @@ describe('a solution that cannot be checked gets an explanation instead of a ver
     );
   });
 
-  testAtNight('a dependency that Go cannot download', async () => {
+  test('a dependency that Go cannot download', async () => {
     const raft = writeLab(temporaryFolder(), '2021', (source) =>
       source.replace('"log"', '$&; _ "example.com/x"'),
     );
     expect(problemIn(await check('GOPROXY=off', raft, ONE_ENTRY))).toContain('Go cannot load the packages');
   });
 
-  testAtNight('a commit index with another name, until the field is tagged', async () => {
+  test('a commit index with another name, until the field is tagged', async () => {
     const rename = (source: string) =>
       source.replaceAll('commitIndex', 'safe').replace(/\bCommit\b/g, 'Safe');
     const lab = temporaryFolder();
@@ -280,7 +289,7 @@ describe('a solution that cannot be checked gets an explanation instead of a ver
     expect((await check('', raft, ONE_ENTRY)).stdout).toContain('the commit index from rf.safe');
   });
 
-  testAtNight('a log with another name, until the field is tagged', async () => {
+  test('a log with another name, until the field is tagged', async () => {
     const rename = (source: string) =>
       source.replaceAll('rf.log', 'rf.story').replace(/\tlog +\[/, '\tstory [');
     const lab = temporaryFolder();
@@ -291,8 +300,9 @@ describe('a solution that cannot be checked gets an explanation instead of a ver
   });
 });
 
-testAtNight(
+test(
   '--without-persistence checks an unfinished solution, and says that no server crashes',
+  needsRecentGo,
   async () => {
     const { status, stdout } = await check(
       'STYLE=no-persistence',
@@ -304,7 +314,7 @@ testAtNight(
   },
 );
 
-testAtNight('an installed adapter is used, and the verdict says if it was edited', async () => {
+test('an installed adapter is used, and the verdict says if it was edited', needsRecentGo, async () => {
   const raft = writeLab(join(temporaryFolder(), "Ann's $lab"), '2021');
   await synod('lab', 'install', raft);
   appendFileSync(join(raft, 'synod/clock.go'), '// edited\n');

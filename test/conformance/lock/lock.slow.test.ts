@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { atNight, testEach } from '../../budget.ts';
 import { refusal, reportIn, root, synod, temporaryFile, temporaryFolder, timeless } from '../../cli/run.ts';
 
 const program = (kind: string, how = 'not') =>
@@ -11,7 +10,7 @@ const check = (lock: string, acceptor: string, ...args: readonly string[]) =>
   synod('check', '--acceptors', '1', '--crashes', '1', '--acceptor', acceptor, '--lock', lock, ...args);
 const newFile = () => join(temporaryFolder(), 'paxos.lock');
 
-testEach(['stateless', ...atNight('stateful')])(
+test.each(['stateless', 'stateful'])(
   'reuses the verdict while the responses of a %s program are unchanged',
   async (kind) => {
     const lock = newFile();
@@ -80,18 +79,17 @@ test('ignores and rewrites a lock file that was edited or is for other propertie
   expect(reportIn(await checkSmall('--json')).lock?.unchanged).toBe(true);
 });
 
-testEach([
-  ['hides its state', program('history'), ['--max-deliveries', '2']],
-  ['answers as it likes', program('stateless', 'random'), []],
-  ...atNight<[string, string, string[]]>([
-    'remembers more than it tells',
-    program('stateful', 'hidden duplicates'),
-    [],
-  ]),
-  ['is not explored to the end', program('stateless'), ['--max-states', '20']],
-])('writes no lock file for a program that %s', async (_what, acceptor, args) => {
+test.each([
+  ['hides its state', program('history'), ['--max-deliveries', '2'], 3, /the bound of 2 deliveries/],
+  ['answers as it likes', program('stateless', 'random'), [], 3, /unbounded state growth/],
+  ['remembers more than it tells', program('stateful', 'hidden duplicates'), [], 1, /^well-behaved$/],
+  ['is not explored to the end', program('stateless'), ['--max-states', '20'], 3, /the bound of 20 states/],
+])('writes no lock file for a program that %s', async (_what, acceptor, args, status, cause) => {
   const lock = newFile();
-  expect((await check(lock, acceptor, ...args)).status).not.toBe(0);
+  const ended = await check(lock, acceptor, ...args, '--json');
+  const { counterexample, stopped } = reportIn(ended);
+  expect([ended.status, counterexample?.property ?? stopped]).toEqual([status, expect.stringMatching(cause)]);
+  expect(ended.stderr).toContain('not written, since there is no verdict that holds');
   expect(existsSync(lock)).toBe(false);
 });
 

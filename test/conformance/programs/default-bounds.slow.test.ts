@@ -1,25 +1,22 @@
 /** Each harmful mutant of the gallery, as another program, is caught without options for the bounds. */
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
 import { listMutatedRoles } from '../../../src/conformance/paxos/known-mistakes.ts';
 import { createPaxosSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { checkInAllScenarios, listKnownMistakeScenarios } from '../../../src/conformance/paxos/suite.ts';
-import { atNight, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { ours } from './external.ts';
 
 // Skip mutants that change only the quorums: the checker defines the quorums, not the program.
 const harmful = mutants.filter(({ harmless, roles }) => harmless === undefined && roles);
 
 /** Each mutant takes seconds. The one that CI runs needs a crash, so only the bounds of known mistakes expose it. */
-const cases = harmful.flatMap((mutant) => {
-  const row = { name: mutant.name, mutant };
-  return mutant.name === 'promise-not-durable' ? [row] : atNight(row);
-});
+const cases = budget({ ci: harmful.filter(({ name }) => name === 'promise-not-durable'), night: harmful });
 
-testEach(cases)('the default bounds catch $name', async ({ name, mutant }) => {
+test.each(cases)('the default bounds catch $name', async (mutant) => {
   const configuration = PaxosConfiguration.parse({ learners: 1 });
-  const program = ours(name, 'stateless', configuration);
+  const program = ours(mutant.name, 'stateless', configuration);
   const commands = Object.fromEntries(listMutatedRoles(mutant).map((role) => [role, program]));
   const main = { configuration, setup: createPaxosSetup(configuration) };
   const { report } = await checkInAllScenarios(main, listKnownMistakeScenarios(commands, configuration), {

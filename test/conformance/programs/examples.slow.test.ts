@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
-import { atNight, nightly, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { folderForAll, root, temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { has } from '../../programs.ts';
@@ -48,8 +48,11 @@ const examples: readonly Example[] = [
   },
 ];
 
+/** In CI, the commands in the documentation cover the other two examples. */
+const sample = budget({ ci: examples.filter(({ role }) => role === 'learner'), night: examples });
+
 describe('the Python examples', needsTool('python3'), () => {
-  test.runIf(nightly).each(examples)('the correct $right holds', async ({ right, role }) => {
+  test.each(sample)('the correct $right holds', async ({ right, role }) => {
     const report = await checked(
       PaxosConfiguration.parse(small),
       { [role]: python(right) },
@@ -60,16 +63,12 @@ describe('the Python examples', needsTool('python3'), () => {
     expect(report.rules.filter(({ tabulated, idle }) => tabulated === 0 && !idle)).toEqual([]);
   });
 
-  // The commands in the documentation cover the other two examples.
-  testEach(examples.flatMap((example) => (example.role === 'learner' ? [example] : atNight(example))))(
-    '$broken is caught',
-    async ({ broken, role, bounds, property, length }) => {
-      const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
-      const report = await checked(configuration, { [role]: python(broken) }, { maxAlternativePaths: 500 });
-      expect(report.verdict).toBe('violated');
-      expect(report.counterexample).toMatchObject({ property, length });
-    },
-  );
+  test.each(sample)('$broken is caught', async ({ broken, role, bounds, property, length }) => {
+    const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
+    const report = await checked(configuration, { [role]: python(broken) }, { maxAlternativePaths: 500 });
+    expect(report.verdict).toBe('violated');
+    expect(report.counterexample).toMatchObject({ property, length });
+  });
 
   test('the blocking proposer holds', async () => {
     const configuration = PaxosConfiguration.parse({ ...small, acceptors: 2, learners: 0 });
@@ -81,7 +80,7 @@ describe('the Python examples', needsTool('python3'), () => {
     expect(verdict).toBe('holds');
   });
 
-  test.runIf(nightly)('all three roles hold together', async () => {
+  test('all three roles hold together', async () => {
     const commands = {
       acceptor: python('acceptor'),
       proposer: python('proposer'),
@@ -105,33 +104,24 @@ describe('the Go examples', needsTool('go', has('go', 'version')), () => {
     expect(execFileSync('gofmt', ['-l', '.'], { cwd: join(root, 'examples/go'), encoding: 'utf8' })).toBe('');
   });
 
-  testEach(['stateful', ...atNight('stateless')])(
-    'all three roles hold together as %s programs',
-    async (kind) => {
-      const commands = {
-        acceptor: go(`acceptor ${kind}`),
-        proposer: go(`proposer ${kind}`),
-        learner: go(`learner ${kind}`),
-      };
-      const report = await checked(PaxosConfiguration.parse(small), commands, { maxAlternativePaths: 500 });
-      expect([report.verdict, report.foreign?.map((each) => each.kind)]).toEqual([
-        'holds',
-        [kind, kind, kind],
-      ]);
-    },
-  );
+  test.each(['stateful', 'stateless'])('all three roles hold together as %s programs', async (kind) => {
+    const commands = {
+      acceptor: go(`acceptor ${kind}`),
+      proposer: go(`proposer ${kind}`),
+      learner: go(`learner ${kind}`),
+    };
+    const report = await checked(PaxosConfiguration.parse(small), commands, { maxAlternativePaths: 500 });
+    expect([report.verdict, report.foreign?.map((each) => each.kind)]).toEqual(['holds', [kind, kind, kind]]);
+  });
 
-  testEach(examples.flatMap((example) => (example.role === 'learner' ? [example] : atNight(example))))(
-    'the $role with the same mistake as $broken is caught',
-    async (example) => {
-      const { role, bounds, property, length } = example;
-      const broken = { acceptor: 'forgetful', proposer: 'insistent', learner: 'adding-up' }[role];
-      const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
-      const report = await checked(configuration, { [role]: go(`${role}-${broken}`) });
-      expect(report.verdict).toBe('violated');
-      expect(report.counterexample).toMatchObject({ property, length });
-    },
-  );
+  test.each(sample)('the $role with the same mistake as $broken is caught', async (example) => {
+    const { role, bounds, property, length } = example;
+    const broken = { acceptor: 'forgetful', proposer: 'insistent', learner: 'adding-up' }[role];
+    const configuration = PaxosConfiguration.parse({ ...small, ...bounds });
+    const report = await checked(configuration, { [role]: go(`${role}-${broken}`) });
+    expect(report.verdict).toBe('violated');
+    expect(report.counterexample).toMatchObject({ property, length });
+  });
 });
 
 describe('the C example', needsTool('gcc'), () => {

@@ -2,22 +2,17 @@
 import { expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
-import { atNight, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { checked, ours } from './external.ts';
 import { found, mistaken, reportOn } from './represents.ts';
 
 const decisions = { replicas: 1, learning: 'distinguished', acceptors: 1 };
 
-testEach([
-  ...atNight([
-    'leader',
-    'never-proposes',
-    {},
-    /p1 has run 3 ballots .* no value is chosen in slot 1/,
-  ] as const),
+test.each([
+  ['leader', 'never-proposes', {}, /p1 has run 3 ballots .* no value is chosen in slot 1/],
   ['leader', 'forgets-reports', {}, /p2 has run 3 ballots .* no value is chosen in slot 1/],
   ['leader', 'leaves-gaps', { slots: 2 }, /p2 has run 3 ballots .* no value is chosen in slot 1/],
-  ...atNight(['leader', 'never-retries', {}, /p1 has run 3 ballots/] as const),
+  ['leader', 'never-retries', {}, /p1 has run 3 ballots/],
   ['replica', 'never-applies', { acceptors: 1 }, /r1 has not learned it/],
 ] as const)('a %s with the mistake %s violates makes-progress', async (role, mistake, bounds, facts) => {
   const report = await reportOn(role, mistaken(mistake), bounds);
@@ -25,7 +20,7 @@ testEach([
   expect(report.counterexample?.facts).toMatch(facts);
 });
 
-testEach([...atNight({ slots: 2 }), { slots: 2, ...decisions }])(
+test.each([...budget({ ci: [], night: [{ slots: 2 }] }), { slots: 2, ...decisions }])(
   'a correct leader makes progress: %o',
   async (bounds) => {
     expect(found(await reportOn('leader', mistaken('none'), bounds))).toBe('holds');

@@ -1,18 +1,17 @@
 import { expect, test } from 'vitest';
 import { check, type Report } from '../../../model-check/index.ts';
 import { demonstration, findMutant, type Mutant } from '../../../spec/mutants/index.ts';
-import { atNight, testEach } from '../../budget.ts';
 import { externalMutant } from './external.ts';
 
 /**
- * Small mutants that cover a crash, a lost write, a proposer and a learner. The nightly tests run every
- * mutant as both kinds of program.
+ * Small mutants that cover a crash, a lost write, a proposer and a learner. In the long suite,
+ * gallery.slow.test.ts runs every mutant as both kinds of program.
  */
 const few = [
-  ...atNight(['promise-not-durable', 'stateless'] as const),
+  ['promise-not-durable', 'stateless'],
   ['send-before-write', 'stateful'],
   ['own-value', 'stateless'],
-  ...atNight(['learner-believes-one', 'stateful'] as const),
+  ['learner-believes-one', 'stateful'],
 ] as const;
 
 /** Properties that apply only to built-in roles or only to external programs. */
@@ -25,7 +24,7 @@ function comparable({ verdict, distinctStates, transitions, diameter, properties
   return { verdict, distinctStates, transitions, diameter, found };
 }
 
-testEach(few)('%s gives the same result as a %s program and in process', async (name, kind) => {
+test.each(few)('%s gives the same result as a %s program and in process', async (name, kind) => {
   const mutant = findMutant(name) as Mutant;
   const report = await externalMutant(mutant, kind);
   expect(comparable(report)).toEqual(comparable(await check(demonstration(mutant))));

@@ -1,7 +1,13 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { atNight, nightly, testEach } from '../../budget.ts';
+import { MultiPaxosConfiguration } from '../../../spec/index.ts';
+import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
+import { checkInAllScenarios } from '../../../src/conformance/paxos/suite.ts';
+import type { BuiltInRoleName } from '../../../src/conformance/programs/protocol.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
+import { ours } from './external.ts';
+import { plays } from './log.ts';
 import { found, mistaken, reportOn } from './represents.ts';
 
 test('repeats the calls of a correct program under other labels, and reports that', async () => {
@@ -12,14 +18,7 @@ test('repeats the calls of a correct program under other labels, and reports tha
   );
 });
 
-testEach([
-  ['acceptor', 'empty-is-none', 'agreement'],
-  ...atNight(['proposer', 'null-is-none', 'agreement'] as const),
-] as const)('%s: %s breaks %s', async (role, mistake, property) => {
-  expect(found(await reportOn(role, mistaken(mistake)))).toBe(property);
-});
-
-test.runIf(nightly)('reports a harmless difference under other labels without a violation', async () => {
+test('reports a harmless difference under other labels without a violation', async () => {
   const report = await reportOn('learner', mistaken('names-by-length'));
   expect(found(report)).toBe('holds');
   expect(report.covers.at(-1)).toMatch(
@@ -44,3 +43,76 @@ test('diff shows a response that depends on labels', async () => {
     'with other rounds, values or actor names: a1, given prepare 80.p2, sends nothing',
   );
 });
+
+/** Mistakes in how a program represents ballots, values or names, with the expected result for each role. */
+const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string, string>>>>> = {
+  acceptor: {
+    text: 'agreement',
+    'sorted-as-text': 'agreement',
+    padded: 'makes-progress',
+    modulo: 'agreement',
+    'modulo-10': 'makes-progress',
+    'int-32': 'agreement',
+    'uint-16': 'agreement',
+    'names-by-length': 'agreement',
+    'names-as-numbers': 'agreement',
+    'empty-is-none': 'agreement',
+    'zero-is-none': 'agreement',
+    'null-is-none': 'agreement',
+    'false-is-none': 'agreement',
+    // An acceptor has no dictionary keyed by name.
+    'inherited-names': 'holds',
+  },
+  learner: {
+    text: 'makes-progress',
+    modulo: 'makes-progress',
+    'int-32': 'makes-progress',
+    'names-by-length': 'holds',
+    'empty-is-none': 'makes-progress',
+    'null-is-none': 'makes-progress',
+    'inherited-names': 'makes-progress',
+  },
+  proposer: {
+    text: 'agreement',
+    modulo: 'agreement',
+    'zero-is-none': 'agreement',
+    'null-is-none': 'agreement',
+    'inherited-names': 'makes-progress',
+  },
+  'log-acceptor': { text: 'agreement', 'int-32': 'agreement', 'empty-is-none': 'agreement' },
+  leader: { text: 'agreement', 'inherited-names': 'makes-progress' },
+  replica: { text: 'makes-progress', 'inherited-names': 'makes-progress' },
+};
+
+const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
+  Object.entries(mistakes).map(([mistake, verdict]) => [role as BuiltInRoleName, mistake, verdict] as const),
+);
+const sample = rows.filter(([, mistake]) => mistake === 'empty-is-none');
+
+test.each(budget({ ci: sample, night: rows }))(
+  'the %s with the mistake %s gives the result %s',
+  async (role, mistake, verdict) => {
+    expect(found(await reportOn(role, mistaken(mistake)))).toBe(verdict);
+  },
+);
+
+test.each(everyNth(plays, 4))(
+  'the responses of the built-in %j do not depend on labels: %j',
+  async (roles, bounds) => {
+    const configuration = MultiPaxosConfiguration.parse(bounds);
+    const program = ours('none', 'stateless', configuration);
+    const { report } = await checkInAllScenarios(
+      { configuration, setup: createLogSetup(configuration) },
+      [],
+      {
+        commands: Object.fromEntries(roles.map((role) => [role, program])),
+        callOptions: { timeout: 60, maxDeliveries: 4 },
+        checkOptions: {},
+      },
+    );
+    expect(report.verdict).toBe('holds');
+    expect(report.covers.filter((text) => text.includes('labels'))).toEqual([
+      expect.stringMatching(/^the same answers to \d+ calls under other labels/),
+    ]);
+  },
+);

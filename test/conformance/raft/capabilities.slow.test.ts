@@ -1,7 +1,7 @@
 /** Timers, failing calls and snapshots of external Raft servers. */
 
 import { describe, expect, test } from 'vitest';
-import { atNight, nightly, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { refusal } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { checkServer, example, python, runCheck } from './python.ts';
@@ -54,8 +54,12 @@ synod.stateless(lambda me: {**raft.initial(me), "timers": []}, step, timers=True
     expect(refusal(await runCheck(server, PAIR))).toMatch(/state\.calls: .*the names of the pending calls/);
   });
 
-  test.runIf(nightly)('a ticker that commits entries of earlier terms is found', async () => {
-    const { counterexample } = await checkServer(example('raft_timers', 'commits-old-terms'), '');
+  test('a ticker that commits entries of earlier terms is found', async () => {
+    const flags = budget({
+      ci: '--campaigns 1,1,0 --entries 1 --timers 2 --failed-calls 0',
+      night: '',
+    });
+    const { counterexample } = await checkServer(example('raft_timers', 'commits-old-terms'), flags);
     expect(counterexample?.property).toBe('counts-own-term');
   });
 });
@@ -71,16 +75,19 @@ describe('snapshots', needsTool('python3'), () => {
     expect(covers[0]).toMatch(/compactions 1$/);
   });
 
-  testEach([
+  test.each([
     ['snapshot-skips-command', 'state-machine-safety', PAIR],
     ['forgets-snapshot', 'majority-keeps', `${PAIR} --crashes 1`],
     ['compacts-uncommitted', 'majority-keeps', ONE_LEADER],
-    ...atNight(
-      ['install-drops-log', 'majority-keeps', '--campaigns 1,0,0 --entries 3'],
-      ['installs-older-snapshot', 'commit-grows', '--campaigns 1,0,0 --entries 3'],
-      ['install-keeps-log', 'log-in-order', '--campaigns 1,1,0 --entries 2'],
-      ['votes-without-snapshot', 'votes-by-log', '--campaigns 1,1,0'],
-    ),
+    ...budget({
+      ci: [],
+      night: [
+        ['install-drops-log', 'majority-keeps', '--campaigns 1,0,0 --entries 3'],
+        ['installs-older-snapshot', 'commit-grows', '--campaigns 1,0,0 --entries 3'],
+        ['install-keeps-log', 'log-in-order', '--campaigns 1,1,0 --entries 2'],
+        ['votes-without-snapshot', 'votes-by-log', '--campaigns 1,1,0'],
+      ],
+    }),
   ])('%s violates %s', async (mistake, property, flags) => {
     const { counterexample } = await checkServer(example('raft_snapshots', mistake), flags);
     expect(counterexample?.property).toBe(property);
@@ -91,7 +98,7 @@ describe('snapshots', needsTool('python3'), () => {
     expect(stopped).toContain('"installed"');
   });
 
-  test.runIf(nightly)('conflicting commits are found when the entries are compacted at once', async () => {
+  test('conflicting commits are found when the entries are compacted at once', async () => {
     const server = python(
       `-c '
 import raft_snapshots as plain, synod

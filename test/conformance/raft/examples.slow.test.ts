@@ -2,7 +2,7 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { checkWithLock } from '../../../src/cli/lock.ts';
 import { checkServers } from '../../../src/conformance/raft/check.ts';
 import { createLockableServerCheck } from '../../../src/conformance/raft/lock.ts';
@@ -11,7 +11,7 @@ import {
   DEFAULT_SCENARIOS,
   QUICK_SCENARIOS,
 } from '../../../src/conformance/raft/scenarios.ts';
-import { atNight, describeEach, nightly, sampled, testEach } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { root, temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { has } from '../../programs.ts';
@@ -31,6 +31,7 @@ const mistakes = [
   ['truncates-always', 'majority-keeps', 8],
 ] as const;
 
+const needsGo = needsTool('go', has('go', 'version'));
 const python = `python3 ${join(root, 'examples/python/raft.py')}`;
 function go(build = ['build']): string {
   const program = join(temporaryFolder(), 'my-raft');
@@ -48,22 +49,23 @@ async function checked(commands: string | string[], scenarios = DEFAULT_SCENARIO
   return (await checkServers(scenarios, serversOf(commands))).report;
 }
 
-describeEach([
+describe.each([
   ['Python', needsTool('python3'), () => python],
-  ...atNight(['Go', needsTool('go', has('go', 'version')), go] as const),
+  ['Go', needsGo, go],
 ] as const)('the server in %s', (_, need, commandOf) => {
   test('holds', need, async () => {
-    const report = await checked(commandOf(), nightly ? QUICK_SCENARIOS : [ELECTIONS, ONE_LEADER]);
+    const scenarios = budget({ ci: [ELECTIONS, ONE_LEADER], night: QUICK_SCENARIOS });
+    const report = await checked(commandOf(), scenarios);
     expect(report.verdict).toBe('holds');
     // The Go server does not send refused votes, so it has fewer states in the smallest configurations.
-    expect(report.distinctStates).toBeGreaterThan(nightly ? 3000 : 600);
-    expect(report.covers.filter((line) => line.startsWith('also'))).toHaveLength(nightly ? 5 : 1);
+    expect(report.distinctStates).toBeGreaterThan(budget({ ci: 600, night: 3000 }));
+    expect(report.covers.filter((line) => line.startsWith('also'))).toHaveLength(scenarios.length - 1);
     expect(report.covers).toContainEqual(
       expect.stringMatching(/^also .* campaigns 1,1,0, entries 0, crashes 1$/),
     );
   });
 
-  testEach(sampled(mistakes, 8))('%s: violates %s', need, async (mistake, property, length) => {
+  test.each(everyNth(mistakes, 8))('%s: violates %s', need, async (mistake, property, length) => {
     const report = await checked(`MISTAKE=${mistake} ${commandOf()}`);
     expect(report).toMatchObject({ verdict: 'violated', counterexample: { property, length } });
   });
@@ -74,7 +76,7 @@ test('a server that does nothing is reported as incomplete', needsTool('python3'
   const idle = `import synod; synod.stateless(lambda me: ${JSON.stringify(state)}, lambda me, state, event: (state, []))`;
   const report = await checked(
     `PYTHONPATH=${join(root, 'examples/python')} python3 -c '${idle}'`,
-    nightly ? DEFAULT_SCENARIOS : [ELECTIONS],
+    budget({ ci: [ELECTIONS], night: DEFAULT_SCENARIOS }),
   );
   expect(report).toMatchObject({ verdict: 'incomplete', stopped: expect.stringContaining('"elected"') });
 });
@@ -83,40 +85,37 @@ const wrapper = (shape: string) => () => `python3 ${join(root, `examples/python/
 /** testing/synctest requires Go 1.25. */
 const hasSynctest = spawnSync('go', ['list', 'testing/synctest']).status === 0;
 
-describeEach([
+describe.each([
   ['callbacks', needsTool('python3'), wrapper('callbacks')],
   ['threads', needsTool('python3'), wrapper('threads')],
   ['futures', needsTool('python3'), wrapper('futures')],
-  ...atNight(['goroutines', needsTool('go 1.25', hasSynctest), () => go(['test', '-c'])] as const),
+  ['goroutines', needsTool('go 1.25', hasSynctest), () => go(['test', '-c'])],
 ] as const)('the wrapper for %s', (_, need, commandOf) => {
   test('lets a server commit', need, async () => {
     const bounds = [createScenario({ servers: 2, campaigns: [1, 0], crashes: 1 })];
     expect((await checked(commandOf(), bounds)).verdict).toBe('holds');
   });
 
-  test.runIf(nightly && !need.skip).each([
+  test.each([
     ['forgets-vote', 'one-vote', ELECTIONS],
-    ['truncates-always', 'majority-keeps', ONE_LEADER],
-  ])('exposes the mistake %s', async (mistake, property, bounds) => {
+    ...budget({ ci: [], night: [['truncates-always', 'majority-keeps', ONE_LEADER] as const] }),
+  ] as const)('exposes the mistake %s', need, async (mistake, property, bounds) => {
     expect((await checked(`MISTAKE=${mistake} ${commandOf()}`, [bounds])).counterexample?.property).toBe(
       property,
     );
   });
 });
 
-test.runIf(nightly && has('python3') && has('go', 'version'))(
-  'servers in Python and Go form one cluster',
-  async () => {
-    const report = await checked(
-      [python, `s2=${go()}`],
-      [createScenario({ campaigns: [1, 1, 0], entries: 1, crashes: 1 })],
-    );
-    expect(report).toMatchObject({ verdict: 'holds', foreign: [{}, { actors: ['s2'] }] });
-  },
-);
+test('servers in Python and Go form one cluster', { ...needsTool('python3'), ...needsGo }, async () => {
+  const report = await checked(
+    [python, `s2=${go()}`],
+    [createScenario({ campaigns: [1, 1, 0], entries: 1, crashes: budget({ ci: 0, night: 1 }) })],
+  );
+  expect(report).toMatchObject({ verdict: 'holds', foreign: [{}, { actors: ['s2'] }] });
+});
 
-test.runIf(nightly && has('python3'))('a lock file covers every configuration', async () => {
-  const configurations = QUICK_SCENARIOS;
+test('a lock file covers every configuration', needsTool('python3'), async () => {
+  const configurations = budget({ ci: QUICK_SCENARIOS.slice(0, 3), night: QUICK_SCENARIOS });
   const file = join(temporaryFolder(), 'raft.lock');
   const locked = async (command: string) =>
     (await checkWithLock(file, createLockableServerCheck(configurations, serversOf(command)))).report;

@@ -5,20 +5,25 @@ import { withRules } from '../../../spec/raft/mutants/mutant.ts';
 import { backUp } from '../../../spec/raft/replication.ts';
 import { server } from '../../../spec/raft/server.ts';
 import { findRuleViolation } from '../../../src/conformance/raft/rules.ts';
-import { createScenario } from '../../../src/conformance/raft/scenarios.ts';
+import {
+  createScenario,
+  DEFAULT_SCENARIOS,
+  QUICK_SCENARIOS,
+} from '../../../src/conformance/raft/scenarios.ts';
 import { RaftVector } from '../../../src/conformance/raft/vector-format.ts';
 import { generateRaftVectors } from '../../../src/conformance/raft/vectors.ts';
-import { nightly, sampled, testEach } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { firstFailure, passes, stepsOf, stuck, unsafe } from './in-process.ts';
 
-test.runIf(nightly)('the built-in server holds', async () => {
-  expect(await firstFailure(server)).toBeUndefined();
+test('the built-in server holds', async () => {
+  const scenarios = budget({ ci: QUICK_SCENARIOS, night: DEFAULT_SCENARIOS });
+  expect(await firstFailure(server, scenarios)).toBeUndefined();
 });
 
 // old-answers-counted needs five servers and three terms, so only the vectors catch it.
 const withinBounds = unsafe.filter(({ name }) => name !== 'old-answers-counted');
 
-testEach(sampled(withinBounds, 24))(
+test.each(everyNth(withinBounds, 24))(
   '$name is caught, with a vector that only it fails',
   async ({ server: mutant }) => {
     const report = await firstFailure(mutant);
@@ -32,8 +37,12 @@ testEach(sampled(withinBounds, 24))(
   },
 );
 
-test.runIf(nightly).each(stuck)('$name does not hold', async ({ server: mutant }) => {
-  expect(await firstFailure(mutant)).toBeDefined();
+test.each(everyNth(stuck, 24))('$name does not hold', async ({ server: mutant }) => {
+  const scenarios = budget({
+    ci: [createScenario({ campaigns: [1, 1, 0], entries: 2 })],
+    night: DEFAULT_SCENARIOS,
+  });
+  expect(await firstFailure(mutant, scenarios)).toBeDefined();
 });
 
 test('a leader that backs up with empty appends reaches a follower with an empty log', async () => {
@@ -50,10 +59,14 @@ test('a leader that never retries is reported as incomplete', async () => {
   });
 });
 
-describe.runIf(nightly)('vectors', () => {
+describe('vectors', () => {
   const vectors: RaftVector[] = [];
   beforeAll(async () => {
-    for (const bounds of [{ campaigns: [1, 1, 0], entries: 2, crashes: 1 }, { campaigns: [2, 1, 0] }])
+    const allBounds = budget<object[]>({
+      ci: [{ campaigns: [1, 1, 0], entries: 1 }],
+      night: [{ campaigns: [1, 1, 0], entries: 2, crashes: 1 }, { campaigns: [2, 1, 0] }],
+    });
+    for (const bounds of allBounds)
       vectors.push(...[...(await generateRaftVectors(RaftConfiguration.parse(bounds))).values()].flat());
   });
 
@@ -65,7 +78,7 @@ describe.runIf(nightly)('vectors', () => {
     }
   });
 
-  test.each(unsafe)('$name fails at least one vector', ({ server: mutant }) => {
+  test.each(everyNth(unsafe, 24))('$name fails at least one vector', ({ server: mutant }) => {
     expect(vectors.some((vector) => !passes(mutant, vector))).toBe(true);
   });
 });

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { budget, sampled, testEach } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { refusal, root } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { checkServer, example, python, runCheck, walkServer } from './python.ts';
@@ -36,7 +36,7 @@ def step(me, server, event):
 synod.stateless(${initial}, step, raft.restart)'`);
 
 describe('legal variations', needsTool('python3'), () => {
-  testEach(sampled(VARIATIONS, 6))('%s holds', async (name, bounds) => {
+  test.each(everyNth(VARIATIONS, 6))('%s holds', async (name, bounds) => {
     for (const flags of budget<string[]>({ ci: [bounds], night: [bounds, '--quick'] })) {
       const { verdict, covers } = await checkServer(variation(name), flags);
       expect(verdict).toBe('holds');

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { SimulationReport } from '../../../model-check/index.ts';
 import { checkServers } from '../../../src/conformance/raft/check.ts';
 import { createScenario, createUnboundedScenario } from '../../../src/conformance/raft/scenarios.ts';
-import { atNight, budget, nightly, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { refusal, root, synod, temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { checkServer, example, python, runCheck, walkServer } from './python.ts';
@@ -78,10 +78,13 @@ synod.stateless(lambda me: {**raft.initial(me), "ticks": 0, "timers": []}, step,
     expect(refusal(await runCheck(example('raft'), '--entries 1 --property recovers'))).toMatch(/--quick/);
   });
 
-  testEach([
+  test.each([
     'raft_timers',
     'raft_lease',
-    ...atNight('raft', 'raft_snapshots', 'raft_callbacks', 'raft_threads', 'raft_futures'),
+    ...budget({
+      ci: [],
+      night: ['raft', 'raft_snapshots', 'raft_callbacks', 'raft_threads', 'raft_futures'],
+    }),
   ])('and all other properties survive walks through %s', async (name) => {
     const walks = budget({ ci: 5, night: 100 });
     const report = await walkServer(example(name), `--walks ${walks}`);
@@ -208,7 +211,7 @@ describe('the default check', needsTool('python3'), () => {
     expect((await checkServer(dropsCommands, '--campaigns 1,0,0 --entries 1')).verdict).toBe('holds');
   });
 
-  test.runIf(nightly)('gives its warnings although the time limit has ended it', async () => {
+  test('gives its warnings although the time limit has ended it', async () => {
     const countsOldResponses = changed(
       'if is_leader and message.get("success") and message["index"] <= len(server["log"]): server, send = raft.count_copy(server, {**message, "term": server["term"]}, len(me["servers"]) // 2 + 1)',
     );
@@ -217,13 +220,13 @@ describe('the default check', needsTool('python3'), () => {
     expect([verdict, namedWarnings?.[0]?.name]).toEqual(['incomplete', 'counted-old-response']);
   });
 
-  test.runIf(nightly)('takes its walks again when a lock file spares it the searches', async () => {
+  test('takes its walks again when a lock file spares it the searches', async () => {
     const flags = `--quick --lock ${join(temporaryFolder(), 'raft.lock')}`;
     const { covers } = await checkServer(example('raft'), flags);
     expect(await checkServer(example('raft'), flags)).toMatchObject({ covers, lock: { unchanged: true } });
   });
 
-  test.runIf(nightly)('finds a leader that keeps its match indexes from an earlier term', async () => {
+  test('finds a leader that keeps its match indexes from an earlier term', async () => {
     const keepsMatch =
       changed(`if is_leader and before["role"] != "leader": server["match"] = {**before.get("kept", server["match"])}
     server["kept"] = server["match"] if is_leader else before.get("kept", {each: 0 for each in me["servers"] if each != me["id"]})

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createTraceRecorder } from '../../../src/conformance/traces/walks.ts';
 import { learnersOf } from '../../../src/systems/trace-format.ts';
-import { atNight, budget, nightly, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { checked, systemOf } from './checked.ts';
 import { chance, corrupted, KINDS, variant } from './corrupt.ts';
 import { firstUnexplained } from './oracle.ts';
@@ -52,7 +52,10 @@ const TOLD = {
 };
 
 describe('corrupted traces', () => {
-  testEach([['paxos', 1000], ...atNight(['multi-paxos', 500] as const)] as const)(
+  test.each([
+    ['paxos', 1000],
+    ['multi-paxos', 500],
+  ] as const)(
     'of %s are accepted or refused at the same line as by the reference checker (up to %d traces)',
     (name, count) => {
       const refused: Record<string, number> = {};
@@ -71,7 +74,8 @@ describe('corrupted traces', () => {
         received.size >= messages.length &&
         others.size >= events.length;
       // CI stops as soon as the coverage assertions below are met.
-      for (let number = 0; number < count && (nightly || !isCovered()); number++) {
+      const minCount = budget({ ci: 0, night: count });
+      for (let number = 0; number < count && (number < minCount || !isCovered()); number++) {
         const pick = chance(11, number);
         const { system, header, trace } = made[number % made.length] as (typeof made)[number];
         const lines = trace(number, 6 + pick(name === 'paxos' ? 12 : 18));

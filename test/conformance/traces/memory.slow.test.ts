@@ -7,7 +7,6 @@ import { ContradictionChecker } from '../../../src/conformance/traces/contradict
 import { Network } from '../../../src/conformance/traces/network.ts';
 import { type AnyMessage, createParticipants } from '../../../src/conformance/traces/participants.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
-import { atNight, testEach } from '../../budget.ts';
 import { header, longTrace } from './long.ts';
 
 setFlagsFromString('--expose-gc');
@@ -18,7 +17,7 @@ interface Inside {
   readonly run: { readonly locals: ReadonlyMap<string, { readonly state: object }> };
 }
 
-testEach([...atNight(0), 1])('past states are released, with up to %d hidden steps', async (bridge) => {
+test.each([0, 1])('past states are released, with up to %d hidden steps', async (bridge) => {
   const checker = new TraceChecker(createParticipants(header), { bridge, skew: 10 });
   const ordinals = new Map<string, number>();
   let number = 1;

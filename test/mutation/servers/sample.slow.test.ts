@@ -1,7 +1,7 @@
 /** A sample of the variants of the example Raft server. main.ts checks all of them. */
 
 import { beforeAll, describe, expect, test } from 'vitest';
-import { atNight, nightly, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
 import { checkServer, python } from '../../conformance/raft/python.ts';
 import { needsTool } from '../../needs.ts';
@@ -23,27 +23,30 @@ describe('the variants of the example server', needsTool('python3'), () => {
   });
 
   // The rows of the long suite need the larger configurations beyond `--quick`.
-  testEach([
+  test.each([
     ['the own vote is not on disk', 'violated', 'one-vote'],
     ['a leader commits its whole log with one entry', 'violated', 'majority-keeps'],
     ['a follower appends without looking for duplicates', 'violated', 'leader-has-entries'],
     ['the term of an append is not adopted', 'violated', 'log-in-order'],
     ["count_copy: server['match'][name] + 1 => server['match'][name]", 'violated', 'well-behaved'],
-    ...atNight(
-      ['half of the servers commit', 'violated', 'majority-keeps with --servers 4'],
-      ['counts duplicate votes', 'violated', 'one-leader'],
-      ['an append clears the vote', 'violated', 'one-vote'],
-      ['the log is not on disk', 'violated', 'majority-keeps'],
-      ['a candidate keeps the votes of its last election', 'violated', 'one-leader with --servers 5'],
-      ['the longer log wins', 'violated', 'votes-by-log'],
-      ['any new entry counts as a copy', 'violated', 'majority-keeps with --servers 5'],
-      ['only the last terms are compared', 'violated', 'votes-by-log'],
-    ),
+    ...budget({
+      ci: [],
+      night: [
+        ['half of the servers commit', 'violated', 'majority-keeps with --servers 4'],
+        ['counts duplicate votes', 'violated', 'one-leader'],
+        ['an append clears the vote', 'violated', 'one-vote'],
+        ['the log is not on disk', 'violated', 'majority-keeps'],
+        ['a candidate keeps the votes of its last election', 'violated', 'one-leader with --servers 5'],
+        ['the longer log wins', 'violated', 'votes-by-log'],
+        ['any new entry counts as a copy', 'violated', 'majority-keeps with --servers 5'],
+        ['only the last terms are compared', 'violated', 'votes-by-log'],
+      ],
+    }),
   ])('%s: %s %s', async (name, outcome, detail) => {
     expect(await judge(name)).toEqual({ outcome, detail: expect.stringContaining(detail) });
   });
 
-  test.runIf(nightly)('a replaced entry that is not written to disk comes back in a restart', async () => {
+  test('a replaced entry that is not written to disk comes back in a restart', async () => {
     const server = commandOf('a replaced entry is not written to disk');
     const { counterexample } = await checkServer(server, '--campaigns 1,1,0 --entries 1 --crashes 1');
     expect(counterexample?.property).toBe('restart-adds-nothing');
@@ -77,8 +80,12 @@ describe('the variants of the example server', needsTool('python3'), () => {
     expect((await checkServer(commandOf(name), flags)).stopped).toContain(`"${goal}"`);
   });
 
-  test.runIf(nightly)('none that --quick rejects is listed as harmless, and most are rejected', async () => {
-    const sample = variants.filter((_, index) => index % 8 === 0);
+  test('none that --quick rejects is listed as harmless, and most are rejected', async () => {
+    // A variant that passes takes all of `--quick`, so CI has only one that fails early.
+    const sample = budget({
+      ci: [find('the own vote is not on disk')],
+      night: variants.filter((_, index) => index % 8 === 0),
+    });
     const caught: string[] = [];
     for (const variant of sample)
       if (isCaught((await judgeVariant(variant, synod, temporaryFolder(), { isQuickOnly: true })).outcome))

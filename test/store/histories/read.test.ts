@@ -6,7 +6,7 @@ import { checkHistory } from '../../../src/store/histories/check.ts';
 import { explainViolation } from '../../../src/store/histories/describe.ts';
 import { EdnReader, type EdnValue } from '../../../src/store/histories/edn.ts';
 import { readHistory } from '../../../src/store/histories/read.ts';
-import { budget, nightly } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { temporaryFile } from '../../cli/run.ts';
 
 const read = (text: string, initial?: string) => readHistory(temporaryFile('history', text), initial);
@@ -81,22 +81,6 @@ describe('a history in JSON lines', () => {
     const { violation } = await reportOn(lines.join('\n'));
     expect(violation).toMatchObject({ line: 4, failedWrite: { invoked: 1, reported: 2 } });
     expect(explainViolation(violation!).at(-1)).toContain('line 2 reported');
-  });
-
-  test('reports a violation on one key even if another key is too hard to check', async () => {
-    // This is a subset-sum problem, which is hard for the search.
-    const burst = Array.from({ length: 30 }, (_, at) => at);
-    const hard = [
-      ...burst.map((at) => invoke(at, { op: 'increment', key: 'a', by: 2 * 3 ** at })),
-      invoke('r', { op: 'get', key: 'a' }),
-      answer('r', { value: 1 }),
-    ];
-    const wrong = [invoke('s', { op: 'get', key: 'b' }), answer('s', { value: 2 })];
-    const history = await read([...hard, ...wrong].join('\n'));
-    // Only the default budget shows that the search gives up by itself, which takes ten seconds.
-    const { configurations, violation } = checkHistory(history, nightly ? undefined : { left: 3000 });
-    expect(violation).toMatchObject({ line: hard.length + 2, keys: ['b'], shortest: false });
-    if (nightly) expect(configurations).toBeLessThan(200_000);
   });
 });
 

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
-import { budget, nightly, sampled, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { skipUnless } from '../../needs.ts';
 import { askOnce, Line, until } from './processes.ts';
 import { World } from './world.ts';
@@ -46,9 +46,12 @@ const FAULTS = {
 };
 
 const KILLS = budget({ ci: 1, night: 4 });
-const WORLDS = Array.from({ length: 10 }, (_, index) => ({ seed: 7 + index, size: index % 2 === 0 ? 3 : 5 }));
+const WORLDS = Array.from({ length: budget({ ci: 1, night: 10 }) }, (_, index) => ({
+  seed: 7 + index,
+  size: index % 2 === 0 ? 3 : 5,
+}));
 
-testEach(sampled(WORLDS, WORLDS.length))(
+test.each(WORLDS)(
   '$size processes that are killed, stopped, cut off and restarted lose nothing: seed $seed',
   async ({ seed, size }) => {
     world = await World.begin(size, seed, { clients: budget({ ci: 3, night: 6 }) });
@@ -168,29 +171,26 @@ async function goesOn(those: World): Promise<void> {
   );
 }
 
-test.runIf(nightly)(
-  'both the history and the trace expose nodes that serve reads without a quorum',
-  async () => {
-    world = await World.begin(3, 3, {
-      program: ['test/store/node/mutated.ts', 'reads-without-a-quorum'],
-      clients: 0,
-    });
-    const { processes, ways, recording } = world;
-    const leader = await processes.agreed();
-    const [here, there] = [leader, (leader + 1) % 3].map(
-      (at) => new Line(recording.addresses[at] as string),
-    ) as [Line, Line];
-    ways.cut([leader], 'both');
-    const write = { op: 'set', key: 'x', value: '1' } as const;
-    while ((await recording.ask('c1', there, write)) !== 'return') await sleep(50);
-    expect(await recording.ask('c2', here, { op: 'get', key: 'x' })).toBe('return');
-    for (const line of [here, there]) line.end();
-    processes.killAll();
-    const { history, trace } = await world.judge();
-    expect(history).toMatchObject({
-      verdict: 'violated',
-      violation: { client: 'c2', reply: { value: null } },
-    });
-    expect(trace).toMatchObject({ verdict: 'violated', refusal: { told: expect.stringMatching(/read/) } });
-  },
-);
+test('both the history and the trace expose nodes that serve reads without a quorum', async () => {
+  world = await World.begin(3, 3, {
+    program: ['test/store/node/mutated.ts', 'reads-without-a-quorum'],
+    clients: 0,
+  });
+  const { processes, ways, recording } = world;
+  const leader = await processes.agreed();
+  const [here, there] = [leader, (leader + 1) % 3].map(
+    (at) => new Line(recording.addresses[at] as string),
+  ) as [Line, Line];
+  ways.cut([leader], 'both');
+  const write = { op: 'set', key: 'x', value: '1' } as const;
+  while ((await recording.ask('c1', there, write)) !== 'return') await sleep(50);
+  expect(await recording.ask('c2', here, { op: 'get', key: 'x' })).toBe('return');
+  for (const line of [here, there]) line.end();
+  processes.killAll();
+  const { history, trace } = await world.judge();
+  expect(history).toMatchObject({
+    verdict: 'violated',
+    violation: { client: 'c2', reply: { value: null } },
+  });
+  expect(trace).toMatchObject({ verdict: 'violated', refusal: { told: expect.stringMatching(/read/) } });
+});

@@ -1,5 +1,5 @@
 /**
- * Malformed messages and requests must not crash a node, hang it or leak memory. The nightly run sends far
+ * Malformed messages and requests must not crash a node, hang it or leak memory. The long suite sends far
  * more.
  */
 import { connect, type Socket } from 'node:net';

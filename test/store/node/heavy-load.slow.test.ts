@@ -1,6 +1,6 @@
 /** No permitted command ends a node: random heavy requests against processes with a limited heap. */
-import { expect, onTestFinished } from 'vitest';
-import { atNight, budget, testEach } from '../../budget.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { budget } from '../../budget.ts';
 import { HeavyLoad } from './heavy-load.ts';
 import { place } from './machine.ts';
 import { askUntilAnswered, Processes, until } from './processes.ts';
@@ -9,7 +9,7 @@ const SIZE = budget({ ci: 1, night: 3 });
 const CLIENTS = budget({ ci: 4, night: 9 });
 const PIPELINES = budget({ ci: 2, night: 8 });
 
-testEach([256, ...atNight(1024)])(
+test.each(budget({ ci: [256], night: [256, 1024] }))(
   'nodes with a heap of %i MiB survive random heavy commands and a restart',
   async (heapMib) => {
     // On a busy machine, the default timeouts would turn most requests into errors.

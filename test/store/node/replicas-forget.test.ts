@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, ReplicaState } from '../../../spec/index.ts';
 import { logRoles, multiPaxos } from '../../../spec/log/multi-paxos.ts';
-import { atNight, testEach } from '../../budget.ts';
 
 type Durable = (typeof logRoles.replica)['durable'];
 
@@ -22,9 +21,9 @@ const nothing = ReplicaState.pick({});
 const withoutSessions = ReplicaState.pick({ decided: true, applied: true, truncated: true, machine: true });
 
 describe('replicas that lose state in a crash', () => {
-  testEach([
+  test.each([
     { ...small, replicas: 2, slots: 2, commands: 2 },
-    ...atNight({ ...small, replicas: 1, slots: 2, clients: 'w,wr' }),
+    { ...small, replicas: 1, slots: 2, clients: 'w,wr' },
     { ...small, replicas: 2, slots: 1, clients: 'w,r' },
   ])('meet all other requirements if they lose everything: %j', async (configuration) => {
     expect(await verdict(nothing, configuration)).toBe('holds');

@@ -1,7 +1,11 @@
-/** More seeds than the fast test has. */
-import { expect, test } from 'vitest';
-import { budget } from '../../budget.ts';
-import { cleanSeeds, firstSeeds } from './seeds.ts';
+/** More seeds than the fast test has, and the mutants of the node. */
+import { describe, expect, test } from 'vitest';
+import { runtimeMutants } from '../../../src/store/simulation/mutants.ts';
+import { generatePlan } from '../../../src/store/simulation/plan.ts';
+import { shrinkPlan } from '../../../src/store/simulation/shrink.ts';
+import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
+import { budget, everyNth } from '../../budget.ts';
+import { catchingSeed, cleanSeeds, firstSeeds } from './seeds.ts';
 
 const SEEDS = budget({ ci: 25, night: 100 });
 
@@ -16,3 +20,22 @@ test.each([183, 313])(
     expect((await cleanSeeds([seed])).wrong).toEqual([]);
   },
 );
+
+describe('the simulation catches the mutant', () => {
+  test.each(everyNth(runtimeMutants, 4))('$name', async (mutant) => {
+    expect(await catchingSeed(mutant)).not.toBeNull();
+  });
+});
+
+test('a failing plan is shrunk to a smaller one that fails in the same way', async () => {
+  const mutant = runtimeMutants.find(({ name }) => name === 'forget-sessions')!;
+  const seed = (await catchingSeed(mutant))!;
+  const plan = generatePlan(seed, { operations: 100 });
+  const { what } = (await simulatePlan(plan, mutant)).failure!;
+  const same = async (smaller: typeof plan) => (await simulatePlan(smaller, mutant)).failure?.what === what;
+  const shrunk = await shrinkPlan(plan, same, 25);
+  const sizeOf = ({ requests, faults }: typeof plan) => requests.length + faults.length;
+  expect(sizeOf(shrunk.plan)).toBeLessThan(sizeOf(plan));
+  expect(await same(shrunk.plan)).toBe(true);
+  expect((await simulatePlan(shrunk.plan)).failure).toBeNull();
+});

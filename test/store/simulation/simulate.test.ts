@@ -1,16 +1,15 @@
-/** Simulations are deterministic, find no violation in the correct node, and catch its mutants. */
+/** Simulations are deterministic, and find no violation in the correct node. */
 import { describe, expect, test } from 'vitest';
 import { Scheduler } from '../../../src/store/node/scheduler.ts';
 import { StorageError } from '../../../src/store/ports/interfaces.ts';
 import { Disk } from '../../../src/store/simulation/disk.ts';
-import { runtimeMutants } from '../../../src/store/simulation/mutants.ts';
 import { generatePlan } from '../../../src/store/simulation/plan.ts';
 import { NodeSimulationReport } from '../../../src/store/simulation/report.ts';
 import { shrinkPlan } from '../../../src/store/simulation/shrink.ts';
 import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
-import { budget, nightly, sampled, testEach } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { refusal, synod } from '../../cli/run.ts';
-import { catchingSeed, cleanSeeds } from './seeds.ts';
+import { cleanSeeds } from './seeds.ts';
 
 test('the simulation finds no violation in three seeds that together cover every effect of a fault', async () => {
   const { wrong, effects } = await cleanSeeds([3, 34, 36]);
@@ -31,25 +30,6 @@ test('the same seed gives an identical run, and another seed gives a different r
   const digests = [await digestOf(3), await digestOf(4)];
   expect([await digestOf(3), await digestOf(4)]).toEqual(digests);
   expect(digests[0]).not.toBe(digests[1]);
-});
-
-describe('the simulation catches the mutant', () => {
-  testEach(sampled(runtimeMutants, 4))('$name', async (mutant) => {
-    expect(await catchingSeed(mutant)).not.toBeNull();
-  });
-});
-
-test.runIf(nightly)('a failing plan is shrunk to a smaller one that fails in the same way', async () => {
-  const mutant = runtimeMutants.find(({ name }) => name === 'forget-sessions')!;
-  const seed = (await catchingSeed(mutant))!;
-  const plan = generatePlan(seed, { operations: 100 });
-  const { what } = (await simulatePlan(plan, mutant)).failure!;
-  const same = async (smaller: typeof plan) => (await simulatePlan(smaller, mutant)).failure?.what === what;
-  const shrunk = await shrinkPlan(plan, same, 25);
-  const sizeOf = ({ requests, faults }: typeof plan) => requests.length + faults.length;
-  expect(sizeOf(shrunk.plan)).toBeLessThan(sizeOf(plan));
-  expect(await same(shrunk.plan)).toBe(true);
-  expect((await simulatePlan(shrunk.plan)).failure).toBeNull();
 });
 
 test('shrinking keeps only the requests that the failure needs', async () => {

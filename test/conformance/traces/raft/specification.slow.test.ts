@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { raftMutants } from '../../../../spec/index.ts';
 import { extensionsOf } from '../../../../spec/raft/configuration.ts';
 import { createRaftWalkRecorder } from '../../../../src/conformance/traces/raft/walks.ts';
-import { budget, sampled, testEach } from '../../../budget.ts';
+import { budget, everyNth } from '../../../budget.ts';
 import { systemOf } from '../checked.ts';
 import { checkedRaft } from './checked.ts';
 
@@ -18,14 +18,14 @@ test.each([undefined, 'refusal-ignored'])('random walks are allowed, mutant: %s'
   }
 });
 
-// Random walks do not get as far as an old answer that counts: mistakes.test.ts has that run.
+// Random walks do not get as far as an old answer that counts: mistakes.slow.test.ts has that run.
 const ofFigure2 = raftMutants.filter(
   ({ name, smallest }) =>
     extensionsOf(smallest).length === 0 && !['old-answers-counted', 'refusal-ignored'].includes(name),
 );
 
-testEach(
-  sampled(
+test.each(
+  everyNth(
     ofFigure2.map(({ name }) => name),
     4,
   ),

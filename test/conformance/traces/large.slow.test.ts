@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { expect, test } from 'vitest';
 import { budget } from '../../budget.ts';
-import { root } from '../../cli/run.ts';
+import { built } from '../../cli/run.ts';
 import { header, longTrace } from './long.ts';
 
 /** The number of commands, each 11 lines of 1.4 kB. The trace has 6 MB in CI and 300 MB at night. */
@@ -25,9 +25,10 @@ test(`a trace of ${commands} commands, from a pipe, is checked in ${HEAP} MiB`, 
       yield text;
     }
   };
-  const words = ['--import', join(root, 'register.mjs'), join(root, 'src/cli/main.ts')];
+  // The TypeScript loader would not fit in the heap.
+  const main = join(built, 'dist/cli/main.js');
   const limit = `--max-old-space-size=${HEAP}`;
-  const child = spawn(process.execPath, [limit, ...words, 'trace', 'check', '-', '--json']);
+  const child = spawn(process.execPath, [limit, main, 'trace', 'check', '-', '--json']);
   let [stdout, stderr] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     stdout += text;

@@ -1,20 +1,28 @@
-/**
- * Multi-Paxos roles as external programs. log-stateful.nightly.test.ts runs each as the other kind of
- * program, and has more mutants.
- */
+/** Multi-Paxos roles as external programs. */
 import { describe, expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
+import { logMutants } from '../../../spec/log/mutants/index.ts';
+import { leadingMutants } from '../../../spec/log/mutants/leading.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
-import { sampled, testEach } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { refusal, synod } from '../../cli/run.ts';
 import { checked, ours } from './external.ts';
 import { byTurns, expectAsInProcess, expectBrokenAlike, logMutant, plays } from './log.ts';
 
 describe('the Multi-Paxos roles behave as external programs as they do in process', () => {
-  testEach(sampled(byTurns(plays, 'stateless'), 4))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
+  const rows = [...byTurns(plays, 'stateless'), ...byTurns(plays, 'stateful')];
+  test.each(everyNth(rows, 4))('$kind: $each', ({ kind, each: [roles, bounds] }) =>
     expectAsInProcess(kind, roles, bounds),
   );
 });
+
+/** Skipped mutants. One needs timeouts that the protocol cannot express; the others have too many states. */
+const OTHERS = [
+  'deposed-leader-stays',
+  'read-confirmed-by-one',
+  'read-nonce-reused',
+  'read-confirmed-by-phase-1-quorum',
+];
 
 describe('mutants have equally long counterexamples as external programs and in process', () => {
   const ofAcceptors = ['promise-per-slot', 'confirms-whoever-asks', 'truncation-not-durable'];
@@ -22,10 +30,21 @@ describe('mutants have equally long counterexamples as external programs and in 
   const ofLeaders = ['hole-filled-with-nothing', 'phase-1-skipped', 'phase-1-for-one-slot'];
   const ofReplicas = ['gap-applied', 'sessions-not-durable', 'answered-before-applied'];
 
-  testEach(sampled(byTurns([...ofAcceptors, ...ofLeaders, ...ofReplicas], 'stateless'), 4))(
-    '$kind: $each',
-    ({ kind, each }) => expectBrokenAlike(kind, logMutant(each)),
+  // The mutants in `leading` violate properties of a leader's internal state.
+  const tested = logMutants.filter(
+    (mutant) => !OTHERS.includes(mutant.name) && !leadingMutants.includes(mutant),
   );
+
+  test.each([
+    ...everyNth(byTurns([...ofAcceptors, ...ofLeaders, ...ofReplicas], 'stateless'), 4),
+    ...budget({
+      ci: [],
+      night: byTurns(
+        tested.map(({ name }) => name),
+        'stateful',
+      ),
+    }),
+  ])('$kind: $each', ({ kind, each }) => expectBrokenAlike(kind, logMutant(each)));
 });
 
 /** A leader that only stores its requests. */

@@ -22,6 +22,7 @@ import {
 } from '../../../src/conformance/programs/protocol-client.ts';
 import { ExternalRole } from '../../../src/conformance/programs/role.ts';
 import { finishConformanceReport } from '../../../src/conformance/programs/stop-reason.ts';
+import { budget } from '../../budget.ts';
 
 const SEED = 20_260;
 type Kind = 'stateless' | 'stateful';
@@ -255,7 +256,8 @@ describe.each<Kind>(['stateless', 'stateful'])(
       const right = new Right(kind);
       expect((await checkedWith(right)).verdict).toBe('holds');
       const verdicts = { violated: 0, incomplete: 0, holds: 0 };
-      for (let k = 0; k < 60; k++) {
+      const runs = budget({ ci: 12, night: 60 });
+      for (let k = 0; k < runs; k++) {
         const chance = new RandomStream(SEED + 1, 1000 * kind.length + k);
         // Skip the first two responses: corrupting the greeting or the initial state refuses the program
         // outright.
@@ -275,7 +277,7 @@ describe.each<Kind>(['stateless', 'stateful'])(
         if (report.verdict !== 'holds') expect(findings.length, label).toBeGreaterThan(0);
       }
       // Not all are violations: some responses are to calls that no run within the bounds makes.
-      expect(verdicts.violated).toBeGreaterThan(30);
+      expect(verdicts.violated).toBeGreaterThan(runs / 2);
     });
   },
 );

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { ClusterPosition } from '../../model-check/distributed/index.ts';
 import { openAnyCheckpoint } from '../../src/cli/checkpoint.ts';
 import { correctEntries } from '../../src/systems/suite/entries.ts';
-import { has } from '../programs.ts';
+import { needsTool } from '../needs.ts';
 import {
   built,
   folderForAll,
@@ -49,7 +49,7 @@ function spark(overrides: Readonly<Record<string, string | undefined>> = {}, cwd
 
 const expected = async (...args: string[]) => ({ ...timeless(await report(...args)), engine: 'spark' });
 
-describe.skipIf(!has('which', 'spark-submit'))('--engine spark', () => {
+describe('--engine spark', needsTool('spark-submit'), () => {
   beforeAll(() => {
     cpSync(built, installed, { recursive: true });
     cpSync(join(root, 'src/spark'), join(installed, 'src/spark'), { recursive: true });

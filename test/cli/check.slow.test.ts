@@ -1,4 +1,4 @@
-/** `synod check`: verdicts, reports, a user's own system, what is printed, help. */
+/** `synod check`: reports, a user's own system, what is printed, help. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,9 +8,7 @@ import { exploreByReferenceUnvalidated, Report } from '../../model-check/interna
 import { checkOptions } from '../../src/cli/options.ts';
 import { createProgressLine, describeProgress } from '../../src/cli/report/progress.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
-import { atNight, testEach } from '../budget.ts';
-import { needsLinux } from '../needs.ts';
-import { command, report, reportIn, root, spawnSynod, start, synod, timeless } from './run.ts';
+import { report, reportIn, root, spawnSynod, synod, timeless } from './run.ts';
 
 /** The report's JSON Schema as it is published, read by Zod's own reader of JSON Schema. */
 const published = z.fromJSONSchema(
@@ -21,90 +19,15 @@ const small = ['paxos', '--acceptors', '2', '--proposers', '2', '--ballots', '1'
 /** Some hundred thousand states: long enough to be stopped. */
 const large = ['paxos', '--acceptors', '3', '--proposers', '2', '--ballots', '2', '--crashes', '1'];
 
-describe('exit status and verdict', () => {
-  test('exits with 0 if the check holds', async () => {
-    const ended = await spawnSynod(['check', ...small]);
-    expect(ended).toMatchObject({ status: 0, stderr: '' });
-    expect(ended.stdout).toMatch(/\n✓ holds in every reachable state, for:\n {2}- 2 acceptors;/);
-  });
-
-  test('exits with 1 and prints a shortest counterexample if a property is violated', async () => {
-    const ended = await spawnSynod(['check', '--mutant', 'own-value']);
-    expect(ended).toMatchObject({ status: 1, stderr: '' });
-    expect(ended.stdout).toMatch(/agreement is violated in 8 steps \(the shortest run\)\./);
-    const numbers = [...ended.stdout.matchAll(/^ +(\d+) {2}\S/gm)].map(([, number]) => Number(number));
-    expect(numbers).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
-    expect(ended.stdout).toMatch(/\n {2}=> .* are both chosen\n/);
-    expect(ended.stdout).toMatch(/\n✗ violated: .*agreement.* \(mutant own-value\)\n/);
-  });
-
-  test('exits with 2 on bad input', async () => {
-    expect(await synod('check', '--acceptors', '0')).toEqual({
-      status: 2,
-      stdout: '',
-      stderr: 'synod: --acceptors: 0: expected at least 1 acceptor\n',
-    });
-  });
-
-  test('exits with 2 if the verdict cannot be written', needsLinux, async () => {
-    const line = [...command, 'check', ...small].map((word) => `'${word}'`).join(' ');
-    for (const [redirection, status, stderr] of [
-      ['> /dev/full', 2, 'synod: cannot write to standard output: ENOSPC\n'],
-      ['--acceptors 0 2> /dev/full', 2, ''],
-      ['2> /dev/full', 0, ''],
-    ] as const)
-      expect(await start(['sh', '-c', `${line} ${redirection}`]).ended).toMatchObject({ status, stderr });
-  });
-
-  test('exits with 3 if --max-states stops the search', async () => {
-    const ended = await synod('check', ...large, '--max-states', '5000');
-    expect(ended).toMatchObject({ status: 3, stderr: '' });
-    expect(ended.stdout).toMatch(
-      /\? incomplete: stopped by the bound of 5000 states\. No violation up to depth \d+; [\d,]+ states left in the queue\. Covered:\n {2}- 3 acceptors/,
-    );
-    expect(ended.stdout).not.toMatch(/✓ holds|✓ agreement/);
-  });
-
-  test.each([
-    ['a bound of states', ['--max-states', '5000'], /^the bound of 5000 states$/],
-    ['a limit of time', ['--time-limit', '0.2'], /^the time limit of 0.2 s$/],
-    ['a bound of memory', ['--memory', '1MiB'], /^the memory bound of 1048576 bytes$/],
-  ])('exits with 3 and reports incomplete in JSON when stopped by %s', async (_, limit, stopped) => {
-    const ended = await synod('check', ...large, ...limit, '--json');
-    expect(ended).toMatchObject({ status: 3, stderr: '' });
-    const { verdict, stopped: by, frontier, properties, counterexample, seconds } = reportIn(ended);
-    expect({ verdict, counterexample }).toEqual({ verdict: 'incomplete', counterexample: undefined });
-    expect(by).toMatch(stopped);
-    expect(frontier).toBeGreaterThan(0);
-    expect(new Set(properties.map((property) => property.verdict))).toEqual(new Set(['incomplete']));
-    expect(seconds).toBeLessThan(5);
-  });
-
-  test('a bound that is not reached changes nothing', async () => {
-    const bounded = await report(...small, '--max-states', '100000', '--time-limit', '100');
-    expect(timeless(bounded)).toEqual(timeless(await report(...small)));
-  });
-
-  test('reports a violation that is found before a bound is reached', async () => {
-    const ended = await synod('check', '--mutant', 'own-value', '--max-states', '24', '--json');
-    expect(ended.status).toBe(1);
-    expect(reportIn(ended)).toMatchObject({ verdict: 'violated', counterexample: { length: 8 } });
-  });
-});
-
 describe('the report', () => {
   type Counted = [args: string[], states: number, transitions: number];
-  testEach<Counted>([
+  test.each<Counted>([
     // TLC's count of the module of the same name.
     [['lamport-paxos', '--acceptors', '3', '--values', '2', '--ballots', '2'], 3921, 9442],
     [['consensus', '--values', '3'], 4, 3],
-    ...atNight<Counted>([['voting', '--acceptors', '3', '--values', '2', '--ballots', '3'], 6752, 26_904]),
+    [['voting', '--acceptors', '3', '--values', '2', '--ballots', '3'], 6752, 26_904],
     [['paxos', '--acceptors', '3', '--proposers', '2', '--ballots', '1', '--crashes', '2'], 19_275, 101_968],
-    ...atNight<Counted>([
-      'paxos --acceptors 3 --proposers 2 --learners 1 --ballots 1 --crashes 1'.split(' '),
-      45_634,
-      242_836,
-    ]),
+    ['paxos --acceptors 3 --proposers 2 --learners 1 --ballots 1 --crashes 1'.split(' '), 45_634, 242_836],
   ])('%j has the known counts', async (args, distinctStates, transitions) => {
     expect(await report(...args)).toMatchObject({
       system: args[0],
@@ -131,11 +54,11 @@ describe('the report', () => {
     expect(told.reached.some(({ reached }) => reached)).toBe(true);
   });
 
-  testEach([
+  test.each([
     ['holds', [...small, '--json']],
     ['violated', ['--mutant', 'own-value', '--json']],
     ['incomplete', [...large, '--max-states', '1000', '--json']],
-    ...atNight<[string, string[]]>(['holds', [join(root, 'test/cli/fixtures/token.ts'), '--json']]),
+    ['holds', [join(root, 'test/cli/fixtures/token.ts'), '--json']],
   ])(
     'with the verdict %s is one JSON object that matches the Zod schema and the published JSON Schema',
     async (verdict, args) => {
@@ -242,11 +165,9 @@ describe('terminal output', () => {
   const code = '\u001b';
 
   type Coloring = [name: string, env: Record<string, string>, colored: boolean];
-  testEach<Coloring>([
-    ...atNight<Coloring>(
-      ['piped', {}, false],
-      ['piped, with NO_COLOR set', { NO_COLOR: '1', FORCE_COLOR: '1' }, false],
-    ),
+  test.each<Coloring>([
+    ['piped', {}, false],
+    ['piped, with NO_COLOR set', { NO_COLOR: '1', FORCE_COLOR: '1' }, false],
     ['piped, with CI set', { CI: 'true' }, false],
     ['with FORCE_COLOR set', { FORCE_COLOR: '1' }, true],
   ])('%s, with the environment %o, prints color codes: %s', async (_, env, colored) => {

@@ -7,7 +7,7 @@ import { StorageError, StorageUnavailable } from '../../../src/store/ports/inter
 import { Chance } from '../../../src/store/simulation/chance.ts';
 import type { LevelStorage } from '../../../src/store/storage/level-storage.ts';
 import { openStorage } from '../../../src/store/storage/open.ts';
-import { budget, nightly } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { folderForAll } from '../../cli/run.ts';
 import { needsPosix } from '../../needs.ts';
 
@@ -253,7 +253,7 @@ describe('the storage on disk', () => {
     );
   });
 
-  test.runIf(nightly)('uses bounded space when rows are overwritten repeatedly', async () => {
+  test('uses bounded space when rows are overwritten repeatedly', async () => {
     const folder = fresh();
     const storage = await openStorage(place(folder));
     await storage.load();

@@ -7,7 +7,7 @@ import { PaxosConfiguration } from '../../spec/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { checkOptions, resolveOptionAlias } from '../../src/cli/options.ts';
 import { systems } from '../../src/systems/registry.ts';
-import { budget, sampled, testEach } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { report, reportIn, synod, temporaryFile, temporaryFolder, timeless } from './run.ts';
 
 const small = ['paxos', '--acceptors', '2', '--proposers', '2', '--ballots', '1'];
@@ -212,7 +212,7 @@ describe('options', () => {
       ...['junit', 'markdown', 'itf', 'open'],
       // answers/guilty.test.ts gives this.
       'vector',
-      // designs.test.ts gives these.
+      // designs.slow.test.ts gives these.
       ...['param', 'variants'],
       // strict.slow.test.ts gives this.
       'strict',
@@ -308,19 +308,16 @@ describe('options', () => {
   const quick = mutants.filter(
     ({ hears, harmless, smallest }) => !hears && !harmless && (smallest.acceptors ?? 3) <= 2,
   );
-  testEach(sampled(quick, 4))(
-    '--mutant $name alone takes its smallest configuration',
-    async ({ name, smallest }) => {
-      const { mutant, configuration, verdict, properties } = await report('--mutant', name);
-      expect(mutant).toBe(name);
-      expect(configuration).toEqual(PaxosConfiguration.parse(smallest));
-      const requirements = properties.filter(({ kind }) => kind === 'requirement');
-      expect({ verdict, broken: requirements.some((property) => property.verdict === 'violated') }).toEqual({
-        verdict: 'violated',
-        broken: true,
-      });
-    },
-  );
+  test.each(quick)('--mutant $name alone takes its smallest configuration', async ({ name, smallest }) => {
+    const { mutant, configuration, verdict, properties } = await report('--mutant', name);
+    expect(mutant).toBe(name);
+    expect(configuration).toEqual(PaxosConfiguration.parse(smallest));
+    const requirements = properties.filter(({ kind }) => kind === 'requirement');
+    expect({ verdict, broken: requirements.some((property) => property.verdict === 'violated') }).toEqual({
+      verdict: 'violated',
+      broken: true,
+    });
+  });
 
   test('--mutant uses explicit bounds, and its smallest configuration for the others', async () => {
     const { configuration } = await report(

@@ -1,9 +1,8 @@
 /** Each kind of fault, injected alone, has its expected effects and changes the history that clients see. */
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import type { FaultEffect } from '../../../src/store/simulation/effects.ts';
 import { type Fault, generatePlan } from '../../../src/store/simulation/plan.ts';
 import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
-import { sampled, testEach } from '../../budget.ts';
 
 /** Even seeds have no changes of members: three nodes. */
 const PLAN = { ...generatePlan(2, { operations: 60 }), faults: [] as readonly Fault[] };
@@ -31,16 +30,13 @@ const FAULTS: readonly (readonly [what: string, fault: Fault, effects: readonly 
 
 const without = await simulatePlan(PLAN);
 
-testEach(sampled(FAULTS, 4))(
-  '%s has the expected effects and changes the history',
-  async (_, fault, expected) => {
-    const outcome = await simulatePlan({ ...PLAN, faults: [fault] });
-    expect([without.failure, outcome.failure]).toEqual([null, null]);
-    // Messages overtake one another all the time.
-    const { overtaken, ...others } = outcome.effects;
-    const met = (Object.keys(others) as (keyof typeof others)[]).filter((effect) => others[effect] > 0);
-    expect(met.sort()).toEqual([...expected].sort());
-    expect(overtaken).toBeGreaterThan('most' in fault ? 3 * without.effects.overtaken : 0);
-    expect(outcome.history).not.toEqual(without.history);
-  },
-);
+test.each(FAULTS)('%s has the expected effects and changes the history', async (_, fault, expected) => {
+  const outcome = await simulatePlan({ ...PLAN, faults: [fault] });
+  expect([without.failure, outcome.failure]).toEqual([null, null]);
+  // Messages overtake one another all the time.
+  const { overtaken, ...others } = outcome.effects;
+  const met = (Object.keys(others) as (keyof typeof others)[]).filter((effect) => others[effect] > 0);
+  expect(met.sort()).toEqual([...expected].sort());
+  expect(overtaken).toBeGreaterThan('most' in fault ? 3 * without.effects.overtaken : 0);
+  expect(outcome.history).not.toEqual(without.history);
+});

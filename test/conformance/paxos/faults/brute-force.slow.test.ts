@@ -17,23 +17,27 @@ import {
   type WrongResponses,
 } from '../../../../src/conformance/paxos/faults/wrong-responses.ts';
 import { VectorLine } from '../../../../src/conformance/paxos/vectors/format.ts';
+import { everyNth } from '../../../budget.ts';
 import { caught, demonstrated, failsAt } from './gallery.ts';
 
-test.each(caught)('$name has wrong responses and fails the test vector of each', async (mutant) => {
-  const { run, ...versions } = await demonstrated(mutant);
-  const wrong = (await findWrongResponses(versions, run)) as WrongResponses;
-  const { answers } = describeWrongResponses(wrong, versions.ours);
-  expect(answers.length).toBeGreaterThan(0);
-  for (const { actor, vector: written } of answers) {
-    const vector = VectorLine.parse(written);
-    expect(failsAt(versions.ours, actor, vector)).toBe(-1);
-    // A lost write is not a response to an input, so no vector detects it.
-    if (mutant.name !== 'send-before-write')
-      expect(failsAt(versions.theirs, actor, vector)).toBeGreaterThanOrEqual(0);
-  }
-  for (const answer of wrong.alone ? wrong.responses : [])
-    if (isOfOneTable(answer)) expect(await breaksInTable(versions, answer, run.property)).toBe(true);
-});
+test.each(everyNth(caught, 12))(
+  '$name has wrong responses and fails the test vector of each',
+  async (mutant) => {
+    const { run, ...versions } = await demonstrated(mutant);
+    const wrong = (await findWrongResponses(versions, run)) as WrongResponses;
+    const { answers } = describeWrongResponses(wrong, versions.ours);
+    expect(answers.length).toBeGreaterThan(0);
+    for (const { actor, vector: written } of answers) {
+      const vector = VectorLine.parse(written);
+      expect(failsAt(versions.ours, actor, vector)).toBe(-1);
+      // A lost write is not a response to an input, so no vector detects it.
+      if (mutant.name !== 'send-before-write')
+        expect(failsAt(versions.theirs, actor, vector)).toBeGreaterThanOrEqual(0);
+    }
+    for (const answer of wrong.alone ? wrong.responses : [])
+      if (isOfOneTable(answer)) expect(await breaksInTable(versions, answer, run.property)).toBe(true);
+  },
+);
 
 /**
  * Whether the reference actor and the mutant were in the same state, so that one response can replace the
@@ -107,7 +111,7 @@ describe('brute force over all subsets of the differing responses', () => {
     return single.length === 0 && sets.includes(bits.reduce((sum, bit) => sum | bit, 0));
   }
 
-  test.each(small)('finds the same wrong responses for $name', async (mutant) => {
+  test.each(everyNth(small, 4))('finds the same wrong responses for $name', async (mutant) => {
     const { run, ...versions } = await demonstrated(mutant);
     const differing = findDifferingResponses(versions.ours, versions.theirs, run);
     const wrong = (await findWrongResponses(versions, run)) as WrongResponses;

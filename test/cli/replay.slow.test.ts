@@ -1,11 +1,12 @@
 /** The counterexamples of the larger mutants, replayed. */
 import { expect, test } from 'vitest';
 import { mutants } from '../../spec/mutants/index.ts';
+import { everyNth } from '../budget.ts';
 import { reportIn, synod, temporaryFile } from './run.ts';
 
 const larger = mutants.filter(({ harmless, smallest }) => !harmless && (smallest.acceptors ?? 3) > 2);
 
-test.each(larger)('replays the counterexample of $name', async ({ name }) => {
+test.each(everyNth(larger, 12))('replays the counterexample of $name', async ({ name }) => {
   const found = await synod('check', '--mutant', name, '--json');
   const { counterexample } = reportIn(found);
   const told = await synod('replay', temporaryFile('found.json', found.stdout), '--json');

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import { createTraceRecorder } from '../../../src/conformance/traces/walks.ts';
-import { sampled, testEach } from '../../budget.ts';
 import { checked, systemOf } from './checked.ts';
 
 /** Single-decree mutants that misbehave in what they send or remember, and in which words their traces are refused. */
@@ -20,7 +19,7 @@ const MUTANTS: readonly (readonly [string, string | RegExp])[] = [
 ];
 
 describe('traces of mutants', () => {
-  testEach(sampled(MUTANTS, 3))('%s is refused with the expected reason', (name, words) => {
+  test.each(MUTANTS)('%s is refused with the expected reason', (name, words) => {
     // Random walks crash early, so lost durable state shows only in a small system with many crashes.
     const one = name.endsWith('not-durable');
     const learning = { learners: 2, learning: 'distinguished' };

@@ -1,3 +1,0 @@
-import { testMutants } from './gallery.ts';
-
-testMutants('stateful');
