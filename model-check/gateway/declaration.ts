@@ -45,9 +45,6 @@ export function validateDeclaration<S, M extends Envelope, E>(system: System<S, 
   const { groups = [] } = crashes ?? {};
   if (groups.some((group) => group.length === 0))
     refuse('a crash group is empty: expected the names of the actors that crash together');
-  for (const { name: actor, restartChoices, writeBehind } of actors)
-    if (restartChoices && (writeBehind || groups.some((group) => group.length > 1 && group.includes(actor))))
-      refuse(`${actor} has restartChoices, which cannot be combined with writeBehind or a crash group`);
 
   // A property or goal with `notApplicable` declares that the system is too small for it, and may be empty.
   for (const property of properties) {

@@ -156,7 +156,7 @@ function findGrowingLinks<S, M extends Envelope, E>({
 
 /** Presents the tables of a search in the form that `System.reviewExploration` receives. */
 export function summarizeExploration<S, M extends Envelope, E>(
-  { tabulation, done }: CountedSearch<S, M, E>,
+  { tabulation, steps, done }: CountedSearch<S, M, E>,
   properties: readonly string[],
 ): Explored<S, M, E> {
   return {
@@ -164,6 +164,7 @@ export function summarizeExploration<S, M extends Envelope, E>(
     properties,
     statesOf: (actor) =>
       tabulation.actors[tabulation.actorIndex(actor, 'reviewExploration')]?.states.values ?? [],
+    restartOffersOf: (actor) => steps.listRestartOffers(tabulation.actorIndex(actor, 'reviewExploration')),
     messages: tabulation.messages.values,
     sampleSteps: (maxCount) =>
       spreadIndexes(tabulation.actorIndexes.length, maxCount).map((id) => tabulation.transitionOf(id).step),

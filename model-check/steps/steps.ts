@@ -173,6 +173,14 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       .length;
   }
 
+  /** Implements `Explored.restartOffersOf`. */
+  listRestartOffers(actor: number): { state: S; choices: readonly unknown[] }[] {
+    const states = this.tabulation.actors[actor]?.states.values ?? [];
+    return (this.restartChoices[actor] ?? []).flatMap((choices, stateId) =>
+      choices ? [{ state: states[stateId] as S, choices }] : [],
+    );
+  }
+
   /** Returns the distinct choices of a group's first actor. An actor with choices is the only one in its group. */
   private findRestartChoices(group: number, locals: Int32Array): readonly unknown[] | null {
     const { tabulation } = this;
@@ -184,6 +192,8 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     if (cache[stateId] === undefined) {
       const choices = listChoices(tabulation.localOf(actor, locals[actor] as number).state);
       cache[stateId] = choices ? sortDistinct(choices) : null;
+      // No transition records this look-up, but a resumed search must still know that the crash was disabled.
+      if (choices?.length === 0) tabulation.replayLog?.append(EntryKind.crash, [group, 0], locals);
     }
     return cache[stateId];
   }

@@ -41,7 +41,7 @@ export function createRestart<S>(
   };
 }
 
-const isDown = (state: unknown) => (state as { isDown?: unknown } | null)?.isDown === true;
+export const isDown = (state: unknown) => (state as { isDown?: unknown } | null)?.isDown === true;
 
 const RESTART = { value: 'restart' };
 const STAY_DOWN = { value: 'stay down' };

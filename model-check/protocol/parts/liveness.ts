@@ -146,14 +146,17 @@ function createTranslation(options: FairnessOptions) {
       return isOwed ? [{ name: `${step.actor} gathers ${type}`, strength: 'weak' }] : [];
     }
 
-    const actors = actionEventOf(step)?.actors ?? [step.actor];
+    const action = actionEventOf(step);
+    const actors = action?.actors ?? [step.actor];
+    // A step and an action may share their name and their actor, and each is still fair by itself.
+    const identity = [action ? 'action' : 'step', step.rule, actors];
     const isNamedBy = (entry: string) =>
       [step.rule, ANY_STEP].some((name) => entry === name || entry === `${actors[0]}: ${name}`);
     return STRENGTHS.flatMap((strength) =>
       (options[strength] ?? [])
         .filter((entry) => [entry].flat().some(isNamedBy))
         .map((entry) => ({
-          name: JSON.stringify(typeof entry === 'string' ? [step.rule, actors] : entry),
+          name: JSON.stringify(typeof entry === 'string' ? identity : entry),
           strength,
         })),
     );

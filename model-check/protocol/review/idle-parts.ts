@@ -20,7 +20,6 @@ export const findUnusableParts = (subject: Subject): Warning[] => [
 export const findIdleParts = (subject: Subject): Warning[] => [
   ...named('nothing-happens', findStillSystem(subject)),
   ...findForgottenDefinitions(subject),
-  ...named('idle-crash-handler', findIdleCrashHandlers(subject)),
 ];
 
 /** Returns the message types whose handlers all take no parameters, which is how a design ignores a message. */
@@ -93,27 +92,6 @@ function findStillSystem({ explored }: Subject): string[] {
   return explored.sampleSteps(1).length === 0
     ? ['nothing can happen: no step or action is enabled in an initial state']
     : [];
-}
-
-/** Finds the crash handlers that take `self` but never change it, for example because they assign a new object. */
-function findIdleCrashHandlers({ actors, crashes, explored }: Subject): string[] {
-  if (!crashes) return [];
-  return actors
-    .filter(
-      ({ name, behaviour, restart, restartChoices }) =>
-        behaviour?.crash?.length &&
-        explored
-          .statesOf(name)
-          .every((state) =>
-            (restartChoices?.(state) ?? [undefined]).every((choice) =>
-              isSameJson(restart?.(state, choice), state),
-            ),
-          ),
-    )
-    .map(
-      ({ name }) =>
-        `the crash handler of ${name} never changes its state; change the fields of self, or write crash() {}`,
-    );
 }
 
 /** Finds the actions and claims that were created for the system's actors, but not passed to `system`. */

@@ -6,6 +6,7 @@ import type { Review } from '../../system/system.ts';
 import type { Warning } from '../../system/warning.ts';
 import type { ProtocolParts } from '../parts/parts.ts';
 import { describeExploration } from '../parts/scope.ts';
+import { describeOmittedCrashes, findDisabledCrashes, findIdleCrashHandlers } from './crash-handlers.ts';
 import { findMisspeltFields } from './field-use.ts';
 import { findDiscardedEffects, findForcedChoices } from './idle-choices.ts';
 import { findIdleParts, findUnusableParts, listIdleRules } from './idle-parts.ts';
@@ -28,11 +29,13 @@ const DIAGNOSES: readonly Diagnosis[] = [
   findMisspeltFields,
   findObjectAssumptions,
   findDiscardedEffects,
+  findDisabledCrashes,
 ];
 
 /** These diagnoses say that something never happens, which only a complete search can show. */
 const DIAGNOSES_OF_COMPLETE_SEARCH: readonly Diagnosis[] = [
   findIdleParts,
+  findIdleCrashHandlers,
   findTrivialClaims,
   findForcedChoices,
   findFieldsOfPrimitives,
@@ -49,7 +52,7 @@ export async function reviewProtocol(parts: ProtocolParts, explored: Search): Pr
   if (explored.isComplete && warnings.every(({ name }) => parts.acceptedWarnings.includes(name)))
     warnings.push(...findNeverFalseClaims(subject));
   return {
-    covers: describeExploration(parts, explored),
+    covers: [...describeExploration(parts, explored), ...describeOmittedCrashes(subject)],
     warnings,
     idleRules: listIdleRules(parts),
   };

@@ -45,7 +45,7 @@ async function refuseDeferredWork(trials: readonly Trial[]): Promise<void> {
     );
 }
 
-function watchWrites(value: Any, onWrite: () => void): Any {
+export function watchWrites(value: Any, onWrite: () => void): Any {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   return new Proxy(value, {
     get: (target, field) => watchWrites(target[field], onWrite),

@@ -104,6 +104,18 @@ describe('an actor that stays down', () => {
   });
 });
 
+test.each<[FairnessOptions, string]>([
+  [{ weak: ['go'] }, 'holds'],
+  [{ weak: ['*'] }, 'holds'],
+  [{ strong: ['a: go'] }, 'holds'],
+  [{ weak: [['go']] }, 'violated'],
+])('a step and an action of one name, with the fairness %j: %s', async (fairness, verdict) => {
+  const a = actor('a', { state: { n: 0, done: false }, steps: { go: (self) => (self.n = 1 - self.n) } });
+  const actions = [action('go', [a], (state) => (state.done = true))];
+  const properties = [eventually('done', [a], ({ done }) => done)];
+  expect(await verdictOf(system('s', { actors: [a], actions, fairness, properties }))).toBe(verdict);
+});
+
 describe('an action that sends', () => {
   test('waits while the link is full, and then does not count for a property of steps', async () => {
     const [a, gate] = [counter('a', 0), counter('gate', 0)];
