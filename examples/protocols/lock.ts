@@ -2,24 +2,25 @@
  * A lock server with two clients. It has a bug that lets both clients hold the lock, and `synod check` shows the
  * shortest run that does so. A message may arrive late, twice, or never.
  */
-import { protocol } from 'synod';
+import { design, protocol } from 'synod';
 
 type Message = { type: 'acquire' } | { type: 'granted' } | { type: 'release' };
 const { actor, always, sometimes, system } = protocol<Message>();
 
-const server = actor('server', {
-  state: { holder: '' },
-  receive: {
-    acquire(self, { from }, send) {
-      if (self.holder !== '') return;
-      self.holder = from;
-      send(from, { type: 'granted' });
+const server = (ignoresHolder: boolean) =>
+  actor('server', {
+    state: { holder: '' },
+    receive: {
+      acquire(self, { from }, send) {
+        if (self.holder !== '' && !ignoresHolder) return;
+        self.holder = from;
+        send(from, { type: 'granted' });
+      },
+      release(self, { from }) {
+        if (self.holder === from) self.holder = '';
+      },
     },
-    release(self, { from }) {
-      if (self.holder === from) self.holder = '';
-    },
-  },
-});
+  });
 
 const client = (name: string) =>
   actor(name, {
@@ -44,10 +45,16 @@ const client = (name: string) =>
   });
 const [alice, bob] = [client('alice'), client('bob')];
 
-export default system('lock', {
-  actors: [server, alice, bob],
-  properties: [
-    always('one client at a time', [alice, bob], (a, b) => a.phase !== 'holding' || b.phase !== 'holding'),
-    sometimes('both have had the lock', [alice, bob], (a, b) => a.phase === 'done' && b.phase === 'done'),
-  ],
+const properties = [
+  always('one client at a time', [alice, bob], (a, b) => a.phase !== 'holding' || b.phase !== 'holding'),
+  sometimes('both have had the lock', [alice, bob], (a, b) => a.phase === 'done' && b.phase === 'done'),
+];
+
+export default design({
+  parameters: { ignoresHolder: false },
+  system: ({ ignoresHolder }) => system('lock', { actors: [server(ignoresHolder), alice, bob], properties }),
+  // A variant with a deliberate bug shows that a property can fail. `synod check --variants` checks it too.
+  variants: {
+    'ignores-holder': { parameters: { ignoresHolder: true }, violates: 'one client at a time' },
+  },
 });

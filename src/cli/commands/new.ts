@@ -1,26 +1,29 @@
 /**
  * `synod new`: gives the user a starting point for their own system, by copying examples/protocols/lock.ts
  * into their project. The example has a deliberate bug, so that the first check finds a counterexample.
+ * It also has a broken variant, which shows after the fix that the property can still fail.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, extname, relative, resolve, sep } from 'node:path';
+import { extname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InputError } from '../../input-error.ts';
 import { shellQuote } from '../../shell-quote.ts';
+import { provideOwnPackage } from '../../workers/own-package.ts';
 import { assertWritable, writeOutputFile } from '../files.ts';
 import { findPackageFile } from '../package-file.ts';
 import { print } from '../report/terminal.ts';
 
 /**
  * Patterns for the few kinds of TypeScript syntax in the example: type aliases, the type argument
- * `<Message>`, parameters of type string, and casts to string literal types. Removing the matches leaves
- * JavaScript.
+ * `<Message>`, parameters of type string or boolean, and casts to string literal types. Removing the matches
+ * leaves JavaScript.
  */
-const TYPE_SYNTAX_PATTERNS = [/^type .*\n/gm, /<Message>/g, /: string(?=\))/g, / as '[^,\n]*'(?= \})/g];
-
-/** Matches the module specifier with which the example imports the checker. */
-const CHECKER_IMPORT_PATTERN = /(?<=from ')synod(?=')/;
+const TYPE_SYNTAX_PATTERNS = [
+  /^type .*\n/gm,
+  /<Message>/g,
+  /: (string|boolean)(?=\))/g,
+  / as '[^,\n]*'(?= \})/g,
+];
 
 /** Runs `synod new`: writes the example to `path`, and prints how to check it. Returns the exit status. */
 export async function runNew(path: string): Promise<number> {
@@ -30,7 +33,7 @@ export async function runNew(path: string): Promise<number> {
   if (existsSync(path)) throw new InputError(`${path} already exists: choose another file name`);
   assertWritable(path);
 
-  const example = readExample().replace(CHECKER_IMPORT_PATTERN, chooseCheckerSpecifier(path));
+  const example = readExample();
   const source = extension.endsWith('ts')
     ? example
     : TYPE_SYNTAX_PATTERNS.reduce((text, pattern) => text.replace(pattern, ''), example);
@@ -50,8 +53,10 @@ export async function runNew(path: string): Promise<number> {
  */
 async function suggestCommands(path: string): Promise<string[]> {
   const checkCommand = `npx synod check ${shellQuote(path)} --strict`;
+  const url = pathToFileURL(resolve(path)).href;
+  provideOwnPackage(url);
   try {
-    await import(pathToFileURL(resolve(path)).href);
+    await import(url);
     return [checkCommand];
   } catch (error) {
     // `npm init` creates a CommonJS package, in which only .mts and .mjs files are ES modules.
@@ -66,24 +71,6 @@ async function suggestCommands(path: string): Promise<string[]> {
       `npm install --save-dev tsx    # Node ${process.versions.node} needs it for TypeScript`,
       `NODE_OPTIONS=--import=tsx ${checkCommand}`,
     ];
-  }
-}
-
-/**
- * Returns the specifier with which a file at `path` can import the checker: `synod` if the package is
- * installed there, and otherwise a relative path to this copy of Synod.
- */
-function chooseCheckerSpecifier(path: string): string {
-  try {
-    createRequire(resolve(path)).resolve('synod');
-    return 'synod';
-  } catch {
-    const checkerFile =
-      findPackageFile('model-check/index.ts') ?? findPackageFile('model-check/index.js') ?? '';
-    const relativePath = relative(dirname(resolve(path)), checkerFile)
-      .split(sep)
-      .join('/');
-    return relativePath.startsWith('.') ? relativePath : `./${relativePath}`;
   }
 }
 
