@@ -22,6 +22,12 @@ export interface TextLine {
   readonly text: string;
 }
 
+/** A lower limit on the length of a line, and what the error says is expected of a longer line. */
+interface LineLimit {
+  readonly bytes: number;
+  readonly expected: string;
+}
+
 /** Returns the name by which messages refer to an input file. */
 export function describeInputPath(path: string): string {
   return path === '-' ? 'standard input' : path || '""';
@@ -76,14 +82,24 @@ export function readText(path: string, expected: string, formatValue = previewVa
 }
 
 /** Streams the lines of a file of any size, skipping blank lines. */
-export async function* readNonBlankLines(path: string, expected: string): AsyncGenerator<TextLine> {
-  for await (const line of readAllLines(path, expected)) if (isNonBlank(line)) yield line;
+export async function* readNonBlankLines(
+  path: string,
+  expected: string,
+  limit?: LineLimit,
+): AsyncGenerator<TextLine> {
+  for await (const line of readAllLines(path, expected, limit)) if (isNonBlank(line)) yield line;
 }
 
 const isNonBlank = ({ text }: TextLine) => text.trim() !== '';
 
 /** Streams all lines of a file, including blank lines. */
-async function* readAllLines(path: string, expected: string): AsyncGenerator<TextLine> {
+async function* readAllLines(
+  path: string,
+  expected: string,
+  lowerLimit?: LineLimit,
+): AsyncGenerator<TextLine> {
+  const limit =
+    lowerLimit && lowerLimit.bytes < MAX_LINE_BYTES ? lowerLimit : { bytes: MAX_LINE_BYTES, expected };
   let lineNumber = 1;
   // A line can span several chunks. These are the parts of the current line so far, and their total size.
   let parts: Buffer[] = [];
@@ -105,9 +121,9 @@ async function* readAllLines(path: string, expected: string): AsyncGenerator<Tex
       }
       parts.push(chunk.subarray(start));
       pendingBytes += chunk.length - start;
-      if (pendingBytes > MAX_LINE_BYTES)
+      if (pendingBytes > limit.bytes)
         throw new InputError(
-          `${describeInputPath(path)}: line ${lineNumber}: longer than ${MAX_LINE_BYTES} bytes: expected ${expected}`,
+          `${describeInputPath(path)}: line ${lineNumber}: longer than ${limit.bytes} bytes: expected ${limit.expected}`,
         );
     }
     yield finishLine();

@@ -8,7 +8,7 @@ import { canonical } from '../../../model-check/internal.ts';
 import type { ActorId } from '../../../spec/index.ts';
 import { InputError, parseInput, placeWithinLine, previewValue } from '../../input-error.ts';
 import { parseJson, tryParseJson } from '../../json.ts';
-import { describeInputPath, readNonBlankLines, type TextLine } from '../../read-input.ts';
+import { describeInputPath, type TextLine } from '../../read-input.ts';
 import {
   LogTraceLine,
   PaxosTraceLine,
@@ -16,6 +16,7 @@ import {
   TraceHeader,
   type TraceLine,
 } from '../../systems/trace-format.ts';
+import { readTraceLines } from './lines.ts';
 import { applyMapping, type TraceMapping } from './mapping.ts';
 import { createParticipants, type Participants } from './participants.ts';
 import type { NumberedLine } from './run.ts';
@@ -110,7 +111,7 @@ export const openTextFile = (path: string): TextFile => ({
   path,
   place: describeInputPath(path),
   skipped: 0,
-  lines: readNonBlankLines(path, 'a trace file'),
+  lines: readTraceLines(path),
 });
 
 /** An `unreadable` line might be an event of etcd's Raft library, and an `other` line is certainly none. */

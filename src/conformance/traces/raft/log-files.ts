@@ -4,7 +4,8 @@
  */
 import { statSync } from 'node:fs';
 import { InputError, parseInput, placeWithinLine } from '../../../input-error.ts';
-import { readNonBlankLines, type TextLine } from '../../../read-input.ts';
+import type { TextLine } from '../../../read-input.ts';
+import { readTraceLines } from '../lines.ts';
 import type { LineKind, TextFile } from '../read.ts';
 import type { NumberedLine } from '../run.ts';
 import { createLoadingFilter, EtcdLine, toEtcdFactLine } from './etcd.ts';
@@ -50,7 +51,7 @@ export async function splitConcatenatedLogs(file: TextFile): Promise<TextFile[]>
   if (path === '-' || !statSync(path).isFile()) return [file];
   const firstLineByServer = new Map<string, number>();
   let current: string | undefined;
-  for await (const { lineNumber, text } of readNonBlankLines(path, 'a trace file')) {
+  for await (const { lineNumber, text } of readTraceLines(path)) {
     const server = SERVER_ID.exec(text)?.[1];
     if (server === undefined || server === current || classifyLine(text) !== 'event') continue;
     if (firstLineByServer.has(server)) return [file];
@@ -68,7 +69,7 @@ export async function splitConcatenatedLogs(file: TextFile): Promise<TextFile[]>
 }
 
 async function* readLineRange(path: string, start: number, end: number): AsyncGenerator<TextLine> {
-  for await (const line of readNonBlankLines(path, 'a trace file')) {
+  for await (const line of readTraceLines(path)) {
     if (line.lineNumber >= end) return;
     if (line.lineNumber >= start) yield line;
   }

@@ -1,6 +1,6 @@
 /** Splits JSON that is not saved as one object per line: one array, or objects that span several lines. */
-import { InputError, previewValue } from '../../input-error.ts';
-import type { TextLine } from '../../read-input.ts';
+import { InputError, previewValue } from './input-error.ts';
+import type { TextLine } from './read-input.ts';
 
 /** Finds the objects in a file line by line, so that the file is never parsed as a whole. */
 export class JsonElementReader {
@@ -14,6 +14,15 @@ export class JsonElementReader {
 
   constructor(name: string) {
     this.name = name;
+  }
+
+  /** The part of an object that has been read, if the object continues on the next line. */
+  get unfinished(): TextLine | null {
+    return this.open;
+  }
+
+  get isInsideValue(): boolean {
+    return this.isInArray || this.open !== null;
   }
 
   /**
