@@ -7,7 +7,7 @@ import { copyJson } from '../parts/drafts.ts';
 import { preview } from '../parts/misuse.ts';
 import type { Any } from '../parts/types.ts';
 import { attempt, type Subject } from './samples.ts';
-import { mayWriteInBranch } from './source-text.ts';
+import { mayWriteInBranch, passesStateOn } from './source-text.ts';
 import { watchWrites } from './trials.ts';
 
 type CrashHandler = (self: Any) => void;
@@ -21,12 +21,25 @@ export function findIdleCrashHandlers({ actors, crashes, explored }: Subject): W
   return actors.flatMap(({ name, behaviour, restart, restartChoices }): Warning[] => {
     const crash = behaviour?.crash;
     if (!crash?.length || mayWriteInBranch(crash)) return [];
+    const states = explored.statesOf(name);
+    // A helper that does not even read the state is switched off, whereas one that builds a copy reads it.
+    if (passesStateOn(crash) && !states.some((state) => reads(state, crash))) return [];
     const changes = (state: unknown) =>
       (restartChoices?.(state) ?? [undefined]).some((choice) => !isSameJson(restart?.(state, choice), state));
-    if (explored.statesOf(name).some((state) => changes(state) || writesTo(state, crash))) return [];
+    if (states.some((state) => changes(state) || writesTo(state, crash))) return [];
     const text = `the crash handler of ${name} never changes its state; change the fields of self, or write crash() {}`;
     return [{ name: 'idle-crash-handler', text }];
   });
+}
+
+function reads(state: Any, crash: CrashHandler): boolean {
+  let isRead = false;
+  const get = (target: object, field: string | symbol) => {
+    isRead = true;
+    return Reflect.get(target, field);
+  };
+  attempt(() => crash(new Proxy(copyJson(state), { get })));
+  return isRead;
 }
 
 function writesTo(state: unknown, crash: CrashHandler): boolean {

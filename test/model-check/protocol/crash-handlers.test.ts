@@ -1,8 +1,10 @@
 /** Crash handlers that meet an empty `choose`, that change nothing, or whose actor writes behind or crashes in a group. */
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
+import type { Checkpoint } from '../../../model-check/search/checkpoint.ts';
+import { type Copy, copyOf, savedRun } from '../saved.ts';
 import type { Any, AnySystem, Options } from '../untyped.ts';
-import { actor, choose, everyStep, expectReplay, system } from './helpers.ts';
+import { actor, alone, choose, everyStep, expectReplay, system } from './helpers.ts';
 
 type Crash = (self: Any) => unknown;
 
@@ -49,6 +51,24 @@ describe('an empty choose in a crash handler', () => {
     expect([verdict, covers.at(-1)]).toEqual(['holds', OMITTED]);
   });
 
+  test('still gets its warning if the search has met it before a checkpoint', async () => {
+    const create = () =>
+      alone(
+        {
+          state: { n: 0 },
+          steps: { count: (self) => self.n < 500 && self.n++ },
+          crash: (self) => (self.n = choose(self.n > 0 ? [1] : [])),
+        },
+        ({ n }) => n >= 0,
+        { crashes: 1 },
+      );
+    let saved!: Copy;
+    const checkpoints = { every: 1000, save: (checkpoint: Checkpoint) => (saved = copyOf(checkpoint)) };
+    expect((await check(create(), { maxStates: 50, checkpoints })).verdict).toBe('incomplete');
+    const { namedWarnings } = await check(create(), { resume: savedRun(saved) });
+    expect(namedWarnings).toMatchObject([{ name: 'disabled-crash' }]);
+  });
+
   test('does not matter once the crashes are used up, or the actor is down', async () => {
     const once: Crash = (self) => self.log.push(choose(self.log.length > 0 ? [] : [1]));
     expect(await warningsOf(build(once))).toEqual([]);
@@ -61,6 +81,7 @@ describe('an empty choose in a crash handler', () => {
 describe('a crash handler that changes nothing', () => {
   const parameters = { forgets: false };
   const reset = (self: Any) => Object.assign(self, { term: 0 });
+  const recover = (self: Any) => parameters.forgets && reset(self);
 
   test.each<Crash>([
     (self) => {
@@ -70,6 +91,7 @@ describe('a crash handler that changes nothing', () => {
     ({ log }) => parameters.forgets && log.pop(),
     (self) => (self.term = parameters.forgets ? 0 : self.term),
     (self) => (self.log = []),
+    (self) => recover(self),
   ])('gets no warning if it can write: %s', async (crash) => {
     expect(await warningsOf(build(crash))).toEqual([]);
   });
@@ -78,6 +100,7 @@ describe('a crash handler that changes nothing', () => {
     (self) => void (self.term > 0 && self.log.slice(1)),
     (self) => void (self.term > 0 && reset({ ...self })),
     (self) => self.term > 0 && self.term === 0,
+    (self) => void Object.assign({}, self, { term: 0 }),
   ])('gets a warning if it cannot write: %s', async (crash) => {
     expect(await warningsOf(build(crash))).toEqual(['idle-crash-handler']);
   });
