@@ -18,11 +18,7 @@ function findBlocks(language: string): string[] {
 }
 
 const [shownModel = ''] = findBlocks('js');
-const [shownViolatedReport = '', shownHoldsReport = ''] = findBlocks('text');
-
-/** Reads a model, with the import that it has in a project in which Synod is installed. */
-const readAsInstalled = (path: string) =>
-  readFileSync(path, 'utf8').replace(/from '[^']*model-check\/index\.ts'/, "from 'synod'");
+const [shownViolatedReport = '', shownHoldsReport = '', shownVariantsReport = ''] = findBlocks('text');
 
 const dropOpeningComment = (source: string) => source.slice(source.indexOf('import {'));
 
@@ -41,15 +37,20 @@ function applyShownFix(source: string): string {
   return source.replace(before, after);
 }
 
-async function expectReport(path: string, shownReport: string, expectedStatus: number): Promise<void> {
-  const { status, stdout } = await synod('check', path);
+async function expectReport(
+  path: string,
+  shownReport: string,
+  expectedStatus: number,
+  ...options: string[]
+): Promise<void> {
+  const { status, stdout } = await synod('check', path, '--strict', ...options);
   const printedLines = stdout.replace(/module .*lock\.mjs/, 'module lock.mjs').split('\n');
   expect(normalised(printedLines)).toEqual(normalised(shownReport.split('\n')));
   expect(status).toBe(expectedStatus);
 }
 
 test('the tutorial shows the model that synod new writes', async () => {
-  expect(shownModel).toBe(dropOpeningComment(readAsInstalled(await createModel())));
+  expect(shownModel).toBe(dropOpeningComment(readFileSync(await createModel(), 'utf8')));
 });
 
 test('docs/examples/lock-fixed.mjs is the first model with the diff applied', () => {
@@ -66,4 +67,5 @@ test('the check after the fix holds, and prints the report that the tutorial sho
   const editedPath = join(temporaryFolder(), 'lock.mjs');
   writeFileSync(editedPath, applyShownFix(readFileSync(path, 'utf8')));
   await expectReport(editedPath, shownHoldsReport, 0);
+  await expectReport(editedPath, shownVariantsReport, 0, '--variants');
 });

@@ -26,7 +26,12 @@ test.each<[string, () => string | Promise<string>, string[], number]>([
   ['Paxos', async () => (await synod('trace', 'record', 'paxos', ...record)).stdout, [], 1],
   ['Raft', async () => (await synod('trace', 'record', 'raft')).stdout, [], 0],
   ['etcd', () => read(join(import.meta.dirname, 'raft/recorded/loses-vote.log.gz')), [], 1],
-  ['a mapped log', () => read(join(examples, 'server-log.jsonl')), ['--map', join(examples, 'mapping.json')], 0],
+  [
+    'a mapped log',
+    () => read(join(examples, 'server-log.jsonl')),
+    ['--map', join(examples, 'mapping.json')],
+    0,
+  ],
 ])('a trace of %s gets the same verdict as an array', async (_, load, options, expectedStatus) => {
   const judge = async (text: string) => {
     const { status, stdout } = await synod('trace', 'check', save(text), '--json', ...options);
