@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readTraceLines } from '../../../src/conformance/traces/lines.ts';
 import { readText } from '../../../src/read-input.ts';
-import { refusal, root, spawnSynod, synod, temporaryFolder } from '../../cli/run.ts';
+import { command, refusal, root, start, synod, temporaryFolder } from '../../cli/run.ts';
 
 const examples = join(root, 'docs/examples/traces');
 const read = (path: string) => readText(path, 'a trace');
@@ -66,6 +66,7 @@ test('the limit on a line applies to each object of an array', async () => {
 
 test('a line of 60 MB is refused under a heap of 96 MiB', async () => {
   const path = save(`{"a":"${'x'.repeat(60e6)}"}\n`);
-  const env = { NODE_OPTIONS: '--max-old-space-size=96' };
-  expect(refusal(await spawnSynod(['trace', 'check', path], { env }))).toMatch(/line 1: longer than .* heap/);
+  const [node, ...entry] = command;
+  const { ended } = start([node, '--max-old-space-size=96', ...entry, 'trace', 'check', path]);
+  expect(refusal(await ended)).toMatch(/line 1: longer than .* heap/);
 });
