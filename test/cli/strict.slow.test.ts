@@ -1,14 +1,14 @@
 /** Strict mode, on the command line and in the assertions: mistakes fail, and Synod's own examples pass. */
 
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
 import { type CheckOptions, check } from '../../model-check/index.ts';
 import { listWarnings } from '../../model-check/internal.ts';
-import { needsShared } from '../needs.ts';
-import { sharedPath } from '../shared.ts';
+import { normalised } from '../docs/documents.ts';
+import { fixturePath } from '../fixtures.ts';
 import { built, folderForAll, reportIn, root, spawnSynod, start } from './run.ts';
 
 const project = folderForAll();
@@ -102,13 +102,13 @@ describe('assertHolds', () => {
   });
 });
 
-describe('the public sample of', needsShared, () => {
+describe('the sample of', () => {
   const listSamples = (folder: string, extension: string) =>
-    readdirSync(sharedPath('inputs', folder)).filter((name) => name.endsWith(extension));
+    readdirSync(fixturePath(folder)).filter((name) => name.endsWith(extension));
 
-  test('mistakes fails every strict check', async () => {
+  test('mistakes fails every strict check, each for its own reason', async () => {
     const files = listSamples('designs/mistakes', '.ts').map((name) => {
-      const source = readFileSync(sharedPath('inputs/designs/mistakes', name), 'utf8');
+      const source = readFileSync(fixturePath('designs/mistakes', name), 'utf8');
       const { outputText } = ts.transpileModule(source, {
         compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ESNext },
       });
@@ -119,9 +119,11 @@ describe('the public sample of', needsShared, () => {
       'mistakes.mjs',
       `import { assertHolds } from 'synod';
       for (const file of ${JSON.stringify(files)})
-        await assertHolds((await import('./' + file)).default, { strict: true }).then(() => console.log(file), () => console.log('fails'));`,
+        await assertHolds((await import('./' + file)).default, { strict: true }).then(() => console.log('passes:', file), (error) => console.log('#', file + '\\n' + error.message + '\\n'));`,
     );
-    expect(stdout.trim().split('\n')).toEqual(files.map(() => 'fails'));
+    expect(stdout).not.toContain('passes:');
+    const lines = normalised(stdout.replaceAll(`${realpathSync(project)}/`, '').split('\n'));
+    await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('reports/mistakes.txt');
   });
 
   test.each<[string, string | number, CheckOptions?]>([
@@ -139,7 +141,7 @@ describe('the public sample of', needsShared, () => {
     ['send-to-nobody', 2],
     ['symmetry-and-actions', 'holds', { symmetry: true }],
   ])('designs has %s, whose result is %s', async (name, expected, options = {}) => {
-    const { default: design } = await import(pathToFileURL(sharedPath('inputs/designs', `${name}.mjs`)).href);
+    const { default: design } = await import(pathToFileURL(fixturePath('designs', `${name}.mjs`)).href);
     const { verdict, counterexample } = await check(design, options);
     expect(counterexample?.length ?? verdict).toBe(expected);
   });

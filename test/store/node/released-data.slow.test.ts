@@ -1,4 +1,4 @@
-/** Data folders and a backup from released versions load without loss. They are in `shared/released`. */
+/** Data folders and a backup from released versions load without loss. They are in `fixtures/released`. */
 
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
@@ -9,10 +9,10 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type NodeConfig, readConfig } from '../../../src/store/node/config.ts';
 import { type RunningNode, runNode } from '../../../src/store/server.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
-import { needsShared } from '../../needs.ts';
-import { sharedPath } from '../../shared.ts';
+import { fixturePath, RELEASED_COMMITS } from '../../fixtures.ts';
 import { freePorts } from './machine.ts';
 
+const WRITERS_OF_FORMAT_2 = ['50f0789', '0c6d19c', '53038f0'];
 const PATIENCE = { timeout: 120_000, interval: 100 };
 
 /** Keys and values are in base64; a long value is given by its hash. The oldest set has its keys as text. */
@@ -29,7 +29,7 @@ interface Expected {
 /** Unpacks a data set, and gives its nodes free ports. Returns the paths of their configurations. */
 async function unpack(commit: string): Promise<{ readonly folder: string; readonly files: string[] }> {
   const parent = temporaryFolder();
-  execFileSync('tar', ['-xzf', sharedPath('released', `data-${commit}.tgz`), '-C', parent]);
+  execFileSync('tar', ['-xzf', fixturePath('released', `data-${commit}.tar.gz`), '-C', parent]);
   const folder = join(parent, 'h');
   const files = readdirSync(folder)
     .filter((name) => name.endsWith('.json'))
@@ -66,7 +66,7 @@ async function startNodes(configs: readonly NodeConfig[], firstStart = false): P
 }
 
 async function expectWholeStore(config: NodeConfig, commit: string): Promise<void> {
-  const expected: Expected = JSON.parse(readFileSync(sharedPath('released', `data-${commit}.json`), 'utf8'));
+  const expected: Expected = JSON.parse(readFileSync(fixturePath('released', `data-${commit}.json`), 'utf8'));
   const entries =
     expected.values ??
     Object.entries(expected.values_base64 ?? {}).map(
@@ -105,25 +105,22 @@ async function expectWholeStore(config: NodeConfig, commit: string): Promise<voi
   await client.close();
 }
 
-describe('data written by a released version', needsShared, () => {
-  test.each(['50f0789', '0c6d19c', '53038f0', '1d98376'])(
-    'has all its keys before and after the format upgrade: %s',
-    async (commit) => {
-      const configs = (await unpack(commit)).files.map((file) => readConfig(file));
-      expect(configs).toHaveLength(3);
-      const formats = () =>
-        configs.map(({ data }) => JSON.parse(readFileSync(join(data, 'identity.json'), 'utf8')).format);
-      for (const format of commit === '1d98376' ? [3] : [2, 3]) {
-        expect(formats()).toEqual([format, format, format]);
-        const stopAll = await startNodes(configs);
-        for (const config of configs) await expectWholeStore(config, commit);
-        await expect.poll(formats).toEqual([3, 3, 3]);
-        await stopAll();
-      }
-    },
-  );
+describe('data written by a released version', () => {
+  test.each(RELEASED_COMMITS)('has all its keys before and after the format upgrade: %s', async (commit) => {
+    const configs = (await unpack(commit)).files.map((file) => readConfig(file));
+    expect(configs).toHaveLength(3);
+    const formats = () =>
+      configs.map(({ data }) => JSON.parse(readFileSync(join(data, 'identity.json'), 'utf8')).format);
+    for (const format of WRITERS_OF_FORMAT_2.includes(commit) ? [2, 3] : [3]) {
+      expect(formats()).toEqual([format, format, format]);
+      const stopAll = await startNodes(configs);
+      for (const config of configs) await expectWholeStore(config, commit);
+      await expect.poll(formats).toEqual([3, 3, 3]);
+      await stopAll();
+    }
+  });
 
-  test.each(['53038f0', '1d98376'])('is fully restored from the backup of %s', async (commit) => {
+  test.each(['53038f0', '1d98376', '0bf596a'])('is fully restored from the backup of %s', async (commit) => {
     const { folder, files } = await unpack(commit);
     const configs = files.map((file) => readConfig(file));
     for (const { data } of configs) rmSync(data, { recursive: true });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { root } from '../../cli/run.ts';
 
 /** The released commits, by the node protocol that they speak. */
-export const RELEASES = { protocol2: '0c6d19c', protocol3: '53038f0', protocol4: '1d98376' } as const;
+export const RELEASES = { protocol2: '0c6d19c', protocol3: '53038f0', protocol4: '0bf596a' } as const;
 
 /** False in a shallow clone or an unpacked archive. */
 export const hasHistory: boolean = Object.values(RELEASES).every(

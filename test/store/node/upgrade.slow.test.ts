@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { nightly } from '../../budget.ts';
 import { command, folderForAll, start, synod } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
 import { connectTo } from './heavy-load.ts';
@@ -63,46 +62,43 @@ describe('with released versions', skipUnless(hasHistory, 'the git history is mi
     protocol3 = [buildRelease(RELEASES.protocol3, folder)];
   });
 
-  test.runIf(nightly)(
-    'a rolling upgrade under load, with a rollback halfway, loses no write and no lock',
-    async () => {
-      const { world, writers, ask } = await startUnderLoad(protocol3);
-      const { processes, recording, where } = world;
-      const replace = async (index: number, program: readonly string[]) => {
-        await world.restart(index, 'SIGTERM', 0, program);
-        await processes.agreed();
-        await Promise.all(writers.map((writer) => writer.progress(20)));
-        // Locks and expiry work in every mixture of versions.
-        expect(await ask(index, RENEW)).toBe(OK);
-        expect(await ask(index, 'SET short v PX 50')).toBe(OK);
-        await expect.poll(() => ask(index, 'EXISTS short')).toBe(':0\r\n');
-      };
+  test('a rolling upgrade under load, with a rollback halfway, loses no write and no lock', async () => {
+    const { world, writers, ask } = await startUnderLoad(protocol3);
+    const { processes, recording, where } = world;
+    const replace = async (index: number, program: readonly string[]) => {
+      await world.restart(index, 'SIGTERM', 0, program);
+      await processes.agreed();
+      await Promise.all(writers.map((writer) => writer.progress(20)));
+      // Locks and expiry work in every mixture of versions.
+      expect(await ask(index, RENEW)).toBe(OK);
+      expect(await ask(index, 'SET short v PX 50')).toBe(OK);
+      await expect.poll(() => ask(index, 'EXISTS short')).toBe(':0\r\n');
+    };
 
-      await replace(0, current);
-      await replace(1, current);
-      await expect
-        .poll(() => processes.health(0))
-        .toBe('ok\ncommands that need a later protocol than 3 are refused: n3 last spoke protocol 3\n');
-      expect(await askOnce(clientAddress(where, 0), 'SCAN 0')).toMatch(/^-TRYAGAIN/);
-      await replace(1, protocol3);
-      await replace(2, current);
-      expect(world.all.map((index) => formatOf(where, index))).toEqual([2, 2, 2]);
-      await replace(1, current);
-      await expect.poll(() => world.all.map((index) => formatOf(where, index))).toEqual([3, 3, 3]);
-      await expect.poll(() => processes.health(0)).toBe('ok\n');
+    await replace(0, current);
+    await replace(1, current);
+    await expect
+      .poll(() => processes.health(0))
+      .toBe('ok\ncommands that need a later protocol than 3 are refused: n3 last spoke protocol 3\n');
+    expect(await askOnce(clientAddress(where, 0), 'SCAN 0')).toMatch(/^-TRYAGAIN/);
+    await replace(1, protocol3);
+    await replace(2, current);
+    expect(world.all.map((index) => formatOf(where, index))).toEqual([2, 2, 2]);
+    await replace(1, current);
+    await expect.poll(() => world.all.map((index) => formatOf(where, index))).toEqual([3, 3, 3]);
+    await expect.poll(() => processes.health(0)).toBe('ok\n');
 
-      for (const writer of writers) writer.stop();
-      await Promise.all([recording.end(), ...writers.map(({ done }) => done)]);
-      await recording.readAll();
-      expect(world.judgeHistory()).toEqual({ verdict: 'holds', violation: null });
-      for (const index of world.all) {
-        expect(await lostWrites(clientAddress(where, index), writers)).toEqual([]);
-        const left = Number(saidBy(await ask(index, 'PTTL lock')));
-        expect(left).toBeGreaterThan(LOCK_MS / 2);
-        expect(left).toBeLessThanOrEqual(LOCK_MS);
-      }
-    },
-  );
+    for (const writer of writers) writer.stop();
+    await Promise.all([recording.end(), ...writers.map(({ done }) => done)]);
+    await recording.readAll();
+    expect(world.judgeHistory()).toEqual({ verdict: 'holds', violation: null });
+    for (const index of world.all) {
+      expect(await lostWrites(clientAddress(where, index), writers)).toEqual([]);
+      const left = Number(saidBy(await ask(index, 'PTTL lock')));
+      expect(left).toBeGreaterThan(LOCK_MS / 2);
+      expect(left).toBeLessThanOrEqual(LOCK_MS);
+    }
+  });
 
   test('a rolling upgrade from the last release under load loses nothing, and the replicas agree', async () => {
     const program = [buildRelease(RELEASES.protocol4, folder)];
