@@ -1,16 +1,19 @@
 /** Lets a design import `synod` in a project that has not installed Synod, as with the GitHub Action. */
-import { createRequire, register } from 'node:module';
+import nodeModule, { createRequire, type ResolveHook } from 'node:module';
 
-/** A package can import itself by its name, so the hook retries a failed import as if this file had made it. */
-const RESOLVE_HOOK = `
-export async function resolve(specifier, context, nextResolve) {
-  try {
-    return await nextResolve(specifier, context);
-  } catch (error) {
-    if (error.code !== 'ERR_MODULE_NOT_FOUND' || specifier.split('/')[0] !== 'synod') throw error;
-    return nextResolve(specifier, { ...context, parentURL: ${JSON.stringify(import.meta.url)} });
-  }
-}`;
+/** A package can import itself by its name, so the hook resolves `synod` as if this file had imported it. */
+const createHook =
+  (parentURL: string): ResolveHook =>
+  (specifier, context, nextResolve) =>
+    nextResolve(specifier, specifier.split('/')[0] === 'synod' ? { ...context, parentURL } : context);
+
+/** Node 20 has only `register`, which loads the hook in another thread, and which Node 26 deprecates. */
+function registerHook(): void {
+  const { registerHooks } = nodeModule as { registerHooks?: (hooks: { resolve: ResolveHook }) => void };
+  const source = `export const resolve = (${createHook})(${JSON.stringify(import.meta.url)});`;
+  if (registerHooks) registerHooks({ resolve: createHook(import.meta.url) });
+  else nodeModule.register(`data:text/javascript,${encodeURIComponent(source)}`);
+}
 
 let isRegistered = false;
 
@@ -21,7 +24,7 @@ export function provideOwnPackage(moduleUrl: string): void {
   try {
     createRequire(moduleUrl).resolve('synod');
   } catch {
-    register(`data:text/javascript,${encodeURIComponent(RESOLVE_HOOK)}`);
+    registerHook();
     isRegistered = true;
   }
 }
