@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { Counterexample } from '../../../model-check/internal.ts';
 import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
-import { createUnboundedScenario } from '../../conformance/raft/scenarios.ts';
 import { InputError, parseInput, previewValue } from '../../input-error.ts';
 import { parseJson } from '../../json.ts';
 import { requirePosix } from '../../posix.ts';
@@ -18,7 +17,7 @@ import { ADAPTER_FOLDER, installAdapter } from '../lab/adapter.ts';
 import { SERVER_COMMAND, withBuiltServer } from '../lab/build.ts';
 import { describeCause } from '../lab/cause.ts';
 import { checkSolution, FULL_CHECK_EXTRAS } from '../lab/check.ts';
-import { collectLogs, followCounterexample } from '../lab/replay.ts';
+import { collectLogs, findOrigin, followCounterexample, type Origin } from '../lab/replay.ts';
 import { describeRpcs } from '../lab/rpcs.ts';
 import { findSolution } from '../lab/solution.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
@@ -88,7 +87,7 @@ const LabReport = z.object({
 });
 
 /** @throws InputError unless the file has the JSON report of a violation */
-function readViolation(file: string): z.infer<typeof LabReport> {
+function readViolation(file: string): { origin: Origin; counterexample: Counterexample } {
   const name = describeInputPath(file);
   const text = readText(file, EXPECTED_REPORT);
   if (!text.trimStart().startsWith('{'))
@@ -97,11 +96,8 @@ function readViolation(file: string): z.infer<typeof LabReport> {
   const { verdict, counterexample } = Object(report);
   if (verdict !== undefined && !counterexample)
     throw new InputError(`${name} has no run to replay: its verdict is ${previewValue(verdict)}`);
-  const parsed = parseInput(LabReport, report, placeInFile(name));
-  // The report of an unbounded walk leaves out the bounds that do not apply, which must not get their defaults.
-  const isUnbounded = Object(report).configuration.campaigns === undefined;
-  const { configuration } = isUnbounded ? createUnboundedScenario(parsed.configuration.servers) : parsed;
-  return { ...parsed, configuration };
+  const parsed = parseInput(LabReport, report, placeInFile(name)).counterexample;
+  return { origin: findOrigin(Object(report).configuration, parsed.steps.length), counterexample: parsed };
 }
 
 /**
@@ -114,15 +110,15 @@ export async function runLabReplay(path: string, file: string): Promise<number> 
   requirePosix('synod lab replay');
   const solution = findSolution(path);
   const locate = placeInFile(describeInputPath(file));
-  const { configuration, counterexample } = readViolation(file);
-  const { servers } = raftTopologyOf(configuration);
+  const { origin, counterexample } = readViolation(file);
+  const { servers } = raftTopologyOf(origin.scenario.configuration);
 
   return await withBuiltServer(
     solution,
     { enableDebug: true, allowCrashes: true, isQuick: false },
     async (server) => {
-      const { steps, facts } = await followCounterexample(configuration, counterexample);
-      const logs = await collectLogs(server.folder, configuration, steps);
+      const { steps, facts } = await followCounterexample(origin, counterexample);
+      const logs = await collectLogs(server.folder, origin, steps);
       server.assertNoProblem();
 
       const numberWidth = String(steps.length).length;

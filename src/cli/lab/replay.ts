@@ -8,11 +8,15 @@ import {
   describeStep,
   isSameJson,
 } from '../../../model-check/internal.ts';
-import { type RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
 import { ChildProgram } from '../../conformance/programs/child.ts';
 import { PROTOCOL_VERSION } from '../../conformance/programs/protocol.ts';
 import { withRunningServers } from '../../conformance/raft/programs.ts';
-import { createScenario, createUnboundedScenario } from '../../conformance/raft/scenarios.ts';
+import {
+  createScenario,
+  createUnboundedScenario,
+  type ServerScenario,
+} from '../../conformance/raft/scenarios.ts';
 import { createExternalRaftSystem } from '../../conformance/raft/system.ts';
 import { findViolationAfterStep, followRecordedSteps } from '../../runs/follow.ts';
 import { SERVER_COMMAND, WALK_COMMAND } from './build.ts';
@@ -27,11 +31,18 @@ export interface Replay {
   readonly facts: string | undefined;
 }
 
-/** Returns the scenario and the command with which a run was found, from the configuration in its report. */
-function findOrigin(configuration: RaftConfiguration, stepCount: number) {
-  const unbounded = createUnboundedScenario(configuration.servers);
-  if (isSameJson(configuration, unbounded.configuration))
-    return { scenario: unbounded, command: WALK_COMMAND };
+/** The scenario and the command with which a run was found. */
+export interface Origin {
+  readonly scenario: ServerScenario;
+  readonly command: string;
+}
+
+/** @param reported the configuration as it stands in the report, without defaults */
+export function findOrigin(reported: Partial<RaftConfiguration>, stepCount: number): Origin {
+  const configuration = RaftConfiguration.parse(reported);
+  // The report of an unbounded walk leaves out the bounds that do not apply.
+  if (reported.campaigns === undefined)
+    return { scenario: createUnboundedScenario(configuration.servers), command: WALK_COMMAND };
   // A report does not record the bounds of the optional capabilities, and no run needs more than these.
   const bounds = { timers: stepCount, failedCalls: stepCount, compactions: stepCount };
   return { scenario: createScenario({ ...configuration, ...bounds }), command: SERVER_COMMAND };
@@ -39,10 +50,9 @@ function findOrigin(configuration: RaftConfiguration, stepCount: number) {
 
 /** Takes the steps of a counterexample on the built server, and evaluates the property again. */
 export function followCounterexample(
-  configuration: RaftConfiguration,
+  { scenario, command }: Origin,
   { steps, property: propertyName, facts, recovery }: Counterexample,
 ): Promise<Replay> {
-  const { scenario, command } = findOrigin(configuration, steps.length);
   const callOptions = { timeout: CALL_TIMEOUT_SECONDS, maxDeliveries: steps.length };
   return withRunningServers({ commands: [command], callOptions, checkOptions: {} }, async (servers) => {
     const roles = servers.getRoles(scenario);
@@ -77,11 +87,10 @@ export interface Logs {
  */
 export async function collectLogs(
   folder: string,
-  configuration: RaftConfiguration,
+  { scenario, command }: Origin,
   steps: readonly CounterexampleStep[],
 ): Promise<Logs> {
-  const { servers } = raftTopologyOf(configuration);
-  const { command } = findOrigin(configuration, steps.length);
+  const { servers } = raftTopologyOf(scenario.configuration);
   const logFile = join(folder, 'replay.log');
   writeFileSync(logFile, '');
   const programs = new Map(
