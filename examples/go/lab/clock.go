@@ -44,11 +44,16 @@ func (s *server) refreshTimes() {
 	setPastTimes(s.raft, time.Now().Add(-time.Nanosecond), false, 0)
 }
 
-func (s *server) runOnePeriod() {
-	// A new leader has heard from nobody yet, and may step down for that reason, since no reply comes in a period.
+// sleepWithoutReplies lets time pass in which no reply comes. A new leader has heard from nobody yet, and may step
+// down for that reason, so even the times that were never set are moved to the present.
+func (s *server) sleepWithoutReplies(duration time.Duration) {
 	setPastTimes(s.raft, time.Now().Add(-time.Nanosecond), true, 0)
+	sleep(duration)
+}
+
+func (s *server) runOnePeriod() {
 	sentCount := len(s.sent)
-	sleep(s.lab.leaderPeriod)
+	s.sleepWithoutReplies(s.lab.leaderPeriod)
 	// A loop that polls the time of the last heartbeat may need up to twice as long after a refresh.
 	s.runClock(s.lab.leaderPeriod, func() bool { return len(s.sent) > sentCount })
 }

@@ -260,9 +260,8 @@ func (s *server) deliverReply(reply message) bool {
 			slices.Sort(s.votes)
 		}
 		if s.lab.votePeriod > 0 {
-			// The candidate may win during this time, in which no reply comes. See runOnePeriod.
-			setPastTimes(s.raft, time.Now().Add(-time.Nanosecond), true, 0)
-			sleep(s.lab.votePeriod)
+			// The candidate may win during this time.
+			s.sleepWithoutReplies(s.lab.votePeriod)
 		}
 	}
 	return true
