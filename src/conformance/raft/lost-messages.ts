@@ -35,7 +35,7 @@ const isEmptyAppend = ({ type, entries, prevIndex, commit }: ServerMessage): boo
  * the common log in that way, and send its entries only afterwards.
  */
 const EMPTY_APPENDS: MessageKind = {
-  name: 'appends of nothing to an empty log, and answers to them',
+  name: 'empty appends to an empty log and their answers (except after a refusal)',
   matches: (message, received) =>
     message.type === 'appended'
       ? message.success === true && message.index === 0 && !(received && isEmptyAppend(received))

@@ -103,7 +103,7 @@ function warnOfCountedPastResponses(role: ExternalRole, actor: string): string[]
   ];
 }
 
-const isFilledList = (value: unknown) => Array.isArray(value) && value.length > 0;
+export const isFilledList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
 
 /** The election timer needs no capability, because it has the event `time-out`. */
 const listsOtherTimer = (timers: unknown) =>

@@ -1,4 +1,5 @@
 /** The property `recovers`, which is tested at the end of each walk by episodes. */
+
 import type { FailedEnding, RandomStream, WalkEnding, Warning } from '../../../model-check/internal.ts';
 import { formatCount } from '../../words.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
@@ -9,6 +10,7 @@ import {
   listServersWith,
   type ServerMessage,
 } from './cluster.ts';
+import { isFilledList } from './recorded-responses.ts';
 import { RecoverySchedule, type ServerRun } from './recovery-schedule.ts';
 
 export const RECOVERS = {
@@ -123,7 +125,7 @@ function findWrapperGap(
   if (connected.some((server) => !cluster.capabilitiesOf(server).timers))
     return 'it waits for a heartbeat or another timer, and its wrapper does not announce timers';
   if (leader === undefined || cluster.capabilitiesOf(leader).failingCalls) return undefined;
-  if (Object(run.stateOf(leader)['calls']).length > 0)
+  if (isFilledList(run.stateOf(leader)['calls']))
     return `${leader} waits for calls that have been lost, and its wrapper does not announce failingCalls`;
 
   // Some libraries, such as etcd's, leave the transfer of a snapshot to their user, and wait to be told how it ended.
