@@ -1,23 +1,36 @@
-// node count-tests.mjs REPORT REASONS: reads a JSON report of vitest, and prints the numbers of passed, failed
-// and skipped tests. Prints each failure to standard error, and appends the reason of each skipped test to the
-// file REASONS (see test/needs.ts).
-import { appendFileSync, readFileSync } from 'node:fs';
+// node count-tests.mjs REPORT: reads a JSON report of vitest, and prints the numbers of passed, failed and skipped
+// tests. Standard error gets each failure and the reasons of the skips. The exit status is 1 if a test has failed.
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 
-const [reportPath, reasonsPath] = process.argv.slice(2);
+/** Debian has no Go 1.25, so a machine that has only apt cannot get it. */
+const canGetRecentGo = process.env.GITHUB_ACTIONS || !spawnSync('micromamba', ['--version']).error;
+
+/** A test that is skipped for any other reason counts as failed. test/needs.ts records the reasons. */
+const ALLOWED_SKIPS = [
+  'SYNOD_SHARED does not name the public data',
+  'this user cannot mount a file system',
+  'a tool is missing (spark-submit)',
+  ...(canGetRecentGo ? [] : ['a tool is missing (go 1.25)']),
+];
+
+const { testResults } = JSON.parse(readFileSync(process.argv[2], 'utf8'));
+const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
 const counts = { passed: 0, failed: 0, skipped: 0 };
-let reasons = '';
-for (const file of JSON.parse(readFileSync(reportPath, 'utf8')).testResults) {
-  for (const { status, fullName, failureMessages, meta } of file.assertionResults) {
-    if (status === 'failed') console.error(`${fullName}: ${failureMessages.join().split('\n')[0]}`);
-    if (status === 'passed' || status === 'failed') {
-      counts[status] += 1;
-      continue;
-    }
+const skipsByReason = new Map();
+for (const { status, fullName, failureMessages, meta } of tests) {
+  const { skipReason = 'no reason is given, or a hook has failed' } = meta;
+  if (status === 'passed') counts.passed += 1;
+  else if (status !== 'failed' && ALLOWED_SKIPS.includes(skipReason)) {
     counts.skipped += 1;
-    // vitest also skips the tests after a failed hook.
-    const defaultReason = file.status === 'failed' ? 'in a file that failed' : 'left to the long suite';
-    reasons += `${meta.skipReason ?? defaultReason}\n`;
+    skipsByReason.set(skipReason, (skipsByReason.get(skipReason) ?? 0) + 1);
+  } else {
+    counts.failed += 1;
+    const cause =
+      status === 'failed' ? failureMessages.join().split('\n')[0] : `skipped, because ${skipReason}`;
+    console.error(`failed: ${fullName}: ${cause}`);
   }
 }
-appendFileSync(reasonsPath, reasons);
+for (const [reason, count] of skipsByReason) console.error(`skipped: ${reason}: ${count}`);
 console.log(counts.passed, counts.failed, counts.skipped);
+process.exitCode = counts.failed === 0 ? 0 : 1;

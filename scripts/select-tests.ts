@@ -16,7 +16,7 @@ const PACKAGE_ENTRIES: Readonly<Record<string, string>> = {
 };
 
 export const isCode = (path: string): boolean => /\.([cm]?[jt]s|vue)$/.test(path);
-const isTest = (path: string) => /^test\/.*(?<!\.nightly)\.test\.ts$/.test(path);
+const isTest = (path: string) => /^test\/.*\.test\.ts$/.test(path);
 const isSlow = (path: string) => path.endsWith('.slow.test.ts');
 const toStem = (path: string) => posix.basename(path).replace(/\..*/, '');
 

@@ -1,6 +1,6 @@
 /**
- * Options that skip a test or a suite and record why, as in `test(name, needsTool('python3'), body)`. `.ci/run`
- * counts the skipped tests by this reason, and counts those without a reason as left to the long suite.
+ * Options that skip a test or a suite and record why, as in `test(name, needsTool('python3'), body)`. In CI, a skip
+ * fails unless `.ci/count-tests.mjs` lists its reason.
  */
 import type { TestOptions } from 'vitest';
 import { has } from './programs.ts';
@@ -22,6 +22,6 @@ export function needsTool(tool: string, isInstalled = has(tool)): Need {
   return skipUnless(isInstalled, `a tool is missing (${tool})`);
 }
 
-export const needsShared: Need = skipUnless(hasShared, 'the shared data is missing');
+export const needsShared: Need = skipUnless(hasShared, 'SYNOD_SHARED does not name the public data');
 export const needsLinux: Need = skipUnless(process.platform === 'linux', 'this system is not Linux');
 export const needsPosix: Need = skipUnless(process.platform !== 'win32', 'this system is Windows');

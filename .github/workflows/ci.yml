@@ -11,13 +11,18 @@ concurrency:
 jobs:
   ci:
     runs-on: ubuntu-latest
+    container:
+      image: node:20-bookworm
+      # Tests wait until the processes that they have killed are gone.
+      options: --init
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
         with:
           # One test installs the package from this checkout's git address, and another builds the last release.
           fetch-depth: 0
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-go@v6
         with:
-          node-version: 20
+          go-version: '1.25'
+          cache: false
       - run: bash .ci/run

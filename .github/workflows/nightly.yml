@@ -8,6 +8,9 @@ permissions:
 jobs:
   tests:
     runs-on: ubuntu-latest
+    container:
+      image: node:20-bookworm
+      options: --init
     timeout-minutes: 120
     strategy:
       fail-fast: false
@@ -18,20 +21,22 @@ jobs:
         with:
           # A test builds the last release from the history.
           fetch-depth: 0
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-go@v6
         with:
-          node-version: 20
-      - name: Programs that tests compare with, or run
-        run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends spin gcc g++ libc6-dev libjansson-dev redis-tools redis-server chromium-browser
+          go-version: '1.25'
+          cache: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: bash .ci/install-tools "$RUNNER_TEMP/tools"
       - name: Spark
         run: |
-          sudo apt-get install -y -qq --no-install-recommends openjdk-17-jre-headless python3-venv
-          python3 -m venv "$RUNNER_TEMP/spark"
+          apt-get install -y -qq --no-install-recommends openjdk-17-jre-headless python3-venv
+          python3 -m venv --system-site-packages "$RUNNER_TEMP/spark"
           "$RUNNER_TEMP/spark/bin/pip" install --quiet pyspark==4.1.2
           echo "$RUNNER_TEMP/spark/bin" >> "$GITHUB_PATH"
           echo /usr/lib/jvm/java-17-openjdk-amd64/bin >> "$GITHUB_PATH"
       - run: npm ci
-      - run: npm run test:nightly -- --shard ${{ matrix.shard }}/4
+      - run: npm run test:nightly -- --shard ${{ matrix.shard }}/4 --reporter=default --reporter=json --outputFile.json="$RUNNER_TEMP/report.json"
+      - run: node .ci/count-tests.mjs "$RUNNER_TEMP/report.json"
   mutations:
     runs-on: ubuntu-latest
     timeout-minutes: 120

@@ -39,7 +39,6 @@ const example = new TestSelector(
     ['test/a/job.slow.test.ts', "await import('../../src/a/index.ts');"],
     ['test/a/rule.test.ts', "import { other } from '../../src/a/index.ts';"],
     ['test/b/user.test.ts', "import { rule } from '../../src/a/index.ts';"],
-    ['test/a/long.nightly.test.ts', "import '../../src/a/rule.ts';\nimport '../../src/a/long.ts';"],
   ]),
 );
 
@@ -51,7 +50,6 @@ test.each([
     ['test/a/job.slow.test.ts', 'test/a/other.test.ts', 'test/a/rule.test.ts', 'test/b/user.test.ts'],
   ],
   ['test/a/job.slow.test.ts', ['test/a/job.slow.test.ts']],
-  ['src/a/long.ts', []],
   ['src/a/new.ts', []],
 ])('the tests for %s are %j', (path, tests) => {
   expect(example.select(path)).toEqual(tests);

@@ -1,11 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root, start, temporaryFolder } from '../cli/run.ts';
 
-test('CI tells the tests of the long suite from those that lack a tool or the shared data', async () => {
-  const folder = temporaryFolder();
-  const [report, reasons] = [join(folder, 'report.json'), join(folder, 'reasons')];
+test('CI fails a skipped test, unless the reason is on its list', async () => {
+  const report = join(temporaryFolder(), 'report.json');
   const node = (...args: string[]) => start([process.execPath, ...args], { cwd: root }).ended;
   await node(
     'node_modules/vitest/vitest.mjs',
@@ -16,14 +14,12 @@ test('CI tells the tests of the long suite from those that lack a tool or the sh
     `--outputFile=${report}`,
   );
 
-  expect(await node('.ci/count-tests.mjs', report, reasons)).toMatchObject({ status: 0, stdout: '2 0 7\n' });
-  expect(readFileSync(reasons, 'utf8').trimEnd().split('\n').sort()).toEqual([
-    'a tool is missing (absent)',
-    'a tool is missing (no-such-program)',
-    'a tool is missing (no-such-program)',
-    'left to the long suite',
-    'left to the long suite',
-    'left to the long suite',
-    'the shared data is missing',
+  const { status, stdout, stderr } = await node('.ci/count-tests.mjs', report);
+  expect({ status, stdout }).toEqual({ status: 1, stdout: '1 3 1\n' });
+  expect(stderr.trimEnd().split('\n')).toEqual([
+    'failed: has no reason: skipped, because no reason is given, or a hook has failed',
+    'failed: a suite without its tool an inner suite row 1: skipped, because a tool is missing (no-such-program)',
+    'failed: a suite without its tool an inner suite row 2: skipped, because a tool is missing (no-such-program)',
+    'skipped: SYNOD_SHARED does not name the public data: 1',
   ]);
 });

@@ -44,7 +44,7 @@ test('the page has its claims, and .ci/run runs both commands in full', () => {
   expect(claimRows.length).toBeGreaterThan(30);
   const script = readFileSync(join(root, '.ci/run'), 'utf8');
   for (const command of Object.keys(SCRIPTS_OF_CI))
-    expect(script).toMatch(new RegExp(`^suite .* ${command} -- --maxWorkers "[^"]*"$`, 'm'));
+    expect(script).toMatch(new RegExp(`^suite .* ${command} --$`, 'm'));
 });
 
 test.each(claimRows)('the command of the row runs its tests: $claim', (row) => {
@@ -52,12 +52,12 @@ test.each(claimRows)('the command of the row runs its tests: $claim', (row) => {
 });
 
 test.each([
-  ['| a | `model-check/engine.nightly.test.ts` | `npm run test:slow` |', /does not run test/],
+  ['| a | `shell-quote.test.ts` | `npm run test:slow` |', /does not run test/],
   ['| a | `suite/verified.slow.test.ts` | `npm test` |', /does not run test/],
   ['| a | `no-such.test.ts` | `npm test` |', /does not run test/],
-  ['| a | `model-check/engine.nightly.test.ts` | `npm run test:nightly` |', /^CI does not run/],
+  ['| a | `shell-quote.test.ts` | `npm run test:nightly` |', /^CI does not run/],
   ['| a | | `npm test` |', /names no test/],
-  ['| a: `synod check paxos` | `suite/hidden-tests.test.ts` | `npm test` |', /its synod command/],
+  ['| a: `synod check paxos` | `shell-quote.test.ts` | `npm test` |', /its synod command/],
 ])('a row that has drifted is noticed: %s', (line, problem) => {
   expect(parseClaimRows(line).flatMap(problemsOf)).toEqual([expect.stringMatching(problem)]);
 });

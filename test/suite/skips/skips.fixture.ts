@@ -1,14 +1,11 @@
 /** Tests that are skipped for each reason, which ../skips.slow.test.ts counts. */
 import { describe, test } from 'vitest';
-import { atNight, nightly, testEach, testEachIf } from '../../budget.ts';
 import { needsShared, needsTool } from '../../needs.ts';
 
 const pass = () => {};
 
 test('has its tool', needsTool(process.execPath), pass);
-test.runIf(nightly)('is long', pass);
-testEach([1, ...atNight(2)])('row %d', pass);
-testEachIf(false, 'absent')([1, ...atNight(2)])('row %d without its tool', pass);
+test.runIf(false)('has no reason', pass);
 test('reads shared data', needsShared, pass);
 describe('a suite without its tool', needsTool('no-such-program'), () => {
   describe('an inner suite', () => {
