@@ -1,4 +1,28 @@
-/** Compares the documented output of commands with the real output. Skips installs, tests and benchmarks. */
-import { testDocuments } from './console.ts';
+/** Runs every command in the `console` blocks of the pages, and compares its output. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'vitest';
+import { root } from '../cli/run.ts';
+import { needsTool } from '../needs.ts';
+import { lookAlike, runInShell } from './console.ts';
+import { documentsWithCommands, shownIn } from './documents.ts';
+import { expectTranscript } from './transcripts.ts';
 
-testDocuments('short');
+const needsPython = needsTool('python3');
+
+for (const page of documentsWithCommands()) {
+  const text = readFileSync(join(root, page), 'utf8');
+  const shown = shownIn(text);
+  if (shown.length === 0) continue;
+  describe(page, () => {
+    const folder = lookAlike();
+    for (const { line, command, output } of shown)
+      test(`line ${line}: ${command}`, command.includes('python3') ? needsPython : {}, async () => {
+        const after = text
+          .split('\n')
+          .slice(line - 1)
+          .find((each) => !each.endsWith('\\')) as string;
+        expectTranscript({ page, after, output }, (await runInShell(command, folder)).lines);
+      });
+  });
+}

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { nightly } from '../budget.ts';
 import { readTutorial } from './tutorial.ts';
 
 const {
@@ -8,6 +7,7 @@ const {
   fixedProgram: fixedAcceptor,
   violatedReport,
   holdsReport,
+  check,
   expectReport,
 } = readTutorial('docs/first-acceptor.md', 'acceptor.mjs');
 
@@ -19,13 +19,11 @@ test('the check after the fix holds, and prints the report that the tutorial sho
   await expectReport(fixedAcceptor, holdsReport, 0);
 });
 
-test.runIf(nightly)('the bug that the tutorial suggests next is found', async () => {
+test('the bug that the tutorial suggests next is found', async () => {
   const [, forgetfulResult] = /let `restart` return `(.*?)`/.exec(page) ?? [];
   const forgetful = fixedAcceptor.replace('=> ({ state }),', `=> (${forgetfulResult}),`);
   expect(forgetful).not.toBe(fixedAcceptor);
-  await expectReport(
-    forgetful,
-    '...\nagreement is violated in 9 steps (the shortest run). Only a single value is chosen.\n...',
-    1,
+  expect(await check(forgetful, 1)).toContain(
+    'agreement is violated in 9 steps (the shortest run). Only a single value is chosen.',
   );
 });

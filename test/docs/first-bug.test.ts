@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root, synod, temporaryFolder } from '../cli/run.ts';
-import { normalised } from './documents.ts';
+import { expectTranscript } from './transcripts.ts';
 
 const page = readFileSync(join(root, 'docs/first-bug.md'), 'utf8');
 const fixedPath = join(root, 'docs/examples/lock-fixed.mjs');
@@ -45,7 +45,8 @@ async function expectReport(
 ): Promise<void> {
   const { status, stdout } = await synod('check', path, '--strict', ...options);
   const printedLines = stdout.replace(/module .*lock\.mjs/, 'module lock.mjs').split('\n');
-  expect(normalised(printedLines)).toEqual(normalised(shownReport.split('\n')));
+  const output = shownReport.trimEnd().split('\n');
+  expectTranscript({ page: 'docs/first-bug.md', after: '```text', output }, printedLines);
   expect(status).toBe(expectedStatus);
 }
 

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../cli/run.ts';
-import { expectShown } from './console.ts';
+import { runInShell } from './console.ts';
 import { readTutorial } from './tutorial.ts';
 
 const {
@@ -10,6 +10,7 @@ const {
   fixedProgram: fixedServer,
   violatedReport,
   holdsReport,
+  check,
   expectReport,
 } = readTutorial('docs/first-raft-server.md', 'server.mjs');
 
@@ -24,7 +25,7 @@ test('the check after the fix holds, and prints the report that the tutorial sho
 test('the bug that the tutorial suggests next is found', async () => {
   const forgetful = fixedServer.replace('...state, commit: 0', '...state, vote: null, commit: 0');
   expect(forgetful).not.toBe(fixedServer);
-  await expectReport(forgetful, '...\n✗ violated: one-vote\n...', 1);
+  expect(await check(forgetful, 1)).toContain('✗ violated: one-vote');
 });
 
 const FIX = 'message.entries.some((entry, index) => entry.term !== state.log[index]?.term)';
@@ -32,12 +33,12 @@ const FIX = 'message.entries.some((entry, index) => entry.term !== state.log[ind
 test('the walks of --quick reject a fix that keeps the longer log', async () => {
   const keepsLonger = fixedServer.replace(FIX, 'message.entries.length >= state.log.length');
   expect(keepsLonger).not.toBe(fixedServer);
-  await expectReport(keepsLonger, '...\n✗ violated: state-machine-safety\n...', 1);
+  expect(await check(keepsLonger, 1)).toContain('✗ violated: state-machine-safety');
 });
 
 test('the full check rejects a fix that compares commands instead of terms', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'server.mjs'), fixedServer.replace(FIX, FIX.replaceAll('.term', '.command')));
-  const output = ['...', '  => "x1" of term 2 is committed at index 1, but is in only 1 of 3 logs', '...'];
-  await expectShown({ line: 0, command: 'synod check raft --server "node server.mjs"', output }, folder);
+  const { lines } = await runInShell('synod check raft --server "node server.mjs"', folder);
+  expect(lines).toContain('  => "x1" of term 2 is committed at index 1, but is in only 1 of 3 logs');
 });

@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { experiments } from '../../docs/.vitepress/site/experiments.ts';
-import { nightly, sampled, testEach } from '../budget.ts';
 import { needsTool } from '../needs.ts';
 import { testChecks } from './site/checks.ts';
 import { testExplorer } from './site/explorer.ts';
 import { testFastPaxosQuorums } from './site/fast-paxos.ts';
+import { testFigures } from './site/figures.ts';
 import { testFirstSight } from './site/first-sight.ts';
 import { testPages } from './site/pages.ts';
 import { PAGES, unfoldBox } from './site/reading.ts';
+import { testRuleEditor } from './site/rule-editor.ts';
 import {
   builtSite,
   chromiumHere,
@@ -85,6 +86,8 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
   testExplorer(open);
   testFastPaxosQuorums(open);
   testFirstSight(open);
+  testFigures(open);
+  testRuleEditor(open);
 
   test('the source viewer lists a folder, highlights a file, and refuses a path outside the sources', async () => {
     const { page, context, complaints } = await open.page();
@@ -121,18 +124,13 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     await context.close();
   });
 
-  testEach(
-    sampled(
-      [
-        ['livelock', 'Why a leader?'],
-        ['liveness', 'Liveness and fairness'],
-        ['deadlock', 'Why a leader?'],
-        ['Byzantine', 'The argument of the paper'],
-        ['membership', 'Change the membership'],
-      ] as const,
-      5,
-    ),
-  )('a search for %s finds the page on that topic', async (word, title) => {
+  test.each([
+    ['livelock', 'Why a leader?'],
+    ['liveness', 'Liveness and fairness'],
+    ['deadlock', 'Why a leader?'],
+    ['Byzantine', 'The argument of the paper'],
+    ['membership', 'Change the membership'],
+  ] as const)('a search for %s finds the page on that topic', async (word, title) => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/explorer.html`);
     await page.getByRole('button', { name: 'Search' }).click();
@@ -142,7 +140,7 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     await context.close();
   });
 
-  test.runIf(nightly)('a page that is open keeps working without a network', async () => {
+  test('a page that is open keeps working without a network', async () => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/reading/index.html`, { waitUntil: 'networkidle' });
     const box = await unfoldBox(page, 'paxos');

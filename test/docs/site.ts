@@ -1,10 +1,9 @@
 /** The site as a browser sees it: built, served, and opened in a real Chromium. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
-import { vi } from 'vitest';
 import { serveFolder } from '../../src/cli/explorer/serve.ts';
 import { root, start } from '../cli/run.ts';
 
@@ -18,31 +17,13 @@ export function chromiumHere(): string | undefined {
     .find((path) => existsSync(path));
 }
 
-/**
- * The folder of the built site: the one that SYNOD_SITE names, or one that is built now, for all files of this test run. One builds it while
- * the others wait: VitePress has one temporary folder.
- */
+/** Returns the folder that SYNOD_SITE names, or else builds the site. */
 export async function builtSite(): Promise<string> {
   const given = process.env['SYNOD_SITE'];
   if (given) return resolve(given);
-  const folder = join(tmpdir(), `synod-site-${process.ppid}`);
-  const lock = `${folder}.lock`;
-  await vi.waitUntil(() => isMade(lock), { timeout: 25 * 60_000, interval: 500 });
-  try {
-    if (!existsSync(folder)) await build(folder);
-  } finally {
-    rmdirSync(lock);
-  }
+  const folder = join(tmpdir(), 'synod-site');
+  await build(folder);
   return folder;
-}
-
-function isMade(folder: string): boolean {
-  try {
-    mkdirSync(folder);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 async function build(folder: string): Promise<void> {

@@ -6,7 +6,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { root, temporaryFolder } from '../cli/run.ts';
-import { expectShown } from './console.ts';
+import { runInShell } from './console.ts';
+import { expectTranscript } from './transcripts.ts';
 
 /** @param fileName the name under which the reader saves the program */
 export function readTutorial(path: string, fileName: string) {
@@ -25,15 +26,20 @@ export function readTutorial(path: string, fileName: string) {
   );
 
   /** Runs the page's command in a folder that has only the program, and expects the verdict to be easy to find. */
-  async function expectReport(source: string, report: string, status: number): Promise<void> {
+  async function check(source: string, expectedStatus: number): Promise<string[]> {
     const folder = temporaryFolder();
     writeFileSync(join(folder, fileName), source);
-    const output = [...report.trimEnd().split('\n'), `status ${status}`];
-    const shown = { line: 0, command: `${command.replace('npx ', '')}echo status $?`, output };
-    const printed = (await expectShown(shown, folder)).slice(0, -1);
-    if (status === 0) expect(printed.length).toBeLessThanOrEqual(20);
-    else expect(printed.slice(-10).join('\n')).toMatch(/^✗ violated/m);
+    const { status, lines } = await runInShell(command.replace('npx ', ''), folder);
+    expect(status, lines.join('\n')).toBe(expectedStatus);
+    if (status === 0) expect(lines.length).toBeLessThanOrEqual(20);
+    else expect(lines.slice(-10).join('\n')).toMatch(/^✗ violated/m);
+    return lines;
   }
 
-  return { page, program, fixedProgram, violatedReport, holdsReport, expectReport };
+  async function expectReport(source: string, report: string, status: number): Promise<void> {
+    const output = report.trimEnd().split('\n');
+    expectTranscript({ page: path, after: '```text', output }, await check(source, status));
+  }
+
+  return { page, program, fixedProgram, violatedReport, holdsReport, check, expectReport };
 }

@@ -7,7 +7,7 @@ import { fillGalleryPage } from '../../scripts/gallery-page.ts';
 import { findFaultySteps, TELLING_REQUIREMENTS } from '../../scripts/gallery-story.ts';
 import { listReducedSizes, listSmallerSizes } from '../../spec/mutants/index.ts';
 import { type NamedMutant, type NamedSystem, systems } from '../../src/systems/registry.ts';
-import { sampled, testEach } from '../budget.ts';
+import { everyNth } from '../budget.ts';
 
 const galleries = [
   ['paxos', '../../spec/mutants/'],
@@ -123,7 +123,7 @@ describe.each(galleries)('the gallery of %s', (name, folder) => {
       .filter(({ distinctStates }) => distinctStates <= 500)
       .map((run) => ({ mutant: mutantOf(entry), name: entry.name, run, bounds: run.configuration })),
   );
-  testEach(sampled(small, 5))(
+  test.each(everyNth(small, 5))(
     'records the current state count and counterexample lengths of $name, $bounds',
     async ({ mutant, run }) => {
       const searched = run.runs === 'all' ? mutant.build(run.configuration) : mutant.buildDemonstration();

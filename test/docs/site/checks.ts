@@ -6,7 +6,7 @@ import { experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import type { GalleryEntry } from '../../../scripts/gallery-entry.ts';
 import { logMutants } from '../../../spec/log/mutants/index.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
-import { nightly } from '../../budget.ts';
+import { budget } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { type OpenSite, visit } from '../site.ts';
 import { firstPageWith, unfoldBox } from './reading.ts';
@@ -59,111 +59,101 @@ export function testChecks(open: OpenSite): void {
     await context.close();
   });
 
-  test.runIf(nightly)(
-    'a broken rule is asked about in its smallest configuration, and nonsense gets one sentence',
-    async () => {
-      const { page, context, complaints } = await open.page();
-      await visit(page, `${open.url}/check.html`);
-      const box = page.locator('.panel');
-      await box.getByRole('combobox', { name: 'Mutant' }).selectOption('');
-      await box.getByRole('combobox', { name: 'Mutant' }).selectOption('half-is-a-quorum');
-      expect(await box.getByRole('textbox', { name: 'acceptors', exact: true }).inputValue()).toBe('2');
-      await box.locator('button.primary').click();
-      await box.locator('.counterexample').waitFor();
-      const { counterexample } = await synodReport('synod check paxos --mutant half-is-a-quorum');
-      expect(await box.locator('.run-log li').count()).toBe(counterexample?.length);
-      await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('0');
-      await box.locator('button.primary').click();
-      expect(await box.getByRole('alert').innerText()).toMatch(/^acceptors: 0: expected /);
-      await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('three');
-      await box.locator('button.primary').click();
-      await box
-        .getByRole('alert')
-        .getByText(/^acceptors: .*expected/)
-        .waitFor();
-      expect(complaints).toEqual([]);
-      await context.close();
-    },
-  );
+  test('a broken rule is asked about in its smallest configuration, and nonsense gets one sentence', async () => {
+    const { page, context, complaints } = await open.page();
+    await visit(page, `${open.url}/check.html`);
+    const box = page.locator('.panel');
+    await box.getByRole('combobox', { name: 'Mutant' }).selectOption('');
+    await box.getByRole('combobox', { name: 'Mutant' }).selectOption('half-is-a-quorum');
+    expect(await box.getByRole('textbox', { name: 'acceptors', exact: true }).inputValue()).toBe('2');
+    await box.locator('button.primary').click();
+    await box.locator('.counterexample').waitFor();
+    const { counterexample } = await synodReport('synod check paxos --mutant half-is-a-quorum');
+    expect(await box.locator('.run-log li').count()).toBe(counterexample?.length);
+    await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('0');
+    await box.locator('button.primary').click();
+    expect(await box.getByRole('alert').innerText()).toMatch(/^acceptors: 0: expected /);
+    await box.getByRole('textbox', { name: 'acceptors', exact: true }).fill('three');
+    await box.locator('button.primary').click();
+    await box
+      .getByRole('alert')
+      .getByText(/^acceptors: .*expected/)
+      .waitFor();
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
 
-  test.runIf(nightly)(
-    'of a log, too, every bound can be asked for, and what remains reachable is not said to hold of one state',
-    async () => {
-      const { page, context, complaints } = await open.page();
-      await visit(page, `${open.url}/check.html`);
-      const box = page.locator('.panel');
-      const choose = (name: string, option: string) =>
-        box.getByRole('combobox', { name }).selectOption(option);
-      const fill = (name: string, text: string) => box.getByRole('textbox', { name, exact: true }).fill(text);
-      await choose('System', 'multi-paxos');
-      for (const [name, text] of Object.entries({
-        acceptors: '1',
-        replicas: '2',
-        slots: '1',
-        clients: 'w,r',
-      }))
-        await fill(name, text);
-      const reads = 'synod check multi-paxos --acceptors 1 --replicas 2 --slots 1 --clients w,r';
-      expect(await box.locator('.command').innerText()).toBe(reads);
-      await box.locator('button.primary').click();
-      await box.locator('[data-state="done"]').waitFor();
-      const { distinctStates } = await synodReport(reads);
-      expect(await box.locator('.counts .states').innerText()).toBe(distinctStates.toLocaleString('en-US'));
-      await choose('System', 'replicated-log');
-      await choose('decider', 'single-server');
-      await fill('crashes', '1');
-      await box.getByRole('checkbox', { name: 'unrepaired' }).check();
-      expect(await box.locator('.command').innerText()).toBe(
-        'synod check replicated-log --decider single-server --crashes 1 --unrepaired',
-      );
-      await box.locator('button.primary').click();
-      await box.getByText('Open this run in the explorer').click();
-      await page.locator('.past li', { hasText: 'crashes, and is never repaired' }).waitFor();
-      expect(await page.locator('.watched .silent').allInnerTexts()).toEqual([
-        expect.stringMatching(/^–\s*decision-in-reach is about all that can follow/),
-      ]);
-      await page.locator('.which > summary').click();
-      expect(await page.getByRole('checkbox', { name: 'unrepaired' }).isChecked()).toBe(true);
-      expect(complaints).toEqual([]);
-      await context.close();
-    },
-  );
+  test('of a log, too, every bound can be asked for, and what remains reachable is not said to hold of one state', async () => {
+    const { page, context, complaints } = await open.page();
+    await visit(page, `${open.url}/check.html`);
+    const box = page.locator('.panel');
+    const choose = (name: string, option: string) => box.getByRole('combobox', { name }).selectOption(option);
+    const fill = (name: string, text: string) => box.getByRole('textbox', { name, exact: true }).fill(text);
+    await choose('System', 'multi-paxos');
+    for (const [name, text] of Object.entries({
+      acceptors: '1',
+      replicas: '2',
+      slots: '1',
+      clients: 'w,r',
+    }))
+      await fill(name, text);
+    const reads = 'synod check multi-paxos --acceptors 1 --replicas 2 --slots 1 --clients w,r';
+    expect(await box.locator('.command').innerText()).toBe(reads);
+    await box.locator('button.primary').click();
+    await box.locator('[data-state="done"]').waitFor();
+    const { distinctStates } = await synodReport(reads);
+    expect(await box.locator('.counts .states').innerText()).toBe(distinctStates.toLocaleString('en-US'));
+    await choose('System', 'replicated-log');
+    await choose('decider', 'single-server');
+    await fill('crashes', '1');
+    await box.getByRole('checkbox', { name: 'unrepaired' }).check();
+    expect(await box.locator('.command').innerText()).toBe(
+      'synod check replicated-log --decider single-server --crashes 1 --unrepaired',
+    );
+    await box.locator('button.primary').click();
+    await box.getByText('Open this run in the explorer').click();
+    await page.locator('.past li', { hasText: 'crashes, and is never repaired' }).waitFor();
+    expect(await page.locator('.watched .silent').allInnerTexts()).toEqual([
+      expect.stringMatching(/^–\s*decision-in-reach is about all that can follow/),
+    ]);
+    await page.locator('.which > summary').click();
+    expect(await page.getByRole('checkbox', { name: 'unrepaired' }).isChecked()).toBe(true);
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
 
-  // One in ten of them; that each breaks so is known of the checker itself.
-  test.runIf(nightly)(
-    'broken variants of the gallery can be tried, and break in as many steps as they say',
-    async () => {
-      const some = <T>(all: readonly T[]) => all.filter((_, at) => at % 10 === 0);
-      const { page, context, complaints } = await open.page();
-      await visit(page, `${open.url}/gallery.html`);
-      for (const group of await page.locator('.fold > summary').all()) await group.click();
-      const entriesIn = (folder: string): GalleryEntry[] =>
-        JSON.parse(readFileSync(join(root, folder, 'gallery.json'), 'utf8')).mutants;
-      const wrong: string[] = [];
-      for (const { name, smallest } of some(entriesIn('spec/mutants'))) {
-        const box = page.locator(`[data-mutant="${name}"]`);
-        await box.locator('button.primary').click();
-        await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-        const lengths = smallest.requirements.map(({ length }) => length);
-        const shown = await box.locator('.run-log li').count();
-        if (shown !== (lengths.length > 0 ? Math.min(...lengths) : smallest.lemmas.length > 0 ? shown : 0))
-          wrong.push(`${name}: ${shown} steps`);
-      }
-      expect(wrong).toEqual([]);
-      const log = entriesIn('spec/log/mutants');
-      for (const { name, harmless } of some(logMutants)) {
-        const box = page.locator(`[data-mutant="${name}"]`);
-        await box.locator('button.primary').click();
-        await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-        // A harmless one may break a lemma.
-        const breaksLemma = log.find((entry) => entry.name === name)?.smallest.lemmas.length;
-        expect({ name, verdict: await box.locator('.verdict').getAttribute('class') }).toEqual({
-          name,
-          verdict: `verdict ${harmless === undefined || breaksLemma ? 'violated' : 'holds'}`,
-        });
-      }
-      expect(complaints).toEqual([]);
-      await context.close();
-    },
-  );
+  // A sample is enough, because `npm run check` checks every mutant.
+  test('broken variants of the gallery can be tried, and break in as many steps as they say', async () => {
+    const some = <T>(all: readonly T[]) => all.filter((_, at) => at % budget({ ci: 30, night: 10 }) === 0);
+    const { page, context, complaints } = await open.page();
+    await visit(page, `${open.url}/gallery.html`);
+    for (const group of await page.locator('.fold > summary').all()) await group.click();
+    const entriesIn = (folder: string): GalleryEntry[] =>
+      JSON.parse(readFileSync(join(root, folder, 'gallery.json'), 'utf8')).mutants;
+    const wrong: string[] = [];
+    for (const { name, smallest } of some(entriesIn('spec/mutants'))) {
+      const box = page.locator(`[data-mutant="${name}"]`);
+      await box.locator('button.primary').click();
+      await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
+      const lengths = smallest.requirements.map(({ length }) => length);
+      const shown = await box.locator('.run-log li').count();
+      if (shown !== (lengths.length > 0 ? Math.min(...lengths) : smallest.lemmas.length > 0 ? shown : 0))
+        wrong.push(`${name}: ${shown} steps`);
+    }
+    expect(wrong).toEqual([]);
+    const log = entriesIn('spec/log/mutants');
+    for (const { name, harmless } of some(logMutants)) {
+      const box = page.locator(`[data-mutant="${name}"]`);
+      await box.locator('button.primary').click();
+      await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
+      // A harmless one may break a lemma.
+      const breaksLemma = log.find((entry) => entry.name === name)?.smallest.lemmas.length;
+      expect({ name, verdict: await box.locator('.verdict').getAttribute('class') }).toEqual({
+        name,
+        verdict: `verdict ${harmless === undefined || breaksLemma ? 'violated' : 'holds'}`,
+      });
+    }
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
 }

@@ -1,11 +1,13 @@
 /** Every page: its boxes show what the command line says, it can be read by everybody, and it logs no errors. */
 import { createRequire } from 'node:module';
 import type { Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Experiment, experiments } from '../../../docs/.vitepress/site/experiments.ts';
-import type { Report } from '../../../model-check/index.ts';
-import { formatCheckCommand } from '../../../src/runs/check-spec.ts';
-import { describeEach, nightly, sampled } from '../../budget.ts';
+import { asProperty } from '../../../docs/.vitepress/site/answer.ts';
+import { systemOf } from '../../../docs/.vitepress/site/question.ts';
+import { check, type Report } from '../../../model-check/index.ts';
+import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { type OpenSite, visit, type Watched } from '../site.ts';
 import { firstPageWith, PAGES, unfoldBox } from './reading.ts';
 import { onTheCommandLine } from './reports.ts';
@@ -15,7 +17,6 @@ const OTHERS = [
   '/check.html',
   '/explorer.html',
   '/gallery.html',
-  '/api/synod.html',
   '/architecture.html',
   '/reading-a-report.html',
   '/spec/index.html',
@@ -23,11 +24,14 @@ const OTHERS = [
   '/source.html#path=spec/acceptor.ts',
 ];
 
+/** The page of the API is so long that axe needs minutes for it. */
+const LARGE_PAGES = budget({ ci: [], night: ['/api/synod.html'] });
+
 export function testPages(open: OpenSite): void {
   const asked = new Set<string>();
 
-  // In CI every fourth page, and of their boxes every eighth.
-  describeEach(sampled([...PAGES, ...OTHERS], 4))('%s', (path) => {
+  // In CI every fourth page, and of their boxes every third.
+  describe.each([...everyNth([...PAGES, ...OTHERS], 4), ...LARGE_PAGES])('%s', (path) => {
     let watched: Watched;
     beforeAll(async () => {
       watched = await open.page({ colorScheme: 'light', viewport: { width: 1280, height: 900 } });
@@ -42,8 +46,8 @@ export function testPages(open: OpenSite): void {
         // Several boxes ask the same while every rule is in place: once is enough.
         if (!question || asked.has(formatCheckCommand(question))) continue;
         asked.add(formatCheckCommand(question));
-        const sampledTest = test.runIf(nightly || asked.size % 8 === 0);
-        sampledTest(`${name}, ${way}: the box shows what the command line says`, async () => {
+        if ((asked.size - 1) % budget({ ci: 3, night: 1 }) !== 0) continue;
+        test(`${name}, ${way}: the box shows what the command line says`, async () => {
           const report = await onTheCommandLine(question);
           const box = await unfoldBox(watched.page, name);
           if (experiment.whole && experiment.broken) {
@@ -53,15 +57,12 @@ export function testPages(open: OpenSite): void {
           expect(await box.locator('.command').innerText()).toBe(formatCheckCommand(question));
           await box.locator('button.primary').click();
           await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-          // Without a counterexample, the box may draw a run to a goal, which the report does not have.
-          const goalRun = report.counterexample ? {} : { steps: expect.any(Array), facts: expect.any(Array) };
-          expect(await shownIn(box)).toEqual({ ...expectedOf(report), ...goalRun });
+          expect(await shownIn(box)).toEqual({ ...expectedOf(report), ...(await findRunToGoal(question, report)) });
         });
       }
     }
 
-    // The page of the API is so long that axe needs minutes for it.
-    test.runIf(nightly || !path.startsWith('/api/'))('axe finds nothing, light or dark', async () => {
+    test('axe finds nothing, light or dark', async () => {
       expect(await findings(watched.page)).toEqual([]);
       await watched.page.emulateMedia({ colorScheme: 'dark' });
       await watched.page.locator('html.dark').waitFor();
@@ -78,6 +79,17 @@ export function testPages(open: OpenSite): void {
       expect(watched.complaints).toEqual([]);
     });
   });
+}
+
+/** Without a counterexample, a box draws a shortest run to the first coverage goal that is reached. */
+async function findRunToGoal(question: CheckSpec, { counterexample, reached }: Report) {
+  const goal = reached.find((each) => each.reached);
+  if (counterexample || !goal) return {};
+  const { system } = systemOf(question);
+  const properties = (system.coverageGoals ?? []).filter(({ name }) => name === goal.name).map(asProperty);
+  const { steps, facts } = expectedOf(await check({ ...system, properties, coverageGoals: [] }));
+  expect(steps).toHaveLength(goal.length as number);
+  return { steps, facts };
 }
 
 /** What a box shows of a check. */

@@ -1,19 +1,10 @@
 /** The rules on the first page, edited in a real browser. */
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { rules, suggestions } from '../../docs/.vitepress/site/rules.ts';
-import { builtSite, chromiumHere, type OpenSite, openSite, visit, type Watched } from './site.ts';
+import { rules, suggestions } from '../../../docs/.vitepress/site/rules.ts';
+import { type OpenSite, visit, type Watched } from '../site.ts';
 
-const executable = chromiumHere();
-const inChromium = executable === undefined ? describe.skip : describe;
-
-inChromium(`in Chromium${executable === undefined ? ', SKIPPED: there is none on this machine' : ''}`, () => {
-  let open: OpenSite;
-  beforeAll(async () => {
-    open = await openSite(await builtSite(), executable as string);
-  });
-  afterAll(async () => await open?.close());
-
+export function testRuleEditor(open: OpenSite): void {
   const code = (page: Page) => page.getByRole('textbox', { name: 'What an acceptor does' });
   const says = async (page: Page, verdict: string | RegExp) =>
     await page.locator('.editor .verdict:not(.stale)').getByText(verdict).waitFor({ timeout: 60_000 });
@@ -105,4 +96,4 @@ inChromium(`in Chromium${executable === undefined ? ', SKIPPED: there is none on
     expect(asked.filter((url) => url.includes('secret'))).toEqual([]);
     await context.close();
   });
-});
+}

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { nightly } from '../budget.ts';
 import { root } from '../cli/run.ts';
 
 const path = join(root, 'docs/examples/server.ts');
@@ -22,16 +21,13 @@ test.each(['server.ts', 'replicate.ts'])('%s imports only the package, so users 
   expect(code.match(/ from '[^']+';/g)).toEqual([" from 'synod/spec';"]);
 });
 
-test.runIf(nightly).each(['time-out', 'resend', 'truncate'])(
-  'without the event %s the log stops',
-  (event) => {
-    const changed = program.replace(new RegExp(`\\w\\.take\\(\\{ type: '${event}' \\}\\)`), 'void 0');
-    expect(changed).not.toBe(program);
-    const counts = [...run(changed, 5000).matchAll(/'(\d+) after slot/g)].map(([, count]) => Number(count));
-    expect(counts).toHaveLength(3);
-    expect(Math.max(...counts)).toBeLessThan(200);
-  },
-);
+test.each(['time-out', 'resend', 'truncate'])('without the event %s the log stops', (event) => {
+  const changed = program.replace(new RegExp(`\\w\\.take\\(\\{ type: '${event}' \\}\\)`), 'void 0');
+  expect(changed).not.toBe(program);
+  const counts = [...run(changed, 5000).matchAll(/'(\d+) after slot/g)].map(([, count]) => Number(count));
+  expect(counts).toHaveLength(3);
+  expect(Math.max(...counts)).toBeLessThan(200);
+});
 
 test('a role restarts from its saved durable state and rejects an empty one', async () => {
   const { durablePart, leader, logAcceptor, replicaOf, restart, keyValue } = await import(

@@ -1,0 +1,97 @@
+/** The figures and the search in a real browser: keyboard, touch, reduced motion, print. */
+import type { Page } from 'playwright-core';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { everyNth } from '../../budget.ts';
+import { type OpenSite, visit } from '../site.ts';
+import { findings } from './pages.ts';
+
+export function testFigures(open: OpenSite): void {
+  async function onPhone(path: string): Promise<Page> {
+    const { page, context, complaints } = await open.page({
+      viewport: { width: 390, height: 844 },
+      hasTouch: true,
+      reducedMotion: 'reduce',
+    });
+    onTestFinished(async () => {
+      await context.close();
+      expect(complaints).toEqual([]);
+    });
+    await visit(page, `${open.url}/${path}.html`, { waitUntil: 'networkidle' });
+    return page;
+  }
+
+  describe.each(['keyboard', 'touch'])('by %s', (input) => {
+    test.each(
+      everyNth(
+        [
+          ['index', 'switch', 'A latecomer', 'Ann and Bo know it'],
+          ['reading/index', 'switch', 'Servers keep', 'Sold twice'],
+          ['reading/acceptors', 'button', 'Asked by Bo: server 3', '90 of 100'],
+          ['reading/p2', 'button', 'Propose Ann', 'Sold twice'],
+          ['reading/progress', 'switch', 'Bo waits', 'Ann has the seat'],
+          ['reading/log', 'button', 'Next', '1 seat is booked'],
+          ['reading/database', 'button', /Heal|Split/, 'Every server knows it'],
+          ['reading/raft', 'switch', 'own term', 'Sold twice'],
+          ['reading/answers', 'button', 'may I', 'promised Ann'],
+        ] as const,
+        input === 'touch' ? 9 : 1,
+      ),
+    )('the figure of %s responds, keeps the focus and passes axe', async (path, role, name, result) => {
+      const page = await onPhone(path);
+      const figure = page.locator('.figure').first();
+      const control = figure.getByRole(role, { name }).first();
+      expect(await figure.innerText()).not.toContain(result);
+      expect(await figure.getByRole('button', { name: 'Pause' }).count()).toBe(0);
+      if (input === 'touch') await page.emulateMedia({ colorScheme: 'dark' });
+      await (input === 'touch' ? control.tap() : control.press('Space'));
+      expect(await figure.innerText()).toContain(result);
+      expect(await control.and(page.locator(':focus')).count()).toBe(1);
+      expect(await findings(page)).toEqual([]);
+    });
+  });
+
+  test('the front page opens with a rule off, plays its story, and ends with the rule on', async () => {
+    const { page, context } = await open.page();
+    await visit(page, `${open.url}/index.html`);
+    await page.locator('.front .switch.off').waitFor({ timeout: 120_000 });
+    await page.locator('.front .live .caption', { hasText: 'One seat is left' }).waitFor();
+    await page.locator('.front .live .knowledge', { hasText: 'Ann and Bo know it' }).waitFor();
+    expect(await page.locator('.front .switch.off').count()).toBe(0);
+    await context.close();
+  });
+
+  test('a tap moves the line of the partition', async () => {
+    const page = await onPhone('reading/database');
+    await page.getByRole('slider').tap({ position: { x: 225, y: 20 } });
+    expect(await page.locator('.caption').innerText()).toMatch(/^Bo gets no reply: servers 4 and 5/);
+  });
+
+  test('answers are collapsed on screen and expanded in print', async () => {
+    const page = await onPhone('reading/answers');
+    expect(await page.locator('main').innerText()).not.toContain('even if nobody knows that yet');
+    await page.emulateMedia({ media: 'print' });
+    expect(await page.locator('main').innerText()).toContain('even if nobody knows that yet');
+    expect(await page.locator('.VPNav').isVisible()).toBe(false);
+  });
+
+  test('excerpts are not cut off', async () => {
+    const page = await onPhone('reading/phases');
+    const hidden = "[...document.querySelectorAll('pre')].map((pre) => pre.scrollWidth - pre.clientWidth)";
+    expect(new Set(await page.evaluate<number[]>(hidden))).toEqual(new Set([0]));
+  });
+
+  test.each(
+    everyNth(['split brain', 'partition', 'quorum', 'leader', 'epoch', 'term', 'FLP', 'Multi-Paxos'], 4),
+  )('a search for %s lists the tutorial first and the gallery second', async (word) => {
+    const page = await onPhone('check');
+    await page.getByRole('button', { name: 'Search' }).click();
+    await page.getByRole('searchbox').fill(word);
+    const results = page.locator('.VPLocalSearchBox a.result');
+    await results.first().waitFor();
+    const links = await Promise.all((await results.all()).map((result) => result.getAttribute('href')));
+    expect([...new Set(links.map((link) => link?.match(/\w+/)?.[0]))].slice(0, 2)).toEqual([
+      'reading',
+      'gallery',
+    ]);
+  });
+}
