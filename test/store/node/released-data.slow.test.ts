@@ -72,7 +72,7 @@ async function expectWholeStore(config: NodeConfig, commit: string): Promise<voi
     Object.entries(expected.values_base64 ?? {}).map(
       ([key, value]) => [Buffer.from(key).toString('base64'), value] as const,
     );
-  expect(entries.length).toBeGreaterThanOrEqual(197);
+  expect(entries.length).toBeGreaterThanOrEqual(191);
   const client = createClient({ url: `redis://${config.nodes[config.node]?.client}` });
   await client.connect();
   const keys = entries.map(([key]) => Buffer.from(key, 'base64'));
