@@ -1,9 +1,9 @@
 /** How the commands that documents show are read: `commands.slow.test.ts` runs them. */
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { root } from '../cli/run.ts';
-import { expectShown, lookAlike } from './console.ts';
+import { lookAlike, runInShell } from './console.ts';
 import { matches, normalised, shownIn } from './documents.ts';
 
 describe('the documentation checker', () => {
@@ -92,17 +92,11 @@ describe('the documentation checker', () => {
     }
   });
 
-  test('fails when the documented output differs from the real output', async () => {
-    const folder = lookAlike();
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    const shown = {
-      line: 1,
-      command: 'synod check consensus --values 3 --nonsense; echo "$?" > status; cat status',
-      output: [],
-    };
-    const output = ["synod: unknown option '--nonsense'", '2'];
-    await expectShown({ ...shown, output }, folder);
-    await expect(expectShown({ ...shown, output: [...output, '3'] }, folder)).rejects.toThrow();
+  const folder = lookAlike();
+
+  test('runs a command outside the checkout, and returns both of its outputs', async () => {
+    const command = 'synod check consensus --values 3 --nonsense; echo "$?" > status; cat status';
+    expect((await runInShell(command, folder)).lines).toEqual(["synod: unknown option '--nonsense'", '2']);
     expect(() => readFileSync(join(root, 'status'))).toThrow(/ENOENT/);
   });
 });

@@ -264,7 +264,7 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   'Every field of the spread state is overwritten.': [
     'spec/log/snapshots.ts install: ...replicated -> ...{}',
   ],
-  "The checker's configurations change the acceptors only once. (test/spec/log/reconfiguration.test.ts tests successive changes.)":
+  "The checker's configurations change the acceptors only once. (test/spec/log/reconfiguration.slow.test.ts tests successive changes.)":
     ['spec/log/reconfiguration.ts effectiveChanges: isEffective -> false'],
 };
 

@@ -1,4 +1,4 @@
-/** test/claims.md cannot drift: the command of each row runs the row's tests, and CI runs that command. */
+/** test/claims.md cannot drift: CI runs the tests of each row. */
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -8,12 +8,12 @@ import { type ClaimRow, claimRows, parseClaimRows, quotedCommands } from './veri
 const SCRIPTS_OF_CI = { 'npm test': 'test', 'npm run test:slow': 'test:slow' };
 const THIS_FILE = 'test/suite/verified.slow.test.ts';
 
-/** By command, the files that vitest itself says it would run. */
-const filesByCommand = new Map<string, Set<string>>();
+/** The files that vitest itself says it would run. */
+const filesOfCi = new Set<string>();
 
 beforeAll(async () => {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  for (const [command, script] of Object.entries(SCRIPTS_OF_CI)) {
+  for (const script of Object.values(SCRIPTS_OF_CI)) {
     const [, , ...options] = scripts[script].split(' ');
     const list: [string, ...string[]] = [
       process.execPath,
@@ -25,19 +25,15 @@ beforeAll(async () => {
     ];
     const { stdout } = await start(list, { cwd: root }).ended;
     const files: { file: string }[] = JSON.parse(stdout);
-    filesByCommand.set(command, new Set(files.map(({ file }) => relative(root, file))));
+    for (const { file } of files) filesOfCi.add(relative(root, file));
   }
 });
 
 function problemsOf(row: ClaimRow): string[] {
-  const files = filesByCommand.get(row.command);
-  if (!files) return [`CI does not run "${row.command}"`];
   if (row.testFiles.length === 0) return ['the row names no test'];
   if (quotedCommands(row).length > 0 && !row.testFiles.includes(THIS_FILE))
     return ['the row does not name the test that runs its synod command'];
-  return row.testFiles
-    .filter((file) => !files.has(file))
-    .map((file) => `${row.command} does not run ${file}`);
+  return row.testFiles.filter((file) => !filesOfCi.has(file)).map((file) => `CI does not run ${file}`);
 }
 
 test('the page has its claims, and .ci/run runs both commands in full', () => {
@@ -47,17 +43,15 @@ test('the page has its claims, and .ci/run runs both commands in full', () => {
     expect(script).toMatch(new RegExp(`^suite .* ${command} --$`, 'm'));
 });
 
-test.each(claimRows)('the command of the row runs its tests: $claim', (row) => {
+test.each(claimRows)('CI runs the tests of the row: $claim', (row) => {
   expect(problemsOf(row)).toEqual([]);
 });
 
 test.each([
-  ['| a | `shell-quote.test.ts` | `npm run test:slow` |', /does not run test/],
-  ['| a | `suite/verified.slow.test.ts` | `npm test` |', /does not run test/],
-  ['| a | `no-such.test.ts` | `npm test` |', /does not run test/],
-  ['| a | `shell-quote.test.ts` | `npm run test:nightly` |', /^CI does not run/],
-  ['| a | | `npm test` |', /names no test/],
-  ['| a: `synod check paxos` | `shell-quote.test.ts` | `npm test` |', /its synod command/],
+  ['| a | `budget.ts` |', /does not run test/],
+  ['| a | `no-such.test.ts` |', /does not run test/],
+  ['| a | |', /names no test/],
+  ['| a: `synod check paxos` | `shell-quote.test.ts` |', /its synod command/],
 ])('a row that has drifted is noticed: %s', (line, problem) => {
   expect(parseClaimRows(line).flatMap(problemsOf)).toEqual([expect.stringMatching(problem)]);
 });

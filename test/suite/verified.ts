@@ -1,4 +1,4 @@
-/** Reads the rows of test/claims.md: a claim, the tests that back it, and the command that runs them. */
+/** Reads the rows of test/claims.md: a claim, and the tests that back it. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../cli/run.ts';
@@ -7,7 +7,6 @@ export interface ClaimRow {
   readonly claim: string;
   /** Paths from the root of the checkout. */
   readonly testFiles: readonly string[];
-  readonly command: string;
 }
 
 export function parseClaimRows(page: string): ClaimRow[] {
@@ -15,12 +14,12 @@ export function parseClaimRows(page: string): ClaimRow[] {
     .split('\n')
     .filter((line) => line.startsWith('|') && !/^\| (claim|---) \|/.test(line))
     .map((line) => {
-      const [claim = '', tests = '', command = ''] = line
+      const [claim = '', tests = ''] = line
         .split('|')
         .slice(1)
         .map((cell) => cell.trim());
       const testFiles = [...tests.matchAll(/`([^`]+)`/g)].map(([, path]) => `test/${path}`);
-      return { claim, testFiles, command: command.replaceAll('`', '') };
+      return { claim, testFiles };
     });
 }
 

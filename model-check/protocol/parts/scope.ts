@@ -1,6 +1,6 @@
 /**
  * Says in words what the verdict on a protocol covers. Each phrase is derived from the links, the budgets and the
- * fairness that the search itself reads, and test/model-check/protocol/witnesses.test.ts has a witness for each.
+ * fairness that the search itself reads, and test/model-check/protocol/witnesses.slow.test.ts has a witness for each.
  */
 import { getOwn } from '../../json/get-own.ts';
 import { resolveDelivery } from '../../system/links.ts';

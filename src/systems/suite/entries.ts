@@ -271,7 +271,7 @@ export const correctEntries: readonly SuiteEntry[] = [
   // With an even number of servers, the two halves must not both elect a leader.
   expectHolds('raft', { servers: 4, campaigns: [1, 1, 0, 0] }),
   // Raft's extensions, in configurations just large enough for each rule to fire. Larger configurations are
-  // in test/spec/raft/extensions.nightly.test.ts.
+  // in test/spec/raft/extensions.slow.test.ts.
   expectHolds('raft', { campaigns: [1, 0, 0], entries: 2, memberships: 's1,s2,s3/s2,s3' }),
   expectHolds('raft', { campaigns: [2, 0, 0], snapshots: true, crashes: 1 }),
   expectHolds('raft', { servers: 2, preVote: true, queries: 1 }),

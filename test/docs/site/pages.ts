@@ -2,8 +2,8 @@
 import { createRequire } from 'node:module';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Experiment, experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import { asProperty } from '../../../docs/.vitepress/site/answer.ts';
+import { type Experiment, experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import { systemOf } from '../../../docs/.vitepress/site/question.ts';
 import { check, type Report } from '../../../model-check/index.ts';
 import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
@@ -57,7 +57,10 @@ export function testPages(open: OpenSite): void {
           expect(await box.locator('.command').innerText()).toBe(formatCheckCommand(question));
           await box.locator('button.primary').click();
           await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-          expect(await shownIn(box)).toEqual({ ...expectedOf(report), ...(await findRunToGoal(question, report)) });
+          expect(await shownIn(box)).toEqual({
+            ...expectedOf(report),
+            ...(await findRunToGoal(question, report)),
+          });
         });
       }
     }
