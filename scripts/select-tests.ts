@@ -6,7 +6,7 @@ import { getOrAdd } from '../src/collections.ts';
 const MAX_TESTS_PER_FILE = 4;
 
 /** This test finds the pages by itself, so no path in its text refers to them. */
-const TEST_OF_LINKS = 'test/docs/documents.test.ts';
+const TEST_OF_LINKS = 'test/docs/plain-markdown.test.ts';
 
 /** The names under which the package imports itself (see register.mjs). */
 const PACKAGE_ENTRIES: Readonly<Record<string, string>> = {
