@@ -3,12 +3,12 @@
  * checks that the proof fails for deliberately broken variants (the negative controls). `npm run prove --
  * raft` does the same for Raft. Exits with 1 on an unexpected result.
  */
-import type { Control } from '../spec/proof/control.ts';
-import { paxos } from '../spec/proof/paxos.ts';
-import { paxosControls } from '../spec/proof/paxos-controls.ts';
-import { buildProofQueries, type Query } from '../spec/proof/queries.ts';
-import { raft } from '../spec/proof/raft.ts';
-import { raftControls } from '../spec/proof/raft-controls.ts';
+import type { Control } from '../spec/verification/proofs/control.ts';
+import { paxos } from '../spec/verification/proofs/paxos.ts';
+import { paxosControls } from '../spec/verification/proofs/paxos-controls.ts';
+import { buildProofQueries, type Query } from '../spec/verification/proofs/queries.ts';
+import { raft } from '../spec/verification/proofs/raft.ts';
+import { raftControls } from '../spec/verification/proofs/raft-controls.ts';
 import { startSolver } from './solver.ts';
 
 const proofs = [

@@ -6,12 +6,12 @@
 import { endless, eventually } from '../model-check/index.ts';
 import { type Mutant, mutants, PaxosConfiguration, paxos, paxosRoles, topologyOf } from '../spec/index.ts';
 import { demonstration, withMutantQuorums } from '../spec/mutants/index.ts';
-import { raiseRounds } from '../spec/proof/duel.ts';
 import {
   chosenAndLearnedPredicate,
   isDue,
   withPatientProposers,
 } from '../spec/single-decree/distinguished-proposer.ts';
+import { raiseRounds } from '../spec/verification/proofs/duel.ts';
 import { formatEffort, formatViolation, type StatementVerdict } from '../src/systems/suite/statement.ts';
 import {
   checkInductiveInvariant,

@@ -15,13 +15,13 @@ import {
 } from '../../model-check/internal.ts';
 import { filterProgramActors } from '../conformance/programs/program.ts';
 import { describeThrownValue, InputError, previewValue, zodToInputError } from '../input-error.ts';
+import { printToStderr } from '../report/terminal.ts';
 import { findExport, isDesign, type Parameters, type Selection, selectSystem } from '../select-system.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { createFreshRealm, rememberSurroundings } from '../workers/fresh-realm.ts';
 import { provideOwnPackage } from '../workers/own-package.ts';
 import { placeInFile } from './files.ts';
 import { parseParameters } from './parameters.ts';
-import { printToStderr } from './report/terminal.ts';
 
 /** Returns whether a system argument is the path of a module, rather than the name of a built-in system. */
 export function isModulePath(name: string): boolean {

@@ -1,7 +1,7 @@
 /** Passes on what external programs write to standard error while they work. */
 import type { StderrListener } from '../conformance/programs/child.ts';
-import { createProgressLine } from './report/progress.ts';
-import { formatStderrLines, printToStderr } from './report/terminal.ts';
+import { createProgressLine } from '../report/progress.ts';
+import { formatStderrLines, printToStderr } from '../report/terminal.ts';
 import type { RunOptions } from './run-options.ts';
 
 /**

@@ -4,7 +4,11 @@ import { refines } from '../../model-check/index.ts';
 import { AbstractConfiguration } from '../../spec/abstract/bounds.ts';
 import { consensus, lamportPaxos, PaxosConfiguration, paxos, topologyOf, voting } from '../../spec/index.ts';
 import { demonstration, findMutant } from '../../spec/mutants/index.ts';
-import { lamportPaxosAsVoting, rolesAsLamportPaxos, votingAsConsensus } from '../../spec/proof/mappings.ts';
+import {
+  lamportPaxosAsVoting,
+  rolesAsLamportPaxos,
+  votingAsConsensus,
+} from '../../spec/verification/proofs/mappings.ts';
 import type { AnySystem } from '../model-check/untyped.ts';
 
 const bounds = AbstractConfiguration.parse({ acceptors: 3, values: 2, ballots: 2 });

@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import { canonical, type Delivery, endless, eventually, type Raise } from '../../model-check/index.ts';
 import { logTopologyOf, multiPaxos, paxos, raft, topologyOf } from '../../spec/index.ts';
-import { raiseRounds } from '../../spec/proof/duel.ts';
-import { allSlotsAppliedPredicate } from '../../spec/proof/termination.ts';
 import {
   chosenAndLearnedPredicate,
   isDue,
   withPatientProposers,
 } from '../../spec/single-decree/distinguished-proposer.ts';
+import { raiseRounds } from '../../spec/verification/proofs/duel.ts';
+import { allSlotsAppliedPredicate } from '../../spec/verification/proofs/termination.ts';
 import { budget } from '../budget.ts';
 import type { AnyLocal, AnyPredicate, AnyStep, AnySystem, IsDue } from '../model-check/untyped.ts';
 

@@ -6,7 +6,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { exploreByReferenceUnvalidated, Report } from '../../model-check/internal.ts';
 import { checkOptions } from '../../src/cli/options.ts';
-import { createProgressLine, describeProgress } from '../../src/cli/report/progress.ts';
+import { createProgressLine, describeProgress } from '../../src/report/progress.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
 import { report, reportIn, root, spawnSynod, synod, timeless } from './run.ts';
 

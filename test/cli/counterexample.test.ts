@@ -1,10 +1,10 @@
 /** How reports and pages show the runs of a user's design. */
 import { describe, expect, test } from 'vitest';
 import { type Counterexample, check, protocol, type System } from '../../model-check/index.ts';
-import { formatChanges } from '../../src/cli/report/changes.ts';
-import { renderRunPage } from '../../src/cli/report/page.ts';
-import { formatReportLines } from '../../src/cli/report/print.ts';
-import { renderWithoutColors } from '../../src/cli/report/terminal.ts';
+import { formatChanges } from '../../src/report/changes.ts';
+import { renderRunPage } from '../../src/report/page.ts';
+import { formatReportLines } from '../../src/report/print.ts';
+import { renderWithoutColors } from '../../src/report/terminal.ts';
 import type { AnySystem } from '../../src/systems/registry.ts';
 
 const { actor, always, constraint, deadlockFree, eventually, possible, system } = protocol<{

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Counterexample } from '../../model-check/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
-import { renderMermaidDiagram } from '../../src/cli/report/diagram.ts';
+import { renderMermaidDiagram } from '../../src/report/diagram.ts';
 import { type AnySystem, buildSystem } from '../../src/systems/registry.ts';
 import { type Diagram, readMermaid as read } from './mermaid.ts';
 import { reportIn, root, synod, temporaryFolder } from './run.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { wrapHelpText, wrapWithHangingIndent } from '../../src/cli/report/fit.ts';
+import { wrapHelpText, wrapWithHangingIndent } from '../../src/report/fit.ts';
 
 test('wraps and indents lines between words, and ignores the width of color codes', () => {
   expect(wrapWithHangingIndent('  one two three', 11)).toEqual(['  one two', '    three']);

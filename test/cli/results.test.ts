@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { renderJunitXml, type TestCase } from '../../src/cli/report/junit.ts';
+import { renderJunitXml, type TestCase } from '../../src/report/junit.ts';
 import { needsTool } from '../needs.ts';
 import { refusal, synod, temporaryFile, temporaryFolder } from './run.ts';
 

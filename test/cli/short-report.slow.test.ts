@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { formatOverview } from '../../src/cli/report/suite.ts';
-import { renderWithoutColors } from '../../src/cli/report/terminal.ts';
 import { splitQuotedStderr, withQuotedStderr } from '../../src/conformance/programs/stderr.ts';
+import { formatOverview } from '../../src/report/suite.ts';
+import { renderWithoutColors } from '../../src/report/terminal.ts';
 import { correctEntries, mutantEntries } from '../../src/systems/suite/entries.ts';
 import { refusal, root, synod, temporaryFile } from './run.ts';
 

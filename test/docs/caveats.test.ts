@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { answer } from '../../docs/.vitepress/site/answer.ts';
 import { collectCaveats } from '../../docs/.vitepress/site/caveats.ts';
 import { systemOf } from '../../docs/.vitepress/site/question.ts';
-import { formatReportLines } from '../../src/cli/report/print.ts';
+import { formatReportLines } from '../../src/report/print.ts';
 
 test('a liveness verdict lists its assumptions, and its run is not called the shortest', async () => {
   const question = { system: 'raft', mutant: 'refusal-ignored' };

@@ -5,7 +5,7 @@ import { AbstractConfiguration } from '../../spec/abstract/bounds.ts';
 import { ConsensusConfiguration, consensus } from '../../spec/abstract/consensus.ts';
 import { lamportPaxos } from '../../spec/abstract/lamport-paxos.ts';
 import { voting } from '../../spec/abstract/voting.ts';
-import { raft } from '../../spec/raft/system.ts';
+import { raft } from '../../spec/raft/model/system.ts';
 import { PaxosConfiguration } from '../../spec/single-decree/configuration.ts';
 import { paxos } from '../../spec/single-decree/system.ts';
 import { budget } from '../budget.ts';

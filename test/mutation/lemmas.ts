@@ -1,9 +1,9 @@
 /** Holds an edit against the lemmas of the edited role. */
-import type * as LockDomains from '../../spec/log/locks/proof/domains.ts';
-import type * as RaftDomains from '../../spec/raft/bounded-checks/domains.ts';
-import type * as RaftScripts from '../../spec/raft/bounded-checks/scripts.ts';
-import type * as RaftWalks from '../../spec/raft/bounded-checks/walks.ts';
-import { checkOpenActors, type LemmaCheckResult } from '../../spec/shared/open-actor.ts';
+import type * as LockDomains from '../../spec/verification/roles/locks/domains.ts';
+import { checkOpenActors, type LemmaCheckResult } from '../../spec/verification/roles/open-actor.ts';
+import type * as RaftDomains from '../../spec/verification/roles/raft/domains.ts';
+import type * as RaftScripts from '../../spec/verification/roles/raft/scripts.ts';
+import type * as RaftWalks from '../../spec/verification/roles/raft/walks.ts';
 import type * as RandomStatements from '../../src/systems/suite/random-statements.ts';
 import type { Edit } from './edits.ts';
 import { editedModule } from './load.ts';
@@ -11,7 +11,7 @@ import { areaOf } from './rules.ts';
 
 /** Returns the first violation of a lemma in the scripted runs of a Raft server. */
 export function findBrokenLemmaInRaftScripts(edit: Edit): LemmaCheckResult['broken'] {
-  const scripts = editedModule('spec/raft/bounded-checks/scripts.ts', edit) as typeof RaftScripts;
+  const scripts = editedModule('spec/verification/roles/raft/scripts.ts', edit) as typeof RaftScripts;
   return scripts.offerEveryChange().broken ?? scripts.runLongLogs().broken;
 }
 
@@ -45,15 +45,18 @@ export function findBrokenLemmaInRandomRuns(
 export function findBrokenLemma(edit: Edit): LemmaCheckResult['broken'] {
   const { name } = areaOf(edit.file);
   if (name === 'raft') {
-    const { openServers } = editedModule('spec/raft/bounded-checks/domains.ts', edit) as typeof RaftDomains;
+    const { openServers } = editedModule(
+      'spec/verification/roles/raft/domains.ts',
+      edit,
+    ) as typeof RaftDomains;
     const { broken } = checkOpenActors(openServers());
     if (broken) return broken;
-    const { walkServers } = editedModule('spec/raft/bounded-checks/walks.ts', edit) as typeof RaftWalks;
+    const { walkServers } = editedModule('spec/verification/roles/raft/walks.ts', edit) as typeof RaftWalks;
     return walkServers().broken ?? findBrokenLemmaInRaftScripts(edit);
   }
   if (name === 'locks') {
     const { openNodes, openClients, runManyLeases } = editedModule(
-      'spec/log/locks/proof/domains.ts',
+      'spec/verification/roles/locks/domains.ts',
       edit,
     ) as typeof LockDomains;
     return (

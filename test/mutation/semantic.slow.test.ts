@@ -1,6 +1,6 @@
 /** Edits that a good engineer might make: each harmful edit breaks the lemma that is recorded with it. */
 import { describe, expect, test } from 'vitest';
-import type * as LogDomains from '../../spec/log/proof/domains.ts';
+import type * as LogDomains from '../../spec/verification/roles/log/domains.ts';
 import { randomStatements } from '../../src/systems/suite/random-statements.ts';
 import { budget, everyNth } from '../budget.ts';
 import { findBrokenLemma, findBrokenLemmaInRaftScripts, findBrokenLemmaInRandomRuns } from './lemmas.ts';
@@ -18,7 +18,10 @@ const recordedLemmas = ({ outcome }: RuleEdit) => ('breaks' in outcome ? [outcom
 
 /** The first lemma that each of these roles breaks after an edit of the log. */
 function findBrokenLogLemmas(edit: SemanticEdit, roles: readonly LogRole[]): string[] {
-  const proof = editedModule('spec/log/proof/domains.ts', applySemanticEdit(edit)) as typeof LogDomains;
+  const proof = editedModule(
+    'spec/verification/roles/log/domains.ts',
+    applySemanticEdit(edit),
+  ) as typeof LogDomains;
   const decideRole = {
     acceptor: () => proof.checkOpenActors(proof.openAcceptors()),
     leader: () => proof.checkOpenActors(proof.openLeaders()),

@@ -13,10 +13,10 @@ import {
   showBallot,
 } from '../../spec/index.ts';
 import type { Bounds } from '../../spec/mutants/index.ts';
-import { paxos as theory } from '../../spec/proof/paxos.ts';
-import type { Action } from '../../spec/proof/theory.ts';
 import { topologyOf } from '../../spec/single-decree/configuration.ts';
 import { type RoleState, sent } from '../../spec/single-decree/facts.ts';
+import { paxos as theory } from '../../spec/verification/proofs/paxos.ts';
+import type { Action } from '../../spec/verification/proofs/theory.ts';
 import { assignments, isTrue, next, parse, relation, type Structure } from './structure.ts';
 
 type State = NaiveState<RoleState, Message>;

@@ -8,7 +8,7 @@ import {
   openAcceptors,
   openLeaders,
   openReplicas,
-} from '../../spec/log/proof/domains.ts';
+} from '../../spec/verification/roles/log/domains.ts';
 import { budget, everyNth } from '../budget.ts';
 
 const open: Record<string, (roles?: typeof logRoles) => Parameters<typeof checkOpenActors>[0]> = {

@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { paxos } from '../../spec/index.ts';
 import { findMutant, type Mutant, mutated } from '../../spec/mutants/index.ts';
-import { paxos as theory } from '../../spec/proof/paxos.ts';
-import { paxosControls } from '../../spec/proof/paxos-controls.ts';
-import { buildProofQueries } from '../../spec/proof/queries.ts';
-import { raft } from '../../spec/proof/raft.ts';
-import { raftControls } from '../../spec/proof/raft-controls.ts';
+import { paxos as theory } from '../../spec/verification/proofs/paxos.ts';
+import { paxosControls } from '../../spec/verification/proofs/paxos-controls.ts';
+import { buildProofQueries } from '../../spec/verification/proofs/queries.ts';
+import { raft } from '../../spec/verification/proofs/raft.ts';
+import { raftControls } from '../../spec/verification/proofs/raft-controls.ts';
 import { budget } from '../budget.ts';
 import { isAction, stepsOf, text } from './correspondence.ts';
 import { isTrue, parse } from './structure.ts';

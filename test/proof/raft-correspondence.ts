@@ -8,11 +8,11 @@
  * induction, every run that consists of such steps is a run of the model.
  */
 import type { LocalStep } from '../../model-check/index.ts';
-import { raft as theory } from '../../spec/proof/raft.ts';
-import type { Action } from '../../spec/proof/theory.ts';
 import { majorities } from '../../spec/quorum.ts';
 import type { Log } from '../../spec/raft/log.ts';
 import type { ServerEvent, ServerState } from '../../spec/raft/states.ts';
+import { raft as theory } from '../../spec/verification/proofs/raft.ts';
+import type { Action } from '../../spec/verification/proofs/theory.ts';
 import {
   claimsOfMessage,
   claimsOfState,

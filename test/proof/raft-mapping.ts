@@ -1,13 +1,13 @@
 /**
- * The refinement mapping from the shipped Raft server to the proved model (spec/proof/raft.ts): what a server's state,
+ * The refinement mapping from the shipped Raft server to the proved model (spec/verification/proofs/raft.ts): what a server's state,
  * and each message, says about the relations of the model.
  */
 import type { Local, System } from '../../model-check/index.ts';
 import type { RaftSystem } from '../../spec/index.ts';
-import type { Formula } from '../../spec/proof/theory.ts';
 import type { Log } from '../../spec/raft/log.ts';
 import type { RaftMessage } from '../../spec/raft/message.ts';
 import type { ServerEvent, ServerState } from '../../spec/raft/states.ts';
+import type { Formula } from '../../spec/verification/proofs/theory.ts';
 
 /** A real message has only indices and terms, where the model speaks of whole logs. The ghost field supplies them. */
 export type GhostMessage = RaftMessage & { readonly senderLog: Log };

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
 import { type RaftSystem, raft, raftMutants } from '../../spec/index.ts';
-import { raft as theory } from '../../spec/proof/raft.ts';
-import { extensionsOf } from '../../spec/raft/configuration.ts';
+import { extensionsOf } from '../../spec/raft/model/configuration.ts';
 import { raftDemonstration, restrictRaftDeliveries } from '../../spec/raft/mutants/mutant.ts';
 import { server } from '../../spec/raft/server.ts';
+import { raft as theory } from '../../spec/verification/proofs/raft.ts';
 import { budget, everyNth } from '../budget.ts';
 import { createStepMatcher, structureOf } from './raft-correspondence.ts';
 import { claimsOfState, exactFactsOf, withSenderLogs } from './raft-mapping.ts';

@@ -1,5 +1,5 @@
 /** Formulas of the proof, evaluated where there is a given number of everything. */
-import type { Action, Theory } from '../../spec/proof/theory.ts';
+import type { Action, Theory } from '../../spec/verification/proofs/theory.ts';
 
 type Expression = string | Expression[];
 

@@ -4,7 +4,7 @@ import { logTopologyOf, topologyOf } from '../../spec/index.ts';
 import { leaseClockMutants } from '../../spec/log/lease-clock/mutants.ts';
 import { logMutants } from '../../spec/log/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
-import { LemmaError, type Subjects, shippedSubjects } from '../../spec/random/run.ts';
+import { LemmaError, type Subjects, shippedSubjects } from '../../spec/verification/random/run.ts';
 import { checkRandomRuns } from '../../src/systems/suite/random-runs.ts';
 import { randomStatements } from '../../src/systems/suite/random-statements.ts';
 import { formatViolation } from '../../src/systems/suite/statement.ts';

@@ -1,7 +1,7 @@
 /** The bar of any system, read from the same facts as its properties. */
 import type { Proposal } from '../../../spec/proposal.ts';
 import { showEntry } from '../../../spec/raft/log.ts';
-import type { IndexedEntry } from '../../../spec/raft/properties.ts';
+import type { IndexedEntry } from '../../../spec/raft/model/properties.ts';
 import type { Moment } from '../../../src/runs/stepping.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import type { Bar } from './frame.ts';

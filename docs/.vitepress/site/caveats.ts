@@ -7,9 +7,9 @@ import {
   formatSearchEnds,
   formatWarnings,
   groupAssumptions,
-} from '../../../src/cli/report/caveats.ts';
-import { formatReductions, formatRepresentedStates } from '../../../src/cli/report/reductions.ts';
-import { describeMinimality, findCycle } from '../../../src/cli/report/run-shape.ts';
+} from '../../../src/report/caveats.ts';
+import { formatReductions, formatRepresentedStates } from '../../../src/report/reductions.ts';
+import { describeMinimality, findCycle } from '../../../src/report/run-shape.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 
 export interface Caveats {

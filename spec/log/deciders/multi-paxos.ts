@@ -2,12 +2,12 @@ import type { ActorId } from '../../ballot.ts';
 import type { Proposal } from '../../proposal.ts';
 import { quorumSymmetries } from '../../shared/symmetry.ts';
 import { plural } from '../../single-decree/configuration.ts';
-import { createBallotsExhaustedPredicate } from '../ballots.ts';
-import type { LogTopology, MultiPaxosConfiguration } from '../configuration.ts';
-import type { Decider, DeciderActor, DeciderFact } from '../decider.ts';
-import { describeLogStep } from '../describe.ts';
-import { type LogStep, logFactsOf } from '../facts.ts';
-import { type LogRoles, logRoles, multiPaxos } from '../multi-paxos.ts';
+import { createBallotsExhaustedPredicate } from '../model/ballots.ts';
+import type { LogTopology, MultiPaxosConfiguration } from '../model/configuration.ts';
+import type { Decider, DeciderActor, DeciderFact } from '../model/decider.ts';
+import { describeLogStep } from '../model/describe.ts';
+import { type LogStep, logFactsOf } from '../model/facts.ts';
+import { type LogRoles, logRoles, multiPaxos } from '../model/multi-paxos.ts';
 
 /**
  * Creates a decider from the leaders and acceptors of `multiPaxos`. The replicas learn from the acceptors'

@@ -17,7 +17,8 @@ import { describeCrashCoverage, keepIdleReasons, NETWORK_COVERAGE } from '../../
 import { describeRestart } from '../../single-decree/describe.ts';
 import { memoizeByArguments, sent } from '../../single-decree/facts.ts';
 import { paxosRoles } from '../../single-decree/system.ts';
-import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../configuration.ts';
+import { NO_OP } from '../entry.ts';
+import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../model/configuration.ts';
 import {
   type Decider,
   type DeciderActor,
@@ -27,13 +28,12 @@ import {
   type DeciderStep,
   isDown,
   withPermanentCrashes,
-} from '../decider.ts';
-import { describeLogStep } from '../describe.ts';
-import { NO_OP } from '../entry.ts';
-import { type LogStep, logFactsOf, type ReplicaView } from '../facts.ts';
-import { type LogRoles, logRoles, sortReplicaVotes } from '../multi-paxos.ts';
-import { logPropertiesOf } from '../properties.ts';
-import { showLog } from '../show.ts';
+} from '../model/decider.ts';
+import { describeLogStep } from '../model/describe.ts';
+import { type LogStep, logFactsOf, type ReplicaView } from '../model/facts.ts';
+import { type LogRoles, logRoles, sortReplicaVotes } from '../model/multi-paxos.ts';
+import { logPropertiesOf } from '../model/properties.ts';
+import { showLog } from '../model/show.ts';
 import { multiPaxosDecider } from './multi-paxos.ts';
 import { singleDecreeDecider } from './single-decree.ts';
 import { server, singleServerDecider } from './single-server.ts';

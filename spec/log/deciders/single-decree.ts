@@ -11,10 +11,10 @@ import { plural } from '../../single-decree/configuration.ts';
 import { describePaxosStep } from '../../single-decree/describe.ts';
 import type { PaxosStep } from '../../single-decree/properties.ts';
 import { paxosRoles, type Roles } from '../../single-decree/system.ts';
-import { createBallotsFact, isHighestBallotLost } from '../ballots.ts';
-import type { LogTopology } from '../configuration.ts';
-import type { Decider, DeciderActor, DeciderEvent, DeciderMessage } from '../decider.ts';
 import type { Slot } from '../entry.ts';
+import { createBallotsFact, isHighestBallotLost } from '../model/ballots.ts';
+import type { LogTopology } from '../model/configuration.ts';
+import type { Decider, DeciderActor, DeciderEvent, DeciderMessage } from '../model/decider.ts';
 import { createChosenValuesFact, describeProposers } from './multi-paxos.ts';
 
 /** The state of a process: the state of its role in each instance, indexed by slot minus one. */

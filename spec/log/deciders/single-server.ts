@@ -9,9 +9,9 @@ import type { ActorId } from '../../ballot.ts';
 import { Value } from '../../proposal.ts';
 import { majorities } from '../../quorum.ts';
 import { actorOf, type Role, type Rule } from '../../role.ts';
-import type { LogTopology } from '../configuration.ts';
-import type { Decider, DeciderActor } from '../decider.ts';
 import { LogDecision, LogReceive } from '../message.ts';
+import type { LogTopology } from '../model/configuration.ts';
+import type { Decider, DeciderActor } from '../model/decider.ts';
 
 type DecisionMessage = z.infer<typeof LogDecision>;
 

@@ -1,6 +1,6 @@
 import { withAssumedState, withStateOverride } from '../../shared/mutant.ts';
 import type { LogMessage } from '../message.ts';
-import { logRoles } from '../multi-paxos.ts';
+import { logRoles } from '../model/multi-paxos.ts';
 import { acceptRequests } from '../requests.ts';
 import { snapshotOf } from '../snapshots.ts';
 import type { LeaderRule, ReplicaRule, ReplicaState } from '../states.ts';

@@ -1,6 +1,6 @@
 import { compareBallots } from '../../ballot.ts';
 import { withAssumedState, withRewrittenMessages, withStateOverride } from '../../shared/mutant.ts';
-import { logRoles } from '../multi-paxos.ts';
+import { logRoles } from '../model/multi-paxos.ts';
 import type { LeaderContext, LeaderRule, LogAcceptorRule, ReplicaRule } from '../states.ts';
 import { type LogMutant, withAcceptor, withLeader, withReplica } from './mutant.ts';
 

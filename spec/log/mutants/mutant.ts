@@ -5,11 +5,11 @@ import type { Value } from '../../proposal.ts';
 import { includesQuorum } from '../../quorum.ts';
 import type { Effect } from '../../role.ts';
 import { asMutant, createRuleReplacer, type MutantOf } from '../../shared/mutant.ts';
-import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../configuration.ts';
 import type { Decided, Slot, SlotProposal } from '../entry.ts';
 import { firstUntruncatedSlot, highestReported, logPromisesWith, startLeading } from '../leader.ts';
 import type { LogMessage } from '../message.ts';
-import { type LogRoles, logRoles, type MultiPaxosSystem, multiPaxos } from '../multi-paxos.ts';
+import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../model/configuration.ts';
+import { type LogRoles, logRoles, type MultiPaxosSystem, multiPaxos } from '../model/multi-paxos.ts';
 import type { LeaderContext, LeaderRule, LeaderState, ReplicaRule, ReplicaState } from '../states.ts';
 
 /** A mutant of Multi-Paxos: the correct roles with one rule, or the durable part of a state, replaced. */

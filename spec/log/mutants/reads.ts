@@ -8,9 +8,9 @@ import {
   withRewrittenMessages,
   withStateOverride,
 } from '../../shared/mutant.ts';
-import { journal } from '../journal.ts';
 import type { LogMessage } from '../message.ts';
-import { logRoles } from '../multi-paxos.ts';
+import { journal } from '../model/journal.ts';
+import { logRoles } from '../model/multi-paxos.ts';
 import { answer, confirm, confirmedRead, withConfirmation } from '../reads.ts';
 import { membersFrom } from '../reconfiguration.ts';
 import type { Command } from '../state-machine.ts';

@@ -1,8 +1,8 @@
 import { includesQuorum } from '../../quorum.ts';
 import type { Rule } from '../../role.ts';
 import { mapRules } from '../../shared/mutant.ts';
-import { journal } from '../journal.ts';
-import { type LogRoles, logRoles } from '../multi-paxos.ts';
+import { journal } from '../model/journal.ts';
+import { type LogRoles, logRoles } from '../model/multi-paxos.ts';
 import { phase1Members } from '../requests.ts';
 import { install } from '../snapshots.ts';
 import { type LeaderRule, LeaderState, type ReplicaRule } from '../states.ts';

@@ -4,7 +4,7 @@ import {
   withStateOverride,
   withVolatileField,
 } from '../../shared/mutant.ts';
-import { logRoles } from '../multi-paxos.ts';
+import { logRoles } from '../model/multi-paxos.ts';
 import type { LeaderRule, ReplicaRule } from '../states.ts';
 import { type LogMutant, withAcceptor, withLeader, withReplica } from './mutant.ts';
 

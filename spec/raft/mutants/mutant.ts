@@ -1,10 +1,10 @@
 import type { z } from 'zod';
 import { asMutant, type MutantOf, restrictDeliveries } from '../../shared/mutant.ts';
-import type { RaftConfiguration } from '../configuration.ts';
 import type { RaftMessage } from '../message.ts';
+import type { RaftConfiguration } from '../model/configuration.ts';
+import { type RaftSystem, raft } from '../model/system.ts';
 import { server } from '../server.ts';
 import type { ServerRole, ServerRule } from '../states.ts';
-import { type RaftSystem, raft } from '../system.ts';
 
 /** A mutant of Raft: the server with one rule, or the durable part of its state, replaced. */
 export interface RaftMutant extends MutantOf<z.input<typeof RaftConfiguration>> {

@@ -11,13 +11,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { numberedNames } from '../../../spec/single-decree/configuration.ts';
 import { InputError } from '../../input-error.ts';
+import { print, printError } from '../../report/terminal.ts';
 import { shellQuote } from '../../shell-quote.ts';
 import { readConfig } from '../../store/node/config.ts';
 import { parseHostAndPort } from '../../store/ports/interfaces.ts';
 import { formatCount } from '../../words.ts';
 import { makeFolder } from '../files.ts';
 import { parseInteger } from '../quantities.ts';
-import { print, printError } from '../report/terminal.ts';
 import { fetchStatus } from '../survey.ts';
 
 interface ClusterOptions {

@@ -17,10 +17,10 @@ import { buildMealyMachines } from '../../conformance/paxos/vectors/machine.ts';
 import type { ExternalRole } from '../../conformance/programs/role.ts';
 import { showAnyMessage, showInput } from '../../conformance/programs/show.ts';
 import { InputError } from '../../input-error.ts';
+import { colors as pc } from '../../report/colors.ts';
+import { print, printJson } from '../../report/terminal.ts';
 import { formatInteger } from '../../words.ts';
 import { PAXOS_PROGRAM_ROLES, toFlagName } from '../options.ts';
-import { colors as pc } from '../report/colors.ts';
-import { print, printJson } from '../report/terminal.ts';
 import {
   BOUNDS_FIRING_EVERY_RULE,
   buildCheckRequest,

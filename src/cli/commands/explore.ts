@@ -10,13 +10,13 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { canonical, type Report } from '../../../model-check/internal.ts';
 import { InputError, previewValue } from '../../input-error.ts';
+import type { AnyReport } from '../../report/rows.ts';
+import { print, printToStderr } from '../../report/terminal.ts';
 import { formatLink, type Link } from '../../runs/link.ts';
 import { encodeRun, replay } from '../../runs/stepping.ts';
 import type { AnySystem, Recipe } from '../../systems/registry.ts';
 import { siteFolder } from '../explorer/site.ts';
 import { isModulePath } from '../module.ts';
-import type { AnyReport } from '../report/rows.ts';
-import { print, printToStderr } from '../report/terminal.ts';
 import type { CheckRequest } from '../request.ts';
 
 const FRONT_PAGE = 'index.html';
@@ -61,7 +61,7 @@ export async function openInExplorer(report: AnyReport, system: AnySystem, recip
     return await open(siteFolder(), EXPLORER_PAGE, `#${link}`);
   }
 
-  const { renderRunPage } = await import('../report/page.ts');
+  const { renderRunPage } = await import('../../report/page.ts');
   const folder = mkdtempSync(join(tmpdir(), 'synod-page-'));
   try {
     writeFileSync(join(folder, RUN_PAGE), renderRunPage(report, counterexample, system));

@@ -1,8 +1,8 @@
 /** `synod list`: prints the names of the built-in systems, and of their properties, rules and mutants. */
 import { groupBy } from '../../collections.ts';
+import { colors as pc } from '../../report/colors.ts';
+import { print, printJson } from '../../report/terminal.ts';
 import { systems } from '../../systems/registry.ts';
-import { colors as pc } from '../report/colors.ts';
-import { print, printJson } from '../report/terminal.ts';
 
 /** Collects everything that can be named on the command line. `--json` prints the result as it is. */
 function buildCatalogue() {

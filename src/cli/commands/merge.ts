@@ -1,10 +1,10 @@
 import { MergeError, mergeSimulations, SimulationReport } from '../../../model-check/index.ts';
 import { InputError, parseInput } from '../../input-error.ts';
 import { readJsonLines } from '../../read-input.ts';
+import { formatReportLines } from '../../report/print.ts';
+import { print, printJson } from '../../report/terminal.ts';
 import { placeInFile } from '../files.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
-import { formatReportLines } from '../report/print.ts';
-import { print, printJson } from '../report/terminal.ts';
 import { rebuildReportedSystem } from './replay.ts';
 
 /**

@@ -26,6 +26,8 @@ import {
 } from '../../../model-check/internal.ts';
 import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../input-error.ts';
 import { describeInputPath, readJson } from '../../read-input.ts';
+import { formatCounterexampleLines } from '../../report/counterexample.ts';
+import { print, printJson } from '../../report/terminal.ts';
 import {
   findRecordedInitialState,
   findViolationAfterStep,
@@ -37,8 +39,6 @@ import { type AnySystem, buildSystem } from '../../systems/registry.ts';
 import { formatCount } from '../../words.ts';
 import { placeInFile } from '../files.ts';
 import { isModulePath, loadModuleFromReport, RecordedParameters, withModuleErrors } from '../module.ts';
-import { formatCounterexampleLines } from '../report/counterexample.ts';
-import { print, printJson } from '../report/terminal.ts';
 
 /** The fields that a replay needs from the report of a search or of random walks. */
 const ReplayableReport = z.object({

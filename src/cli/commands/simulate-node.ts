@@ -6,6 +6,9 @@
 import { createHash } from 'node:crypto';
 import { toJsonLine } from '../../escape.ts';
 import { InputError, previewValue } from '../../input-error.ts';
+import { type OutputOptions, withInterruptibleProgress } from '../../report/progress.ts';
+import { holdsSymbol, incompleteSymbol, violatedSymbol } from '../../report/tables.ts';
+import { print, printJson } from '../../report/terminal.ts';
 import { checkHistory } from '../../store/histories/check.ts';
 import type { HistoryLine } from '../../store/histories/format.ts';
 import { pairOperations } from '../../store/histories/operations.ts';
@@ -19,9 +22,6 @@ import { type SimulationResult, simulatePlan, UNDECIDED } from '../../store/simu
 import { formatInteger } from '../../words.ts';
 import { assertWritable, writeOutputFile } from '../files.ts';
 import { parseInteger } from '../quantities.ts';
-import { type OutputOptions, withInterruptibleProgress } from '../report/progress.ts';
-import { holdsSymbol, incompleteSymbol, violatedSymbol } from '../report/tables.ts';
-import { print, printJson } from '../report/terminal.ts';
 import { requireWritableHistoryPage, writeHistoryPage } from './history.ts';
 
 const EXIT_STATUS_BY_SIMULATION_VERDICT = { clean: 0, violated: 1, incomplete: 3 } as const;

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { createWalkRecorder, type Envelope } from '../../../model-check/internal.ts';
-import { extensionsOf } from '../../../spec/raft/configuration.ts';
+import { extensionsOf } from '../../../spec/raft/model/configuration.ts';
 import { withoutUndefined } from '../../collections.ts';
 import { TraceChecker } from '../../conformance/traces/check.ts';
 import { TraceMapping } from '../../conformance/traces/mapping.ts';
@@ -17,14 +17,14 @@ import { createTraceRecorder } from '../../conformance/traces/walks.ts';
 import { toJsonLine } from '../../escape.ts';
 import { InputError, parseInput } from '../../input-error.ts';
 import { readJson } from '../../read-input.ts';
+import { colors as pc } from '../../report/colors.ts';
+import { withInterruptibleProgress } from '../../report/progress.ts';
+import { print, printJson } from '../../report/terminal.ts';
 import { toItfTrace } from '../../runs/itf.ts';
 import { formatCount, formatInteger } from '../../words.ts';
 import { placeInFile, writeOutputFile } from '../files.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import { parseCountText } from '../quantities.ts';
-import { colors as pc } from '../report/colors.ts';
-import { withInterruptibleProgress } from '../report/progress.ts';
-import { print, printJson } from '../report/terminal.ts';
 import { buildCheckRequest } from '../request.ts';
 import { loadRequestedSystem } from './check.ts';
 

@@ -1,14 +1,5 @@
 /** `synod check FILE --variants`: checks a design and each of its variants against the expected verdict. */
 import { failOnWarnings } from '../../../model-check/internal.ts';
-import { InputError } from '../../input-error.ts';
-import type { BuiltSystem } from '../../systems/registry.ts';
-import { appendToOutputFile, writeOutputFile } from '../files.ts';
-import { loadDesign, withModuleErrors } from '../module.ts';
-import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
-import { renderJunitXml, type TestCase } from '../report/junit.ts';
-import { getSummaryBudgetBytes, renderTextSummary } from '../report/markdown.ts';
-import { print, printJson } from '../report/terminal.ts';
-import type { CheckRequest } from '../request.ts';
 import {
   describeVariantResult,
   type Expectation,
@@ -18,7 +9,16 @@ import {
   nameVariant,
   selectExpectedProperty,
   type VariantResult,
-} from '../variants.ts';
+} from '../../check/variants.ts';
+import { InputError } from '../../input-error.ts';
+import { renderJunitXml, type TestCase } from '../../report/junit.ts';
+import { getSummaryBudgetBytes, renderTextSummary } from '../../report/markdown.ts';
+import { print, printJson } from '../../report/terminal.ts';
+import type { BuiltSystem } from '../../systems/registry.ts';
+import { appendToOutputFile, writeOutputFile } from '../files.ts';
+import { loadDesign, withModuleErrors } from '../module.ts';
+import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
+import type { CheckRequest } from '../request.ts';
 import { loadRequestedSystem, runSearch } from './check.ts';
 
 /** The options that apply to one search or to its counterexample. */

@@ -1,4 +1,4 @@
-/** The Go files of the lab adapter (examples/go/lab/), and their copy in a student's folder. */
+/** The Go files of the lab adapter (src/cli/lab/go/), and their copy in a student's folder. */
 import { lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../../input-error.ts';
@@ -12,7 +12,7 @@ export const ADAPTER_FOLDER = 'synod';
 /** The import of the solution in the adapter's main_test.go. */
 const SOLUTION_IMPORT = 'raft "6.5840/raft"';
 
-const findSourceFolder = () => findPackageFile('examples/go/lab') as string;
+const findSourceFolder = () => findPackageFile('src/cli/lab/go') as string;
 
 export const readAdapterFile = (name: string): string => readFileSync(join(findSourceFolder(), name), 'utf8');
 

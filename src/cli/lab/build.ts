@@ -18,7 +18,7 @@ const PROBE_TIMEOUT_MS = 120_000;
  * so that reports and lock files are the same in each run.
  */
 export const SERVER_COMMAND = '"$SYNOD_LAB/server"';
-/** Starts the server in the adapter's mode for walks. See examples/go/lab/walks.go. */
+/** Starts the server in the adapter's mode for walks. See src/cli/lab/go/walks.go. */
 export const WALK_COMMAND = `SYNOD_LAB_WALK=on ${SERVER_COMMAND}`;
 
 /**
@@ -35,7 +35,7 @@ exec ./${PROGRAM} 3>&1 >/dev/null
 /** The exit statuses with which a shell says that it cannot execute a program, or cannot find it. */
 const SHELL_FAILURES: readonly (number | null)[] = [126, 127];
 
-/** What the adapter has learned from a run without failures. See examples/go/lab/probe.go. */
+/** What the adapter has learned from a run without failures. See src/cli/lab/go/probe.go. */
 const ProbeSummary = z.object({
   log: z.string(),
   commit: z.string(),

@@ -5,9 +5,9 @@ import {
   QUICK_SCENARIOS,
   type WalkPlan,
 } from '../../conformance/raft/scenarios.ts';
+import { printToStderr } from '../../report/terminal.ts';
 import { formatInteger } from '../../words.ts';
 import { hasExplicitBounds, runServers } from '../commands/servers.ts';
-import { printToStderr } from '../report/terminal.ts';
 import type { CheckRequest } from '../request.ts';
 import { type BuiltServer, WALK_COMMAND } from './build.ts';
 import {

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { InputError } from '../../input-error.ts';
-import { printToStderr } from '../report/terminal.ts';
+import { printToStderr } from '../../report/terminal.ts';
 import { ADAPTER_FOLDER, isInstalled, listChangedFiles, renderAdapter } from './adapter.ts';
 import { adaptSources, enableDebugOutput } from './edits.ts';
 import type { Solution } from './solution.ts';

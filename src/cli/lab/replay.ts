@@ -8,7 +8,7 @@ import {
   describeStep,
   isSameJson,
 } from '../../../model-check/internal.ts';
-import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { ChildProgram } from '../../conformance/programs/child.ts';
 import { PROTOCOL_VERSION } from '../../conformance/programs/protocol.ts';
 import { withRunningServers } from '../../conformance/raft/programs.ts';

@@ -2,8 +2,8 @@
 import { CHANGED_RESPONSE } from '../../conformance/programs/show.ts';
 import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/system.ts';
 import { InputError } from '../../input-error.ts';
+import type { AnyReport } from '../../report/rows.ts';
 import type { ProgramFinding } from '../commands/servers.ts';
-import type { AnyReport } from '../report/rows.ts';
 import { listChangedFiles } from './adapter.ts';
 import type { ProbeSummary } from './build.ts';
 import { describeCause } from './cause.ts';

@@ -3,14 +3,14 @@ import { z } from 'zod';
 import type { CounterexampleStep } from '../../../model-check/internal.ts';
 import { formatCount } from '../../words.ts';
 
-/** The fields of `message` in examples/go/lab/messages.go that every RPC has. `raw` is the solution's struct. */
+/** The fields of `message` in src/cli/lab/go/messages.go that every RPC has. `raw` is the solution's struct. */
 const Request = z.object({ to: z.array(z.string()), method: z.string(), call: z.string(), raw: z.string() });
 const Reply = z.object({ of: z.string(), raw: z.string() });
 const Event = z.discriminatedUnion('type', [
   z.object({ type: z.literal('receive'), message: z.looseObject({ from: z.string() }) }),
   z.object({ type: z.literal('fail'), call: z.string() }),
 ]);
-/** The content of a snapshot. See examples/go/lab/service.go. */
+/** The content of a snapshot. See src/cli/lab/go/service.go. */
 const Snapshot = z.object({ Index: z.int(), Commands: z.array(z.string().nullable()) });
 
 /** These fields tell the states of a server apart, but would only repeat the steps, with hashes for names. */

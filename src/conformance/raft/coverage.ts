@@ -1,6 +1,6 @@
 /** What a check of external Raft servers covers: its coverage goals, and the lines that describe its bounds. */
 import type { CoverageGoal } from '../../../model-check/index.ts';
-import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { notApplicableUnless, predicate, viewsOf } from '../../../spec/shared/clause.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import {

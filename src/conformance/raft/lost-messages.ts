@@ -2,7 +2,7 @@
  * The kinds of messages that the network drops as soon as they are sent. They are irrelevant in most runs, and
  * dropping them saves most of the states. The smallest configurations deliver them.
  */
-import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import type { ServerMessage } from './cluster.ts';
 import type { ServerScenario } from './scenarios.ts';
 

@@ -1,5 +1,5 @@
 /** Starts and stops the programs that play Raft servers. */
-import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { InputError, previewValue } from '../../input-error.ts';
 import { assignActors } from '../../systems/assignment.ts';
 import type { ProgramsUnderTest } from '../programs/check.ts';

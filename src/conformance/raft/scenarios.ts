@@ -1,6 +1,6 @@
 /** The bounds in which external Raft servers are checked. See docs/your-own-raft.md. */
 import type { z } from 'zod';
-import { RaftConfiguration } from '../../../spec/raft/configuration.ts';
+import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
 
 /** How often each server may use an optional capability in one run, if it announces the capability. */
 export interface CapabilityBounds {

@@ -19,12 +19,12 @@ import {
   exploreWithinLimits,
   watchPrograms,
 } from '../programs/check.ts';
+import { ServerRepetitions } from '../programs/repetition.ts';
 import { createCluster } from './cluster.ts';
 import { describeBounds } from './coverage.ts';
 import type { RunningServers, ServerPrograms } from './programs.ts';
 import { refuseShiftedIndices } from './recorded-responses.ts';
 import { RECOVERS } from './recovery.ts';
-import { ServerRepetitions } from './repetition.ts';
 import { QUICK_SCENARIOS, type ServerScenario } from './scenarios.ts';
 import { describeSize, type SearchResult } from './summary.ts';
 import { createExternalRaftSystem } from './system.ts';

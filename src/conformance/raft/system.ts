@@ -5,7 +5,7 @@
  */
 
 import type { Break, System } from '../../../model-check/index.ts';
-import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { RaftServerState } from '../programs/server-state.ts';

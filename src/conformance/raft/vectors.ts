@@ -10,10 +10,10 @@
  * which are successful responses to appends.
  */
 import { canonical } from '../../../model-check/internal.ts';
-import type { RaftConfiguration } from '../../../spec/raft/configuration.ts';
 import { lastOf } from '../../../spec/raft/log.ts';
+import type { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
+import { type RaftSystem, raft } from '../../../spec/raft/model/system.ts';
 import type { ServerEvent, ServerState } from '../../../spec/raft/states.ts';
-import { type RaftSystem, raft } from '../../../spec/raft/system.ts';
 import { collectReachableCalls, findShortestPaths, type ReachableCall } from '../programs/reachable-calls.ts';
 import { isPrescribedMessage, parseStandardMessages } from './messages.ts';
 import { type RaftVector, toVectorStep } from './vector-format.ts';

@@ -24,9 +24,9 @@ import {
   type StateMachine,
   step,
 } from '../../../spec/index.ts';
-import { describeLogStep } from '../../../spec/log/describe.ts';
-import { journal } from '../../../spec/log/journal.ts';
-import { showLog } from '../../../spec/log/show.ts';
+import { describeLogStep } from '../../../spec/log/model/describe.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
+import { showLog } from '../../../spec/log/model/show.ts';
 import type { Identity } from '../../../spec/role.ts';
 import { describePaxosStep } from '../../../spec/single-decree/describe.ts';
 import { show } from '../../../spec/single-decree/show.ts';

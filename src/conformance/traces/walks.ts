@@ -11,7 +11,7 @@ import {
   PaxosConfiguration,
   topologyOf,
 } from '../../../spec/index.ts';
-import { recipientsOfDecisionsFrom as logAnnouncesTo } from '../../../spec/log/contexts.ts';
+import { recipientsOfDecisionsFrom as logAnnouncesTo } from '../../../spec/log/model/contexts.ts';
 import { announcesTo } from '../../../spec/single-decree/configuration.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import {

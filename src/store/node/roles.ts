@@ -4,7 +4,7 @@ import { logAcceptor } from '../../../spec/log/acceptor.ts';
 import { entriesAfter } from '../../../spec/log/entry.ts';
 import { leader } from '../../../spec/log/leader.ts';
 import type { LogMessage, LogReceive } from '../../../spec/log/message.ts';
-import type { LogRoles } from '../../../spec/log/multi-paxos.ts';
+import type { LogRoles } from '../../../spec/log/model/multi-paxos.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import type {

@@ -1,5 +1,5 @@
 /**
- * Runs the checks of spec/random/ on scenarios from fast-check, and shrinks a scenario that fails. The
+ * Runs the checks of spec/verification/random/ on scenarios from fast-check, and shrinks a scenario that fails. The
  * scenarios are generated here because spec/ imports no library but zod.
  */
 import fc from 'fast-check';
@@ -9,15 +9,15 @@ import {
   NUMBER_LIMIT,
   NUMBERS_PER_MOVE,
   type Scenario,
-} from '../../../spec/random/choices.ts';
+} from '../../../spec/verification/random/choices.ts';
 import {
   LemmaError,
   type RandomCheck,
   Run,
   type Subjects,
   shippedSubjects,
-} from '../../../spec/random/run.ts';
-import { showStep } from '../../../spec/random/text.ts';
+} from '../../../spec/verification/random/run.ts';
+import { showStep } from '../../../spec/verification/random/text.ts';
 import { describeThrownValue, toSingleLine } from '../../input-error.ts';
 import type { StatementVerdict } from './statement.ts';
 

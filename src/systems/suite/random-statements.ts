@@ -1,13 +1,17 @@
 /** The statements of `synod suite` that are checked by random runs, at sizes beyond any exhaustive search. */
-import { clientCheck } from '../../../spec/random/client.ts';
-import { leaderCheck } from '../../../spec/random/leader.ts';
-import { leaseClockCheck } from '../../../spec/random/lease-clock.ts';
-import { logAcceptorCheck } from '../../../spec/random/log-acceptor.ts';
-import { logRunsCheck } from '../../../spec/random/log-runs.ts';
-import { replicaCheck } from '../../../spec/random/replica.ts';
-import type { RandomCheck } from '../../../spec/random/run.ts';
-import { acceptorCheck, learnerCheck, proposerCheck } from '../../../spec/random/single-decree-roles.ts';
-import { paxosRunsCheck } from '../../../spec/random/single-decree-runs.ts';
+import { clientCheck } from '../../../spec/verification/random/client.ts';
+import { leaderCheck } from '../../../spec/verification/random/leader.ts';
+import { leaseClockCheck } from '../../../spec/verification/random/lease-clock.ts';
+import { logAcceptorCheck } from '../../../spec/verification/random/log-acceptor.ts';
+import { logRunsCheck } from '../../../spec/verification/random/log-runs.ts';
+import { replicaCheck } from '../../../spec/verification/random/replica.ts';
+import type { RandomCheck } from '../../../spec/verification/random/run.ts';
+import {
+  acceptorCheck,
+  learnerCheck,
+  proposerCheck,
+} from '../../../spec/verification/random/single-decree-roles.ts';
+import { paxosRunsCheck } from '../../../spec/verification/random/single-decree-runs.ts';
 import { checkRandomRuns, type Sample } from './random-runs.ts';
 import type { Statement, StatementVerdict } from './statement.ts';
 

@@ -23,6 +23,19 @@ import {
   voting,
 } from '../../../spec/index.ts';
 import { leaseClockModel } from '../../../spec/log/lease-clock/model.ts';
+import type { Bounds } from '../../../spec/mutants/index.ts';
+import {
+  createInductiveInvariant,
+  enumerateLocalStates,
+  leadersAndAcceptors,
+} from '../../../spec/verification/proofs/induction.ts';
+import {
+  lamportPaxosAsVoting,
+  rolesAsLamportPaxos,
+  votingAsConsensus,
+} from '../../../spec/verification/proofs/mappings.ts';
+import { raftAsPaxos } from '../../../spec/verification/proofs/raft-as-paxos.ts';
+import { allSlotsAppliedPredicate } from '../../../spec/verification/proofs/termination.ts';
 import {
   CLIENT_BOUNDS,
   LONG_RUN_BOUNDS,
@@ -30,7 +43,7 @@ import {
   openClients,
   openNodes,
   runManyLeases,
-} from '../../../spec/log/locks/proof/domains.ts';
+} from '../../../spec/verification/roles/locks/domains.ts';
 import {
   acceptorDomain,
   leaderDomains,
@@ -38,29 +51,16 @@ import {
   openLeaders,
   openReplicas,
   replicaDomains,
-} from '../../../spec/log/proof/domains.ts';
-import type { Bounds } from '../../../spec/mutants/index.ts';
-import {
-  createInductiveInvariant,
-  enumerateLocalStates,
-  leadersAndAcceptors,
-} from '../../../spec/proof/induction.ts';
-import {
-  lamportPaxosAsVoting,
-  rolesAsLamportPaxos,
-  votingAsConsensus,
-} from '../../../spec/proof/mappings.ts';
-import { allSlotsAppliedPredicate } from '../../../spec/proof/termination.ts';
-import { raftAsPaxos } from '../../../spec/raft/as-paxos.ts';
-import { openServers, serverDomains, showDomain } from '../../../spec/raft/bounded-checks/domains.ts';
+} from '../../../spec/verification/roles/log/domains.ts';
+import { checkOpenActors, type LemmaCheckResult } from '../../../spec/verification/roles/open-actor.ts';
+import { openServers, serverDomains, showDomain } from '../../../spec/verification/roles/raft/domains.ts';
 import {
   CHANGE_BOUNDS,
   LONG_LOG_BOUNDS,
   offerEveryChange,
   runLongLogs,
-} from '../../../spec/raft/bounded-checks/scripts.ts';
-import { WALK_BOUNDS, walkServers } from '../../../spec/raft/bounded-checks/walks.ts';
-import { checkOpenActors, type LemmaCheckResult } from '../../../spec/shared/open-actor.ts';
+} from '../../../spec/verification/roles/raft/scripts.ts';
+import { WALK_BOUNDS, walkServers } from '../../../spec/verification/roles/raft/walks.ts';
 import type { AnySystem } from '../registry.ts';
 import { randomStatements } from './random-statements.ts';
 import type { Statement, StatementVerdict } from './statement.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { logTopologyOf } from '../../../spec/log/configuration.ts';
+import { logTopologyOf } from '../../../spec/log/model/configuration.ts';
 import { decodeCommand } from '../../../spec/log/state-machine.ts';
 import { createLogLabelSets, relabel } from '../../../src/conformance/paxos/setup/labels.ts';
 

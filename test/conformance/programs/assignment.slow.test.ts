@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
-import { raftTopologyOf } from '../../../spec/raft/configuration.ts';
+import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { checkOptions } from '../../../src/cli/options.ts';
 import { EXTERNAL_PROGRAM_ROLES } from '../../../src/cli/run-options.ts';
 import { createLogSetup, createPaxosSetup } from '../../../src/conformance/paxos/setup/setup.ts';

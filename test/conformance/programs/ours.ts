@@ -12,8 +12,8 @@ import {
   step,
   topologyOf,
 } from '../../../spec/index.ts';
-import { logTopologyOf } from '../../../spec/log/configuration.ts';
-import { logRoles } from '../../../spec/log/multi-paxos.ts';
+import { logTopologyOf } from '../../../spec/log/model/configuration.ts';
+import { logRoles } from '../../../spec/log/model/multi-paxos.ts';
 import { logMutants } from '../../../spec/log/mutants/index.ts';
 import type { ReplicaState } from '../../../spec/log/states.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';

@@ -9,7 +9,7 @@ import {
   paxosRoles,
   proposer,
 } from '../../../spec/index.ts';
-import { logRoles } from '../../../spec/log/multi-paxos.ts';
+import { logRoles } from '../../../spec/log/model/multi-paxos.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { checkedFunction, programOf } from './in-process.ts';
 

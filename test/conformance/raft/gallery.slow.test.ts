@@ -1,6 +1,6 @@
 /** The default bounds, wrong answers and vectors, against the gallery of broken servers. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { RaftConfiguration } from '../../../spec/raft/configuration.ts';
+import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
 import { withRules } from '../../../spec/raft/mutants/mutant.ts';
 import { backUp } from '../../../spec/raft/replication.ts';
 import { server } from '../../../spec/raft/server.ts';

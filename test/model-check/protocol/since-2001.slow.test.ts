@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import viewstampedReplication from '../../../examples/protocols/since-2001/viewstamped-replication.ts';
 import { check, type Design, SystemError, unreached } from '../../../model-check/index.ts';
-import { listExpectations, nameVariant } from '../../../src/cli/variants.ts';
+import { listExpectations, nameVariant } from '../../../src/check/variants.ts';
 
 const folder = new URL('../../../examples/protocols/since-2001/', import.meta.url);
 const lesson = readFileSync(new URL('../../../docs/reading/since-2001.md', import.meta.url), 'utf8');

@@ -1,7 +1,7 @@
 /** The rules by which a lagging replica catches up from a peer. */
 import { describe, expect, test } from 'vitest';
-import { journal } from '../../../spec/log/journal.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accepted, decision, receive } from './log.ts';

@@ -2,10 +2,14 @@
 
 import { describe, expect, test } from 'vitest';
 import { check, type Property } from '../../../model-check/index.ts';
-import { type LogTopology, logTopologyOf, MultiPaxosConfiguration } from '../../../spec/log/configuration.ts';
-import { type LogEvent, type LogRoleState, logFactsOf } from '../../../spec/log/facts.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
-import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
+import {
+  type LogTopology,
+  logTopologyOf,
+  MultiPaxosConfiguration,
+} from '../../../spec/log/model/configuration.ts';
+import { type LogEvent, type LogRoleState, logFactsOf } from '../../../spec/log/model/facts.ts';
+import { multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
 import { budget } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { learner } from '../../../spec/learner.ts';
-import { journal } from '../../../spec/log/journal.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
 import { type Answer, decide, decodeCommand, type Replicated } from '../../../spec/log/state-machine.ts';
 import { accepted, actor, QUORUMS, receive } from '../paper.ts';
 

@@ -1,15 +1,15 @@
 /** The test for linearizability against brute force, which tries every order; on histories with right and with wrong answers. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { journal } from '../../../spec/log/journal.ts';
 import { encodeKeyValue, keyValue } from '../../../spec/log/key-value.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
 import {
   type Asked,
   emptyHistory,
   type History,
   invoked,
   returned,
-} from '../../../spec/log/linearizability.ts';
+} from '../../../spec/log/model/linearizability.ts';
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import { budget } from '../../budget.ts';
 

@@ -1,13 +1,13 @@
 /** The lemmas of the nodes and clients of locks: each can fail, and together they reject every mutant. */
 import { describe, expect, test } from 'vitest';
 import { lockMutants } from '../../../spec/log/locks/mutants.ts';
-import { openClient } from '../../../spec/log/locks/proof/client.ts';
-import { openClients, openNodes, runManyLeases } from '../../../spec/log/locks/proof/domains.ts';
-import type { LocksMessage } from '../../../spec/log/locks/proof/harness.ts';
-import { openNode } from '../../../spec/log/locks/proof/node.ts';
 import { believesItHoldsLock, lockRules } from '../../../spec/log/locks/roles.ts';
 import { type LocksSystem, locks } from '../../../spec/log/locks/system.ts';
-import { checkOpenActors } from '../../../spec/shared/open-actor.ts';
+import { openClient } from '../../../spec/verification/roles/locks/client.ts';
+import { openClients, openNodes, runManyLeases } from '../../../spec/verification/roles/locks/domains.ts';
+import type { LocksMessage } from '../../../spec/verification/roles/locks/harness.ts';
+import { openNode } from '../../../spec/verification/roles/locks/node.ts';
+import { checkOpenActors } from '../../../spec/verification/roles/open-actor.ts';
 
 type Rewrite = (message: LocksMessage) => object[];
 

@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { logAcceptor } from '../../../spec/log/acceptor.ts';
 import { client } from '../../../spec/log/client.ts';
-import { journal } from '../../../spec/log/journal.ts';
 import { leader } from '../../../spec/log/leader.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { restart } from '../../../spec/role.ts';
 import { ACCEPTORS, actor, ballot, QUORUMS } from '../paper.ts';

@@ -2,12 +2,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import { MultiPaxosConfiguration } from '../../../spec/log/configuration.ts';
 import type { Decided } from '../../../spec/log/entry.ts';
-import { journal } from '../../../spec/log/journal.ts';
 import { leader, needsNewBallot } from '../../../spec/log/leader.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
-import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
+import { MultiPaxosConfiguration } from '../../../spec/log/model/configuration.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
+import { multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
 import { logMutants, logMutated } from '../../../spec/log/mutants/index.ts';
 import {
   cachedChangesIn,

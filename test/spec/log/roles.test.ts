@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { logAcceptor } from '../../../spec/log/acceptor.ts';
 import { electionTimeoutFactor } from '../../../spec/log/election.ts';
-import { journal } from '../../../spec/log/journal.ts';
 import { leader } from '../../../spec/log/leader.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { decide, decodeCommand, encodeCommand, type Replicated } from '../../../spec/log/state-machine.ts';
 import { restart } from '../../../spec/role.ts';

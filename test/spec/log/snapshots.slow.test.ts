@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { logAcceptor } from '../../../spec/log/acceptor.ts';
-import { MultiPaxosConfiguration } from '../../../spec/log/configuration.ts';
-import { journal } from '../../../spec/log/journal.ts';
 import { leader } from '../../../spec/log/leader.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
-import { multiPaxos } from '../../../spec/log/multi-paxos.ts';
+import { MultiPaxosConfiguration } from '../../../spec/log/model/configuration.ts';
+import { journal } from '../../../spec/log/model/journal.ts';
+import { multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
 import { restart } from '../../../spec/role.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';

@@ -1,8 +1,8 @@
 /** The rules of the extensions, one step at a time, with five servers. */
 import { describe, expect, test } from 'vitest';
 import { check, unreached } from '../../../model-check/index.ts';
+import { raft } from '../../../spec/raft/model/system.ts';
 import { server } from '../../../spec/raft/server.ts';
-import { raft } from '../../../spec/raft/system.ts';
 import { restart } from '../../../spec/role.ts';
 import { appended, log, receive, s1, vote } from './server.ts';
 

@@ -18,7 +18,7 @@ test('finds an imported helper', () => {
   expect(importedValues(source)).toEqual(['isMajority']);
 });
 
-test.each(['spec/raft/bounded-checks', 'spec/log/locks/proof', 'spec/random'])(
+test.each(['spec/verification/roles/raft', 'spec/verification/roles/locks', 'spec/verification/random'])(
   'the lemmas in %s import no helper of the rules',
   (folder) => {
     const files = readdirSync(folder).filter((file) => !WIRING.includes(file));

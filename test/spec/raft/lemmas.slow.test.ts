@@ -1,14 +1,14 @@
 /** The lemmas of a Raft server: each can fail, and together they reject every mutant without any other server. */
 import { describe, expect, test } from 'vitest';
-import { openServers } from '../../../spec/raft/bounded-checks/domains.ts';
-import type { ServerStep } from '../../../spec/raft/bounded-checks/history.ts';
-import { openServer } from '../../../spec/raft/bounded-checks/open-server.ts';
-import { offerEveryChange, runLongLogs } from '../../../spec/raft/bounded-checks/scripts.ts';
-import { walkServers } from '../../../spec/raft/bounded-checks/walks.ts';
 import { raftMutants } from '../../../spec/raft/mutants/index.ts';
 import { server } from '../../../spec/raft/server.ts';
 import type { ServerRole, ServerRule } from '../../../spec/raft/states.ts';
-import { checkOpenActors } from '../../../spec/shared/open-actor.ts';
+import { checkOpenActors } from '../../../spec/verification/roles/open-actor.ts';
+import { openServers } from '../../../spec/verification/roles/raft/domains.ts';
+import type { ServerStep } from '../../../spec/verification/roles/raft/history.ts';
+import { openServer } from '../../../spec/verification/roles/raft/open-server.ts';
+import { offerEveryChange, runLongLogs } from '../../../spec/verification/roles/raft/scripts.ts';
+import { walkServers } from '../../../spec/verification/roles/raft/walks.ts';
 
 /** The server with the effect of one rule changed. */
 function withFault(

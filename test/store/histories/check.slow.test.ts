@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeKeyValue, type KeyValueCommand, keyValue } from '../../../spec/log/key-value.ts';
-import { emptyHistory, invoked, returned } from '../../../spec/log/linearizability.ts';
+import { emptyHistory, invoked, returned } from '../../../spec/log/model/linearizability.ts';
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import type { HistoryLine, HistoryReport } from '../../../src/store/histories/format.ts';

@@ -3,8 +3,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
-import { logTopologyOf } from '../../../spec/log/configuration.ts';
-import { acceptorContext, leaderContext, replicaContext } from '../../../spec/log/contexts.ts';
+import { logTopologyOf } from '../../../spec/log/model/configuration.ts';
+import { acceptorContext, leaderContext, replicaContext } from '../../../spec/log/model/contexts.ts';
 import { clusterActors } from '../../../src/store/node/actors.ts';
 import { HostedRoles, nodeRoles } from '../../../src/store/node/roles.ts';
 import { correctEntries } from '../../../src/systems/suite/entries.ts';

@@ -1,10 +1,10 @@
 /** Figure 8 of the Raft paper with three servers: next to Paxos, and read as Paxos. */
 import { includesQuorum, majorities } from '../../../../spec/quorum.ts';
-import { ballotIfInOwnTerm } from '../../../../spec/raft/as-paxos.ts';
 import { showLog } from '../../../../spec/raft/log.ts';
 import type { RaftMessage } from '../../../../spec/raft/message.ts';
 import { raftMutants } from '../../../../spec/raft/mutants/index.ts';
 import { server } from '../../../../spec/raft/server.ts';
+import { ballotIfInOwnTerm } from '../../../../spec/verification/proofs/raft-as-paxos.ts';
 import type { Bar, Frame } from '../frame.ts';
 import { listed, servers } from '../words.ts';
 import { Network } from './network.ts';

@@ -3,7 +3,7 @@
  */
 import { evaluateFact, type Fact, type ReferenceState } from '../../../../model-check/internal.ts';
 import type { LogTopology, Replicated, Topology } from '../../../../spec/index.ts';
-import { logFactsOf } from '../../../../spec/log/facts.ts';
+import { logFactsOf } from '../../../../spec/log/model/facts.ts';
 import { isDecided } from '../../../../spec/log/state-machine.ts';
 import { createPaxosFacts } from '../../../../spec/single-decree/facts.ts';
 import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';

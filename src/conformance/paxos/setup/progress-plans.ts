@@ -4,7 +4,7 @@
  * lose, and which proposer then has to get a value chosen without any loss.
  */
 import type { Topology } from '../../../../spec/index.ts';
-import type { LogTopology } from '../../../../spec/log/configuration.ts';
+import type { LogTopology } from '../../../../spec/log/model/configuration.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 
 /** Returns whether a message is lost on its way to one of its recipients. */

@@ -1,6 +1,6 @@
 /**
  * Generates test vectors at sizes that no exhaustive search reaches: up to nine acceptors, many ballots, and
- * the rounds, names and values of the suite's random runs (spec/random/). They are a fixed sample.
+ * the rounds, names and values of the suite's random runs (spec/verification/random/). They are a fixed sample.
  */
 import { RandomStream } from '../../../../model-check/internal.ts';
 import {
@@ -12,6 +12,7 @@ import {
   type Proposal,
   paxosRoles,
 } from '../../../../spec/index.ts';
+import { actorOf } from '../../../../spec/role.ts';
 import {
   ACCEPTOR_NAMES,
   AWKWARD_VALUES,
@@ -19,8 +20,7 @@ import {
   NUMBER_LIMIT,
   NUMBERS_PER_MOVE,
   PROPOSER_NAMES,
-} from '../../../../spec/random/choices.ts';
-import { actorOf } from '../../../../spec/role.ts';
+} from '../../../../spec/verification/random/choices.ts';
 import type { PaxosInput } from '../../programs/local-state.ts';
 import type { Self } from '../../programs/protocol.ts';
 import { computeResponse, type MealyMachine, type PaxosActor } from './machine.ts';

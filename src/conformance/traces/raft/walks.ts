@@ -1,8 +1,8 @@
 /** Records random walks through the specification of Raft, or through a mutant, as traces (see plain.ts). */
 import { createWalkRecorder, type LocalStep } from '../../../../model-check/internal.ts';
 import { RaftConfiguration } from '../../../../spec/index.ts';
-import { raftTopologyOf } from '../../../../spec/raft/configuration.ts';
 import type { RaftMessage } from '../../../../spec/raft/message.ts';
+import { raftTopologyOf } from '../../../../spec/raft/model/configuration.ts';
 import type { ServerEvent, ServerState } from '../../../../spec/raft/states.ts';
 import type { AnySystem } from '../../../systems/registry.ts';
 import { TRACE_FORMAT } from '../../../systems/trace-format.ts';

@@ -1,7 +1,7 @@
 /** Traces of the specification are accepted, and traces of its mutants are refused. */
 import { expect, test } from 'vitest';
 import { raftMutants } from '../../../../spec/index.ts';
-import { extensionsOf } from '../../../../spec/raft/configuration.ts';
+import { extensionsOf } from '../../../../spec/raft/model/configuration.ts';
 import { createRaftWalkRecorder } from '../../../../src/conformance/traces/raft/walks.ts';
 import { budget, everyNth } from '../../../budget.ts';
 import { systemOf } from '../checked.ts';

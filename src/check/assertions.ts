@@ -1,0 +1,111 @@
+/** Implements `assertHolds` and `assertVariants`, which src/index.ts loads on their first call. */
+import {
+  type CheckOptions,
+  check,
+  type Design,
+  failOnWarnings,
+  listWarnings,
+  type Report,
+  SystemError,
+} from '../../model-check/internal.ts';
+import { DEFAULT_CALL_LIMITS } from '../cli/run-options.ts';
+import { filterProgramActors } from '../conformance/programs/program.ts';
+import { formatWarnings } from '../report/caveats.ts';
+import { formatReportLines } from '../report/print.ts';
+import { printToStderr, renderWithoutColors } from '../report/terminal.ts';
+import { isDesign } from '../select-system.ts';
+import type { AnySystem } from '../systems/registry.ts';
+import { withGrowingFields } from './growth.ts';
+import { withRealmOfOrigin } from './origin-realm.ts';
+import {
+  formatVariantLines,
+  judgeVariant,
+  listExpectations,
+  listVariantWarnings,
+  selectExpectedProperty,
+  type VariantResult,
+} from './variants.ts';
+
+const createFailure = (lines: readonly string[]) => new Error(lines.map(renderWithoutColors).join('\n'));
+
+async function checkSystem(
+  system: AnySystem,
+  options: CheckOptions,
+  callerStack: string | undefined,
+): Promise<Report> {
+  if (system?.invalidBecause) throw system.invalidBecause;
+  // Such a system would pass whatever it does.
+  if (system?.properties?.length === 0)
+    throw new SystemError(`${system.name}: properties: expected at least one property`);
+  if (!Array.isArray(system?.actors)) return await check(system, options);
+  if (filterProgramActors(system.actors).length === 0)
+    return withGrowingFields(await check(withRealmOfOrigin(system, callerStack), options), system);
+  const { checkUserSystem } = await import('../conformance/programs/own-system.ts');
+  const report = await checkUserSystem(system, DEFAULT_CALL_LIMITS, options);
+  return options.strict ? failOnWarnings(report) : report;
+}
+
+/**
+ * Refuses the options that only label a report, because a user would take them to select what is checked. `check`
+ * validates the other options.
+ */
+function validateOptions(caller: string, options: CheckOptions): void {
+  if (typeof options !== 'object' || options === null)
+    throw new SystemError(
+      `${caller}: ${String(options)}: expected an object of options as the second argument`,
+    );
+  const label = (['mutant', 'configuration'] as const).find((name) => options[name] !== undefined);
+  if (label)
+    throw new SystemError(
+      `${caller}: the option "${label}" would not change what is checked; pass design.with(parameters) to assertHolds, or use assertVariants for all variants`,
+    );
+}
+
+export async function assertHolds(
+  system: AnySystem,
+  options: CheckOptions,
+  callerStack?: string,
+): Promise<Report> {
+  validateOptions('assertHolds', options);
+  const report = await checkSystem(system, options, callerStack);
+  if (report.verdict !== 'holds' || listWarnings(report).some(({ name }) => name === 'unreached-goal'))
+    throw createFailure(formatReportLines(report, system));
+  for (const warning of formatWarnings(report)) printToStderr(`${report.system}: ${warning}`);
+  return report;
+}
+
+export async function assertVariants(
+  design: Design,
+  options: CheckOptions,
+  callerStack?: string,
+): Promise<void> {
+  if (!isDesign(design)) throw new SystemError('assertVariants: expected the result of design()');
+  validateOptions('assertVariants', options);
+  if (options.properties)
+    throw new SystemError(
+      'assertVariants: the option "properties" is not allowed, because a variant names its own',
+    );
+  const checks = listExpectations(design).map((expectation) => {
+    const parameters =
+      expectation.variant === null ? undefined : design.variants[expectation.variant]?.parameters;
+    const system = (parameters ? design.with(parameters) : design) as AnySystem;
+    return { expectation, system, properties: selectExpectedProperty(expectation, system) };
+  });
+
+  const results: VariantResult[] = [];
+  for (const { expectation, system, properties } of checks) {
+    const report = await checkSystem(
+      system,
+      {
+        ...options,
+        ...(properties && { properties }),
+        mutant: expectation.variant,
+      },
+      callerStack,
+    );
+    results.push({ ...expectation, system, report });
+  }
+  if (results.some((result) => judgeVariant(result) !== 'expected'))
+    throw createFailure(formatVariantLines(results));
+  for (const warning of listVariantWarnings(results)) printToStderr(warning);
+}

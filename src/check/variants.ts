@@ -1,0 +1,106 @@
+/** Compares the variants of a design with their expected verdicts, for `--variants` and `assertVariants`. */
+import { type Design, NO_EXCEPTION, type Report, SystemError } from '../../model-check/internal.ts';
+import { listNamesWithSuggestion } from '../names.ts';
+import { formatAssumptions, formatWarnings } from '../report/caveats.ts';
+import { formatReportLines } from '../report/print.ts';
+import { formatReductions } from '../report/reductions.ts';
+import { formatStepCount } from '../report/rows.ts';
+import { holdsSymbol, incompleteSymbol, violatedSymbol } from '../report/tables.ts';
+import type { AnySystem } from '../systems/registry.ts';
+import { formatCount } from '../words.ts';
+
+export interface Expectation {
+  /** The name of the variant, or null for the design with its default parameters. */
+  readonly variant: string | null;
+  /** The property that must be violated, or null if all properties must hold. */
+  readonly violates: string | null;
+}
+
+export interface VariantResult extends Expectation {
+  readonly system: AnySystem;
+  readonly report: Report;
+}
+
+export const listExpectations = ({ variants }: Pick<Design, 'variants'>): Expectation[] => [
+  { variant: null, violates: null },
+  ...Object.entries(variants).map(([variant, { violates = null }]) => ({ variant, violates })),
+];
+
+/**
+ * Returns the properties to check, or undefined for all. A variant that must violate a property is checked for
+ * that property alone, because a violation of another property would end the search too early.
+ *
+ * @throws SystemError if the variant has no such property
+ */
+export function selectExpectedProperty(
+  { variant, violates }: Expectation,
+  system: AnySystem,
+): string[] | undefined {
+  if (system.invalidBecause) throw system.invalidBecause;
+  if (violates === null || violates === NO_EXCEPTION) return undefined;
+  const names = system.properties.map(({ name }) => name);
+  if (names.includes(violates)) return [violates];
+  throw new SystemError(
+    `the variant "${variant}": violates: "${violates}": expected one of ${listNamesWithSuggestion(violates, names)}`,
+  );
+}
+
+export type Outcome = 'expected' | 'unexpected' | 'incomplete';
+
+export function judgeVariant({ violates, report }: VariantResult): Outcome {
+  if (report.properties.some(({ name, verdict }) => name === violates && verdict === 'violated'))
+    return 'expected';
+  if (report.verdict === 'incomplete') return 'incomplete';
+  return violates === null && report.verdict === 'holds' ? 'expected' : 'unexpected';
+}
+
+export const nameVariant = ({ variant }: Expectation): string => variant ?? '(default)';
+
+/** Says what the check of a variant found, and what was expected if that differs. */
+export function describeVariantResult(result: VariantResult): string {
+  const { violates, report } = result;
+  const violations = report.properties
+    .filter(({ verdict }) => verdict === 'violated')
+    .map(({ name, length }) => `"${name}" in ${formatStepCount(length)}`);
+  let found = `holds in ${formatCount(report.distinctStates, 'state')}`;
+  if (violations.length > 0) found = `violates ${violations.join(', ')}`;
+  else if (report.verdict === 'incomplete') found = `incomplete: stopped by ${report.stopped}`;
+  if (judgeVariant(result) === 'expected') return found;
+  return `${found}; expected ${violates === null ? 'to hold' : `to violate "${violates}"`}`;
+}
+
+const SYMBOLS = { expected: holdsSymbol, unexpected: violatedSymbol, incomplete: incompleteSymbol };
+
+/** Lists the warnings of all variants, each with the name of its variant. */
+export const listVariantWarnings = (results: readonly VariantResult[]): string[] =>
+  results.flatMap((result) => formatWarnings(result.report).map((line) => `${nameVariant(result)}: ${line}`));
+
+/** Formats the report of each unexpected violation, a line for each variant, and a summary. */
+export function formatVariantLines(results: readonly VariantResult[]): string[] {
+  const nameWidth = Math.max(...results.map((result) => nameVariant(result).length));
+  const surprises = results.filter(
+    (result) => judgeVariant(result) === 'unexpected' && result.report.counterexample,
+  );
+  const assumptions = new Map<string, { names: string[]; lines: string[] }>();
+  for (const result of results) {
+    const lines = [
+      ...formatReductions(result.report, result.system).map((line) => `  ${line}`),
+      ...formatAssumptions(result.report),
+    ];
+    const key = JSON.stringify(lines);
+    const names = [...(assumptions.get(key)?.names ?? []), nameVariant(result)];
+    if (lines.length > 0) assumptions.set(key, { names, lines });
+  }
+  const expectedCount = results.filter((result) => judgeVariant(result) === 'expected').length;
+  return [
+    ...surprises.flatMap(({ report, system }) => [...formatReportLines(report, system), '']),
+    ...results.map(
+      (result) =>
+        `${SYMBOLS[judgeVariant(result)]()} ${nameVariant(result).padEnd(nameWidth)}  ${describeVariantResult(result)}`,
+    ),
+    '',
+    ...[...assumptions.values()].flatMap(({ names, lines }) => [`${names.join(', ')}:`, ...lines, '']),
+    ...listVariantWarnings(results),
+    `${expectedCount} of ${results.length} as expected`,
+  ];
+}

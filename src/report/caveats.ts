@@ -1,0 +1,86 @@
+/**
+ * Formats the parts of a search's report that qualify its verdict. The site shows the same lines, so this file
+ * must not load anything of Node.
+ */
+import { listWarnings, type Report } from '../../model-check/internal.ts';
+import { formatCount, formatInteger } from '../words.ts';
+import type { PrintedSystem } from './counterexample.ts';
+import type { AnyReport } from './rows.ts';
+
+/** Says how many states have no successor, and how many lie beyond a constraint. */
+export function formatSearchEnds(report: Report, system: PrintedSystem): string[] {
+  const { deadEnds, beyondConstraints, frontier, configuration } = report;
+  const lines: string[] = [];
+  if (!deadEnds && report.reductions)
+    lines.push('states without a successor are not counted with these reductions');
+  else if (deadEnds?.states === 0) lines.push(`no state without a successor${frontier > 0 ? ' so far' : ''}`);
+  else if (deadEnds) {
+    const isUsersSystem = 'module' in configuration || system.describeMessage !== undefined;
+    const needsHint = isUsersSystem && !system.properties?.some(({ finalStates }) => finalStates);
+    lines.push(
+      `${formatCount(deadEnds.states, 'state')} without a successor${frontier > 0 ? ' so far' : ''}` +
+        (deadEnds.nearest === undefined
+          ? ''
+          : `, the nearest after ${formatCount(deadEnds.nearest, 'step')}`) +
+        (needsHint ? ' (to check for deadlocks, add deadlockFree)' : ''),
+    );
+  }
+  if (beyondConstraints)
+    lines.push(`${formatCount(beyondConstraints, 'state')} beyond the constraints, checked but not expanded`);
+  return lines;
+}
+
+/** Says in which states an incomplete search has found no violation. */
+export function describeExtent({ deadMessages, covering, diameter }: Report): string {
+  return deadMessages?.unverified || covering ? 'in the states explored' : `up to depth ${diameter}`;
+}
+
+export interface AssumptionGroup {
+  /** Names the properties whose verdicts rest on the assumptions. */
+  readonly heading: string;
+  readonly assumptions: readonly string[];
+}
+
+/** Returns the assumptions of the liveness verdicts. Properties with equal assumptions share a group. */
+export function groupAssumptions(report: AnyReport): AssumptionGroup[] {
+  if ('walked' in report) return [];
+  const groups = new Map<string, { names: string[]; assumptions: readonly string[] }>();
+  for (const { name, assumptions } of report.properties) {
+    if (!assumptions?.length) continue;
+    const key = JSON.stringify(assumptions);
+    groups.set(key, { names: [...(groups.get(key)?.names ?? []), `"${name}"`], assumptions });
+  }
+  return [...groups.values()].map(({ names, assumptions }) => ({
+    heading: `${names.length === 1 ? 'The verdict on' : 'The verdicts on'} ${names.join(', ')} ${names.length === 1 ? 'assumes' : 'assume'}:`,
+    assumptions,
+  }));
+}
+
+/** Lists the assumptions of the liveness verdicts as lines of text. */
+export function formatAssumptions(report: AnyReport): string[] {
+  return groupAssumptions(report).flatMap(({ heading, assumptions }) => [
+    `  ${heading}`,
+    ...assumptions.map((assumption) => `  - ${assumption}`),
+  ]);
+}
+
+/** Formats a line for each warning, which ends with the warning's name. */
+export function formatWarnings(report: AnyReport): string[] {
+  const warnings = 'walked' in report ? (report.namedWarnings ?? []) : listWarnings(report);
+  return warnings.map(({ name, text }) => `warning: ${text} [${name}]`);
+}
+
+/** Lists the variables and links that keep growing, which may be why an incomplete search would never finish. */
+export function formatGrowth({ growing = [] }: Report): string[] {
+  if (growing.length === 0) return [];
+  const isLink = ({ actor, field }: (typeof growing)[number]) => field === 'sent' && actor.includes('->');
+  const parts = growing.map((part) =>
+    isLink(part)
+      ? `the link ${part.actor} (up to ${formatCount(part.size, 'message')})`
+      : `${part.field || 'the state'} of ${part.actor} (up to ${formatInteger(part.size)})`,
+  );
+  return [
+    `  Possibly unbounded: ${parts.join(', ')}`,
+    ...(growing.some(isLink) ? ['  To bound a link, give it a capacity, as in links: { capacity: 3 }.'] : []),
+  ];
+}

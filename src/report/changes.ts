@@ -1,0 +1,71 @@
+/** Describes what a step of a counterexample changes in the actors' states. */
+import { type CounterexampleStep, EXCEPTION_FIELD, isSameJson } from '../../model-check/internal.ts';
+import { toTruncatedJson } from '../brief.ts';
+
+/** A system's own formatter for values, if it has one. */
+type Show = ((value: unknown) => string) | undefined;
+
+/** Longer JSON values in a counterexample are truncated. */
+const MAX_VALUE_CHARS = 2000;
+/** A list whose length changes is shown whole if its old and its new text together are at most this long. */
+const MAX_WHOLE_LIST_CHARS = 60;
+
+const toJson = (value: unknown) => toTruncatedJson(value, MAX_VALUE_CHARS) ?? 'nothing';
+
+export const formatValue = (value: unknown, show: Show): string =>
+  value === undefined ? 'nothing' : (show?.(value) ?? toJson(value));
+
+/**
+ * Returns a line for each change. A system with `show` formats whole fields. For any other system, a line
+ * gives the path to the part that differs: `table.rows[3].status: "new" -> "paid"`.
+ */
+export function formatChanges(changed: CounterexampleStep['changed'], show: Show): string[] {
+  return changed.flatMap(({ actor, field, from, to }) => {
+    if (field === EXCEPTION_FIELD) return [];
+    // `field` is empty if the actor's state is not an object.
+    const path = field === '' ? actor : `${actor}.${field}`;
+    if (!show) return formatDifferences(path, from, to);
+    const before = formatValue(from, show);
+    const after = formatValue(to, show);
+    // `show` may give different values the same text, such as null and {}. Use JSON in that case.
+    return before === after ? `${path}: ${toJson(from)} -> ${toJson(to)}` : `${path}: ${before} -> ${after}`;
+  });
+}
+
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function formatDifferences(path: string, from: unknown, to: unknown): string[] {
+  if (isSameJson(from, to)) return [];
+  if (isRecord(from) && isRecord(to)) {
+    const before = new Map(Object.entries(from));
+    const after = new Map(Object.entries(to));
+    return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) => {
+      const member = /^[\p{L}_$][\p{L}\d_$]*$/u.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`;
+      return formatDifferences(path + member, before.get(key), after.get(key));
+    });
+  }
+  const whole = `${toJson(from)} -> ${toJson(to)}`;
+  if (!Array.isArray(from) || !Array.isArray(to)) return [`${path}: ${whole}`];
+  if (from.length !== to.length && whole.length <= MAX_WHOLE_LIST_CHARS) return [`${path}: ${whole}`];
+  return formatListDifferences(path, from, to);
+}
+
+/** Skips the common end of two lists, so that an insertion or a removal does not shift every later element. */
+function formatListDifferences(path: string, from: readonly unknown[], to: readonly unknown[]): string[] {
+  const shorterLength = Math.min(from.length, to.length);
+  let start = 0;
+  while (start < shorterLength && isSameJson(from[start], to[start])) start++;
+  let endLength = 0;
+  while (start + endLength < shorterLength && isSameJson(from.at(-1 - endLength), to.at(-1 - endLength)))
+    endLength++;
+
+  const lines: string[] = [];
+  for (let index = start; index < Math.max(from.length, to.length) - endLength; index++) {
+    const element = `${path}[${index}]`;
+    if (index >= from.length - endLength) lines.push(`${element}: inserted ${toJson(to[index])}`);
+    else if (index >= to.length - endLength) lines.push(`${element}: removed ${toJson(from[index])}`);
+    else lines.push(...formatDifferences(element, from[index], to[index]));
+  }
+  return lines;
+}

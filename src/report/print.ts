@@ -1,0 +1,304 @@
+/**
+ * Formats the report of a search or of random walks as lines of text, which terminal.ts prints. Only reports
+ * of random walks have the field `walked`, which is how this file tells the two kinds apart.
+ *
+ * The terser fields of a report are:
+ *
+ * - `covers`: sentences that say what was checked, such as the bounds and the faults.
+ * - `restricted`: a description of the explored runs, if the system allows only some of its runs.
+ * - `stopped`: what ended the search or the walks early.
+ * - `walked`: the number of walks that were taken. `deadEnds` of them ended in a state without a next step.
+ * - `questions`, `foreign`, `passive` and `guiltyAnswers`: the older names of calls, external programs,
+ *   receive-only actors and wrong responses.
+ */
+import type { Report, SimulationReport } from '../../model-check/internal.ts';
+import { findMutant } from '../../spec/mutants/index.ts';
+import { numberedNames } from '../../spec/single-decree/configuration.ts';
+import { describeQuorumCoverage } from '../../spec/single-decree/coverage.ts';
+import { ALSO_COVERED_PREFIX } from '../conformance/programs/also-covered.ts';
+import { splitQuotedStderr } from '../conformance/programs/stderr.ts';
+import { formatCount, formatInteger } from '../words.ts';
+import {
+  describeExtent,
+  formatAssumptions,
+  formatGrowth,
+  formatSearchEnds,
+  formatWarnings,
+} from './caveats.ts';
+import { colors as pc } from './colors.ts';
+import { formatCounterexampleLines, isExternalRaft, type PrintedSystem } from './counterexample.ts';
+import { formatReductions, formatRepresentedStates } from './reductions.ts';
+import { type AnyReport, formatWalkCount } from './rows.ts';
+import { describeMinimality } from './run-shape.ts';
+import {
+  formatAllTables,
+  formatNotableRows,
+  holdsSymbol,
+  incompleteSymbol,
+  summarizeProperties,
+  violatedSymbol,
+} from './tables.ts';
+import { formatStderrLines } from './terminal.ts';
+
+/**
+ * Formats a whole report, which ends with the verdict and what the verdict rests on.
+ *
+ * @param verbose whether to add the cost of the check, and the tables of properties, coverage goals and rules
+ */
+export function formatReportLines(report: AnyReport, system: PrintedSystem, verbose = false): string[] {
+  const { counterexample } = report;
+  const scope = formatScope(report, verbose);
+  return [
+    formatReportHeading(report),
+    ...describeMutantQuorums(report),
+    ...('walked' in report
+      ? formatWalkStatistics(report, verbose)
+      : [...formatSearchStatistics(report, system, verbose), ...formatSearchEnds(report, system)]),
+    ...(verbose
+      ? ['', ...formatAllTables(report)]
+      : [...summarizeProperties(report), '', ...formatNotableRows(report)]),
+    ...(counterexample
+      ? [...formatCounterexampleLines(counterexample, system, describeMinimality(report, system)), '']
+      : []),
+    ...('walked' in report ? formatWalkConclusion(report, scope) : formatSearchConclusion(report, scope)),
+    ...formatAssumptions(report),
+    ...formatWarnings(report).map((warning) => `${incompleteSymbol()} ${pc.yellow(warning)}`),
+  ];
+}
+
+/**
+ * Formats the system and its configuration. Omits options that are off, and `--learning all`, which is the
+ * default.
+ */
+export function formatReportHeading({ system, mutant, configuration }: AnyReport): string {
+  const options = Object.entries(configuration)
+    .filter(([name, value]) => value !== false && !(name === 'learning' && value === 'all'))
+    .map(([name, value]) => `${name} ${typeof value === 'object' ? JSON.stringify(value) : value}`);
+  const title = pc.bold(`${system}${mutant ? ` with the mutant ${mutant}` : ''}`);
+  return options.length === 0 ? title : title + pc.dim(`  ${options.join(', ')}`);
+}
+
+/**
+ * Describes the quorums of a mutant whose bug is its quorum system, because the heading does not show them.
+ */
+function describeMutantQuorums({ system, mutant, configuration }: AnyReport): string[] {
+  const { acceptors } = configuration;
+  if (system !== 'paxos' || mutant === null || typeof acceptors !== 'number') return [];
+  const quorums = findMutant(mutant)?.quorums?.(numberedNames('a', acceptors));
+  return quorums && !('quorums' in configuration) ? [describeQuorumCoverage(quorums)] : [];
+}
+
+/**
+ * Formats the size and the cost of a search, and the reductions that the search used. `diameter` is
+ * the greatest depth reached, and `frontier` counts the states that were not expanded.
+ */
+function formatSearchStatistics(report: Report, system: PrintedSystem, verbose: boolean): string[] {
+  const { frontier, distinctStates, transitions, diameter } = report;
+  const partialDepth = report.deadMessages?.unverified ? 'stopped at depth' : 'explored to depth';
+  const depth = frontier > 0 ? partialDepth : 'diameter';
+  return [
+    ...(report.lock?.unchanged
+      ? [
+          'search skipped: no response has changed since the lock file was written; the figures are from that check',
+        ]
+      : []),
+    `${formatCount(distinctStates, 'distinct state')}, ${formatCount(transitions, 'transition')}` +
+      (report.covering ? '' : `, ${depth} ${diameter}`),
+    ...formatRepresentedStates(report),
+    ...formatReductions(report, system),
+    ...(verbose ? formatSearchCost(report) : []),
+  ];
+}
+
+function formatSearchCost(report: Report): string[] {
+  return [
+    `${formatCost(report, report.statesPerSecond, 'states')}, ${formatCount(report.questions, 'transition-function call')}`,
+    ...(report.engine ? ['explored on Spark, whose memory is not included'] : []),
+    ...(report.foreign ?? []).map(describeProgramCalls),
+  ];
+}
+
+function formatWalkStatistics(report: SimulationReport, verbose: boolean): string[] {
+  const { seed, walked, stepsTaken, longest, deadEnds, stepsPerSecond } = report;
+  const finishedWalks =
+    deadEnds === walked ? 'all to a final state' : `${formatInteger(deadEnds)} to a final state`;
+  return [
+    `${formatWalkCount(walked)} from seed ${seed}, ${finishedWalks}; ${formatCount(stepsTaken, 'step')}, at most ${formatInteger(longest)} in a walk`,
+    ...describeShards(report),
+    ...(verbose ? [formatCost(report, stepsPerSecond, 'steps')] : []),
+  ];
+}
+
+/**
+ * Says which shards a report of random walks includes, which are missing, and which were stopped early. A
+ * shard is one part of the walks, when `--shard` splits them among machines. `done` lists the indexes of the
+ * included shards.
+ */
+function describeShards({
+  shards: { of: shardCount, done, missing },
+  walks: totalWalks,
+  stopped,
+}: SimulationReport): string[] {
+  const includedText = `${formatShardRanges(done)} of ${shardCount}, numbered from 0; all shards together have ${formatWalkCount(totalWalks)}`;
+  const missingText = missing && missing.length > 0 ? `; missing: ${formatShardRanges(missing)}` : '';
+  return [
+    ...(shardCount === 1 ? [] : [`${includedText}${missingText}`]),
+    ...stopped.map(({ shard, by }) => `${shardCount === 1 ? '' : `shard ${shard} `}stopped by ${by}`),
+  ];
+}
+
+/** Formats sorted shard indexes as ranges: `shards 0-3, 7`. */
+function formatShardRanges(indexes: readonly number[]): string {
+  const ranges: [number, number][] = [];
+  for (const index of indexes) {
+    const lastRange = ranges[ranges.length - 1];
+    if (lastRange && lastRange[1] === index - 1) lastRange[1] = index;
+    else ranges.push([index, index]);
+  }
+  const labels = ranges.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`));
+  return `${indexes.length === 1 ? 'shard' : 'shards'} ${labels.join(', ')}`;
+}
+
+/** Formats the time, the speed in `unit` per second, and the peak memory. */
+const formatCost = ({ seconds, peakMemoryBytes }: AnyReport, rate: number, unit: string) =>
+  `${seconds.toFixed(1)} s, ${formatInteger(rate)} ${unit}/s, ${formatInteger(Math.round(peakMemoryBytes / 2 ** 20))} MiB peak memory`;
+
+type ExternalProgram = NonNullable<Report['foreign']>[number];
+
+/**
+ * Says how many calls an external program received, and how many were repeated to test its determinism.
+ * Some calls can also be repeated after different inputs that lead to the same state. `otherWays.of` counts
+ * these calls, and `otherWays.asked` those that were repeated in this way.
+ */
+function describeProgramCalls({
+  command,
+  actors,
+  questions: callCount,
+  repeated,
+  otherWays,
+}: ExternalProgram): string {
+  const repeatedText = repeated === callCount ? 'each' : formatInteger(repeated);
+  const otherPathsText = otherWays
+    ? `; ${otherWays.asked === otherWays.of ? 'all' : `${formatInteger(otherWays.asked)} of`} ${formatInteger(otherWays.of)} via a different path to the same state`
+    : '';
+  return `${command} (${actors.join(', ')}): ${formatCount(callCount, 'call')}, ${repeatedText} repeated${otherPathsText}`;
+}
+
+const listViolatedProperties = ({ properties }: AnyReport) =>
+  properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
+
+/** Formats the verdict line of a report with violations. */
+const formatViolatedVerdict = (report: AnyReport) =>
+  `${violatedSymbol()} ${pc.bold('violated')}: ${listViolatedProperties(report).join(', ')}${report.mutant ? ` (mutant ${report.mutant})` : ''}`;
+
+/**
+ * States what `holds` assumes about stateful external programs, which keep their state themselves and only
+ * report it. Returns '' if there are no such programs.
+ */
+function describeAssumption({ foreign = [] }: Report): string {
+  const statefulPrograms = foreign.filter(({ kind }) => kind === 'stateful');
+  if (statefulPrograms.length === 0) return '';
+  const actorNames = [...new Set(statefulPrograms.flatMap(({ actors }) => actors))].join(', ');
+  return `(assuming that the behaviour of ${actorNames} is a function of the reported state) `;
+}
+
+/** Two leaders in a term, diverging logs and a lost committed entry are bugs in any Raft, although lemmas find them. */
+const RAFT_GUARANTEES: readonly string[] = ['one-leader', 'log-matching', 'majority-keeps'];
+
+/** Says so if external Raft servers violate no requirement, because an unusual server may still be safe. */
+function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
+  const violated = properties.filter(({ verdict }) => verdict === 'violated');
+  const isGrave = violated.some(({ kind, name }) => kind === 'requirement' || RAFT_GUARANTEES.includes(name));
+  if (!isExternalRaft(system, properties) || isGrave) return [];
+  return [
+    '  Only a lemma is violated, but that is usually a bug too. To search for a run that commits conflicting entries, which may need larger bounds, add --property state-machine-safety and leave out --quick.',
+  ];
+}
+
+/** Names the wrong responses behind a counterexample. */
+function formatCause({ guiltyAnswers }: Report): string[] {
+  if (!guiltyAnswers) return [];
+  const { alone, answers } = guiltyAnswers;
+  // The published text of a Raft server's response already names the step.
+  const causes = answers.map(
+    ({ actor, role, step, text }) => `${actor} ${role === 'server' ? '' : `in step ${step}, `}${text}`,
+  );
+  if (causes.length <= 1) return causes.map((cause) => `  Cause: ${cause}`);
+  return [
+    `  Causes, ${alone ? 'each of which is enough' : 'together'}:`,
+    ...causes.map((cause) => `  - ${cause}`),
+  ];
+}
+
+/** A short report only counts the further configurations of a check of programs, if there are more than this. */
+const MAX_LISTED_CONFIGURATIONS = 3;
+
+/** Lists what the check covered, such as the bounds and the faults, as bullet points. */
+function formatScope(report: AnyReport, verbose: boolean): string[] {
+  const accepted =
+    'acceptedWarnings' in report ? [`accepted warnings: ${report.acceptedWarnings?.join(', ')}`] : [];
+  const further =
+    'foreign' in report ? report.covers.filter((line) => line.startsWith(ALSO_COVERED_PREFIX)) : [];
+  const counted = !verbose && further.length > MAX_LISTED_CONFIGURATIONS ? further : [];
+  const covers = report.covers.flatMap((line) => {
+    if (line === counted[0]) return [`also ${counted.length} other configurations, which --verbose lists`];
+    return counted.includes(line) ? [] : [line];
+  });
+  return [...covers, ...accepted].map((line) => `  - ${line}`);
+}
+
+/** Formats the verdict of a search, and what the verdict applies to. */
+function formatSearchConclusion(report: Report, scope: readonly string[]): string[] {
+  const { verdict, stopped, frontier, restricted } = report;
+  if (verdict === 'violated') {
+    const hasUndecided = report.properties.some((property) => property.verdict === 'incomplete');
+    return [
+      formatViolatedVerdict(report),
+      ...formatCause(report),
+      ...(hasUndecided ? ['  The search stopped there, so other properties are undecided.'] : []),
+      ...(report.counterexample ? [] : ['  The search for a counterexample was interrupted.']),
+      ...formatLemmaOnlyNote(report),
+    ];
+  }
+  if (report.failedByWarnings)
+    return [
+      `${incompleteSymbol()} ${pc.bold('incomplete')}: no property is violated, but strict mode does not allow the warnings below. Covered:`,
+      ...scope,
+    ];
+  if (verdict === 'incomplete') {
+    const { failure: stopReason, stderrLines } = splitQuotedStderr(stopped ?? '');
+    return [
+      ...formatStderrLines(stderrLines),
+      `${incompleteSymbol()} ${pc.bold('incomplete')}: stopped by ${stopReason}. No violation ${describeExtent(report)}` +
+        `${frontier > 0 ? `; ${formatCount(frontier, 'state')} left in the queue` : ''}. Covered${restricted ? `: ${restricted}, for` : ''}:`,
+      ...scope,
+      ...formatGrowth(report),
+    ];
+  }
+  return [
+    `${holdsSymbol()} ${pc.bold('holds')} ${describeAssumption(report)}in every reachable state, for:`,
+    ...scope,
+  ];
+}
+
+/**
+ * Formats the last lines of a report of random walks, whose verdict is never `holds`. A property's `first` is
+ * the first walk that violated it.
+ */
+function formatWalkConclusion(report: SimulationReport, scope: readonly string[]): string[] {
+  const { verdict, properties, restricted, walked } = report;
+  if (verdict === 'violated') {
+    return [
+      formatViolatedVerdict(report),
+      ...(properties.some(({ first }) => !first)
+        ? ['  The other properties were not violated in these walks, and may be in others.']
+        : []),
+      ...formatLemmaOnlyNote(report),
+    ];
+  }
+  return [
+    `${incompleteSymbol()} ${pc.bold('incomplete')}: no violation in ${formatWalkCount(walked)}, which cover only some interleavings.` +
+      ` Sampled${restricted ? `: ${restricted}, for` : ''}:`,
+    ...scope,
+  ];
+}

@@ -1,0 +1,49 @@
+/** Says whether a counterexample is a shortest run, and where its cycle starts. The site uses this file too. */
+import { type Counterexample, selectPropertyToShow } from '../../model-check/internal.ts';
+import type { AnySystem } from '../systems/registry.ts';
+import { formatInteger } from '../words.ts';
+import type { AnyReport } from './rows.ts';
+
+/**
+ * Returns the remark that says whether the counterexample is a shortest run. For random walks, it also names
+ * the counterexample's walk, which is the `first` that violated the property.
+ */
+export function describeMinimality(
+  report: AnyReport,
+  { properties = [] }: Partial<Pick<AnySystem, 'properties'>>,
+): string {
+  if ('walked' in report)
+    return ` (walk ${formatInteger(selectPropertyToShow(report.properties)?.first?.walk ?? 0)}; not necessarily the shortest run)`;
+  if (report.counterexample?.isShortest === false) return ' (not necessarily the shortest run)';
+  // The property `makes-progress` of external programs is tested in only a few runs, so a shorter
+  // counterexample may exist.
+  if (report.counterexample?.property === 'makes-progress') return '';
+  // A fair run is not minimized, and a failed scripted run is as long as the part of the script that works.
+  const isScripted = properties.some(
+    ({ name, possibleRun }) => possibleRun && name === report.counterexample?.property,
+  );
+  if (isScripted || report.counterexample?.repeated !== undefined) return '';
+  const isPartial = report.restricted || report.deadMessages?.unverified;
+  return isPartial ? ' (the shortest of the runs explored)' : ' (the shortest run)';
+}
+
+/** Returns the number of the first step of the cycle, and a caption. Returns undefined if there is no cycle. */
+export function findCycle({ length, repeated }: Counterexample): { start: number; text: string } | undefined {
+  if (!repeated) return undefined;
+  const start = length - repeated + 1;
+  const subject = repeated === 1 ? `step ${start} repeats` : `steps ${start} to ${length} repeat`;
+  return { start, text: `cycle: ${subject} forever` };
+}
+
+/** Returns the captions that divide a run, each with the number of the step that it precedes. */
+export function listCaptions(counterexample: Counterexample): { start: number; text: string }[] {
+  const { recovery } = counterexample;
+  if (!recovery) return [findCycle(counterexample) ?? []].flat();
+  return [
+    {
+      start: recovery.start,
+      text: `the faults end: ${recovery.connected.toSorted().join(', ')} stay connected`,
+    },
+    { start: recovery.repeatsFrom, text: 'from here on, rounds like the following repeat' },
+  ];
+}

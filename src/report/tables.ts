@@ -1,0 +1,143 @@
+/** Formats the tables of a report: all of them for `--verbose`, and otherwise only the rows that need attention. */
+import { listWarnings, type Report } from '../../model-check/internal.ts';
+import { escapeInvisible } from '../escape.ts';
+import { formatCount, formatInteger } from '../words.ts';
+import { colors as pc } from './colors.ts';
+import { getTerminalWidth, wrapAtSpaces } from './fit.ts';
+import {
+  type AnyReport,
+  buildCoverageRows,
+  buildPropertyRows,
+  buildRuleRows,
+  isUnfinished,
+  type ReportRow,
+} from './rows.ts';
+
+// The colored symbols for the three verdicts: holds, violated and incomplete.
+export const holdsSymbol = () => pc.green('✓');
+export const violatedSymbol = () => pc.red('✗');
+export const incompleteSymbol = () => pc.yellow('?');
+const STATUS_SYMBOLS = {
+  holds: holdsSymbol,
+  violated: violatedSymbol,
+  incomplete: incompleteSymbol,
+  skipped: () => '-',
+};
+
+/**
+ * Formats rows under a title, as three columns: symbol, name and wrapped text. Omits a table without rows.
+ */
+function formatTable(title: string, rows: readonly ReportRow[]): string[] {
+  if (rows.length === 0) return [];
+  const nameWidth = Math.min(
+    MAX_NAME_COLUMNS,
+    Math.max(...rows.map(({ name }) => escapeInvisible(name).length)),
+  );
+  // The symbol and the spaces around the name take 6 columns.
+  const indent = ' '.repeat(nameWidth + 6);
+  const textWidth = Math.min(MAX_TABLE_COLUMNS, getTerminalWidth(MAX_TABLE_COLUMNS)) - nameWidth - 6;
+  const formatRow = ({ status, name, text }: ReportRow) =>
+    wrapAtSpaces(status === 'skipped' ? pc.dim(text) : text, textWidth).map((line, index) =>
+      index === 0
+        ? `  ${STATUS_SYMBOLS[status]()} ${escapeInvisible(name).padEnd(nameWidth)}  ${line}`
+        : `${indent}${line}`,
+    );
+  return [pc.bold(title), ...rows.flatMap(formatRow), ''];
+}
+
+/** The maximum width of a table's name column. A longer name pushes its text to the right. */
+const MAX_NAME_COLUMNS = 50;
+/** Tables are wrapped at this width, even on a wider terminal. */
+const MAX_TABLE_COLUMNS = 110;
+
+/** The number of changed responses that are listed. Further changes are only counted. */
+const MAX_LISTED_CHANGES = 10;
+
+/**
+ * Lists the responses of external programs that differ from the lock file, or says why the file was ignored.
+ */
+function formatLockChanges({ lock }: Report): string[] {
+  if (!lock || lock.unchanged) return [];
+  if (lock.reason !== undefined) return [`lock file ignored: ${lock.reason}`, ''];
+  const rows = lock.changed.map(
+    ({ actor, text }): ReportRow => ({ status: 'incomplete', name: actor, text }),
+  );
+  const listedRows = rows.slice(0, MAX_LISTED_CHANGES);
+  const omittedCount = rows.length - MAX_LISTED_CHANGES;
+  const title = `responses changed since the lock file was written${omittedCount > 0 ? ` (and ${formatInteger(omittedCount)} more)` : ''}`;
+  return rows.length > 0
+    ? formatTable(title, listedRows)
+    : ['responses have changed since the lock file was written, but they send the same messages', ''];
+}
+
+/**
+ * Lists the wrong responses behind a counterexample, followed by the responses that differ from the
+ * specification but are not to blame. `alone` is true if each wrong response by itself is enough to cause the
+ * violation.
+ */
+function formatWrongResponses({ guiltyAnswers, counterexample }: Report): string[] {
+  if (!guiltyAnswers || !counterexample) return [];
+  const { alone, answers: wrongResponses, others: harmlessResponses } = guiltyAnswers;
+  const pluralSubject = alone ? 'each of these' : 'these together';
+  const subject = wrongResponses.length === 1 ? 'this one' : pluralSubject;
+  const verb = wrongResponses.length > 1 && !alone ? 'break' : 'breaks';
+  const harmlessLabel = 'differs, but is not needed for the violation';
+  return formatTable(
+    `wrong responses: with all others corrected, ${subject} still ${verb} ${counterexample.property}`,
+    [
+      ...wrongResponses.map(({ actor, text }): ReportRow => ({ status: 'violated', name: actor, text })),
+      ...harmlessResponses.map(
+        ({ actor, text }): ReportRow => ({
+          status: 'skipped',
+          name: actor,
+          text: `${harmlessLabel}: ${text}`,
+        }),
+      ),
+    ],
+  );
+}
+
+/** Formats every property, coverage goal and rule, and the responses of programs that differ. */
+export function formatAllTables(report: AnyReport): string[] {
+  return [
+    ...formatTable('properties', buildPropertyRows(report)),
+    ...formatTable('coverage', buildCoverageRows(report)),
+    ...formatTable('rules', buildRuleRows(report)),
+    ...('walked' in report ? [] : [...formatLockChanges(report), ...formatWrongResponses(report)]),
+  ];
+}
+
+/** Formats the violated properties and missed goals that neither the counterexample nor a warning describes. */
+export function formatNotableRows(report: AnyReport): string[] {
+  const isWalk = 'walked' in report;
+  const isWarned = (warning: string) => !isWalk && listWarnings(report).some(({ name }) => name === warning);
+  // For random walks, the row of a violated property says which walk found the violation.
+  const showsViolations = isWalk || !(report.counterexample || isWarned('violated-lemma'));
+  // A search that has stopped at a violation has not missed the goals that it has not reached yet.
+  const showsGoals = !(report.verdict === 'violated' && isUnfinished(report)) && !isWarned('unreached-goal');
+  const violations = buildPropertyRows(report).filter(({ status }) => status === 'violated');
+  const missedGoals = buildCoverageRows(report).filter(({ status }) => status === 'incomplete');
+  return [
+    ...formatTable('properties', showsViolations ? violations : []),
+    ...formatTable('coverage', showsGoals ? missedGoals : []),
+    ...(isWalk ? [] : formatLockChanges(report)),
+  ];
+}
+
+/** Names the properties that a verdict without a violation is about. Lemmas are only counted, if there are requirements. */
+export function summarizeProperties({ verdict, properties }: AnyReport): string[] {
+  if (verdict === 'violated') return [];
+  const applicable = properties.filter(({ notApplicable }) => !notApplicable);
+  const checked = applicable.filter(
+    (property) => property.verdict === verdict || property.verdict === 'holds',
+  );
+  const requirements = checked.filter(({ kind }) => kind === 'requirement');
+  const named = requirements.length > 0 ? requirements : checked;
+  const lemmaCount = checked.length - named.length;
+  const skippedCount = properties.length - applicable.length;
+  return [
+    `checked: ${named.map(({ name }) => name).join(', ') || 'no property'}` +
+      (lemmaCount > 0 ? `, and ${formatCount(lemmaCount, 'lemma')}` : '') +
+      (skippedCount > 0 ? `; ${formatInteger(skippedCount)} not applicable (see --verbose)` : ''),
+  ];
+}
