@@ -37,10 +37,13 @@ export function describeQuorumCoverage(quorums: QuorumSystem | undefined): strin
 }
 
 /** Returns the `covers` line for a crash budget. `processes` says which processes may crash. */
-export function describeCrashCoverage(crashes: number, processes = 'any process'): string {
-  return crashes === 0
+export function describeCrashCoverage(
+  crashes: number,
+  processes: string | readonly string[] = 'any process',
+): string {
+  return crashes === 0 || processes.length === 0
     ? 'no crashes'
-    : `up to ${plural(crashes, 'crash')}, of ${processes} at any point, of which only the durable state is left`;
+    : `up to ${plural(crashes, 'crash')}, of ${[processes].flat().join(' or ')} at any point, of which only the durable state is left`;
 }
 
 /** Returns the `covers` line that says whether acceptors send nacks. */
@@ -82,8 +85,12 @@ export function listPaxosCoverage({ bounds, quorums, network, crashes, nacks }: 
   return [bounds, quorums, network, crashes, nacks];
 }
 
-/** Describes each aspect of a configuration for the `covers` lines of a report. */
-export function describePaxosCoverage(configuration: PaxosConfiguration, topology: Topology): PaxosCoverage {
+/** Describes each aspect of a configuration for the `covers` lines of a report. By default, all actors may crash. */
+export function describePaxosCoverage(
+  configuration: PaxosConfiguration,
+  topology: Topology,
+  crashing?: readonly string[],
+): PaxosCoverage {
   const { acceptors, learners, crashes, nacks, learning, quorums } = configuration;
   const bounds = topology.proposers.map((id) => {
     const rounds = topology.bounds[id] as number;
@@ -99,7 +106,7 @@ export function describePaxosCoverage(configuration: PaxosConfiguration, topolog
     bounds: `${plural(acceptors, 'acceptor')}; ${bounds.join(', ')}; ${learnerText}`,
     quorums: describeQuorumCoverage(quorums),
     network: NETWORK_COVERAGE,
-    crashes: describeCrashCoverage(crashes),
+    crashes: describeCrashCoverage(crashes, crashing),
     nacks: describeNackCoverage(nacks),
   };
 }

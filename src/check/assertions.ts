@@ -8,7 +8,7 @@ import {
   type Report,
   SystemError,
 } from '../../model-check/internal.ts';
-import { DEFAULT_CALL_LIMITS } from '../cli/run-options.ts';
+import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
 import { filterProgramActors } from '../conformance/programs/program.ts';
 import { formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';

@@ -14,6 +14,7 @@ import {
   describeChangedResponses,
   type Lock,
   type LockableCheck,
+  restoreResult,
   staleReason,
 } from '../conformance/programs/lock/lock.ts';
 import type { ConformanceResult } from '../conformance/programs/result.ts';
@@ -35,7 +36,7 @@ const LockHeader = z.strictObject({ format: z.literal(FORMAT), sha256: z.string(
 export async function checkWithLock(
   path: string | undefined,
   { checkInputs, formatter, check, confirm }: LockableCheck,
-): Promise<Pick<ConformanceResult, 'report' | 'system'>> {
+): Promise<Omit<ConformanceResult, 'roles'>> {
   if (path === undefined) return await check();
 
   // A lock file is ignored if it is damaged, or was written by other code or for other `checkInputs`, which
@@ -45,10 +46,8 @@ export async function checkWithLock(
   const ignoreReason =
     typeof lock === 'string' ? lock : lock && staleReason(lock, checkerVersion, checkInputs);
   const usableLock = typeof lock === 'string' || ignoreReason !== undefined ? undefined : lock;
-  // `confirm` repeats the recorded calls, and returns the recorded report if no response has changed.
-  const confirmed = usableLock && (await confirm(usableLock));
-  if (confirmed)
-    return { ...confirmed, report: { ...confirmed.report, lock: { unchanged: true, changed: [] } } };
+  const confirmation = usableLock && (await confirm(usableLock));
+  if (confirmation) return restoreResult(usableLock, confirmation);
 
   const result = await check();
   // `createLock` returns undefined unless the check finished with the verdict `holds`.
@@ -62,7 +61,7 @@ export async function checkWithLock(
     ...(ignoreReason === undefined ? {} : { reason: ignoreReason }),
     changed,
   };
-  return { system: result.system, report: lock ? { ...result.report, lock: lockStatus } : result.report };
+  return { ...result, report: lock ? { ...result.report, lock: lockStatus } : result.report };
 }
 
 /**

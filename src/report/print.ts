@@ -15,7 +15,6 @@ import type { Report, SimulationReport } from '../../model-check/internal.ts';
 import { findMutant } from '../../spec/mutants/index.ts';
 import { numberedNames } from '../../spec/single-decree/configuration.ts';
 import { describeQuorumCoverage } from '../../spec/single-decree/coverage.ts';
-import { ALSO_COVERED_PREFIX } from '../conformance/programs/also-covered.ts';
 import { splitQuotedStderr } from '../conformance/programs/stderr.ts';
 import { formatCount, formatInteger } from '../words.ts';
 import {
@@ -45,9 +44,14 @@ import { formatStderrLines } from './terminal.ts';
  *
  * @param verbose whether to add the cost of the check, and the tables of properties, coverage goals and rules
  */
-export function formatReportLines(report: AnyReport, system: PrintedSystem, verbose = false): string[] {
+export function formatReportLines(
+  report: AnyReport,
+  system: PrintedSystem,
+  verbose = false,
+  furtherLines: readonly string[] = [],
+): string[] {
   const { counterexample } = report;
-  const scope = formatScope(report, verbose);
+  const scope = formatScope(report, verbose ? [] : furtherLines);
   return [
     formatReportHeading(report),
     ...describeMutantQuorums(report),
@@ -234,12 +238,10 @@ function formatCause({ guiltyAnswers }: Report): string[] {
 const MAX_LISTED_CONFIGURATIONS = 3;
 
 /** Lists what the check covered, such as the bounds and the faults, as bullet points. */
-function formatScope(report: AnyReport, verbose: boolean): string[] {
+function formatScope(report: AnyReport, furtherLines: readonly string[]): string[] {
   const accepted =
     'acceptedWarnings' in report ? [`accepted warnings: ${report.acceptedWarnings?.join(', ')}`] : [];
-  const further =
-    'foreign' in report ? report.covers.filter((line) => line.startsWith(ALSO_COVERED_PREFIX)) : [];
-  const counted = !verbose && further.length > MAX_LISTED_CONFIGURATIONS ? further : [];
+  const counted = furtherLines.length > MAX_LISTED_CONFIGURATIONS ? furtherLines : [];
   const covers = report.covers.flatMap((line) => {
     if (line === counted[0]) return [`also ${counted.length} other configurations, which --verbose lists`];
     return counted.includes(line) ? [] : [line];

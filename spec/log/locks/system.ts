@@ -84,7 +84,7 @@ export function locks(input: z.input<typeof LocksConfiguration>, rules: LockRule
 }
 
 /**
- * Builds the system without validating the bounds. The lemmas in proof/ need this, because they run a client
+ * Builds the system without validating the bounds. The lemmas in verification/roles/locks/ need this, because they run a client
  * for more attempts than the configuration allows.
  */
 export function buildLocks(configuration: LocksConfiguration, rules: LockRules): LocksSystem {

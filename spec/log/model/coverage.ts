@@ -76,7 +76,11 @@ const ELECTION_DESCRIPTIONS: Readonly<Record<'asynchronous' | 'timely', string>>
 };
 
 /** Returns the lines of the report that say what the verdict "holds" covers. */
-export function logCoverage(configuration: MultiPaxosConfiguration, topology: LogTopology): string[] {
+export function logCoverage(
+  configuration: MultiPaxosConfiguration,
+  topology: LogTopology,
+  crashing?: readonly string[],
+): string[] {
   const { acceptors, replicas, crashes, nacks, learning, quorums } = configuration;
   const leaders = topology.leaders.map(
     (id) => `${id} at most ${plural(topology.bounds[id] as number, 'ballot')}`,
@@ -90,7 +94,10 @@ export function logCoverage(configuration: MultiPaxosConfiguration, topology: Lo
     `${plural(topology.slots.length, 'slot')}, window ${topology.window}; ${describeRequests(configuration, topology)}`,
     describeQuorumCoverage(quorums),
     NETWORK_COVERAGE,
-    describeCrashCoverage(crashes, topology.clients.length > 0 ? 'any process but clients' : 'any process'),
+    describeCrashCoverage(
+      crashes,
+      crashing ?? (topology.clients.length > 0 ? 'any process but clients' : 'any process'),
+    ),
     ...(topology.election ? [ELECTION_DESCRIPTIONS[topology.election]] : []),
     describeNackCoverage(nacks),
     `${topology.clients.length > 0 ? '' : 'no answers to clients, no reads, '}${

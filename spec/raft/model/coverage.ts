@@ -1,6 +1,6 @@
 /**
  * What a check of Raft covers: its bounds in words, the rules that need not fire, and the coverage goals. The
- * additions for the extensions are in extensions/coverage.ts.
+ * additions for the extensions are in extension-coverage.ts.
  */
 import type { CoverageGoal } from '../../../model-check/index.ts';
 import { notApplicableUnless, predicate } from '../../shared/clause.ts';

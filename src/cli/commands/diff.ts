@@ -20,6 +20,7 @@ import { InputError } from '../../input-error.ts';
 import { colors as pc } from '../../report/colors.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { formatInteger } from '../../words.ts';
+import { loadRequestedSystem } from '../load-system.ts';
 import { PAXOS_PROGRAM_ROLES, toFlagName } from '../options.ts';
 import {
   BOUNDS_FIRING_EVERY_RULE,
@@ -27,7 +28,6 @@ import {
   getExternalCallLimits,
   hasExternalPrograms,
 } from '../request.ts';
-import { loadRequestedSystem } from './check.ts';
 import { getCommandsByRole } from './external.ts';
 
 /** The result of comparing one external program with Synod's role. `--json` prints these objects. */

@@ -23,10 +23,10 @@ import { print, printJson } from '../../report/terminal.ts';
 import { toItfTrace } from '../../runs/itf.ts';
 import { formatCount, formatInteger } from '../../words.ts';
 import { placeInFile, writeOutputFile } from '../files.ts';
+import { loadRequestedSystem } from '../load-system.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import { parseCountText } from '../quantities.ts';
 import { buildCheckRequest } from '../request.ts';
-import { loadRequestedSystem } from './check.ts';
 
 const PROGRESS_INTERVAL_MS = 1000;
 

@@ -16,10 +16,11 @@ import { getSummaryBudgetBytes, renderTextSummary } from '../../report/markdown.
 import { print, printJson } from '../../report/terminal.ts';
 import type { BuiltSystem } from '../../systems/registry.ts';
 import { appendToOutputFile, writeOutputFile } from '../files.ts';
+import { loadRequestedSystem } from '../load-system.ts';
 import { loadDesign, withModuleErrors } from '../module.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import type { CheckRequest } from '../request.ts';
-import { loadRequestedSystem, runSearch } from './check.ts';
+import { runSearch } from './check.ts';
 
 /** The options that apply to one search or to its counterexample. */
 const SINGLE_CHECK_OPTIONS = ['property', 'diagram', 'itf', 'vector', 'open', 'verbose'] as const;

@@ -12,9 +12,9 @@ import { generateRaftVectors } from '../../conformance/raft/vectors.ts';
 import { InputError, previewValue } from '../../input-error.ts';
 import { print } from '../../report/terminal.ts';
 import { formatInteger } from '../../words.ts';
+import { loadRequestedSystem } from '../load-system.ts';
 import { BOUNDS_FIRING_EVERY_RULE, buildCheckRequest } from '../request.ts';
 import { writeVectorFolder } from '../vector-folder.ts';
-import { loadRequestedSystem } from './check.ts';
 
 /** Runs `synod vectors`, and returns the exit status. */
 export async function runVectors(

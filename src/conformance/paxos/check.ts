@@ -1,4 +1,5 @@
-import { checkPrograms, type ExploreSystem, type ExternalCheckOptions } from '../programs/check.ts';
+import { checkPrograms, type ExploreSystem } from '../programs/check.ts';
+import type { ExternalCheckOptions } from '../programs/limits.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
 import { withNestedChanges } from '../programs/nested-changes.ts';
 import type { ExternalRole } from '../programs/role.ts';

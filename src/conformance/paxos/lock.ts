@@ -1,7 +1,5 @@
-import type { Lock, LockableCheck } from '../programs/lock/lock.ts';
+import type { Confirmation, Lock, LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
-import { checkWithoutBlamingProbes } from '../programs/recheck.ts';
-import type { ConformanceResult } from '../programs/result.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';
 import { describeLabelDifferences } from './label-check.ts';
@@ -37,40 +35,31 @@ export function createLockablePaxosCheck(
       describeInput: showInput,
       describeResponse: ({ send }) => `sends ${send.map(showAnyMessage).join('; ') || 'nothing'}`,
     },
-    check: () =>
-      checkWithoutBlamingProbes(programs.checkOptions, (checkOptions) =>
-        checkInAllScenarios(main, additionalScenarios, { ...programs, checkOptions }),
-      ),
+    check: () => checkInAllScenarios(main, additionalScenarios, programs),
     confirm: (lock) => confirmLock(lock, scenarios, programs),
   };
 }
 
 /**
  * Repeats the calls that a lock file has recorded. `tables` has those calls and their responses, by scenario
- * and actor. The calls are also repeated under other labels. Returns the stored report, updated for the
- * current programs. Returns undefined if any response has changed or depends on the labels, or if the check
- * had to stop.
+ * and actor. The calls are also repeated under other labels. Returns undefined if any response has
+ * changed or depends on the labels, or if the check had to stop.
  */
 async function confirmLock(
-  { report, systemLines, tables }: Lock,
+  { tables }: Lock,
   scenarios: readonly Scenario[],
   { commands, callOptions, checkOptions }: PaxosPrograms,
 ): ReturnType<LockableCheck['confirm']> {
-  let mainResult: Pick<ConformanceResult, 'report' | 'system'> | undefined;
+  let first: Confirmation | undefined;
   for (const [scenarioIndex, { setup }] of scenarios.entries()) {
-    const updatedReport = await withStartedRoles(setup, commands, callOptions, async (roles) => {
-      // The lock file says in `systemLines` how many of the stored `covers` lines, from the start, describe
-      // the system and the programs. Generate those anew, since the programs' commands and their number may
-      // have changed.
-      const { covers } = withPrograms(setup, roles);
+    const confirmation = await withStartedRoles(setup, commands, callOptions, async (roles) => {
       const programReports = await verifyResponseTables(roles, tables[scenarioIndex] ?? [], checkOptions);
       if (!programReports || roles.some((role) => describeLabelDifferences(role, setup).length > 0))
         return undefined;
-      // `foreign` is the report's list of external programs.
-      return { ...report, covers: [...covers, ...report.covers.slice(systemLines)], foreign: programReports };
+      return { system: withPrograms(setup, roles), foreign: programReports };
     });
-    if (!updatedReport) return undefined;
-    mainResult ??= { report: updatedReport, system: setup.system };
+    if (!confirmation) return undefined;
+    first ??= confirmation;
   }
-  return mainResult;
+  return first;
 }

@@ -6,53 +6,24 @@
  * *repetition* is needed because the search is valid only if a program always gives the same response to the
  * same call.
  */
-import {
-  type CheckOptions,
-  canonical,
-  checkDraft,
-  createAdaptiveBatchSize,
-  type DraftReport,
-  type StopReason,
-  yieldToEventLoop,
-} from '../../../model-check/internal.ts';
-import { chainTransitions, groupByPath } from './calls.ts';
-import type { OpaqueSystem, Transition, TransitionWithPath } from './local-state.ts';
-import type { CallOptions, ExternalRole } from './role.ts';
+import { checkDraft, type DraftReport } from '../../../model-check/internal.ts';
+import type { CallOptions } from './limits.ts';
+import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from './limits.ts';
+import type { OpaqueSystem } from './local-state.ts';
+import { Repetitions } from './repetition.ts';
+import type { ExternalRole } from './role.ts';
+import type { ScopePart } from './scope.ts';
 import type { ConformanceDraft } from './stop-reason.ts';
 import { WELL_BEHAVED_PROPERTY } from './system.ts';
-import { type RepetitionResult, withVerdict } from './verdict.ts';
-
-const DEFAULT_MAX_ALTERNATIVE_PATHS = 20_000;
-/** The limit on alternative paths for a program that needs a new process for each path. */
-const MAX_FRESH_PROCESS_PATHS = 200;
-/** The maximum number of transitions that are repeated between two yields to the event loop. */
-const MAX_REPETITIONS_PER_BATCH = 1000;
-
-export interface ExternalCheckOptions extends CheckOptions {
-  /**
-   * How many transitions of a stateful program are repeated after an alternative path to their local state.
-   * If there are more candidates, an evenly spaced sample is taken.
-   */
-  readonly maxAlternativePaths?: number;
-  /** The `performance.now()` from which the reported time and the time limit are counted. */
-  readonly since?: number;
-}
+import { withVerdict } from './verdict.ts';
 
 /** The commands of the programs to check, and the options that apply in every scenario. */
 export interface ProgramsUnderTest<Commands> {
   readonly commands: Commands;
   readonly callOptions: CallOptions;
   readonly checkOptions: ExternalCheckOptions;
-}
-
-/**
- * Tracks the time limit and interrupts of a whole check: starting the programs, the search, and the
- * repetition.
- */
-export interface CheckLimits {
-  readonly elapsedSeconds: () => number;
-  /** Returns the reason why the check must stop, or null if it may continue. */
-  readonly getStopReason: () => StopReason | null;
+  /** The parts of the default check that the user's options rule out. */
+  readonly leftOut?: readonly ScopePart[];
 }
 
 /** Explores every interleaving of a system, within the limits of the check. */
@@ -70,16 +41,16 @@ export async function checkPrograms(
   runSearch: (explore: ExploreSystem) => Promise<DraftReport>,
   options: ExternalCheckOptions,
 ): Promise<ConformanceDraft> {
-  const { maxAlternativePaths = DEFAULT_MAX_ALTERNATIVE_PATHS, properties } = options;
+  const { maxAlternativePaths, properties } = options;
   const limits = createCheckLimits(options);
   const searchSignal = watchPrograms(roles, limits);
 
   let report = await runSearch((system) => exploreWithinLimits(system, options, limits, [searchSignal]));
 
-  const repetitions = new Map<ExternalRole, RepetitionResult>();
+  const repetitions = new Repetitions(limits, maxAlternativePaths);
   for (const role of roles) {
     const findingsBefore = role.findings.length;
-    repetitions.set(role, await repeatInNewProcess(role, maxAlternativePaths, limits.getStopReason));
+    await repetitions.repeatNewCalls([role]);
     // The new finding has replaced a recorded response. Search again, to get a counterexample that leads to
     // the finding.
     if (role.findings.length > findingsBefore)
@@ -87,11 +58,10 @@ export async function checkPrograms(
   }
 
   // `ended` is the time limit or interrupt, if any, that explains an unfinished repetition.
-  const finalReport = withVerdict(report, roles, repetitions, {
+  return withVerdict(report, roles, repetitions.results, {
     selected: properties,
     ended: limits.getStopReason(),
   });
-  return withTotalTime(finalReport, limits);
 }
 
 /** Returns a signal that ends the search when a program can no longer be explored completely. */
@@ -109,21 +79,6 @@ export function watchPrograms(roles: readonly ExternalRole[], limits: CheckLimit
     };
   }
   return searchAbort.signal;
-}
-
-export function createCheckLimits({
-  since = performance.now(),
-  signal,
-  timeLimit,
-}: ExternalCheckOptions): CheckLimits {
-  const elapsedSeconds = () => (performance.now() - since) / 1000;
-  const getStopReason = (): StopReason | null => {
-    if (signal?.aborted) return { kind: 'interrupt' };
-    if (timeLimit !== undefined && elapsedSeconds() > timeLimit)
-      return { kind: 'time-limit', seconds: timeLimit };
-    return null;
-  };
-  return { elapsedSeconds, getStopReason };
 }
 
 /**
@@ -168,117 +123,4 @@ export async function exploreWithinLimits(
       ? { ...report.stopped, seconds: timeLimit }
       : report.stopped;
   return { ...report, stopped: limits.getStopReason() ?? stopped };
-}
-
-/** Returns the report with the duration of the whole check, including program startup and the repetition. */
-export function withTotalTime(report: ConformanceDraft, limits: CheckLimits): ConformanceDraft {
-  const seconds = limits.elapsedSeconds();
-  return {
-    ...report,
-    seconds,
-    statesPerSecond: Math.round(report.distinctStates / Math.max(seconds, 0.001)),
-  };
-}
-
-/**
- * Repeats all transitions that got a valid response, unless the program's state grows without bound or the
- * check must stop.
- */
-async function repeatInNewProcess(
-  role: ExternalRole,
-  maxAlternativePaths: number,
-  getStopReason: CheckLimits['getStopReason'],
-): Promise<RepetitionResult> {
-  const transitions = role.successfulTransitions();
-  const isGrowing = role.findings.some(({ kind }) => kind === 'grows');
-  if (isGrowing || getStopReason() !== null) return { calls: 0, isComplete: false };
-  role.startNewProcess();
-  return await repeatBackwards(role, transitions, getStopReason, maxAlternativePaths);
-}
-
-/**
- * Repeats recorded transitions in reverse order. For a stateful program that reports its state, transitions
- * are also repeated after alternative paths to their local states, which exposes memory that the reported
- * state leaves out.
- *
- * @param alreadyRepeated the transitions to skip, because an earlier repetition has covered them
- */
-export async function repeatBackwards(
-  role: ExternalRole,
-  transitions: readonly TransitionWithPath[],
-  getStopReason: CheckLimits['getStopReason'],
-  maxAlternativePaths = DEFAULT_MAX_ALTERNATIVE_PATHS,
-  alreadyRepeated: ReadonlySet<Transition> = new Set(),
-): Promise<RepetitionResult> {
-  const isNew = ({ transition }: TransitionWithPath) => !alreadyRepeated.has(transition);
-  // The paths of Raft servers are long, so their transitions share the replay of a path.
-  const sharesPaths = role.name === 'server' && role.kind === 'stateful';
-  const backwards = transitions.filter(isNew).reverse();
-  const calls = await repeatInBatches(
-    role,
-    sharesPaths ? groupByPath(backwards).flatMap(chainTransitions) : backwards,
-    getStopReason,
-  );
-  const isComplete = calls === backwards.length;
-  if (role.kind !== 'stateful') return { calls, isComplete };
-
-  const alternatives = listAlternativePaths(transitions).filter(isNew);
-  // `hello` has the program's declared capabilities. With `freshProcess`, each path costs a new process.
-  const maxSampleSize = role.hello.freshProcess
-    ? Math.min(maxAlternativePaths, MAX_FRESH_PROCESS_PATHS)
-    : maxAlternativePaths;
-  // Take an evenly spaced sample of at most `maxSampleSize` paths.
-  const stride = Math.ceil(alternatives.length / maxSampleSize);
-  const isSampled = (_: unknown, index: number) => index % stride === 0;
-  const sample = sharesPaths
-    ? groupByPath(alternatives).filter(isSampled).flatMap(chainTransitions)
-    : alternatives.filter(isSampled);
-  const repeatedCount = await repeatInBatches(role, sample, getStopReason);
-  return {
-    calls,
-    // `asked` of the `of` candidates were repeated.
-    alternativePaths: { asked: repeatedCount, of: alternatives.length },
-    isComplete: isComplete && repeatedCount === sample.length,
-  };
-}
-
-/**
- * Repeats transitions until a response differs or the check must stop, and yields to the event loop between
- * batches. Returns the number of transitions in the batches whose responses were all unchanged.
- */
-async function repeatInBatches(
-  role: ExternalRole,
-  transitions: readonly TransitionWithPath[],
-  getStopReason: CheckLimits['getStopReason'],
-): Promise<number> {
-  const nextBatchSize = createAdaptiveBatchSize(MAX_REPETITIONS_PER_BATCH);
-  let repeatedCount = 0;
-  while (repeatedCount < transitions.length) {
-    const batch = transitions.slice(repeatedCount, repeatedCount + nextBatchSize());
-    // A program is abandoned once a finding has ended its use. `repeat` returns false if a response is
-    // missing or differs.
-    if (getStopReason() !== null || role.isAbandoned || !role.repeat(batch)) break;
-    repeatedCount += batch.length;
-    await yieldToEventLoop();
-  }
-  return repeatedCount;
-}
-
-/**
- * Pairs every transition that has a valid response with alternative paths to the local state in which it
- * starts. Each such path is the first path to a predecessor of that state, plus the step from the
- * predecessor. The step that discovered the state is left out, since it completes the state's own first path.
- */
-function listAlternativePaths(transitions: readonly TransitionWithPath[]): TransitionWithPath[] {
-  return transitions.flatMap(({ localState, transition: { input, result }, path }) => {
-    if (result.kind !== 'valid') return [];
-    const { nextState: to } = result;
-    const isFirstPath =
-      to.discoveredBy?.localState === localState && canonical(to.discoveredBy.input) === canonical(input);
-    if (isFirstPath) return [];
-    const alternativePath = [...path, input];
-    return [...to.transitions.values()]
-      .filter((transition) => transition.result.kind === 'valid')
-      .map((transition) => ({ localState: to, transition, path: alternativePath }));
-  });
 }

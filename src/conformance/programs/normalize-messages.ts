@@ -1,4 +1,4 @@
-import { canonical } from '../../../model-check/internal.ts';
+import { canonical, type Link } from '../../../model-check/internal.ts';
 import { compareSlotProposals } from '../../../spec/log/entry.ts';
 import type { AnyMessage } from './local-state.ts';
 
@@ -18,12 +18,24 @@ export function normalizeMessages(messages: readonly AnyMessage[]): AnyMessage[]
   return [...byContent.keys()].sort().map((key) => byContent.get(key) as AnyMessage);
 }
 
-/** Normalizes messages for ordered links. Each gets a single recipient, and only the recipients are sorted. */
-export function normalizeOrderedMessages(messages: readonly AnyMessage[]): AnyMessage[] {
+/**
+ * Normalizes the messages of a sender that may have links. A link delivers each copy of a message once, so copies are
+ * not merged, and an ordered link also keeps their order.
+ */
+export function normalizeForLinks(
+  messages: readonly AnyMessage[],
+  links: readonly Omit<Link, 'from'>[],
+): AnyMessage[] {
+  if (links.length === 0) return normalizeMessages(messages);
   const recipients = [...new Set(messages.flatMap(({ to }) => to))].sort();
-  return recipients.flatMap((recipient) =>
-    messages.filter(({ to }) => to.includes(recipient)).map((message) => ({ ...message, to: [recipient] })),
-  );
+  return recipients.flatMap((recipient) => {
+    const own = messages
+      .filter(({ to }) => to.includes(recipient))
+      .map((message) => ({ ...message, to: [recipient] }));
+    const link = links.find(({ to }) => to === recipient);
+    if (!link) return normalizeMessages(own);
+    return link.ordered === false ? own.sort((a, b) => (canonical(a) < canonical(b) ? -1 : 1)) : own;
+  });
 }
 
 /**

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
-import { canonical } from '../../../model-check/internal.ts';
+import { canonical, type Link } from '../../../model-check/internal.ts';
 import type { Replicated } from '../../../spec/log/state-machine.ts';
 import { previewValue, zodToInputError } from '../../input-error.ts';
 import type { ChildProgram, OutputLine } from './child.ts';
 import { parseExactJson } from './exact-json.ts';
 import type { AnyMessage, Finding } from './local-state.ts';
-import { normalizeMessages, normalizeOrderedMessages, sortPromiseBySlot } from './normalize-messages.ts';
+import { normalizeForLinks, sortPromiseBySlot } from './normalize-messages.ts';
 import {
   type Call,
   completeEnvelope,
@@ -74,6 +74,7 @@ export class ProtocolClient {
   private readonly role: ExternalRoleName;
   private readonly allActorIds: readonly string[];
   private readonly transport: LineTransport;
+  private readonly links: readonly Link[];
   private helloResponse: HelloResponse | undefined;
   private schemas: ReturnType<typeof createResponseSchemas> | undefined;
   /**
@@ -82,7 +83,13 @@ export class ProtocolClient {
    */
   private isProcessUsed = false;
 
-  constructor(role: ExternalRoleName, allActorIds: readonly string[], transport: LineTransport) {
+  constructor(
+    role: ExternalRoleName,
+    allActorIds: readonly string[],
+    transport: LineTransport,
+    links: readonly Link[] = [],
+  ) {
+    this.links = links;
     this.role = role;
     this.allActorIds = allActorIds;
     this.transport = transport;
@@ -207,10 +214,15 @@ export class ProtocolClient {
     try {
       // `completeEnvelope` fills in the sender and the default recipients, and throws if they are invalid.
       const messages = send.map((message) => completeEnvelope(message, self, received, this.allActorIds));
-      const normalize = this.hello.orderedLinks ? normalizeOrderedMessages : normalizeMessages;
+      const links = this.hello.orderedLinks
+        ? this.allActorIds.map((to) => ({ to }))
+        : this.links.filter(({ from }) => from === self.id);
       return {
         // A Multi-Paxos acceptor may list the proposals in its promise in any order.
-        send: normalize(self.role === 'log-acceptor' ? messages.map(sortPromiseBySlot) : messages),
+        send: normalizeForLinks(
+          self.role === 'log-acceptor' ? messages.map(sortPromiseBySlot) : messages,
+          links,
+        ),
         ...(state === undefined ? {} : { state }),
         ...(log ? { log: sortDecisions(log) } : {}),
       };

@@ -1,6 +1,6 @@
 /** Keeps the probes of a reduced check (see probes.ts) from causing a finding. */
 import type { Report } from '../../../model-check/index.ts';
-import type { ExternalCheckOptions } from './check.ts';
+import type { ExternalCheckOptions } from './limits.ts';
 
 const DOUBTFUL_FINDING =
   'a program misbehaved, perhaps only because it was probed, so the check was repeated';

@@ -1,11 +1,12 @@
-import { canonical } from '../../../model-check/internal.ts';
+import { canonical, type Link } from '../../../model-check/internal.ts';
 import type { Ballot } from '../../../spec/index.ts';
 import { getOrAdd } from '../../collections.ts';
 import { previewValue } from '../../input-error.ts';
 import { buildInitialCall, buildTransitionCalls, type CheckedCall, type TransitionRequest } from './calls.ts';
-import { ChildProgram, type StderrListener } from './child.ts';
+import { ChildProgram } from './child.ts';
 import { FastForwardTransport } from './fast-forward.ts';
 import { detectUnboundedGrowth, listRepeatableInputs } from './growth.ts';
+import type { CallOptions } from './limits.ts';
 import {
   countStepsBetween,
   createLocalState,
@@ -25,19 +26,12 @@ import { type ExternalRoleName, type HelloResponse, type Self, usesBuiltInMessag
 import { type LineTransport, type ParsedResponse, ProgramError, ProtocolClient } from './protocol-client.ts';
 import { describeChangedResponse, showRoleInput } from './show.ts';
 
-/** The limits that apply to the calls of all programs. */
-export interface CallOptions {
-  /** The time limit for each response, in seconds. */
-  readonly timeout: number;
-  /** The maximum number of events on one path of an actor whose program does not report its state. */
-  readonly maxDeliveries: number;
-  readonly onStderr?: StderrListener;
-}
-
 /** The command of one program, and the limits on its calls. */
 export interface ProgramOptions extends CallOptions {
   /** The shell command that starts the program. */
   readonly command: string;
+  /** The links of a design, on which the number and the order of a step's messages matter. */
+  readonly links?: readonly Link[];
 }
 
 /** Maps the name of each actor that a program plays to that program. */
@@ -111,7 +105,7 @@ export class ExternalRole {
     this.options = options;
     this.selves = new Map(selves.map((self) => [self.id, self]));
     this.transport = transport;
-    this.client = new ProtocolClient(name, allActorIds, transport);
+    this.client = new ProtocolClient(name, allActorIds, transport, options.links);
   }
 
   /**

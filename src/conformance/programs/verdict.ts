@@ -1,7 +1,7 @@
 /**
  * Combines the result of the search with the findings and repetitions of the programs into the final verdict.
  */
-import type { DraftReport, Report, StopReason, System, Warning } from '../../../model-check/internal.ts';
+import type { DraftReport, Report, StopReason } from '../../../model-check/internal.ts';
 import type { ExternalRole } from './role.ts';
 import type { ConformanceDraft, ConformanceStopReason } from './stop-reason.ts';
 
@@ -63,20 +63,6 @@ export function withVerdict(
     ...(isCounterexampleShown ? { counterexample } : {}),
     foreign: roles.map((role) => buildProgramReport(role, repetitions.get(role))),
   };
-}
-
-/** Warns of programs that were never crashed, although one of the checked systems allows crashes. */
-export function listUncheckedCrashes(
-  systems: readonly Pick<System, 'crashes'>[],
-  roles: readonly ExternalRole[],
-): Warning[] {
-  if (!systems.some(({ crashes }) => crashes?.budget)) return [];
-  return roles
-    .filter(({ hello }) => !hello.restart)
-    .map(({ options: { command } }) => ({
-      name: 'no-restart',
-      text: `${command} does not answer hello with "restart":true, so what it writes to disk is not checked`,
-    }));
 }
 
 /** Returns the reason why the check is incomplete, or null if it is complete. */

@@ -21,14 +21,15 @@ import type { ServerScenario } from './scenarios.ts';
 /** Describes the bounds of a scenario, with the bound of each capability that a server announces. */
 export function describeBounds(scenario: ServerScenario, cluster: Cluster): string {
   const { servers, campaigns, entries, crashes: allowedCrashes } = raftTopologyOf(scenario.configuration);
-  const crashes = servers.some((server) => cluster.canRestart(server)) ? allowedCrashes : 0;
+  const crashing = servers.filter((server) => cluster.canRestart(server));
+  const crashes = crashing.length > 0 ? allowedCrashes : 0;
   const isAnnounced = (capability: Parameters<typeof listServersWith>[1]) =>
     listServersWith(cluster, capability).length > 0;
   const describeBound = (capability: Parameters<typeof isAnnounced>[0], name: string, bound: number) =>
     isAnnounced(capability) && bound < Infinity ? [`${name} ${bound}`] : [];
   const bounds = [
     ...(scenario.isUnbounded ? [] : [`campaigns ${Object.values(campaigns).join(',')}, entries ${entries}`]),
-    `crashes ${crashes}`,
+    `crashes ${crashes}${crashes > 0 && crashing.length < servers.length ? ` (only of ${crashing.join(', ')})` : ''}`,
     ...describeBound('timers', 'timers', scenario.timers),
     ...describeBound('failingCalls', 'failed calls', scenario.failedCalls),
     ...describeBound('snapshots', 'compactions', scenario.compactions),

@@ -14,8 +14,7 @@ import { PlannedWalks } from './walks.ts';
  * Wraps the check of Raft servers so that a lock file can store its result (see docs/lock-file.md).
  *
  * `check` runs the full search. `confirm` only takes the walks, and repeats the calls that the lock file has recorded for each
- * size of cluster (`tables`). It returns the stored report if all responses are unchanged. It returns
- * undefined if one has changed or the check had to stop.
+ * size of cluster (`tables`). It returns undefined if a response has changed or the check had to stop.
  */
 export function createLockableServerCheck(
   scenarios: readonly ServerScenario[],
@@ -32,7 +31,7 @@ export function createLockableServerCheck(
     },
     formatter: serverWording,
     check: () => checkServers(scenarios, programs),
-    confirm: ({ report, tables, systemLines }) =>
+    confirm: ({ report, tables }) =>
       withRunningServers(programs, async (servers) => {
         const programReports = [];
         const firstOfEachSize = uniqueBy(scenarios, ({ configuration }) => String(configuration.servers));
@@ -51,18 +50,9 @@ export function createLockableServerCheck(
         const hadWarning = report.namedWarnings?.some(({ name }) => name === 'no-recovery') ?? false;
         if (listWalkWarnings(walks).length > 0 !== hadWarning) return undefined;
 
-        // The first lines of `covers` name the commands, so they are rebuilt for the current programs.
         const last = scenarios.at(-1) as ServerScenario;
         const system = createExternalRaftSystem(last, servers.getRoles(last));
-        const covers = [...system.covers, ...report.covers.slice(systemLines)];
-        return {
-          report: {
-            ...report,
-            covers,
-            foreign: mergeProgramReports([...programReports, ...listWalkedPrograms(walks)]),
-          },
-          system,
-        };
+        return { system, foreign: mergeProgramReports([...programReports, ...listWalkedPrograms(walks)]) };
       }),
   };
 }

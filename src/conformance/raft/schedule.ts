@@ -12,14 +12,9 @@
 import type { Progress, Report, SimulationProgress, StopReason } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
 import { formatCount } from '../../words.ts';
-import {
-  type CheckLimits,
-  createCheckLimits,
-  type ExternalCheckOptions,
-  exploreWithinLimits,
-  watchPrograms,
-} from '../programs/check.ts';
-import { ServerRepetitions } from '../programs/repetition.ts';
+import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
+import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from '../programs/limits.ts';
+import { Repetitions } from '../programs/repetition.ts';
 import { createCluster } from './cluster.ts';
 import { describeBounds } from './coverage.ts';
 import type { RunningServers, ServerPrograms } from './programs.ts';
@@ -43,7 +38,7 @@ export class ServerSchedule {
   /** The search of each scenario that has got furthest. */
   readonly searches = new Map<ServerScenario, SearchResult>();
   readonly walks: readonly PlannedWalks[];
-  readonly repetitions: ServerRepetitions;
+  readonly repetitions: Repetitions;
   /** What has ruled out further searches: a limit of the whole check, or a program's misbehaviour. */
   searchStop: StopReason | null = null;
   private readonly scenarios: readonly ServerScenario[];
@@ -65,7 +60,7 @@ export class ServerSchedule {
     this.servers = servers;
     this.limits = limits;
     this.walks = (programs.walks ?? []).map((plan) => new PlannedWalks(plan, programs));
-    this.repetitions = new ServerRepetitions(limits, programs.checkOptions.maxAlternativePaths);
+    this.repetitions = new Repetitions(limits, programs.checkOptions.maxAlternativePaths);
   }
 
   /** The scenarios that have not been searched to their end. */

@@ -2,9 +2,9 @@
 import { type DraftReport, findCoverageGaps, type Report } from '../../../model-check/internal.ts';
 import { groupBy } from '../../collections.ts';
 import { formatInteger } from '../../words.ts';
-import { formatAlsoCovered } from '../programs/also-covered.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
+import type { ScopePart } from '../programs/scope.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
 import { GOALS_OF_EVERY_CONFIGURATION, HINT_BY_GOAL } from './coverage.ts';
 
@@ -23,24 +23,26 @@ const sumOf = <T>(items: readonly T[], count: (item: T) => number) =>
 export const describeSize = ({ distinctStates, deadMessages, covering }: DraftReport): string =>
   `${formatInteger(distinctStates)} ${deadMessages || covering ? 'reduced states' : 'states'}`;
 
-/**
- * Returns the report of one search, with the totals and the coverage of all searches.
- *
- * @param scenarioCount the number of scenarios, including those that have not been searched
- */
-export function combineReports(
+/** @param total the number of scenarios, including those that have not been searched */
+export function listOtherSearches(
   main: SearchResult,
   results: readonly SearchResult[],
-  scenarioCount: number,
-): DraftReport {
+  total: number,
+): ScopePart[] {
+  const finished = results.filter(({ report }) => report.verdict === 'holds');
+  const parts = finished
+    .filter((result) => result !== main)
+    .map(({ report, bounds }): ScopePart => ({ kind: 'configuration', size: describeSize(report), bounds }));
+  const count = total - finished.length;
+  if (main.report.verdict !== 'violated' && count > 0 && total > 1)
+    parts.push({ kind: 'unfinished', count, total });
+  return parts;
+}
+
+/** Returns the report of one search, with the totals and the coverage of all searches. */
+export function combineReports(main: SearchResult, results: readonly SearchResult[]): DraftReport {
   const reports = results.map(({ report }) => report);
   const shown = main.report;
-  const alsoCovered = results
-    .filter((result) => result !== main && result.report.verdict === 'holds')
-    .map(({ report, bounds }) => formatAlsoCovered(describeSize(report), bounds));
-  const unfinishedCount = scenarioCount - reports.filter(({ verdict }) => verdict === 'holds').length;
-  if (shown.verdict !== 'violated' && unfinishedCount > 0 && scenarioCount > 1)
-    alsoCovered.push(`not searched to their end: ${unfinishedCount} of the ${scenarioCount} configurations`);
   const goalsByName = groupBy(
     reports.flatMap(({ reached }) => reached),
     ({ name }) => name,
@@ -52,7 +54,6 @@ export function combineReports(
     ...shown,
     ...(reductions && deadMessages && { reductions, deadMessages }),
     ...(reductions && covering && { reductions, covering }),
-    covers: [...shown.covers, ...alsoCovered],
     distinctStates: sumOf(reports, ({ distinctStates }) => distinctStates),
     transitions: sumOf(reports, ({ transitions }) => transitions),
     questions: sumOf(reports, ({ questions }) => questions),

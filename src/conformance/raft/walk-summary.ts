@@ -1,21 +1,30 @@
 /** Adds the results of walks to the report of the searches. */
 import type { DraftReport, Report, Warning } from '../../../model-check/internal.ts';
-import { formatInteger } from '../../words.ts';
+import type { ScopePart } from '../programs/scope.ts';
 import { buildProgramReport } from '../programs/verdict.ts';
 import { RECOVERS } from './recovery.ts';
 import type { PlannedWalks } from './walks.ts';
 
-/** Returns the report with the property `recovers`, a line about what was sampled, and the violation of a walk. */
-export function withWalks(report: DraftReport, walks: readonly PlannedWalks[]): DraftReport {
+/** Says what the walks have sampled, or returns undefined if none was taken. */
+export function summarizeWalks(
+  walks: readonly PlannedWalks[],
+): Extract<ScopePart, { kind: 'walks' }> | undefined {
   const taken = walks.filter(({ walked }) => walked > 0);
   const sample = taken[0]?.results[0]?.report;
-  if (!sample) return report;
+  if (!sample) return undefined;
+  return {
+    kind: 'walks',
+    seed: sample.seed,
+    testsRecovery: sample.properties.some(({ name }) => name === RECOVERS.name),
+    counts: taken.map(({ walked, plan }) => ({
+      walks: walked,
+      servers: plan.scenario.configuration.servers,
+    })),
+  };
+}
 
-  const amounts = taken.map(
-    ({ walked, plan }) => `${formatInteger(walked)} with ${plan.scenario.configuration.servers} servers`,
-  );
-  const isRecoveryTested = sample.properties.some(({ name }) => name === RECOVERS.name);
-  const sampled = `only sampled: ${isRecoveryTested ? 'recovers, and ' : ''}longer runs, in walks from seed ${sample.seed} (${amounts.join(', ')})`;
+/** Returns the report with the property `recovers`, and with the violation of a walk. */
+export function withWalks(report: DraftReport, walks: readonly PlannedWalks[]): DraftReport {
   const recovers: Report['properties'][number] = {
     ...RECOVERS,
     verdict: report.stopped === null ? 'holds' : 'incomplete',
@@ -23,17 +32,17 @@ export function withWalks(report: DraftReport, walks: readonly PlannedWalks[]): 
       notApplicable: 'the wrapper may cause the stall; see the warning',
     }),
   };
-  const properties = [...report.properties, ...(isRecoveryTested ? [recovers] : [])];
+  const properties = [...report.properties, ...(summarizeWalks(walks)?.testsRecovery ? [recovers] : [])];
 
   const violating = walks.find(({ violation }) => violation)?.violation?.report;
-  if (!violating?.counterexample) return { ...report, properties, covers: [...report.covers, sampled] };
+  if (!violating?.counterexample) return { ...report, properties };
   const { configuration, covers, counterexample } = violating;
   return {
     ...report,
     verdict: 'violated',
     stopped: { kind: 'violation' },
     configuration,
-    covers: [...covers, sampled],
+    covers,
     counterexample,
     properties: properties.map((property) => {
       if (property.name !== counterexample.property) return property;

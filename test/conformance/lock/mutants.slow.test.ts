@@ -7,13 +7,13 @@ import { checkPaxosPrograms } from '../../../src/conformance/paxos/check.ts';
 import { listMutatedRoles } from '../../../src/conformance/paxos/known-mistakes.ts';
 import { createPaxosSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { buildMealyMachines } from '../../../src/conformance/paxos/vectors/machine.ts';
-import { repeatBackwards } from '../../../src/conformance/programs/check.ts';
 import {
   buildResponseTables,
   loadTransitionsToRepeat,
   type ResponseTable,
 } from '../../../src/conformance/programs/lock/table.ts';
 import type { Self } from '../../../src/conformance/programs/protocol.ts';
+import { repeatBackwards } from '../../../src/conformance/programs/repetition.ts';
 import { functionAs, type Program, programOf } from '../programs/in-process.ts';
 
 const configuration = PaxosConfiguration.parse({ acceptors: 1, ballots: [1, 2], crashes: 1 });

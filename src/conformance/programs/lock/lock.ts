@@ -24,6 +24,7 @@ export interface Lock {
    * reused, because they contain the programs' commands.
    */
   readonly systemLines: number;
+  readonly furtherLines: ConformanceResult['furtherLines'];
   /**
    * The recorded responses, indexed by scenario. Each scenario has one table for each actor that a program
    * plays.
@@ -38,21 +39,46 @@ export interface LockableCheck {
   readonly formatter: ResponseFormatter;
   /** Runs the full check. */
   check(): Promise<ConformanceResult>;
-  /** Repeats the calls in a lock. Returns the lock's report if no response has changed, or else undefined. */
-  confirm(lock: Lock): Promise<Pick<ConformanceResult, 'report' | 'system'> | undefined>;
+  /** Repeats the calls in a lock. Returns undefined if a response has changed. */
+  confirm(lock: Lock): Promise<Confirmation | undefined>;
+}
+
+/** The system with the current programs, and their figures. */
+export interface Confirmation extends Pick<ConformanceResult, 'system'> {
+  readonly foreign: NonNullable<Report['foreign']>;
+}
+
+/** Returns the result that a lock has stored, with the commands and figures of the current programs. */
+export function restoreResult(
+  { report, systemLines, furtherLines }: Lock,
+  { system, foreign }: Confirmation,
+): Omit<ConformanceResult, 'roles'> {
+  const covers = [...system.covers, ...report.covers.slice(systemLines)];
+  return {
+    report: { ...report, covers, foreign, lock: { unchanged: true, changed: [] } },
+    system,
+    furtherLines,
+  };
 }
 
 /** Creates the lock for a check, or returns undefined if the check is violated or incomplete. */
 export function createLock(
   checker: string,
   checkInputs: unknown,
-  { report, system, roles }: ConformanceResult,
+  { report, system, roles, furtherLines }: ConformanceResult,
 ): Lock | undefined {
   if (report.verdict !== 'holds' || report.stopped !== null) return undefined;
   // A report's `lock` field says how that check used a lock file, so it is not stored.
   const { lock: _lock, ...storedReport } = report;
   const tables = roles.map((scenarioRoles) => scenarioRoles.flatMap(buildResponseTables));
-  return { checker, question: checkInputs, report: storedReport, systemLines: system.covers.length, tables };
+  return {
+    checker,
+    question: checkInputs,
+    report: storedReport,
+    systemLines: system.covers.length,
+    furtherLines,
+    tables,
+  };
 }
 
 /** Returns the reason why a lock does not apply to the current check, or undefined if it applies. */

@@ -1,5 +1,6 @@
 import type { Report } from '../../../../model-check/index.ts';
-import { createCheckLimits, type ExternalCheckOptions, repeatBackwards } from '../check.ts';
+import { createCheckLimits, type ExternalCheckOptions } from '../limits.ts';
+import { repeatBackwards } from '../repetition.ts';
 import type { ExternalRole } from '../role.ts';
 import { buildProgramReport } from '../verdict.ts';
 import { loadTransitionsToRepeat, type ResponseTable } from './table.ts';

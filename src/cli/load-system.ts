@@ -1,0 +1,55 @@
+import { filterProgramActors } from '../conformance/programs/program.ts';
+import { InputError, parseInput } from '../input-error.ts';
+import { type AnySystem, type BuiltSystem, buildSystem } from '../systems/registry.ts';
+import { isModulePath, loadModule, RecordedParameters } from './module.ts';
+import { assertNoOptionConflicts } from './refusals.ts';
+import { type CheckRequest, rejectUnknownOptions } from './request.ts';
+
+/** Builds the built-in system that a request names, or loads the system from the user's module. */
+export async function loadRequestedSystem(request: CheckRequest): Promise<BuiltSystem> {
+  const { system: name, configuration, mutant } = request.recipe;
+  if (isModulePath(name)) {
+    const { parameters: recorded, ...bounds } = configuration;
+    const [optionName] = Object.keys(bounds);
+    if (optionName !== undefined) {
+      throw new InputError(
+        `${request.place([optionName])} cannot be used with ${name}: a module sets its own bounds; ${optionName === 'crashes' ? 'to add crashes, pass "crashes: 1" to system() in the module' : 'edit the module, or set a parameter of its design with --param'}`,
+      );
+    }
+    const { param } = request.run;
+    const { system, parameters } = await loadModule(
+      name,
+      {
+        mutant,
+        parameters: parseInput(RecordedParameters, recorded, (path) =>
+          request.place(['parameters', ...path]),
+        ),
+      },
+      param && { texts: param, place: request.place(['param']) },
+    );
+    rejectUnsupportedModuleOptions(request, system);
+    return { system, configuration: { module: name, ...(parameters && { parameters }) } };
+  }
+
+  rejectUnknownOptions(request);
+  return buildSystem(request.recipe, request.place);
+}
+
+/**
+ * Rejects the options that do not apply to a user's module. `--lock` never applies. The others depend on
+ * whether any actor of the module is an external program.
+ */
+function rejectUnsupportedModuleOptions({ run, recipe, place }: CheckRequest, { actors }: AnySystem): void {
+  if (run.lock !== undefined)
+    throw new InputError(
+      `${place(['lock'])} cannot be used with ${recipe.system}: lock files are not supported for modules`,
+    );
+
+  const [firstProgram] = filterProgramActors(actors);
+  // This describes the mode `externalProgram` of refusals.ts, which is off if `enabledBy` is undefined.
+  const externalProgram = {
+    enabledBy: firstProgram && `the program ${firstProgram.name}`,
+    howToEnable: 'an actor that is an external program',
+  };
+  assertNoOptionConflicts({ externalProgram }, run, /* rawOptions */ run, place);
+}

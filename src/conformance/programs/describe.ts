@@ -1,0 +1,67 @@
+/** Describes the programs of a system, and their steps, for a report. */
+import { describeStepByDefault } from '../../../model-check/internal.ts';
+import { type ExternalState, eventToInput, type OpaqueStep, type OpaqueSystem } from './local-state.ts';
+import { usesBuiltInMessages } from './protocol.ts';
+import type { ExternalRole } from './role.ts';
+import { showAnyMessage, showInput } from './show.ts';
+
+/**
+ * Returns the lines in which a report says what is covered for a program: its actors, whether they can crash,
+ * and what is not explored.
+ *
+ * @param copies the running copies of the program, which play different actors
+ */
+export function describeProgramCoverage(
+  { system, nacks = true }: { readonly system: OpaqueSystem; readonly nacks?: boolean },
+  copies: readonly ExternalRole[],
+): string[] {
+  const { name, hello, kind, options } = copies[0] as ExternalRole;
+  const actors = copies.flatMap((copy) => copy.actors);
+  const actorList = actors.join(', ');
+  const kindDescription = {
+    stateless: 'stateless (receives its state with each call)',
+    stateful: 'stateful (reports its state)',
+    history: `stateful (does not report its state): all inputs in ${options.maxDeliveries} deliveries`,
+  }[kind];
+
+  const lines = [`${actorList} ${actors.length === 1 ? 'is' : 'are'} ${options.command}, ${kindDescription}`];
+  if (system.crashes?.budget && !hello.restart)
+    lines.push(`no crash of ${actorList}: the program does not support restart`);
+  if (name === 'leader')
+    lines.push(
+      `${actorList} may receive any command at any time; a step beyond these bounds is not explored`,
+    );
+  if (name.endsWith('acceptor') && !nacks)
+    lines.push(`a nack of ${actorList} is lost (with --nacks it is not)`);
+  return lines;
+}
+
+/** Describes an event as a phrase that follows the name of the actor. */
+function describeEvent(event: OpaqueStep['event']): string {
+  const input = showInput(eventToInput(event));
+  if (event.type === 'receive') return `receives ${input} from ${event.message.from}`;
+  return event.type === 'request' ? `receives a request for ${event.value}` : `takes the event ${input}`;
+}
+
+/**
+ * Describes a step of a counterexample. A program in a Paxos role is described by its input and new messages.
+ */
+export function describeProgramStep(
+  roleByActor: ReadonlyMap<string, ExternalRole>,
+  step: OpaqueStep,
+  hostSystem: OpaqueSystem,
+): string {
+  const { actor, role, event, before, after } = step;
+  const externalRole = roleByActor.get(actor);
+  // The host describes its own actors, crashes, and messages whose format only the host knows.
+  if (!externalRole || !usesBuiltInMessages(externalRole.name) || event.type === 'crash')
+    return hostSystem.describe?.(step) ?? describeStepByDefault(step);
+
+  const result = externalRole.getResult(actor, before.state as ExternalState, eventToInput(event));
+  const alreadySent = new Set(before.sent.map((message) => JSON.stringify(message)));
+  const newMessages = after.sent.filter((message) => !alreadySent.has(JSON.stringify(message)));
+  const cause = `${role} ${actor} ${describeEvent(event)}`;
+  if (result.kind === 'finding') return `${cause}, and gives no valid response`;
+  if (newMessages.length === 0) return `${cause}, and sends nothing new`;
+  return `${cause}, and sends ${newMessages.map(showAnyMessage).join(', ')}`;
+}

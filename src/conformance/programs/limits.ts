@@ -1,0 +1,50 @@
+/** The limits of a whole check of programs, and of each call. */
+import type { CheckOptions, StopReason } from '../../../model-check/internal.ts';
+import type { StderrListener } from './child.ts';
+
+export interface ExternalCheckOptions extends CheckOptions {
+  /**
+   * How many transitions of a stateful program are repeated after an alternative path to their local state.
+   * If there are more candidates, an evenly spaced sample is taken.
+   */
+  readonly maxAlternativePaths?: number;
+  /** The `performance.now()` from which the reported time and the time limit are counted. */
+  readonly since?: number;
+}
+
+/**
+ * Tracks the time limit and interrupts of a whole check: starting the programs, the search, and the
+ * repetition.
+ */
+export interface CheckLimits {
+  readonly elapsedSeconds: () => number;
+  /** Returns the reason why the check must stop, or null if it may continue. */
+  readonly getStopReason: () => StopReason | null;
+}
+
+export function createCheckLimits({
+  since = performance.now(),
+  signal,
+  timeLimit,
+}: ExternalCheckOptions): CheckLimits {
+  const elapsedSeconds = () => (performance.now() - since) / 1000;
+  const getStopReason = (): StopReason | null => {
+    if (signal?.aborted) return { kind: 'interrupt' };
+    if (timeLimit !== undefined && elapsedSeconds() > timeLimit)
+      return { kind: 'time-limit', seconds: timeLimit };
+    return null;
+  };
+  return { elapsedSeconds, getStopReason };
+}
+
+/** The limits that apply to the calls of all programs. */
+export interface CallOptions {
+  /** The time limit for each response, in seconds. */
+  readonly timeout: number;
+  /** The maximum number of events on one path of an actor whose program does not report its state. */
+  readonly maxDeliveries: number;
+  readonly onStderr?: StderrListener;
+}
+
+/** The defaults of `--timeout`, in seconds, and of `--max-deliveries`. */
+export const DEFAULT_CALL_LIMITS = { timeout: 10, maxDeliveries: 4 } as const;
