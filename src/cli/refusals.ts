@@ -1,17 +1,16 @@
 /**
  * Rejects options of `synod check` that conflict with each other or with the system. The rules come from the
- * fields `requires` and `conflicts` of the table in run-options.ts.
+ * table in run-options.ts.
  */
 import { InputError, type PlaceFormatter, previewValue } from '../input-error.ts';
+import type { CheckMode, RunOption } from './option-definition.ts';
 import { toFlagName } from './options.ts';
 import {
-  type CheckMode,
   EXTERNAL_PROGRAM_ROLES,
-  type RunOption,
+  optionTable,
   type RunOptionName,
   type RunOptions,
   runOptions,
-  SYSTEMS_WITH_ROLE,
 } from './run-options.ts';
 
 /**
@@ -45,7 +44,7 @@ export function detectCheckModes(run: RunOptions, isModule: boolean): ModeStates
     },
     randomWalks: { enabledBy: flagIfSet('randomWalks'), howToEnable: '--random-walks' },
     someWalks: { enabledBy: flagIfSet('randomWalks') ?? flagIfSet('server'), howToEnable: '--random-walks' },
-    raftServer: { enabledBy: flagIfSet('server'), howToEnable: '--server' },
+    server: { enabledBy: flagIfSet('server'), howToEnable: '--server' },
     checkpoint: { enabledBy: flagIfSet('checkpoint') ?? flagIfSet('resume'), howToEnable: '--checkpoint' },
     deriveReceiveOnly: {
       enabledBy: flagIfSet('deriveReceiveOnly', '--derive-receive-only on'),
@@ -106,7 +105,7 @@ export function assertExternalProgramsAllowed(
 ): void {
   for (const role of EXTERNAL_PROGRAM_ROLES.filter((name) => run[name] !== undefined)) {
     const errorPrefix = `${place([role])}: ${previewValue(run[role]?.[0])}`;
-    const systems: readonly unknown[] = SYSTEMS_WITH_ROLE[role];
+    const systems: readonly unknown[] = runOptions[role].roleOf;
     if (!systems.includes(system))
       throw new InputError(
         `${errorPrefix}: requires the system ${systems.join(' or ')}, not ${previewValue(system)}`,
@@ -133,4 +132,13 @@ export function assertAllowedWithResume(options: Record<string, unknown>, place:
   throw new InputError(
     `${place([forbiddenOption])}: ${previewValue(options[forbiddenOption])}: cannot be combined with --resume, which takes this setting from the checkpoint; the allowed options are ${allowedFlags.join(', ')}`,
   );
+}
+
+/** Throws an InputError for an option that concerns a single check, and so cannot be given with `--variants`. */
+export function assertAllowedWithVariants(options: Record<string, unknown>, place: PlaceFormatter): void {
+  for (const [name, { isForSingleCheck }] of Object.entries(optionTable))
+    if (isForSingleCheck && options[name] !== undefined && options[name] !== false)
+      throw new InputError(
+        `${place([name])} cannot be combined with ${place(['variants'])}: check a single variant with --mutant instead`,
+      );
 }

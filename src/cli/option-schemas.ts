@@ -1,0 +1,47 @@
+/** The schemas of the values of the options in run-options.ts. */
+import { z } from 'zod';
+import { MAX_SHARDS, type Shard } from '../../model-check/internal.ts';
+import { parseByteSize } from './quantities.ts';
+
+// `what` describes the expected value in the error message.
+export const positiveNumber = (what: string) =>
+  z.number({ error: `expected ${what}` }).positive({ error: `expected ${what}, greater than 0` });
+export const optionalDuration = () => positiveNumber('a time such as 90s, 5m or 1h30m').optional();
+export const integer = (what: string) => z.int({ error: `expected ${what}` });
+export const optionalPath = () => z.string().optional();
+/** An option that is left out is off, unless `--reduce` turns it on. */
+export const onOff = () => z.enum(['on', 'off']).optional();
+export const booleanFlag = () => z.boolean({ error: 'expected true or false' }).default(false);
+
+export const propertyNames = z.array(z.string()).min(1, { error: 'expected the name of a property' });
+
+const SHARD_ERROR = `expected i/n such as 0/8, with i from 0 to n - 1 and n at most ${MAX_SHARDS}`;
+const SIZE_ERROR = 'expected a size such as 500MB or 4GB';
+
+function parseSize(text: string, context: z.RefinementCtx): number {
+  const size = parseByteSize(text);
+  if (size !== undefined && size > 0) return size;
+  context.issues.push({ code: 'custom', input: text, message: SIZE_ERROR });
+  return z.NEVER;
+}
+
+/** Parses `i/n`. Malformed text leaves both numbers NaN, which fails the range check. */
+function parseShard(text: string, context: z.RefinementCtx): Shard {
+  const [index = Number.NaN, shardCount = Number.NaN] = /^\d+\/\d+$/.test(text)
+    ? text.split('/').map(Number)
+    : [];
+  if (index < shardCount && shardCount <= MAX_SHARDS) return { index, of: shardCount };
+  context.issues.push({ code: 'custom', input: text, message: SHARD_ERROR });
+  return z.NEVER;
+}
+
+/** A bare number is rejected, because `--acceptor 3` is almost certainly a typo for `--acceptors 3`. */
+export const commandLine = z
+  .string({ error: 'expected a command line' })
+  .refine((text) => text.trim() !== '' && !/^\d+$/.test(text), {
+    error:
+      'expected a command line (to set the number of actors, use --acceptors, --proposers, --learners, --leaders, --replicas or --servers)',
+  });
+
+export const byteSize = z.string({ error: SIZE_ERROR }).transform(parseSize);
+export const shard = z.string({ error: SHARD_ERROR }).transform(parseShard);
