@@ -105,7 +105,13 @@ function getCompletenessResult(report: AnyReport): Pick<TestCase, 'problem'> {
     typeof report.stopped === 'string'
       ? `stopped by ${report.stopped}`
       : 'random walks cover only some interleavings';
-  return { problem: { kind: 'error', message: `incomplete: ${cause}` } };
+  return { problem: { kind: 'error', message: withFailingWarnings(`incomplete: ${cause}`, report) } };
+}
+
+/** Appends the warnings that failed a strict check to a test's message, which is all that many CI systems show. */
+export function withFailingWarnings(message: string, report: AnyReport): string {
+  const hasFailed = 'failedByWarnings' in report && report.failedByWarnings;
+  return [message, ...(hasFailed ? formatWarnings(report) : [])].join('; ');
 }
 
 function renderTestCase({ className: groupName, name, seconds = 0, problem }: TestCase): string {

@@ -89,7 +89,7 @@ describe('command-line validation', () => {
     ['check --acceptors abc', ['--acceptors', '"abc"', 'expected a whole number']],
     ['check --acceptors 2.5', ['--acceptors', '2.5', 'expected a whole number']],
     ['check --acceptors 3,3', ['--acceptors', '"3,3"', 'expected a whole number']],
-    ['check --acceptors=', ['--acceptors', '""', 'expected a whole number']],
+    ['check --acceptors=', ['--acceptors', '""', 'expected a value']],
     ['check --proposers 0', ['--proposers', '0', 'expected at least 1']],
     ['check --learners -1', ['--learners', '-1', 'expected at least 0']],
     ['check --crashes -1', ['--crashes', '-1', 'expected at least 0']],
@@ -139,7 +139,7 @@ describe('command-line validation', () => {
     ['check --derive-receive-only yes', ['--derive-receive-only', '"yes"', 'expected', 'on', 'off']],
     ['check --quorums no-such-file.json', ['no-such-file.json', 'ENOENT', 'expected a JSON file']],
     ['check --quorums /', ['/', 'EISDIR', 'expected a JSON file']],
-    ['check --quorums=', ['""', 'ENOENT', 'expected a JSON file']],
+    ['check --quorums=', ['--quorums', '""', 'expected a value']],
     ['check --config no-such-file.json', ['no-such-file.json', 'ENOENT', 'expected a JSON file']],
     ['replay no-such-file.json', ['no-such-file.json', 'ENOENT', 'expected a JSON file']],
     [
@@ -184,7 +184,7 @@ describe('writing the --diagram file', () => {
       [missing, 'ENOENT', 'expected a writable file in an existing folder'],
     );
     await refused([...endless, '--diagram', folder], [folder, 'EISDIR', 'expected a writable file']);
-    await refused([...endless, '--diagram', ''], ['""', 'expected a writable file']);
+    await refused([...endless, '--diagram', ''], ['--diagram', '""', 'expected a value']);
     const file = join(folder, 'file');
     writeFileSync(file, 'as it was');
     await refused(

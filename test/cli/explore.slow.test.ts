@@ -114,7 +114,7 @@ test('explore --no-open serves on the requested port, and refuses a port that is
 test.each([
   ['explore --port 70000', '--port: "70000": expected a number from 0'],
   ['explore --port many', '--port: "many": expected a number from 0'],
-  ['explore --port ', '--port: "": expected a number from 0'],
+  ['explore --port ', '--port: "": expected a value'],
   [
     'check paxos --acceptor python3 --open',
     '--open: true: cannot be combined with --acceptor: the explorer knows only the roles of Synod',

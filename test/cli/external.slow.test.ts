@@ -88,7 +88,7 @@ describe('invalid options for external programs', () => {
   test.each<[readonly string[], RegExp]>([
     [['--acceptor', 'true'], /^--acceptor: "true": ends \(exit status 0\): expected a program that speaks/],
     [['--acceptor', 'echo hello'], /which is not JSON .*: "hello" .*: expected a program that speaks/],
-    [['--acceptor', ''], /^--acceptor: "": expected a command line/],
+    [['--acceptor', ''], /^--acceptor: "": expected a value/],
     [['--learner', 'cat'], /^--learner: "cat": writes output line 1, which is not a valid response/],
     [
       ['--acceptor', 'cat', '--symmetry', 'on'],

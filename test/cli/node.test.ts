@@ -84,8 +84,8 @@ describe('synod cluster refuses', () => {
     expect(status).toBe(2);
   });
 
-  test.each(['', '/dev/null/cluster'])('the folder "%s", which cannot be created', async (name) => {
-    const { status, stderr } = await synod('cluster', '--folder', name);
+  test('a folder that cannot be created', async () => {
+    const { status, stderr } = await synod('cluster', '--folder', '/dev/null/cluster');
     expect(stderr).toMatch(/^synod: --folder: cannot create the folder ".*": ENO\w+\n$/);
     expect(status).toBe(2);
   });

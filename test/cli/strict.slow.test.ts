@@ -50,6 +50,15 @@ test('a warning changes the exit status only with --strict', async () => {
   expect((await spawnSynod(['check', file, '--strict', '--variants'], { cwd: project })).status).toBe(3);
 });
 
+test('a resumed check stays strict, and JUnit names the warning that fails it', async () => {
+  const check = (options: string) => spawnSynod(['check', ...options.split(' ')], { cwd: project });
+  await check(`${save('resumed.mjs', lock(''))} --max-states 1 --checkpoint lax`);
+  await check('--resume lax --strict --max-states 2 --checkpoint strict');
+  expect((await check('--resume lax')).status).toBe(0);
+  expect((await check('--resume strict --junit resumed.xml')).status).toBe(3);
+  expect(readFileSync(join(project, 'resumed.xml'), 'utf8')).toMatch(/<error message="[^"]*\[unfired-rule\]/);
+});
+
 describe('assertHolds', () => {
   test('tests a design in another process, also with other parameters', async () => {
     const { stdout } = await runScript(
