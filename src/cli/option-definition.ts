@@ -34,6 +34,8 @@ export interface OptionDefinition {
   readonly alias?: string;
   /** The mode that must be on for the option to be allowed. */
   readonly requires?: CheckMode;
+  /** What the user may have meant if the required mode is off. */
+  readonly hint?: string;
   /** The modes that the option cannot be combined with, each with the reason that the error message gives. */
   readonly conflicts?: Partial<Record<CheckMode, string>>;
   /** Whether the option is allowed together with `--resume`. */
@@ -44,6 +46,8 @@ export interface OptionDefinition {
   readonly roleOf?: readonly string[];
   /** Limits the systems whose help lists the option, beyond what `requires` and `roleOf` imply. */
   readonly isListedFor?: (subject: CheckSubject) => boolean;
+  /** Whether `synod check --help` describes the option. It only names the others. */
+  readonly isCommon?: true;
   /** The other commands that take the option. */
   readonly commands?: readonly SharingCommand[];
 }

@@ -62,6 +62,10 @@ export function detectCheckModes(run: RunOptions, isModule: boolean): ModeStates
   };
 }
 
+/** Names an option and its value for an error message. A flag such as `--quick` has no value to quote. */
+export const formatGivenOption = (name: string, value: unknown, place: PlaceFormatter): string =>
+  value === true ? place([name]) : `${place([name])}: ${previewValue(value)}`;
+
 const isSet = (value: unknown) => value !== undefined && value !== false && value !== 'off';
 
 /**
@@ -75,7 +79,7 @@ export function assertNoOptionConflicts(
   rawOptions: Record<string, unknown>,
   place: PlaceFormatter,
 ): void {
-  for (const [name, { requires, conflicts = {} }] of Object.entries<RunOption>(runOptions)) {
+  for (const [name, { requires, hint, conflicts = {} }] of Object.entries<RunOption>(runOptions)) {
     const value = run[name as RunOptionName];
     // `--workers 1` (except on Spark) and `--engine built-in` ask for nothing special, so they never
     // conflict.
@@ -83,10 +87,11 @@ export function assertNoOptionConflicts(
     if (!isSet(value) || isOneThread || (name === 'engine' && value === 'built-in')) continue;
 
     const refuse = (problem: string): never => {
-      throw new InputError(`${place([name])}: ${previewValue(rawOptions[name])}: ${problem}`);
+      throw new InputError(`${formatGivenOption(name, rawOptions[name], place)}: ${problem}`);
     };
     const requiredMode = requires && modes[requires];
-    if (requiredMode && !requiredMode.enabledBy) refuse(`requires ${requiredMode.howToEnable}`);
+    if (requiredMode && !requiredMode.enabledBy)
+      refuse(`requires ${requiredMode.howToEnable}${hint ? `; ${hint}` : ''}`);
     for (const [mode, reason] of Object.entries(conflicts)) {
       const enabledBy = modes[mode as CheckMode]?.enabledBy;
       if (enabledBy) refuse(`cannot be combined with ${enabledBy}: ${reason}`);
@@ -130,7 +135,7 @@ export function assertAllowedWithResume(options: Record<string, unknown>, place:
   if (forbiddenOption === undefined) return;
   const allowedFlags = resumableOptions.filter((name) => name !== 'resume').map(toFlagName);
   throw new InputError(
-    `${place([forbiddenOption])}: ${previewValue(options[forbiddenOption])}: cannot be combined with --resume, which takes this setting from the checkpoint; the allowed options are ${allowedFlags.join(', ')}`,
+    `${formatGivenOption(forbiddenOption, options[forbiddenOption], place)}: cannot be combined with --resume, which takes this setting from the checkpoint; the allowed options are ${allowedFlags.join(', ')}`,
   );
 }
 

@@ -117,7 +117,7 @@ test.each([
   ['explore --port ', '--port: "": expected a value'],
   [
     'check paxos --acceptor python3 --open',
-    '--open: true: cannot be combined with --acceptor: the explorer knows only the roles of Synod',
+    '--open: cannot be combined with --acceptor: the explorer knows only the roles of Synod',
   ],
 ])('%s is refused', async (args, sentence) => {
   expect(refusal(await synod(...args.split(' ')))).toContain(sentence);

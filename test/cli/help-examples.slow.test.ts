@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { systems } from '../../src/systems/registry.ts';
 import { budget } from '../budget.ts';
 import { has } from '../programs.ts';
 import { root, start, synod, synodOnPath, temporaryFolder } from './run.ts';
@@ -17,9 +18,9 @@ test('the examples in the help run', async () => {
   ])
     writeFileSync(join(folder, `${name}.py`), readFileSync(join(root, `examples/python/${file}.py`)));
   const env = { PATH: synodOnPath(folder) };
-  const help = await Promise.all(
-    ['check', 'replay', 'merge'].map((name) => synod(name, '--help').then(({ stdout }) => stdout)),
-  );
+  const help: string[] = [];
+  for (const words of [['check'], ...systems.map(({ name }) => ['check', name]), ['replay'], ['merge']])
+    help.push((await synod(...words, '--help')).stdout);
   const all = help.flatMap((text) =>
     [...text.matchAll(/^ {2}(synod .*)$/gm)].map(([, line]) => line as string),
   );
@@ -32,7 +33,7 @@ test('the examples in the help run', async () => {
       night: hasPython || !example.includes('python3'),
     }),
   );
-  for (const example of examples) {
+  for (const example of new Set(examples)) {
     const ended = await start(['sh', '-c', example], { cwd: folder, env }).ended;
     const status = /mutant|replay/.test(example) ? 1 : /random-walks|merge|max-states/.test(example) ? 3 : 0;
     expect({ example, ...ended }).toMatchObject({ status, stderr: '' });

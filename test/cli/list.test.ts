@@ -155,7 +155,11 @@ describe('synod list', () => {
     const ended = await spawnSynod(['list']);
     expect(ended).toMatchObject({ status: 0, stderr: '' });
     expect(ended.stdout).not.toContain('\u001b');
-    const words = ended.stdout.split(/[\s,]+/);
+    expect(ended.stdout.split('\n').length).toBeLessThan(25);
+    let text = ended.stdout;
+    for (const { name } of found.systems) text += (await synod('list', name)).stdout;
+    expect((await synod('list', 'raft')).stdout).not.toContain('of paxos');
+    const words = text.split(/[\s,]+/);
     for (const each of [...found.systems, ...found.properties, ...found.rules, ...found.mutants]) {
       expect(words).toContain(each.name);
     }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { readHelp } from '../../scripts/cli-help.ts';
+import { checkOptions } from '../../src/cli/options.ts';
 import { refused } from './words.ts';
 
 /** Lists each option that takes a value, after the words of its command. */
@@ -16,7 +17,10 @@ async function listOptionsWithValues(words: readonly string[]): Promise<string[]
 }
 
 test('no option of any command takes another option for its value', async () => {
-  const lines = await listOptionsWithValues([]);
+  const lines = [
+    ...(await listOptionsWithValues([])),
+    ...checkOptions.filter(({ required }) => required).map(({ long = '' }) => ['check', long]),
+  ];
   expect(lines.length).toBeGreaterThan(100);
   for (const line of lines) await refused([...line, '--help'], [`${line.at(-1)} <`, 'needs a value']);
 });

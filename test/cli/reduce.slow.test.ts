@@ -48,10 +48,7 @@ describe('--reduce', () => {
   test('is refused with Spark, random walks and checkpoints', async () => {
     for (const other of ['--engine spark', '--random-walks', '--checkpoint saved', '--resume saved']) {
       const { status, stderr } = await synod('check', '--reduce', ...other.split(' '));
-      expect([status, stderr]).toEqual([
-        2,
-        expect.stringContaining('--reduce: true: cannot be combined with'),
-      ]);
+      expect([status, stderr]).toEqual([2, expect.stringContaining('--reduce: cannot be combined with')]);
     }
   });
 

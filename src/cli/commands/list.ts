@@ -1,11 +1,13 @@
 /** `synod list`: prints the names of the built-in systems, and of their properties, rules and mutants. */
 import { groupBy } from '../../collections.ts';
+import { InputError, previewValue } from '../../input-error.ts';
+import { findMatchingName, listNamesWithSuggestion } from '../../names.ts';
 import { colors as pc } from '../../report/colors.ts';
 import { print, printJson } from '../../report/terminal.ts';
-import { systems } from '../../systems/registry.ts';
+import { systems as allSystems, type NamedSystem } from '../../systems/registry.ts';
 
 /** Collects everything that can be named on the command line. `--json` prints the result as it is. */
-function buildCatalogue() {
+function buildCatalogue(systems: readonly NamedSystem[]) {
   // Properties and rules exist only on a built system, so build each system in its default configuration.
   const defaultSystems = systems.map(({ name, configuration, build }) => ({
     name,
@@ -36,18 +38,31 @@ function buildCatalogue() {
 }
 
 /** Runs `synod list`, and returns the exit status. */
-export function runList({ json = false }: { json?: boolean }): number {
-  const catalogue = buildCatalogue();
-  if (json) printJson(catalogue);
-  else print(formatCatalogue(catalogue));
+export function runList(name: string | undefined, { json = false }: { json?: boolean }): number {
+  const systems = name === undefined ? allSystems : [selectSystem(name)];
+  if (json) printJson(buildCatalogue(systems));
+  else if (name !== undefined) print(formatCatalogue(buildCatalogue(systems)));
+  else
+    print(
+      formatSection('systems', [...systems], ({ summary }) => summary),
+      'For the properties, rules and mutants of a system, name it: synod list paxos',
+    );
   return 0;
+}
+
+function selectSystem(input: string): NamedSystem {
+  const names = allSystems.map(({ name }) => name);
+  const system = allSystems.find(({ name }) => name === findMatchingName(input, names));
+  if (system) return system;
+  throw new InputError(
+    `system: ${previewValue(input)}: expected one of ${listNamesWithSuggestion(input, names)}`,
+  );
 }
 
 function formatCatalogue(catalogue: ReturnType<typeof buildCatalogue>): string[] {
   const groupBySystem = <T extends { system: string }>(items: T[]) => groupBy(items, ({ system }) => system);
   const rulesBySystem = groupBySystem(catalogue.rules);
   return [
-    ...formatSection('systems', catalogue.systems, ({ summary }) => summary),
     ...[...groupBySystem(catalogue.properties)].flatMap(([system, properties]) => [
       ...formatSection(`properties of ${system}`, properties, ({ statement }) => statement),
       pc.bold(`rules of ${system}`),

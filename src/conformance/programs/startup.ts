@@ -47,7 +47,8 @@ export function startProgram(role: ExternalRole, origin: string): void {
     const missing = findMissingFile(command, stderrLines);
     const advice = missing
       ? `${missing} was not found; the command runs in ${process.cwd()}`
-      : `expected a program that speaks the protocol of docs/${page}`;
+      : (explainUnstartedFile(command, stderrLines) ??
+        `expected a program that speaks the protocol of docs/${page}`);
     throw new InputError(
       withQuotedStderr(`${origin}: ${previewValue(command)}: ${failure}: ${advice}`, stderrLines.join('\n')),
     );
@@ -62,6 +63,19 @@ function findMissingFile(command: string, stderrLines: readonly string[]): strin
   const complaints = stderrLines.filter((line) => NOT_FOUND.test(line));
   const complaintWords = new Set(complaints.flatMap(splitWords).map((word) => basename(word)));
   return splitWords(command).findLast((word) => complaintWords.has(basename(word)) && !existsSync(word));
+}
+
+/** Returns advice if the command starts with an existing file that the shell says it cannot find or run. */
+function explainUnstartedFile(command: string, stderrLines: readonly string[]): string | undefined {
+  const [file = ''] = splitWords(command);
+  if (!existsSync(file)) return undefined;
+  const hasComplaint = (text: string) => stderrLines.some((line) => line.endsWith(` ${file}: ${text}`));
+  const advice = 'put its interpreter, such as node or python3, in front of it';
+  if (hasComplaint('Permission denied')) return `${file} is not executable; ${advice}, or use chmod +x`;
+  if (!hasComplaint('not found') && !hasComplaint('command not found')) return undefined;
+  return file.includes('/')
+    ? `the interpreter that ${file} names was not found`
+    : `the shell does not look for ${file} in the current folder; ${advice}, or write ./${file}`;
 }
 
 const splitWords = (text: string): string[] => text.match(/[^\s'":]+/g) ?? [];
