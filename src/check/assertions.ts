@@ -1,22 +1,19 @@
 /** Implements `assertHolds` and `assertVariants`, which src/index.ts loads on their first call. */
 import {
   type CheckOptions,
-  check,
   type Design,
-  failOnWarnings,
   listWarnings,
   type Report,
   SystemError,
 } from '../../model-check/internal.ts';
 import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
-import { filterProgramActors } from '../conformance/programs/program.ts';
 import { formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
 import { printToStderr, renderWithoutColors } from '../report/terminal.ts';
 import { isDesign } from '../select-system.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { withGrowingFields } from './growth.ts';
-import { withRealmOfOrigin } from './origin-realm.ts';
+import { checkSystem } from './check-system.ts';
+import { findSource } from './realm/source.ts';
 import {
   formatVariantLines,
   judgeVariant,
@@ -28,7 +25,7 @@ import {
 
 const createFailure = (lines: readonly string[]) => new Error(lines.map(renderWithoutColors).join('\n'));
 
-async function checkSystem(
+async function checkInTest(
   system: AnySystem,
   options: CheckOptions,
   callerStack: string | undefined,
@@ -37,16 +34,12 @@ async function checkSystem(
   // Such a system would pass whatever it does.
   if (system?.properties?.length === 0)
     throw new SystemError(`${system.name}: properties: expected at least one property`);
-  if (!Array.isArray(system?.actors)) return await check(system, options);
-  if (filterProgramActors(system.actors).length === 0)
-    return withGrowingFields(await check(withRealmOfOrigin(system, callerStack), options), system);
-  const { checkUserSystem } = await import('../conformance/programs/own-system.ts');
-  const report = await checkUserSystem(system, DEFAULT_CALL_LIMITS, options);
-  return options.strict ? failOnWarnings(report) : report;
+  const source = findSource(system, callerStack);
+  return await checkSystem({ system, source, callOptions: DEFAULT_CALL_LIMITS }, options);
 }
 
 /**
- * Refuses the options that only label a report, because a user would take them to select what is checked. `check`
+ * Refuses the options that only label a report, because a user would take them to select what is checked. `checkSystem`
  * validates the other options.
  */
 function validateOptions(caller: string, options: CheckOptions): void {
@@ -67,7 +60,7 @@ export async function assertHolds(
   callerStack?: string,
 ): Promise<Report> {
   validateOptions('assertHolds', options);
-  const report = await checkSystem(system, options, callerStack);
+  const report = await checkInTest(system, options, callerStack);
   if (report.verdict !== 'holds' || listWarnings(report).some(({ name }) => name === 'unreached-goal'))
     throw createFailure(formatReportLines(report, system));
   for (const warning of formatWarnings(report)) printToStderr(`${report.system}: ${warning}`);
@@ -94,7 +87,7 @@ export async function assertVariants(
 
   const results: VariantResult[] = [];
   for (const { expectation, system, properties } of checks) {
-    const report = await checkSystem(
+    const report = await checkInTest(
       system,
       {
         ...options,

@@ -1,13 +1,14 @@
 /** Compares the variants of a design with their expected verdicts, for `--variants` and `assertVariants`. */
 import { type Design, NO_EXCEPTION, type Report, SystemError } from '../../model-check/internal.ts';
 import { listNamesWithSuggestion } from '../names.ts';
-import { formatAssumptions, formatWarnings } from '../report/caveats.ts';
+import { formatAssumptions, formatGrowth, formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
 import { formatReductions } from '../report/reductions.ts';
 import { formatStepCount } from '../report/rows.ts';
 import { holdsSymbol, incompleteSymbol, violatedSymbol } from '../report/tables.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { formatCount } from '../words.ts';
+import { REALM_OMITTED } from './realm/realm-test.ts';
 
 export interface Expectation {
   /** The name of the variant, or null for the design with its default parameters. */
@@ -86,6 +87,8 @@ export function formatVariantLines(results: readonly VariantResult[]): string[] 
     const lines = [
       ...formatReductions(result.report, result.system).map((line) => `  ${line}`),
       ...formatAssumptions(result.report),
+      ...formatGrowth(result.report),
+      ...result.report.covers.filter((line) => line.startsWith(REALM_OMITTED)).map((line) => `  ${line}`),
     ];
     const key = JSON.stringify(lines);
     const names = [...(assumptions.get(key)?.names ?? []), nameVariant(result)];

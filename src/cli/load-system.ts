@@ -1,3 +1,4 @@
+import type { SystemUnderCheck } from '../check/check-system.ts';
 import { filterProgramActors } from '../conformance/programs/program.ts';
 import { InputError, parseInput } from '../input-error.ts';
 import { type AnySystem, type BuiltSystem, buildSystem } from '../systems/registry.ts';
@@ -5,8 +6,10 @@ import { isModulePath, loadModule, RecordedParameters } from './module.ts';
 import { assertNoOptionConflicts } from './refusals.ts';
 import { type CheckRequest, rejectUnknownOptions } from './request.ts';
 
+export type LoadedSystem = BuiltSystem & Pick<SystemUnderCheck, 'source'>;
+
 /** Builds the built-in system that a request names, or loads the system from the user's module. */
-export async function loadRequestedSystem(request: CheckRequest): Promise<BuiltSystem> {
+export async function loadRequestedSystem(request: CheckRequest): Promise<LoadedSystem> {
   const { system: name, configuration, mutant } = request.recipe;
   if (isModulePath(name)) {
     const { parameters: recorded, ...bounds } = configuration;
@@ -17,7 +20,7 @@ export async function loadRequestedSystem(request: CheckRequest): Promise<BuiltS
       );
     }
     const { param } = request.run;
-    const { system, parameters } = await loadModule(
+    const { system, parameters, source } = await loadModule(
       name,
       {
         mutant,
@@ -28,11 +31,11 @@ export async function loadRequestedSystem(request: CheckRequest): Promise<BuiltS
       param && { texts: param, place: request.place(['param']) },
     );
     rejectUnsupportedModuleOptions(request, system);
-    return { system, configuration: { module: name, ...(parameters && { parameters }) } };
+    return { system, source, configuration: { module: name, ...(parameters && { parameters }) } };
   }
 
   rejectUnknownOptions(request);
-  return buildSystem(request.recipe, request.place);
+  return { ...buildSystem(request.recipe, request.place), source: 'built-in' };
 }
 
 /**

@@ -6,19 +6,14 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
-import {
-  type Design,
-  type SystemError,
-  SystemSchema,
-  toPlainSystem,
-  withFreshRealm,
-} from '../../model-check/internal.ts';
+import { type Design, type SystemError, SystemSchema, toPlainSystem } from '../../model-check/internal.ts';
+import { rememberSurroundings } from '../check/realm/fresh-realm.ts';
+import type { Source } from '../check/realm/source.ts';
 import { filterProgramActors } from '../conformance/programs/program.ts';
 import { describeThrownValue, InputError, previewValue, zodToInputError } from '../input-error.ts';
 import { printToStderr } from '../report/terminal.ts';
 import { findExport, isDesign, type Parameters, type Selection, selectSystem } from '../select-system.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { createFreshRealm, rememberSurroundings } from '../workers/fresh-realm.ts';
 import { provideOwnPackage } from '../workers/own-package.ts';
 import { placeInFile } from './files.ts';
 import { parseParameters } from './parameters.ts';
@@ -64,7 +59,13 @@ export async function loadModule(
   path: string,
   { mutant, parameters: recorded }: Selection,
   assignments?: { readonly texts: readonly string[]; readonly place: string },
-): Promise<{ readonly system: AnySystem; readonly parameters: Parameters | undefined }> {
+): Promise<{
+  readonly system: AnySystem;
+  readonly parameters: Parameters | undefined;
+  readonly source: Source;
+}> {
+  // The module may change the current folder.
+  const module = pathToFileURL(resolve(path)).href;
   const moduleExports = await importModule(path);
   const { exported } = findExport(moduleExports, mutant);
   if (exported === undefined || exported === null) {
@@ -87,7 +88,8 @@ export async function loadModule(
   }
   const selection = { mutant, parameters: overrides };
   const { system, parameters } = await withModuleErrors(path, () => selectSystem(moduleExports, selection));
-  return { system: validateSystem(system, path, selection), parameters };
+  const source: Source = { kind: 'module', target: { module, selection }, label: path };
+  return { system: validateSystem(system, path), parameters, source };
 }
 
 /**
@@ -106,7 +108,7 @@ function expectDesign(exported: unknown, path: string, option: string): Design {
   );
 }
 
-function validateSystem(system: unknown, path: string, selection: Selection): AnySystem {
+function validateSystem(system: unknown, path: string): AnySystem {
   const { invalidBecause } = system as AnySystem;
   if (invalidBecause) throw new InputError(`${path}: ${invalidBecause.message}`);
   const parsed = ModuleSystemSchema.safeParse(system);
@@ -122,14 +124,7 @@ function validateSystem(system: unknown, path: string, selection: Selection): An
     throw new InputError(
       `${path}: crashes.budget: ${plain.crashes.budget}: expected at least one actor with a restart function, because only such actors can crash`,
     );
-  // To detect functions that depend on module-level variables, the checker replays its calls in a *fresh
-  // realm*: a new instance of the module. A system with external programs does not need that instance, because
-  // their calls are repeated in separate processes.
-  if (hasPrograms) return plain;
-  return withFreshRealm(
-    plain,
-    createFreshRealm({ module: pathToFileURL(resolve(path)).href, selection }, path),
-  );
+  return plain;
 }
 
 /**

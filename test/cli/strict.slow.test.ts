@@ -89,7 +89,11 @@ describe('assertHolds', () => {
   });
 
   test('tests a design in TypeScript under Vitest', async () => {
-    const typed = (name: string, source: string) => save(name, `${source}\nexport type Name = string;`);
+    // Node itself loads none of these imports.
+    save('rules.ts', 'export enum Kind { Lock }');
+    const imports = "export { Kind } from './rules.js'; import './rules'; import '@/rules'; import 'rules';";
+    const alias = { '@': project, rules: join(project, 'rules.ts') };
+    const typed = (name: string, source: string) => save(name, `${imports}\n${source}`);
     const file = save(
       'lock.test.mts',
       `import { assertHolds } from 'synod';
@@ -103,7 +107,7 @@ describe('assertHolds', () => {
     );
     save(
       'vitest.config.mjs',
-      "export default { cacheDir: '.cache', test: { server: { deps: { external: [/dist/] } } } };",
+      `export default { cacheDir: '.cache', test: { alias: ${JSON.stringify(alias)}, server: { deps: { external: [/dist/] } } } };`,
     );
     const vitest = join(root, 'node_modules/vitest/vitest.mjs');
     const { status, stderr } = await start([process.execPath, vitest, 'run', file], { cwd: project }).ended;

@@ -7,23 +7,24 @@ import { SystemError } from '../../system/system-error.ts';
 import { copyJson } from '../parts/drafts.ts';
 import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, type Subject, type Trial } from './samples.ts';
+import { getTrialRunner, type TrialRunner } from './trial-runner.ts';
 
 /** The length of the longest chain of promises whose end is awaited. */
 const MAX_PROMISE_TURNS = 32;
 
 /** @throws SystemError for the first mistake */
-export async function tryHandlers({ handlerTrials: trials }: Subject): Promise<void> {
-  await refuseDeferredWork(trials);
+export async function tryHandlers({ handlerTrials: trials, explored }: Subject): Promise<void> {
+  await refuseDeferredWork(trials, getTrialRunner(explored));
   for (const trial of trials) refuseComparedRecipients(trial);
 }
 
 /**
- * Runs the handlers and then waits for their promises, which must neither change a state nor send. In a fresh realm,
- * timers fire as soon as a promise would, so the same test finds their work there.
+ * Runs the handlers and then waits for their promises and for `runner`. What happens meanwhile must neither change a
+ * state nor send. In a fresh realm, timers fire as soon as a promise would.
  */
-async function refuseDeferredWork(trials: readonly Trial[]): Promise<void> {
+async function refuseDeferredWork(trials: readonly Trial[], runner: TrialRunner): Promise<void> {
   let mistake: string | undefined;
-  for (const { place, states, input, run } of trials)
+  const tryHandler = ({ place, states, input, run }: Trial) =>
     attempt(() => {
       let hasReturned = false;
       const noteEffect = (effect: string) => {
@@ -38,6 +39,7 @@ async function refuseDeferredWork(trials: readonly Trial[]): Promise<void> {
         hasReturned = true;
       }
     });
+  await runner(() => trials.forEach(tryHandler));
   for (let turn = 0; turn < MAX_PROMISE_TURNS; turn++) await undefined;
   if (mistake !== undefined)
     throw new SystemError(

@@ -1,5 +1,3 @@
-/** `synod check FILE --variants`: checks a design and each of its variants against the expected verdict. */
-import { failOnWarnings } from '../../../model-check/internal.ts';
 import {
   describeVariantResult,
   type Expectation,
@@ -14,9 +12,8 @@ import { InputError } from '../../input-error.ts';
 import { renderJunitXml, type TestCase } from '../../report/junit.ts';
 import { getSummaryBudgetBytes, renderTextSummary } from '../../report/markdown.ts';
 import { print, printJson } from '../../report/terminal.ts';
-import type { BuiltSystem } from '../../systems/registry.ts';
 import { appendToOutputFile, writeOutputFile } from '../files.ts';
-import { loadRequestedSystem } from '../load-system.ts';
+import { type LoadedSystem, loadRequestedSystem } from '../load-system.ts';
 import { loadDesign, withModuleErrors } from '../module.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import type { CheckRequest } from '../request.ts';
@@ -71,7 +68,7 @@ export async function runVariants(request: CheckRequest): Promise<number> {
 
 interface VariantCheck {
   readonly expectation: Expectation;
-  readonly built: BuiltSystem;
+  readonly built: LoadedSystem;
   readonly request: CheckRequest;
 }
 
@@ -84,11 +81,7 @@ async function runChecks(checks: readonly VariantCheck[]): Promise<VariantResult
     const results: VariantResult[] = [];
     for (const { expectation, built, request } of checks) {
       const report = await runSearch(built, request, undefined, controller.signal);
-      results.push({
-        ...expectation,
-        system: built.system,
-        report: request.run.strict ? failOnWarnings(report) : report,
-      });
+      results.push({ ...expectation, system: built.system, report });
     }
     return results;
   } finally {

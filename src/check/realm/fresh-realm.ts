@@ -1,9 +1,11 @@
 /** Starts the process that serves as the fresh realm of a user's module (see model-check/gateway/fresh-realm.ts). */
 import { fork } from 'node:child_process';
-import { type FreshRealm, type Recordings, SystemError, type Warning } from '../../model-check/internal.ts';
-import { describeThrownValue } from '../input-error.ts';
-import type { Selection } from '../select-system.ts';
-import { resolveWorkerScript } from './file.ts';
+import { type Recordings, SystemError, type Warning } from '../../../model-check/internal.ts';
+import { describeThrownValue } from '../../input-error.ts';
+import type { Selection } from '../../select-system.ts';
+import { resolveWorkerScript } from '../../workers/file.ts';
+import type { PlayedActor } from './stand-ins.ts';
+import { answerImportQuestions } from './vitest.ts';
 
 /** Says which system of a module to test. */
 export interface RealmTarget {
@@ -17,10 +19,15 @@ export interface RealmTarget {
 /** What realm-worker.ts is asked to do. */
 export interface RealmRequest extends RealmTarget {
   readonly recordings: Recordings;
+  readonly programs: readonly PlayedActor[];
 }
 
-export type RealmResult =
+export type RealmOutcome =
   | { readonly kind: 'passed'; readonly warnings: readonly Warning[] }
+  | { readonly kind: 'omitted'; readonly reason: string };
+
+export type RealmResult =
+  | RealmOutcome
   /** A function has a mistake that no correct design makes. */
   | { readonly kind: 'refused'; readonly message: string }
   /** The described call has another response than in the search. */
@@ -38,32 +45,37 @@ export function rememberSurroundings(module: string): void {
   if (!surroundings.has(module)) surroundings.set(module, { cwd: process.cwd(), env: { ...process.env } });
 }
 
-/** @param label names the module in a warning */
-export const createFreshRealm =
-  (target: RealmTarget, label: string): FreshRealm =>
-  async (recordings) => {
-    const warn = (reason: string): Warning[] => [
-      {
-        name: 'not-isolated',
-        text: `${label} was not tested for hidden state, clocks and timers, because it could not be loaded a second time: ${reason}`,
-      },
-    ];
-    const result = await runInNewProcess({ ...target, recordings });
-    if (result.kind === 'passed') return result.warnings;
-    if (result.kind === 'failed') return warn(result.reason);
-    if (result.kind === 'refused') throw new SystemError(result.message);
-
-    // A test may have configured the module after loading it. Then the order of the calls makes no difference.
-    if (target.name !== undefined) {
-      const searches = recordings.searches.map((search) => ({ ...search, calls: search.calls.toReversed() }));
-      const inFirstOrder = await runInNewProcess({ ...target, recordings: { searches } });
-      if (inFirstOrder.kind === 'mismatch')
-        return warn(`by itself, it gives another result for ${result.call}`);
-    }
-    throw new SystemError(
-      `${result.call}: the result differs after the module is loaded again; the function must be pure and must not depend on earlier calls, or on a value that differs from load to load, such as the time`,
-    );
+/**
+ * @param label names the module in a warning
+ * @throws SystemError if a function is not pure
+ */
+export async function repeatInNewProcess(request: RealmRequest, label: string): Promise<RealmOutcome> {
+  const warn = (cause: string): RealmOutcome => {
+    const failure = `could not be loaded a second time: ${cause}`;
+    // A correct module may build or set up its programs while it is loaded, which need not work while they run.
+    if (request.programs.length > 0) return { kind: 'omitted', reason: `${label} ${failure}` };
+    const text = `${label} was not tested for hidden state, clocks and timers, because it ${failure}`;
+    return { kind: 'passed', warnings: [{ name: 'not-isolated', text }] };
   };
+  const result = await runInNewProcess(request);
+  if (result.kind === 'passed' || result.kind === 'omitted') return result;
+  if (result.kind === 'failed') return warn(result.reason);
+  if (result.kind === 'refused') throw new SystemError(result.message);
+
+  // A test may have configured the module after loading it. Then the order of the calls makes no difference.
+  if (request.name !== undefined) {
+    const searches = request.recordings.searches.map((search) => ({
+      ...search,
+      calls: search.calls.toReversed(),
+    }));
+    const inFirstOrder = await runInNewProcess({ ...request, recordings: { searches } });
+    if (inFirstOrder.kind === 'mismatch')
+      return warn(`by itself, it gives another result for ${result.call}`);
+  }
+  throw new SystemError(
+    `${result.call}: the result differs after the module is loaded again; the function must be pure and must not depend on earlier calls, or on a value that differs from load to load, such as the time`,
+  );
+}
 
 /** A worker thread would start faster, but it lacks some loaders for TypeScript, and parts of `process`. */
 function runInNewProcess(request: RealmRequest): Promise<RealmResult> {
@@ -86,6 +98,7 @@ function runInNewProcess(request: RealmRequest): Promise<RealmResult> {
       'message',
       (message: { readonly realm?: RealmResult }) => message?.realm && finish(message.realm),
     );
+    answerImportQuestions(child);
     child.on('error', (error) => fail(describeThrownValue(error)));
     child.once('close', (status, signal) => fail(`its process ended with ${signal ?? `status ${status}`}`));
     try {

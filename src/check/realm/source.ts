@@ -1,24 +1,31 @@
-/** Gives the system that a test passes to `assertHolds` a fresh realm, if the system comes from a module of its own. */
+/** Finds the module from which a fresh realm can load the system that a test passes to `assertHolds`. */
 import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { findOrigin, withFreshRealm } from '../../model-check/internal.ts';
-import type { AnySystem } from '../systems/registry.ts';
-import { createFreshRealm, REALM_VARIABLE } from '../workers/fresh-realm.ts';
+import { findOrigin } from '../../../model-check/internal.ts';
+import type { AnySystem } from '../../systems/registry.ts';
+import { REALM_VARIABLE, type RealmTarget } from './fresh-realm.ts';
+
+/** Where a user's system comes from. `label` names the module in messages. */
+export type Source =
+  | { readonly kind: 'module'; readonly target: RealmTarget; readonly label: string }
+  | { readonly kind: 'unloadable'; readonly reason: string };
 
 const FILE_IN_FRAME = /^\s+at (?:.*? \()?(?:async )?(.+?):\d+:\d+\)?$/gm;
 
 /** @param callerStack the stack trace of the call of `assertHolds` or `assertVariants` */
-export function withRealmOfOrigin(system: AnySystem, callerStack: string | undefined): AnySystem {
-  const origin = findOrigin(system);
+export function findSource(system: AnySystem, callerStack: string | undefined): Source {
+  const origin = findOrigin(Object(system));
   const [file] = listFiles(origin?.site.stack);
-  if (!file || process.env[REALM_VARIABLE]) return system;
+  if (!file || process.env[REALM_VARIABLE])
+    return { kind: 'unloadable', reason: 'the module that defines the system is unknown' };
   // Loading a test or a script again would run it again.
   const running = [...listFiles(callerStack), ...toRealFiles(process.argv.slice(1, 2))];
-  if (running.includes(file) || /\.(test|spec)\.[cm]?[jt]sx?$/.test(file)) return system;
+  if (running.includes(file) || /\.(test|spec)\.[cm]?[jt]sx?$/.test(file))
+    return { kind: 'unloadable', reason: 'the system is defined in the test or script that checks it' };
   const selection = { mutant: null, parameters: origin?.parameters && { ...origin.parameters } };
   const target = { module: pathToFileURL(file).href, selection, name: system.name };
-  return withFreshRealm(system, createFreshRealm(target, relative('.', file)));
+  return { kind: 'module', target, label: relative('.', file) };
 }
 
 /** Returns the files of the frames in a stack trace, innermost first. */

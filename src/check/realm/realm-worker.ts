@@ -1,22 +1,18 @@
-/**
- * The entry point of the process that fresh-realm.ts starts. Loads the user's module again, repeats the recorded
- * calls, and sends the result.
- */
-import { createRequire } from 'node:module';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import {
   prepareRepetition,
   type Recordings,
   type System,
   toExplored,
+  toPlainSystem,
   type Warning,
   withFirstBuild,
-} from '../../model-check/internal.ts';
-import { describeThrownValue } from '../input-error.ts';
-import { selectSystem } from '../select-system.ts';
+} from '../../../model-check/internal.ts';
+import { describeThrownValue } from '../../input-error.ts';
+import { selectSystem } from '../../select-system.ts';
+import { provideOwnPackage } from '../../workers/own-package.ts';
 import type { RealmRequest, RealmResult } from './fresh-realm.ts';
 import { HostTraps } from './host-traps.ts';
-import { provideOwnPackage } from './own-package.ts';
+import { findViteOfTest, importWithVite } from './vitest.ts';
 
 type ModuleExports = Readonly<Record<string, unknown>>;
 
@@ -37,17 +33,35 @@ const IMPURITIES = [
 
 const traps = new HostTraps();
 
-async function testModule({ module, selection, name, recordings }: RealmRequest): Promise<RealmResult> {
+/** Counts the calls that would need an external program. The check of the programs repeats those calls itself. */
+let programCallCount = 0;
+
+function standInForProgram(): never {
+  programCallCount += 1;
+  throw new Error('the fresh realm starts no programs');
+}
+
+async function testModule({
+  module,
+  selection,
+  name,
+  recordings,
+  programs,
+}: RealmRequest): Promise<RealmResult> {
+  const standIns = programs.length > 0 ? await import('./stand-ins.ts') : undefined;
+  const select = (moduleExports: ModuleExports) => {
+    const system = toPlainSystem(selectSystem(moduleExports, selection).system as System);
+    return standIns?.withStandIns(system, programs, standInForProgram) ?? system;
+  };
   // A design builds the selected parameters first here, so that a cache which ignores a parameter is not filled by
   // the default system again.
   const moduleExports = await withFirstBuild(selection, () => importModule(module));
-  if (name === undefined)
-    return await testSystem(selectSystem(moduleExports, selection).system as System, recordings);
+  if (name === undefined) return await testSystem(select(moduleExports), recordings);
 
   // A system that the module does not export, such as the result of an exported function, cannot be tested.
-  let result: RealmResult = { kind: 'passed', warnings: [] };
+  let result: RealmResult = { kind: 'omitted', reason: 'the system is not an export of its module' };
   for (const exported of new Set(Object.values(moduleExports))) {
-    const system = findNamedSystem(exported, selection, name, recordings);
+    const system = findNamedSystem(() => select({ default: exported }), name, recordings);
     if (!system) continue;
     result = await testSystem(system, recordings);
     if (result.kind !== 'mismatch') break;
@@ -56,14 +70,9 @@ async function testModule({ module, selection, name, recordings }: RealmRequest)
 }
 
 /** Returns the system that an export stands for, if that system has the name and the properties that were checked. */
-function findNamedSystem(
-  exported: unknown,
-  selection: RealmRequest['selection'],
-  name: string,
-  { searches }: Recordings,
-): System | undefined {
+function findNamedSystem(select: () => System, name: string, { searches }: Recordings): System | undefined {
   try {
-    const system = selectSystem({ default: exported }, selection).system as System;
+    const system = select();
     const isDeclared = (checked: string) => system.properties.some((property) => property.name === checked);
     return system.name === name && searches.every(({ properties }) => properties.every(isDeclared))
       ? system
@@ -74,17 +83,15 @@ function findNamedSystem(
   }
 }
 
-/** Before Node 22.18, Vitest loads TypeScript with Vite, and this process inherits no loader from it. */
 async function importModule(url: string): Promise<ModuleExports> {
   provideOwnPackage(url);
   try {
     return await import(url);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ERR_UNKNOWN_FILE_EXTENSION' || !process.env['VITEST'])
-      throw error;
-    const vite = createRequire(createRequire(url).resolve('vitest/package.json')).resolve('vite');
-    const { runnerImport } = await import(pathToFileURL(vite).href);
-    return (await runnerImport(fileURLToPath(url))).module;
+    // Vitest loads more than Node does, such as enums, aliases, and `./rules.js` for `rules.ts`.
+    const vite = findViteOfTest(url);
+    if (!vite) throw error;
+    return await importWithVite(vite, url);
   }
 }
 
@@ -95,7 +102,9 @@ async function testSystem(system: System, { searches, explored }: Recordings): P
     const callLog = prepareRepetition(system, search);
     for (const call of search.calls) {
       const repeats = () => callLog.respondsAsRecorded(call);
+      const programCallsBefore = programCallCount;
       const { result: isSame, used } = traps.watch(repeats);
+      if (programCallCount > programCallsBefore) continue;
       for (const { feature, name, use, advice } of IMPURITIES) {
         if (!used.has(feature)) continue;
         const text = `${callLog.describeCall(call)}: the function ${use}`;

@@ -1,0 +1,93 @@
+/**
+ * The one way from a system to its verdict, for `synod check`, `--variants` and the assertions. A safeguard around the
+ * search belongs here, so that no caller goes without it.
+ */
+import {
+  asKnownPure,
+  CHECK_OPTIONS,
+  type CheckOptions,
+  check,
+  failOnWarnings,
+  findGrowingFields,
+  type Report,
+  refuseUnknownOptions,
+  type SimulationOptions,
+  type SimulationReport,
+  simulate,
+  toPlainSystem,
+  withTrialRunner,
+} from '../../model-check/internal.ts';
+import type { CallOptions } from '../conformance/programs/limits.ts';
+import { filterProgramActors } from '../conformance/programs/program.ts';
+import type { AnySystem } from '../systems/registry.ts';
+import { runWithDeferredWork } from './deferred-work.ts';
+import { RealmTest } from './realm/realm-test.ts';
+import type { Source } from './realm/source.ts';
+
+export interface SystemUnderCheck {
+  readonly system: AnySystem;
+  readonly source: Source | 'built-in';
+  /** Applies to the actors that are external programs. */
+  readonly callOptions: CallOptions;
+}
+
+/** Searches a system that has no external programs. */
+type Engine = (system: AnySystem, options: CheckOptions) => Promise<Report>;
+
+/** How long to look for variables of an actor that grow without bound, after an incomplete search. */
+const GROWTH_TIMEOUT_MS = 500;
+
+const findGrowth = (system: AnySystem) => findGrowingFields(system, GROWTH_TIMEOUT_MS);
+const hasPrograms = ({ actors }: AnySystem) => filterProgramActors(actors).length > 0;
+const importProgramChecks = () => import('../conformance/programs/own-system.ts');
+
+/** @throws SystemError if the system or an option is invalid, or if a function of the system is not pure */
+export async function checkSystem(
+  subject: SystemUnderCheck,
+  options: CheckOptions,
+  engine: Engine = check,
+): Promise<Report> {
+  refuseUnknownOptions('check', CHECK_OPTIONS, options);
+  const { strict, ...searchOptions } = options;
+  return concludeCheck(await searchWithSafeguards(subject, searchOptions, engine), { strict });
+}
+
+async function searchWithSafeguards(
+  { system: declared, source, callOptions }: SystemUnderCheck,
+  options: CheckOptions,
+  engine: Engine,
+): Promise<Report> {
+  // The built-in systems are finite, and `npm run check` tests their purity in full.
+  if (source === 'built-in') return await engine(asKnownPure(declared), options);
+
+  const system = withTrialRunner(toPlainSystem(declared), runWithDeferredWork);
+  const realm = new RealmTest(source);
+  if (hasPrograms(system)) {
+    const { checkUserSystem } = await importProgramChecks();
+    const safeguards = { prepare: realm.attachTo, findGrowth };
+    return realm.addResultTo(await checkUserSystem(system, callOptions, options, safeguards));
+  }
+  const report = realm.addResultTo(await engine(realm.attachTo(system), options));
+  const growing = report.verdict === 'incomplete' && !report.growing ? findGrowth(system) : [];
+  return growing.length === 0 ? report : { ...report, growing };
+}
+
+/**
+ * The last step of every check, including those of Paxos programs and Raft servers. It comes after their lock file,
+ * because a lock stores the verdict for later checks with or without strict mode.
+ */
+export function concludeCheck(report: Report, { strict }: { readonly strict?: boolean | undefined }): Report {
+  return strict ? failOnWarnings(report) : report;
+}
+
+/** Takes random walks. They never say that a property holds, so strict mode does not apply. */
+export async function walkSystem(
+  { system, source, callOptions }: SystemUnderCheck,
+  options: SimulationOptions,
+): Promise<SimulationReport> {
+  if (source === 'built-in') return await simulate(system, options);
+  const realm = new RealmTest(source);
+  if (!hasPrograms(system)) return await simulate(realm.attachTo(system), options);
+  const { walkUserSystem } = await importProgramChecks();
+  return await walkUserSystem(system, callOptions, options, realm.attachTo);
+}

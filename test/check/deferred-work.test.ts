@@ -1,0 +1,88 @@
+/** A design in a test file has no fresh realm, so its deferred work must be found in the test's own process. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, test, vi } from 'vitest';
+import { assertHolds, protocol } from '../../src/index.ts';
+
+type Defer = (work: () => void) => unknown;
+type Job = { runs: number; log: number[] };
+
+const HOUR_MS = 3_600_000;
+
+function checkJob(defer: Defer, work: (self: Job, ping: () => void) => unknown) {
+  const { actor, always, system } = protocol<{ type: 'ping' }>();
+  const job = actor('job', {
+    state: { runs: 0, log: [] } as Job,
+    steps: {
+      start(self, send) {
+        if (self.runs > 0) return;
+        self.runs = 1;
+        defer(() => work(self, () => send('job', { type: 'ping' })));
+      },
+    },
+  });
+  const properties = [always('runs once', [job], ({ runs }) => runs <= 1)];
+  return assertHolds(system('job', { actors: [job], properties }), { strict: true });
+}
+
+describe.each<[string, Defer]>([
+  ['a short timer', (work) => setTimeout(work, 0)],
+  ['a long timer', (work) => setTimeout((task: () => void) => task(), HOUR_MS, work).unref()],
+  ['an interval', (work) => setInterval(work, HOUR_MS).unref()],
+  ['setImmediate', (work) => setImmediate(() => setImmediate(work))],
+  ['nextTick', (work) => process.nextTick(work)],
+  ['a promise', (work) => Promise.resolve().then(work)],
+  [
+    'a chain of sleeps',
+    (work) =>
+      sleep(1)
+        .then(() => sleep(HOUR_MS, null, { ref: false }))
+        .then(work),
+  ],
+])('work that is left to %s', (_, defer) => {
+  test('is refused if it changes the state', () =>
+    expect(checkJob(defer, (self) => self.runs++)).rejects.toThrow('changes a state after it has returned'));
+
+  test('is refused if it changes a list in the state', () =>
+    expect(checkJob(defer, ({ log }) => log.push(1))).rejects.toThrow(
+      'changes a state after it has returned',
+    ));
+
+  test('is refused if it sends', () =>
+    expect(checkJob(defer, (_self, ping) => ping())).rejects.toThrow('calls send after it has returned'));
+
+  test('may read the state', async () => {
+    expect((await checkJob(defer, ({ runs }) => runs)).verdict).toBe('holds');
+  });
+});
+
+test('a cancelled timer does not fire', async () => {
+  const report = await checkJob(
+    (work) => clearTimeout(setTimeout(work, HOUR_MS)),
+    (self) => self.runs++,
+  );
+  expect(report.verdict).toBe('holds');
+});
+
+test("the test's own timers are neither replaced nor fired", async () => {
+  const fire = vi.fn();
+  const seen = new Set([setTimeout]);
+  const setTimers = () => {
+    setTimeout(fire, HOUR_MS).unref();
+    next = setImmediate(setTimers);
+  };
+  let next = setImmediate(setTimers);
+  await checkJob(
+    (work) => seen.add(setTimeout) && setTimeout(work),
+    () => {},
+  );
+  clearImmediate(next);
+  expect([seen.size, fire.mock.calls]).toEqual([1, []]);
+});
+
+test('the verdict says that there was no fresh realm', async () => {
+  const { covers } = await checkJob(
+    () => {},
+    () => {},
+  );
+  expect(covers.at(-1)).toMatch(/^not checked: hidden state.* defined in the test/);
+});

@@ -1,0 +1,199 @@
+/** Every safeguard meets every kind of system, through the command, `--variants` and `assertHolds`, in strict mode. */
+
+import processes, { type ForkOptions } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { assertHolds } from '../../src/index.ts';
+import { built, type Ended, refusal, reportIn, root, synod, temporaryFolder } from '../cli/run.ts';
+import { needsTool } from '../needs.ts';
+import { type Fault, relayCommand, writeDesign, writeLowLevelSystem } from './faulty-systems.ts';
+
+const MODULES = {
+  design: (fault: Fault) => writeDesign(fault, false),
+  'design with a program': (fault: Fault) => writeDesign(fault, true),
+  'low-level system': writeLowLevelSystem,
+};
+
+const python = (fault: Fault, file: string) =>
+  `${relayCommand(fault)} python3 '${join(root, 'examples/python', file)}'`;
+
+/** These kinds have no module, which `--variants` and `assertHolds` would need. */
+const PROGRAMS = {
+  'Paxos programs': (fault: Fault) => [
+    'paxos',
+    '--acceptor',
+    python(fault, 'acceptor.py'),
+    ...'--acceptors 2 --ballots 1 --crashes 1'.split(' '),
+  ],
+  'Raft servers': (fault: Fault) => [
+    'raft',
+    '--server',
+    python(fault, 'raft.py'),
+    ...'--campaigns 1,0,0 --entries 0 --crashes 1'.split(' '),
+  ],
+};
+
+type Kind = keyof typeof MODULES | keyof typeof PROGRAMS;
+type Outcome = readonly [status: number, text: RegExp];
+
+interface Row {
+  readonly fault: Fault;
+  readonly outcome: Outcome;
+  /** Another outcome for a kind, or the reason why the safeguard does not apply to that kind. */
+  readonly except?: Partial<Record<Kind, Outcome | string>>;
+}
+
+const NEEDS_MODULE = {
+  'Paxos programs': 'the functions beside the programs are built in',
+  'Raft servers': 'the functions beside the servers are built in',
+};
+const NEEDS_PROGRAM = { design: 'it has no program', 'low-level system': 'it has no program' };
+
+const SAFEGUARDS: Record<string, Row> = {
+  'a correct system passes': { fault: {}, outcome: [0, /^(?!.*not checked: hidden state).*holds/s] },
+  'calls are repeated': {
+    fault: { setUp: 'let calls = 0;', step: 'self.call = calls++;' },
+    outcome: [2, /a repeated call returned a different result/],
+    except: NEEDS_MODULE,
+  },
+  'the fresh realm finds hidden state in an actor': {
+    fault: { step: 'self.x = first ??= self.x;' },
+    outcome: [2, /counter.*the result differs after the module is loaded again/],
+    except: NEEDS_MODULE,
+  },
+  'the fresh realm finds hidden state in a property': {
+    fault: { view: '(first ??= x)' },
+    outcome: [2, /the view of.*the result differs after the module is loaded again/],
+    except: NEEDS_MODULE,
+  },
+  'the fresh realm finds a clock': {
+    fault: { step: 'if (performance.now() > 1e9) self.x = 9;' },
+    outcome: [2, /reads the clock, and its result depends on that/],
+    except: NEEDS_MODULE,
+  },
+  'the verdict says that the fresh realm failed': {
+    fault: { setUp: "if (process.env.SYNOD_FRESH_REALM) throw new Error('only once');" },
+    outcome: [3, /only once \[not-isolated\]/],
+    except: { ...NEEDS_MODULE, 'design with a program': [0, /not checked: hidden state.*only once/] },
+  },
+  'deferred work is refused': {
+    fault: { step: 'later(() => (self.x = 9));' },
+    outcome: [2, /changes a state after it has returned/],
+    except: {
+      ...NEEDS_MODULE,
+      'low-level system': 'a transition returns its state, and has no draft to change later',
+    },
+  },
+  'a vacuous check fails': {
+    fault: { limit: 0 },
+    outcome: [3, /\[unfired-rule\]/],
+    except: {
+      'Paxos programs':
+        'an idle program violates `progress` instead: see conformance/programs/progress.slow.test.ts',
+      'Raft servers': 'idle servers end the check as vacuous, even without strict mode',
+    },
+  },
+  'a growing field is named': {
+    fault: { limit: Infinity },
+    outcome: [3, /Possibly unbounded: x of counter/],
+    except: NEEDS_MODULE,
+  },
+  'a program that is never crashed fails': {
+    fault: { program: 'no-restart' },
+    outcome: [3, /\[no-restart\]/],
+    except: NEEDS_PROGRAM,
+  },
+  "a program's calls are repeated in a new process": {
+    fault: { program: 'unrepeatable' },
+    outcome: [3, /a program that is not well-behaved/],
+    except: NEEDS_PROGRAM,
+  },
+};
+
+const MAX_STATES = 200;
+
+// These modules need no loader for TypeScript, so their realms can come from the bundle, which starts much faster.
+beforeAll(() => {
+  const { fork } = processes;
+  const install = (chosen: unknown) => {
+    processes.fork = chosen as typeof fork;
+    syncBuiltinESMExports();
+  };
+  install((file: URL, args: string[], options: ForkOptions) =>
+    String(file).endsWith('realm-worker.ts')
+      ? fork(join(built, 'dist/cli/realm-worker.js'), args, { ...options, execArgv: [] })
+      : fork(file, args, options),
+  );
+  return () => install(fork);
+});
+
+function saveModule(source: string): string {
+  const folder = temporaryFolder();
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(built, join(folder, 'node_modules/synod'), 'junction');
+  writeFileSync(join(folder, 'counter.mjs'), source);
+  return join(folder, 'counter.mjs');
+}
+
+const STRICT = ['--strict', '--max-states', String(MAX_STATES)];
+
+const ENTRY_POINTS: Record<string, (file: string) => Promise<Ended>> = {
+  'the command': (file) => synod('check', file, ...STRICT),
+  '--variants': (file) => synod('check', file, ...STRICT, '--variants'),
+  assertHolds: async (file) =>
+    assertHolds((await import(file)).default, { strict: true, maxStates: MAX_STATES }).then(
+      ({ verdict, covers }) => ({ status: 0, stdout: [verdict, ...covers].join('\n'), stderr: '' }),
+      ({ name, message }) => ({ status: name === 'SystemError' ? 2 : 3, stdout: '', stderr: message }),
+    ),
+};
+
+function expectOutcome({ status, stdout, stderr }: Ended, [expectedStatus, text]: Outcome): void {
+  expect({ status, output: stdout + stderr }).toEqual({
+    status: expectedStatus,
+    output: expect.stringMatching(text),
+  });
+}
+
+describe.each(Object.entries(SAFEGUARDS))('%s', (_, { fault, outcome, except = {} }) => {
+  for (const [kind, write] of Object.entries(MODULES)) {
+    const cell = except[kind as Kind] ?? outcome;
+    if (typeof cell === 'string') continue;
+    for (const [name, run] of Object.entries(ENTRY_POINTS))
+      test(`${kind}, by ${name}`, async () => expectOutcome(await run(saveModule(write(fault))), cell));
+  }
+  for (const [kind, toArguments] of Object.entries(PROGRAMS)) {
+    const cell = except[kind as Kind] ?? outcome;
+    if (typeof cell === 'string') continue;
+    test(`${kind}, by the command`, needsTool('python3'), async () =>
+      expectOutcome(await synod('check', ...toArguments(fault), '--strict'), cell),
+    );
+  }
+});
+
+describe.each(Object.entries(PROGRAMS))('%s', (_, toArguments) => {
+  test('have no variants', async () => {
+    expect(refusal(await synod('check', ...toArguments({}), '--variants'))).toContain('--variants');
+  });
+
+  test('meet strict mode after their lock file', needsTool('python3'), async () => {
+    const lock = join(temporaryFolder(), 'synod.lock');
+    const args = ['check', ...toArguments({ program: 'no-restart' }), '--lock', lock, '--json'];
+    expect((await synod(...args, '--strict')).status).toBe(3);
+    expect(reportIn(await synod(...args))).toMatchObject({ verdict: 'holds', lock: { unchanged: true } });
+    expect((await synod(...args, '--strict')).status).toBe(3);
+  });
+});
+
+test.each(['--reduce', '--random-walks --walks 5'])(
+  'the fresh realm runs beside a program with %s',
+  async (options) => {
+    const run = (fault: Fault) => synod('check', saveModule(writeDesign(fault, true)), ...options.split(' '));
+    expect(await run({})).toMatchObject({
+      stderr: '',
+      stdout: expect.not.stringContaining('not checked: hidden'),
+    });
+    expectOutcome(await run({ step: 'self.x = first ??= self.x;' }), [2, /after the module is loaded again/]);
+  },
+);
