@@ -17,7 +17,14 @@ export function findBrokenLemmaInRaftScripts(edit: Edit): LemmaCheckResult['brok
 
 export type RandomCheckName = keyof typeof RandomStatements.randomStatements;
 
-const RANDOM_CHECKS_OF_THE_LOG = ['logAcceptor', 'client', 'replica', 'leader', 'logRuns'] as const;
+const RANDOM_CHECKS_OF_THE_LOG = [
+  'logAcceptor',
+  'client',
+  'replica',
+  'stateMachine',
+  'leader',
+  'logRuns',
+] as const;
 const RANDOM_CHECKS_OF_PAXOS = ['acceptor', 'proposer', 'learner', 'paxosRuns'] as const;
 
 /** Returns the first violation in the random runs of the suite, or in the given share of those runs. */

@@ -309,7 +309,7 @@ export const largeEdits: readonly LargeEdit[] = [
     changes: [
       ['last,\n      machine: snapshotState,', 'last,\n      machine: snapshotState ?? state.machine,'],
     ],
-    check: 'replica',
+    check: 'stateMachine',
   },
   {
     name: 'learner-keeps-64-votes',
@@ -348,5 +348,31 @@ export const largeEdits: readonly LargeEdit[] = [
       ],
     ],
     check: 'leader',
+  },
+  {
+    name: 'null-result-keeps-the-state',
+    harm: 'A command that sets the state to null is lost.',
+    file: 'spec/log/state-machine.ts',
+    changes: [['machine: effect.state,', 'machine: effect.state ?? state.machine,']],
+    check: 'stateMachine',
+  },
+  {
+    name: 'empty-state-is-read-as-initial',
+    harm: 'A read of the state 0 gets the initial state.',
+    file: 'spec/log/reads.ts',
+    changes: [['machine.query(state.machine,', 'machine.query(state.machine || machine.initial,']],
+    check: 'stateMachine',
+  },
+  {
+    name: 'snapshot-copies-an-array-as-an-object',
+    harm: 'A replica that installs a snapshot has another state than its peer.',
+    file: 'spec/log/snapshots.ts',
+    changes: [
+      [
+        'to, last, machine, sessions,',
+        'to, last, machine: machine instanceof Object ? { ...machine } : machine, sessions,',
+      ],
+    ],
+    check: 'stateMachine',
   },
 ];

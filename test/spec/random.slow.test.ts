@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { logTopologyOf, topologyOf } from '../../spec/index.ts';
 import { leaseClockMutants } from '../../spec/log/lease-clock/mutants.ts';
 import { logMutants } from '../../spec/log/mutants/index.ts';
+import type { StateMachine } from '../../spec/log/state-machine.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { LemmaError, type Subjects, shippedSubjects } from '../../spec/verification/random/run.ts';
 import { checkRandomRuns } from '../../src/systems/suite/random-runs.ts';
@@ -20,6 +21,17 @@ function withFirstRule(system: 'paxos' | 'log', roleName: string, rule: (...inpu
   return { [system]: { ...roles, [roleName]: role } };
 }
 
+type Result = ReturnType<StateMachine['apply']>;
+
+/** Returns the subjects with a replica that changes the result of each command. */
+const withResult = (change: (result: Result, before: Result['state']) => Result): Partial<Subjects> => ({
+  replicaOf: (machine) =>
+    shippedSubjects.replicaOf({
+      ...machine,
+      apply: (state, operation) => change(machine.apply(state, operation), state),
+    }),
+});
+
 /** The faults by name: the mutants that replace a rule, and a fault for each lemma that no mutant violates. */
 const faults: Record<string, Partial<Subjects>> = Object.fromEntries([
   ...mutants.map(({ name, roles, smallest }) => [
@@ -32,6 +44,8 @@ const faults: Record<string, Partial<Subjects>> = Object.fromEntries([
     'silent-learner': withFirstRule('paxos', 'learner', (context: never, state: never, event: never) =>
       paxos.learner.rules['learn']?.({ ...(context as object), announcesTo: [] } as never, state, event),
     ),
+    'null-state-ignored': withResult(({ state, reply }, before) => ({ state: state ?? before, reply })),
+    'reply-trimmed': withResult(({ state, reply }) => ({ state, reply: reply.trim() })),
     'deaf-learner': withFirstRule('paxos', 'learner', (_context, state) => ({ state, send: [] })),
     'client-counts-to-one': withFirstRule('log', 'client', (context, state: never, event) =>
       log.client.rules['invoke']?.(context, { ...(state as object), number: 0 } as never, event),
@@ -84,6 +98,7 @@ const faultsByLemma: Record<CheckName, Record<string, string>> = {
     'replica-announces': 'learned-in-silence',
     'catches-up': 'last-truncated-slot-not-supplied',
   },
+  stateMachine: { 'state-is-opaque': 'null-state-ignored', 'reply-is-opaque': 'reply-trimmed' },
   client: { 'request-is-new': 'client-counts-to-one', 'reply-is-for-the-request': 'client-takes-any-reply' },
   leaseClock: {
     'checkpoint-is-kept': 'counts-from-zero',

@@ -129,13 +129,10 @@ export const replicaCheck: RandomCheck<ReplicaLemma> = {
       [1, crash],
     ]);
 
-    // The checker's state machine has a string as its state, but that of a user may have any JSON value.
     // The snapshot is beyond all votes and decisions, so that the replica applies nothing after it.
     const last = Math.max(known.prefix, ...known.beyondPrefix) + 1000;
-    const machine = setup.pick([null, false, 0, '', [], {}]);
     const sessions = Object.fromEntries(CLIENT_NAMES.map((client) => [client, { number: 1, reply: '' }]));
-    replica.receive({ type: 'snapshot', from: 'r2', to, machine, sessions, ...log.summarizeUpTo(last) });
-    run.expectEqual('applies-the-log', 'machine', replica.state.machine, machine);
+    replica.receive({ type: 'snapshot', from: 'r2', to, machine: '', sessions, ...log.summarizeUpTo(last) });
     // A new client must not displace the session of another, however many there are.
     const { value } = createCommandEntry({ client: 'newcomer', number: 1, operation: 'x' });
     replica.receive({ type: 'decision', from: 'r2', to, slot: replica.state.applied + 1, value });

@@ -4,6 +4,7 @@ import { electionTimeoutFactor } from '../../log/election.ts';
 import { type LeaseClockRules, leaseClockRules } from '../../log/lease-clock/rules.ts';
 import type { LogMessage } from '../../log/message.ts';
 import { type LogRoles, logRoles } from '../../log/model/multi-paxos.ts';
+import { replicaOf } from '../../log/replica.ts';
 import type { Message } from '../../message.ts';
 import { parse } from '../../parse.ts';
 import { majorities, type QuorumSystem } from '../../quorum.ts';
@@ -18,6 +19,7 @@ import { describeDifference, type RecordedStep } from './text.ts';
 export interface Subjects {
   readonly paxos: Roles;
   readonly log: LogRoles;
+  readonly replicaOf: typeof replicaOf;
   readonly leaseClock: LeaseClockRules;
   readonly electionTimeoutFactor: typeof electionTimeoutFactor;
   /** Returns the quorums in the form in which the roles get them. */
@@ -27,6 +29,7 @@ export interface Subjects {
 export const shippedSubjects: Subjects = {
   paxos: paxosRoles,
   log: logRoles,
+  replicaOf,
   leaseClock: leaseClockRules,
   electionTimeoutFactor,
   listQuorums: ({ acceptors, weights, phase2 }) =>

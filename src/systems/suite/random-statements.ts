@@ -12,6 +12,7 @@ import {
   proposerCheck,
 } from '../../../spec/verification/random/single-decree-roles.ts';
 import { paxosRunsCheck } from '../../../spec/verification/random/single-decree-runs.ts';
+import { stateMachineCheck } from '../../../spec/verification/random/state-machine.ts';
 import { checkRandomRuns, type Sample } from './random-runs.ts';
 import type { Statement, StatementVerdict } from './statement.ts';
 
@@ -56,6 +57,12 @@ export const randomStatements = {
   logAcceptor: createStatement(keepsLemmas('an acceptor of the log'), logAcceptorCheck, 100, 80),
   leader: createStatement(keepsLemmas('a leader'), leaderCheck, 300, 80, ONE_TO_NINE),
   replica: createStatement(keepsLemmas('a replica'), replicaCheck, 150, 40, ONE_TO_NINE),
+  stateMachine: createStatement(
+    'a replica keeps its lemmas with random state machines',
+    stateMachineCheck,
+    150,
+    50,
+  ),
   client: createStatement(keepsLemmas('a client'), clientCheck, 40, 30),
   leaseClock: createStatement(keepsLemmas('the lease clock'), leaseClockCheck, 100, 60),
   paxosRuns: createStatement(
