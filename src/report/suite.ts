@@ -45,7 +45,7 @@ export function formatOverview(
   const sampleCount = held.filter(({ sample }) => sample !== undefined).length;
   const statementLine = formatOverviewLine(
     'other checks',
-    `${formatCount(held.length - sampleCount, 'proof')} and ${formatCount(sampleCount, 'sample')} of random runs hold`,
+    `${formatCount(held.length - sampleCount, 'bounded check')} and ${formatCount(sampleCount, 'sample')} of random runs hold`,
     failed.length,
     statements.length - statementResults.length,
   );
@@ -204,7 +204,7 @@ export function formatStatementResults(results: readonly StatementResult[]): str
       ),
   ];
   return [
-    ...formatSection('proofs: induction, refinement, lemmas of each role, termination', false),
+    ...formatSection('bounded checks: induction, refinement, lemmas of each role, termination', false),
     ...formatSection('random runs: a fixed sample with up to nine acceptors and hundreds of slots', true),
   ];
 }
@@ -219,15 +219,13 @@ export function formatSummary(
   const failedEntries = entryResults.filter((result) => result.problems.length > 0).length;
   const caughtMutants = countCaughtMutants(entryResults);
   const unfinishedEntries = entryCount - entryResults.length;
-  const failedProofs = statementResults.filter(({ verdict }) => verdict !== 'holds').length;
+  const failedStatements = statementResults.filter(({ verdict }) => verdict !== 'holds').length;
 
-  const proofsNote =
-    failedProofs > 0
-      ? pc.red(`; ${failedProofs} of ${statements.length} proofs and random checks failed`)
-      : '';
+  const statementsNote =
+    failedStatements > 0 ? pc.red(`; ${failedStatements} of ${statements.length} other checks failed`) : '';
   return [
     '',
     `${formatInteger(states)} states in ${seconds.toFixed(0)} s; ${entryResults.length - failedEntries} of ${entryCount} as expected, ${caughtMutants} mutants caught` +
-      `${formatShortfall(failedEntries, unfinishedEntries)}${proofsNote}`,
+      `${formatShortfall(failedEntries, unfinishedEntries)}${statementsNote}`,
   ].flatMap((line) => wrapWithHangingIndent(line, MAX_OVERVIEW_COLUMNS));
 }

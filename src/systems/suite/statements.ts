@@ -1,5 +1,5 @@
 /**
- * The statements that `synod suite` checks under the heading "proofs". A statement is one step of the
+ * The statements that `synod suite` reports as "other checks". A statement is one step of the
  * argument for why Paxos, the replicated log, Raft or locks are safe: a refinement, an inductive invariant,
  * the lemmas of one role, or termination. Each statement is checked against the definitions in spec/, and
  * only within the bounds that it lists. See docs/verified.md.
