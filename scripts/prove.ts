@@ -1,24 +1,32 @@
 /**
  * npm run prove: uses Z3 to prove that Paxos is safe for any number of acceptors, ballots and values, and
  * checks that the proof fails for deliberately broken variants (the negative controls). `npm run prove --
- * raft` does the same for Raft. Exits with 1 on an unexpected result.
+ * multi-paxos` does the same for the replicated log, and `-- raft` for Raft. Exits with 1 on an unexpected result.
  */
 import type { Control } from '../spec/verification/proofs/control.ts';
+import { multiPaxosControls } from '../spec/verification/proofs/multi-paxos-controls.ts';
+import { multiPaxos } from '../spec/verification/proofs/multi-paxos-reads.ts';
 import { paxos } from '../spec/verification/proofs/paxos.ts';
 import { paxosControls } from '../spec/verification/proofs/paxos-controls.ts';
-import { buildProofQueries, type Query } from '../spec/verification/proofs/queries.ts';
+import { buildProofQueries, limitToSmallExamples, type Query } from '../spec/verification/proofs/queries.ts';
 import { raft } from '../spec/verification/proofs/raft.ts';
 import { raftControls } from '../spec/verification/proofs/raft-controls.ts';
 import { startSolver } from './solver.ts';
 
 const proofs = [
   { name: 'paxos', theory: paxos, controls: paxosControls, unbounded: 'acceptors, ballots and values' },
+  {
+    name: 'multi-paxos',
+    theory: multiPaxos,
+    controls: multiPaxosControls,
+    unbounded: 'acceptors, replicas, ballots, slots, reads and membership changes',
+  },
   { name: 'raft', theory: raft, controls: raftControls, unbounded: 'servers, terms and entries' },
 ];
 const requestedName = process.argv.slice(2).join(' ') || 'paxos';
 const proof = proofs.find(({ name }) => name === requestedName.toLowerCase());
 if (!proof) {
-  process.stderr.write(`npm run prove: ${requestedName}: expected paxos or raft\n`);
+  process.stderr.write(`npm run prove: ${requestedName}: expected paxos, multi-paxos or raft\n`);
   process.exit(2);
 }
 
@@ -28,7 +36,8 @@ let failureCount = 0;
 
 /** Solves a query and returns whether the result is the expected one. Prints and counts any other result. */
 async function checkQuery({ from, claim, text }: Query, expected: Query['expected']): Promise<boolean> {
-  const result = await solve(text);
+  const isLimited = expected === 'sat' && proof?.theory.hasSmallExamples;
+  const result = await solve(isLimited ? limitToSmallExamples(text) : text);
   if (result === expected) return true;
   failureCount += 1;
   print(`✗ ${from}: ${claim}: expected ${expected}, got ${result}`);

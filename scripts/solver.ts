@@ -1,5 +1,5 @@
 /** Runs the SMT solver Z3, compiled to WebAssembly, for `npm run prove`. */
-import { init } from 'z3-solver';
+import { init, Z3_error_code, Z3_lbool } from 'z3-solver';
 
 /**
  * Z3's resource limit, far above what any query needs. It counts steps instead of seconds, so that a busy
@@ -16,11 +16,24 @@ export type Solve = (script: string) => Promise<'sat' | 'unsat' | 'unknown'>;
 
 /** Starts Z3. Its threads keep the process alive, so the caller must end with `process.exit`. */
 export async function startSolver(): Promise<Solve> {
-  const { Context, setParam } = await init();
-  setParam('rlimit', MAX_SOLVER_STEPS);
-  return (script) => {
-    const solver = new new Context('query').Solver();
-    solver.fromString(script);
-    return solver.check();
+  const { Z3 } = await init();
+  Z3.global_param_set('rlimit', `${MAX_SOLVER_STEPS}`);
+  const configuration = Z3.mk_config();
+  // Only the low-level API can free a context at once. Two hundred contexts would fill the solver's memory.
+  return async (script) => {
+    const context = Z3.mk_context_rc(configuration);
+    const solver = Z3.mk_solver(context);
+    Z3.solver_inc_ref(context, solver);
+    try {
+      Z3.solver_from_string(context, solver, script);
+      const error = Z3.get_error_code(context);
+      if (error !== Z3_error_code.Z3_OK) throw new Error(Z3.get_error_msg(context, error));
+      const result = await Z3.solver_check(context, solver);
+      if (result === Z3_lbool.Z3_L_UNDEF) return 'unknown';
+      return result === Z3_lbool.Z3_L_TRUE ? 'sat' : 'unsat';
+    } finally {
+      Z3.solver_dec_ref(context, solver);
+      Z3.del_context(context);
+    }
   };
 }

@@ -2,6 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { paxos } from '../../spec/index.ts';
 import { findMutant, type Mutant, mutated } from '../../spec/mutants/index.ts';
+import { multiPaxosControls } from '../../spec/verification/proofs/multi-paxos-controls.ts';
+import { multiPaxos } from '../../spec/verification/proofs/multi-paxos-reads.ts';
 import { paxos as theory } from '../../spec/verification/proofs/paxos.ts';
 import { paxosControls } from '../../spec/verification/proofs/paxos-controls.ts';
 import { buildProofQueries } from '../../spec/verification/proofs/queries.ts';
@@ -48,6 +50,7 @@ test.each(['own-value', 'accepts-lower', 'promise-not-durable'])(
 
 test.each([
   ['Paxos', theory, paxosControls],
+  ['the log', multiPaxos, multiPaxosControls],
   ['Raft', raft, raftControls],
 ])(
   '%s: each conjunct is dropped by some control, and no control repeats a proved query',

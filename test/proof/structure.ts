@@ -1,7 +1,7 @@
 /** Formulas of the proof, evaluated where there is a given number of everything. */
 import type { Action, Theory } from '../../spec/verification/proofs/theory.ts';
 
-type Expression = string | Expression[];
+export type Expression = string | Expression[];
 
 /** The members of each sort, and the tuples of each relation. A constant that is no variable stands for itself. */
 export interface Structure {

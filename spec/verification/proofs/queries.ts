@@ -22,7 +22,7 @@ export interface Query {
  * that it implies the requirements.
  */
 export function buildProofQueries(theory: Theory): Query[] {
-  const { initially, actions, invariant, requirements } = theory;
+  const { initially, actions, invariant, lemmas = {}, requirements } = theory;
   const context = [...declareTheory(theory), ...assertAll(Object.values(theory.axioms))];
   const query = (from: string, claim: string, expected: Query['expected'], lines: readonly string[]) => ({
     from,
@@ -44,14 +44,25 @@ export function buildProofQueries(theory: Theory): Query[] {
   return [
     ...proofQueries('initial state', assertAll([initially]), invariant),
     ...actions.flatMap((action) => [
-      ...proofQueries(action.name, [...assumeInvariant, ...encodeAction(theory, action)], primedInvariant),
+      ...proofQueries(
+        action.name,
+        [...assumeInvariant, ...assertAll(Object.values(lemmas)), ...encodeAction(theory, action)],
+        primedInvariant,
+      ),
       ...encodeQuorumLemma(action).map((lines) =>
         query(action.name, QUORUM_LEMMA_CLAIM, 'unsat', [...assumeInvariant, ...lines]),
       ),
     ]),
-    ...proofQueries('invariant', assumeInvariant, requirements),
+    ...proofQueries('invariant', assumeInvariant, { ...lemmas, ...requirements }),
   ];
 }
+
+/**
+ * Gives each sort of a query exactly two elements. An example of the result is an example of the query, but
+ * "unsat" would prove nothing.
+ */
+export const limitToSmallExamples = (text: string): string =>
+  text.replace(/\(declare-sort (\S+) 0\)/g, '(define-sort $1 () Bool)');
 
 /** The claim of the query that proves `Action.quorum.therefore`. */
 const QUORUM_LEMMA_CLAIM = 'what the quorum has reported is true';

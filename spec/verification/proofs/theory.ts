@@ -1,6 +1,6 @@
 /**
- * The form in which paxos.ts and raft.ts state an algorithm in first-order logic. queries.ts turns such a
- * theory into queries for an SMT solver.
+ * The form in which paxos.ts, multi-paxos.ts and raft.ts state an algorithm in first-order logic. queries.ts
+ * turns such a theory into queries for an SMT solver.
  */
 /** A formula in SMT-LIB, the language of SMT solvers. */
 export type Formula = string;
@@ -43,5 +43,12 @@ export interface Theory {
   readonly actions: readonly Action[];
   /** The conjuncts of the inductive invariant, by name. */
   readonly invariant: Named<Formula>;
+  /** Consequences of the invariant that are proved once, and then help the solver with each action. */
+  readonly lemmas?: Named<Formula>;
   readonly requirements: Named<Formula>;
+  /**
+   * Whether two elements of each sort are enough for every example: a state that enables an action, or the
+   * counterexample of a control. Outside a decidable fragment, the solver may otherwise search forever.
+   */
+  readonly hasSmallExamples?: boolean;
 }
