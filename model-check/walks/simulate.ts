@@ -22,7 +22,7 @@ import type { Envelope, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { EpisodeWalker, type WalkEnding } from './episode-walker.ts';
 import { type SimulationReport, selectPropertyToShow } from './simulation-report.ts';
-import { describeIfUndecidable, WalkTotals } from './totals.ts';
+import { describeIfUndecidable, type FinishedWalk, WalkTotals } from './totals.ts';
 import { Walker } from './walk.ts';
 
 /**
@@ -84,6 +84,10 @@ export interface EpisodeHooks<S, M extends Envelope, E> {
   readonly firstWalk?: number;
   /** Ends the simulation between two walks. Unlike the time limit, it does not cut the shrinking short. */
   readonly shouldPause?: () => boolean;
+  /** Returns a walk that another thread has taken without a violation, or undefined if this thread must take it. */
+  readonly takeElsewhere?: (walk: number) => Promise<FinishedWalk | undefined>;
+  /** Called after each walk of this thread, before a violation is shrunk. */
+  readonly onWalk?: (walk: FinishedWalk, isViolated: boolean) => void;
   /** Called when the tables are dropped. From then on, the actors get only states that they reach anew. */
   readonly onTablesDropped?: () => void;
 }
@@ -230,9 +234,21 @@ class Simulation<S, M extends Envelope, E> {
 
   private async walkByEpisodes(): Promise<Walked<S, M, E>> {
     const { seed, shard, walks, steps } = this.options;
-    const { ending, firstWalk = shard.index, shouldPause, onTablesDropped } = this.hooks;
+    const {
+      ending,
+      firstWalk = shard.index,
+      shouldPause,
+      onTablesDropped,
+      takeElsewhere,
+      onWalk,
+    } = this.hooks;
     let walker = new EpisodeWalker(this.system, seed, ending);
     for (let walk = firstWalk; walk < walks && !(await this.pause()) && !shouldPause?.(); walk += shard.of) {
+      const takenElsewhere = await takeElsewhere?.(walk);
+      if (takenElsewhere) {
+        this.totals.add(takenElsewhere);
+        continue;
+      }
       if (walker.tables.tabulation.totalLocalStates > MAX_EPISODE_LOCAL_STATES) {
         await this.verifyPurity(walker.tables);
         onTablesDropped?.();
@@ -240,10 +256,12 @@ class Simulation<S, M extends Envelope, E> {
       }
       const taken = walker.walk(walk, steps);
       const { length, reachedGoals, firedRules } = taken.run;
-      const counterexample = await walker.findCounterexample(walk, taken, () => this.pause());
       const matches = [...reachedGoals].map(({ name }) => ({ name, length }));
+      const finished = { walk, length, isDeadEnd: taken.isDeadEnd, matches, firedRules };
+      onWalk?.(finished, taken.violated.length > 0);
+      const counterexample = await walker.findCounterexample(walk, taken, () => this.pause());
       if (counterexample) matches.push({ name: counterexample.property, length: counterexample.length });
-      this.totals.add({ walk, length, isDeadEnd: taken.isDeadEnd, matches, firedRules });
+      this.totals.add(finished);
       if (!counterexample) continue;
       this.stopped = { kind: 'violation' };
       return { tables: walker.tables, counterexample };

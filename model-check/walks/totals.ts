@@ -4,7 +4,7 @@ import type { CoverageGoal, Envelope, Property, System } from '../system/system.
 import type { SimulationReport } from './simulation-report.ts';
 
 /** What one finished walk adds to the totals. */
-interface FinishedWalk {
+export interface FinishedWalk {
   readonly walk: number;
   readonly length: number;
   readonly isDeadEnd: boolean;

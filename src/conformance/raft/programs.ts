@@ -8,6 +8,13 @@ import { ExternalRole } from '../programs/role.ts';
 import { startProgram } from '../programs/startup.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 
+/** Starting a thread and its programs takes seconds of CPU time, which a short check would not get back. */
+export interface WalkThreads {
+  readonly count: number;
+  /** How long the remaining walks must be expected to take, for the further threads to start. */
+  readonly minSeconds: number;
+}
+
 /**
  * The server programs to check, with the options of the check. Each command line is a value of `--server`:
  * either `COMMAND`, which applies to all servers, or `s1=COMMAND`, which applies to the named server.
@@ -21,6 +28,8 @@ export interface ServerPrograms extends ProgramsUnderTest<readonly string[]> {
   readonly walks?: readonly WalkPlan[];
   /** The command lines for walks by episodes, if a wrapper has another mode for them. */
   readonly walkCommands?: readonly string[] | undefined;
+  /** The threads that take walks by episodes. By default there is one. */
+  readonly walkThreads?: WalkThreads;
   readonly seed?: number | undefined;
   /** Called with a line of text for each finished part of the check. */
   readonly onFinished?: (line: string) => void;

@@ -1,5 +1,6 @@
 /** Adds the results of walks to the report of the searches. */
 import type { DraftReport, Report, Warning } from '../../../model-check/internal.ts';
+import { uniqueBy } from '../../collections.ts';
 import type { ScopePart } from '../programs/scope.ts';
 import { buildProgramReport } from '../programs/verdict.ts';
 import { RECOVERS } from './recovery.ts';
@@ -28,7 +29,7 @@ export function withWalks(report: DraftReport, walks: readonly PlannedWalks[]): 
   const recovers: Report['properties'][number] = {
     ...RECOVERS,
     verdict: report.stopped === null ? 'holds' : 'incomplete',
-    ...(listWalkWarnings(walks).length > 0 && {
+    ...(listWalkWarnings(walks).some(({ name }) => name === 'no-recovery') && {
       notApplicable: 'the wrapper may cause the stall; see the warning',
     }),
   };
@@ -52,11 +53,14 @@ export function withWalks(report: DraftReport, walks: readonly PlannedWalks[]): 
   };
 }
 
-/** Returns the first warning of the walks, since the others would say the same about other runs. */
+/** Returns the first warning of each kind, since the others would say the same about other runs. */
 export const listWalkWarnings = (walks: readonly PlannedWalks[]): Warning[] =>
-  walks
-    .flatMap(({ results }) => results.flatMap(({ report }) => (report.namedWarnings ?? []) as Warning[]))
-    .slice(0, 1);
+  uniqueBy(
+    walks.flatMap(({ results }) =>
+      results.flatMap(({ report }) => (report.namedWarnings ?? []) as Warning[]),
+    ),
+    ({ name }) => name,
+  );
 
 /** Returns the figures of the programs that took the walks. Of the findings, only the counterexample's is kept. */
 export const listWalkedPrograms = (walks: readonly PlannedWalks[]): NonNullable<Report['foreign']> =>

@@ -1,5 +1,10 @@
 /** Takes random walks through a cluster of external Raft servers. */
-import type { EpisodeHooks, SimulationOptions, SimulationReport } from '../../../model-check/internal.ts';
+import type {
+  EpisodeHooks,
+  SimulationOptions,
+  SimulationReport,
+  Warning,
+} from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
@@ -10,6 +15,7 @@ import { refuseShiftedIndices } from './recorded-responses.ts';
 import { RECOVERS, Recovery } from './recovery.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 import { createExternalRaftSystem } from './system.ts';
+import { WalkPool, type WorkerViolation } from './walk-pool.ts';
 
 export interface WalkResult {
   readonly report: SimulationReport;
@@ -27,7 +33,7 @@ export function walkServers(
   scenario: ServerScenario,
   programs: ServerPrograms,
   { properties, ...options }: SimulationOptions,
-  hooks: Pick<EpisodeHooks<never, never, never>, 'firstWalk' | 'shouldPause'> = {},
+  hooks: Pick<EpisodeHooks<never, never, never>, 'firstWalk' | 'shouldPause' | 'onWalk'> = {},
 ): Promise<WalkResult> {
   return withRunningServers(programs, async (servers) => {
     const roles = servers.getRoles(scenario);
@@ -42,6 +48,7 @@ export function walkServers(
       canTestRecovery(scenario) && isSelected !== false
         ? new Recovery(cluster, isSelected === true)
         : undefined;
+    const pool = createPool(scenario, programs, { ...options, ...(properties && { properties }) });
     const report = await walkPrograms(
       system,
       roles,
@@ -52,12 +59,46 @@ export function walkServers(
           : (scenario.configuration as SimulationReport['configuration']),
         ...(properties && { properties: properties.filter((name) => name !== RECOVERS.name) }),
       },
-      { ...hooks, ending: recovery as never },
-    );
+      {
+        ...hooks,
+        ending: recovery as never,
+        onWalk: (walk, isViolated) => hooks.onWalk?.(walk, isViolated || recovery?.warning !== undefined),
+        async takeElsewhere(walk) {
+          // A warning changes how later walks end, which the workers do not know.
+          if (recovery?.warning) await pool.stop();
+          return await pool.take(walk);
+        },
+      },
+    ).finally(() => pool.stop());
     refuseShiftedIndices(roles);
-    const warning = report.counterexample ? undefined : recovery?.warning;
-    return { report: { ...report, ...(warning && { namedWarnings: [warning] }) }, system, roles };
+    const namedWarnings = [
+      recovery?.warning ?? [],
+      pool.violation ? warnOfUnrepeatedWalk(pool.violation) : [],
+    ].flat();
+    const isWarned = namedWarnings.length > 0 && !report.counterexample;
+    return { report: { ...report, ...(isWarned && { namedWarnings }) }, system, roles };
   });
+}
+
+const warnOfUnrepeatedWalk = ({ walk, facts }: WorkerViolation): Warning => ({
+  name: 'unrepeated-walk',
+  text: `walk ${walk} went wrong once, but not when it was repeated: ${facts}. Either the server is not deterministic, or its processes share a file or a port, and need --workers 1`,
+});
+
+/** A worker can be sent only data, so it gets no callbacks. */
+function createPool(
+  scenario: ServerScenario,
+  {
+    commands,
+    walkCommands,
+    callOptions: { timeout, maxDeliveries },
+    walkThreads = { count: 1, minSeconds: 0 },
+  }: ServerPrograms,
+  { properties, seed, walks, steps, shard = { index: 0, of: 1 } }: SimulationOptions,
+): WalkPool {
+  const programs = { commands, walkCommands, callOptions: { timeout, maxDeliveries }, checkOptions: {} };
+  const options = { ...withoutUndefined({ properties, seed, walks, steps }), shard, episodes: true };
+  return new WalkPool({ scenario, programs, options }, walkThreads);
 }
 
 /** The maximum length of the faults of a walk in the default check. Longer walks have found no more bugs. */
