@@ -94,7 +94,7 @@ const COLON = 58;
 const BACKSLASH = 92;
 
 /** Counts the object members in a JSON text. Each member has exactly one colon outside of strings. */
-function countMembersInText(text: string): number {
+export function countMembersInText(text: string): number {
   let colons = 0;
   let isInString = false;
   for (let index = 0; index < text.length; index++) {

@@ -1,4 +1,4 @@
-import { hasDuplicateKeys } from '../../json.ts';
+import { countMembersInText } from '../../json.ts';
 
 /**
  * A parsed value, or the reason why the text was rejected. `problem` completes the sentence "The line ...".
@@ -32,9 +32,10 @@ export function parseExactJson(text: string): ExactJsonResult {
     if (!token.startsWith('"') && normalizeNumber(token) !== normalizeNumber(String(Number(token))))
       return { problem: `has the number ${token}, which JavaScript rounds; send it as a string` };
   }
-  if (isNestedTooDeeply(value, /* depth */ 0))
-    return { problem: `is nested more than ${MAX_NESTING_DEPTH} levels deep` };
-  if (hasDuplicateKeys(text, value)) return { problem: 'has an object with a duplicate key' };
+  const members = countMembers(value, /* depth */ 0);
+  if (members === Infinity) return { problem: `is nested more than ${MAX_NESTING_DEPTH} levels deep` };
+  // Parsing keeps only one member for each key.
+  if (members < countMembersInText(text)) return { problem: 'has an object with a duplicate key' };
   return { value };
 }
 
@@ -52,9 +53,12 @@ function normalizeNumber(token: string): string {
   return `${sign}${significant}e${Number(exponent) - fraction.length + trailingZeros}`;
 }
 
-function isNestedTooDeeply(value: unknown, depth: number): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  return (
-    depth >= MAX_NESTING_DEPTH || Object.values(value).some((item) => isNestedTooDeeply(item, depth + 1))
-  );
+/** Counts the members of all objects in a value, or returns Infinity if the value is nested too deeply. */
+function countMembers(value: unknown, depth: number): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  if (depth >= MAX_NESTING_DEPTH) return Infinity;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += countMembers(item, depth + 1);
+  else for (const key in value) count += 1 + countMembers(value[key as keyof typeof value], depth + 1);
+  return count;
 }

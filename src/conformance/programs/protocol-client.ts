@@ -2,10 +2,11 @@ import type { z } from 'zod';
 import { canonical, type Link } from '../../../model-check/internal.ts';
 import type { Replicated } from '../../../spec/log/state-machine.ts';
 import { previewValue, zodToInputError } from '../../input-error.ts';
-import type { ChildProgram, OutputLine } from './child.ts';
+import type { ChildProgram, LineResponse } from './child.ts';
 import { parseExactJson } from './exact-json.ts';
 import type { AnyMessage, Finding } from './local-state.ts';
 import { normalizeForLinks, sortPromiseBySlot } from './normalize-messages.ts';
+import type { OutputLine } from './output-lines.ts';
 import {
   type Call,
   completeEnvelope,
@@ -59,7 +60,7 @@ export interface ParsedResponse {
 }
 
 /** A line of output, with its parsed JSON value and the standard error of its batch of calls. */
-type JsonLine = OutputLine & { readonly value: unknown; readonly stderr: string | undefined };
+type JsonLine = OutputLine & { readonly value: unknown; readonly readStderr: LineResponse['readStderr'] };
 
 /**
  * The checker's side of the protocol in protocol.ts. The client starts processes and sends each the opening
@@ -171,7 +172,7 @@ export class ProtocolClient {
     const texts = calls.map((call, index) => JSON.stringify({ id: firstId + index, ...call }));
     // If the process exits, hangs or writes unreadable output, `problem` says so, and `lines` has only the
     // responses before that.
-    const { lines, problem, stderr } = this.transport.exchange(texts, startsNewProcess);
+    const { lines, problem, readStderr } = this.transport.exchange(texts, startsNewProcess);
 
     // After any of these errors, the process is dead or out of step with the calls, and has to be replaced.
     const closeWithError = (kind: Finding['kind'], text: string, callIndex: number) => {
@@ -193,7 +194,7 @@ export class ProtocolClient {
           `${formatLinePrefix(line)} ${id === undefined ? 'has no id' : `has the id ${previewValue(id)}`}: expected ${firstId + index}: ${previewValue(line.text)}${id === undefined ? ` (${LOGGING_HINT})` : ''}`,
           index,
         );
-      return { ...line, value: parsed.value, stderr };
+      return { number: line.number, text: line.text, value: parsed.value, readStderr };
     });
     if (problem) throw closeWithError(problem.kind, problem.text, lines.length);
     return jsonLines;
@@ -246,7 +247,7 @@ const createMalformedError = (line: JsonLine, { message }: Error, callIndex: num
     'malformed',
     withQuotedStderr(
       `${formatLinePrefix(line)} is not a valid response: ${message}: ${previewValue(line.text)}`,
-      line.stderr,
+      line.readStderr?.(),
     ),
     callIndex,
   );

@@ -1,6 +1,6 @@
-import { canonical, type Link } from '../../../model-check/internal.ts';
+import { canonical, isSameJson, type Link } from '../../../model-check/internal.ts';
 import type { Ballot } from '../../../spec/index.ts';
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd, memoize } from '../../collections.ts';
 import { previewValue } from '../../input-error.ts';
 import { buildInitialCall, buildTransitionCalls, type CheckedCall, type TransitionRequest } from './calls.ts';
 import { ChildProgram } from './child.ts';
@@ -37,6 +37,8 @@ export interface ProgramOptions extends CallOptions {
 /** Maps the name of each actor that a program plays to that program. */
 export const indexRolesByActor = (roles: readonly ExternalRole[]): ReadonlyMap<string, ExternalRole> =>
   new Map(roles.flatMap((role) => role.actors.map((id) => [id, role] as const)));
+
+const stateKey = memoize<ExternalState, string>(canonical);
 
 /** How many times a failed process is replaced before the program is no longer called. */
 const MAX_PROCESS_RESTARTS = 3;
@@ -301,7 +303,8 @@ export class ExternalRole {
 
   private findLocalState(actor: string, state: ExternalState): LocalState {
     const cached = this.localStateCache.get(state);
-    const localState = cached?.actor === actor ? cached : this.getLocalStates(actor).get(canonical(state));
+    if (cached?.actor === actor) return cached;
+    const localState = this.getLocalStates(actor).get(canonical(state));
     if (!localState) throw new Error(`${actor} has never reached the state ${canonical(state)}`);
     this.localStateCache.set(state, localState);
     return localState;
@@ -347,7 +350,7 @@ export class ExternalRole {
 
     const { actor } = localState;
     const createNextState = () => createLocalState(actor, response.state, { localState, input });
-    const to = getOrAdd(this.getLocalStates(actor), canonical(response.state), createNextState);
+    const to = getOrAdd(this.getLocalStates(actor), stateKey(response.state), createNextState);
     if (!probed) this.currentState = to;
     return { kind: 'valid', response, nextState: to };
   }
@@ -363,7 +366,7 @@ export class ExternalRole {
     const responses = this.callAndVerify(distance === undefined ? calls : calls.slice(-1 - distance));
     const response = responses.at(-1) as ExternalResponse;
     if (this.kind === 'stateful')
-      this.currentState = this.getLocalStates(localState.actor).get(canonical(response.state));
+      this.currentState = this.getLocalStates(localState.actor).get(stateKey(response.state));
     return response;
   }
 
@@ -398,7 +401,7 @@ export class ExternalRole {
       }
 
       const response = { state: this.toExternalState(parsed, history), send };
-      if (expected && canonical(response) !== canonical(expected))
+      if (expected && !isSameJson(response, expected))
         throw new ProgramError('differs', describeChangedResponse(response, expected, this.name), index);
       return response;
     });

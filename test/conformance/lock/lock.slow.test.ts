@@ -42,9 +42,9 @@ test('a reused report names the current programs, also if there are fewer', asyn
   const reused = reportIn(await synod(...bounds, '--lock', lock));
   expect(reused.lock?.unchanged).toBe(true);
   const explored = reportIn(await synod(...bounds));
-  // The last line counts the calls of each process.
-  expect(reused.covers.slice(0, -1)).toEqual(explored.covers.slice(0, -1));
-  expect(reused.covers.at(-1)).toMatch(/^the same answers/);
+  // The line about labels counts the calls of each process.
+  expect(reused.covers.toSpliced(-2, 1)).toEqual(explored.covers.toSpliced(-2, 1));
+  expect(reused.covers.at(-2)).toMatch(/^the same answers/);
 });
 
 test('explores a changed program again, reports the changed responses, and keeps the old lock file', async () => {

@@ -169,7 +169,7 @@ test.each([
 test('the response timeout does not apply while a program starts', () => {
   const child = new ChildProgram('sleep 0.3; cat', 0.05);
   onTestFinished(() => child.stop());
-  expect(child.exchange(['hello'])).toEqual({ lines: [{ number: 1, text: 'hello' }] });
+  expect(child.exchange(['hello']).lines).toEqual([{ number: 1, text: 'hello' }]);
 });
 
 test('messages that resemble those of Paxos are not validated as Paxos messages', async () => {
