@@ -8,8 +8,7 @@ import {
   selectExpectedProperty,
   type VariantResult,
 } from '../../check/variants.ts';
-import { InputError } from '../../input-error.ts';
-import { renderJunitXml, type TestCase } from '../../report/junit.ts';
+import { renderJunitXml, type TestCase, withFailingWarnings } from '../../report/junit.ts';
 import { getSummaryBudgetBytes, renderTextSummary } from '../../report/markdown.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { appendToOutputFile, writeOutputFile } from '../files.ts';
@@ -19,18 +18,9 @@ import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import type { CheckRequest } from '../request.ts';
 import { runSearch } from './check.ts';
 
-/** The options that apply to one search or to its counterexample. */
-const SINGLE_CHECK_OPTIONS = ['property', 'diagram', 'itf', 'vector', 'open', 'verbose'] as const;
-
 /** Returns the exit status: 0 if all verdicts are as expected, 1 if one is not, and otherwise 3. */
 export async function runVariants(request: CheckRequest): Promise<number> {
   const { recipe, run, place } = request;
-  const refused = recipe.mutant === null ? SINGLE_CHECK_OPTIONS.find((name) => run[name]) : 'mutant';
-  if (refused)
-    throw new InputError(
-      `${place([refused])} cannot be combined with ${place(['variants'])}: check a single variant with --mutant instead`,
-    );
-
   const design = await loadDesign(recipe.system, place(['variants']));
   const results = await withModuleErrors(recipe.system, async () => {
     // Build all variants first, so that bad input is refused before a long search.
@@ -99,5 +89,8 @@ function toTestCase(className: string, result: VariantResult): TestCase {
   const testCase = { className, name: nameVariant(result), seconds: result.report.seconds };
   if (outcome === 'expected') return testCase;
   const kind = outcome === 'unexpected' ? 'failure' : 'error';
-  return { ...testCase, problem: { kind, message: describeVariantResult(result) } };
+  return {
+    ...testCase,
+    problem: { kind, message: withFailingWarnings(describeVariantResult(result), result.report) },
+  };
 }
