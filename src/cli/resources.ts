@@ -113,7 +113,7 @@ export async function withSearchOptions<T>(
 }
 
 /** Returns the number of threads to use when `--workers` is not given. */
-function chooseThreadCount({ checkpoint, resume, maxStates }: RunOptions): number {
+export function chooseThreadCount({ checkpoint, resume, maxStates }: RunOptions): number {
   // A search on several threads cannot be saved in a checkpoint. It also overshoots --max-states by more
   // states than a single thread does.
   const needsSingleThread = checkpoint !== undefined || resume !== undefined || maxStates !== undefined;
