@@ -119,3 +119,6 @@ function formatLineAndColumn(text: string, offset: number): string {
   const column = `column ${linesBefore.at(-1)!.length + 1}`;
   return text.trimEnd().includes('\n') ? `line ${linesBefore.length}, ${column}` : column;
 }
+
+/** In JSON, a control character such as the zero byte takes six characters: \u0000. */
+export const MAX_JSON_CHARS_PER_BYTE = 6;

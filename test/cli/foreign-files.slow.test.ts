@@ -13,9 +13,9 @@ import {
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { claimFolder } from '../../src/node/storage/claim.ts';
+import { openStorage } from '../../src/node/storage/open.ts';
 import { runNode } from '../../src/store/server.ts';
-import { claimFolder } from '../../src/store/storage/claim.ts';
-import { openStorage } from '../../src/store/storage/open.ts';
 import { nodes } from '../store/node/running.ts';
 import { refusal, root, synod, temporaryFolder } from './run.ts';
 

@@ -1,9 +1,9 @@
 /** The HTTP endpoint through which `synod reconfigure` requests membership changes. */
 
 import type { IncomingMessage } from 'node:http';
-import { computeMac, isSameProof } from '../net/handshake.ts';
-import { describeChangeRefusal } from '../node/change-refusal.ts';
-import { findChangeRefusal, MembershipChange } from '../node/members.ts';
+import { computeMac, isSameProof } from '../../node/net/handshake.ts';
+import { describeChangeRefusal } from '../../node/runtime/change-refusal.ts';
+import { findChangeRefusal, MembershipChange } from '../../node/runtime/members.ts';
 import { readRequestBody } from './permit.ts';
 import type { NodeParts } from './status.ts';
 

@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { computeMac, createNonce, isSameProof } from '../net/handshake.ts';
+import { computeMac, createNonce, isSameProof } from '../../node/net/handshake.ts';
 import { fetchFromNode } from './fetch.ts';
 
 /** The name of a cluster, and the key that its nodes share. */

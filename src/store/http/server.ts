@@ -5,10 +5,11 @@
 
 import { createServer } from 'node:http';
 import { describeThrownValue } from '../../input-error.ts';
-import { listen } from '../net/listen.ts';
-import type { Address } from '../net/transport.ts';
+import { getConnectionLimits } from '../../node/net/descriptors.ts';
+import { listen } from '../../node/net/listen.ts';
+import type { Address } from '../../node/net/transport.ts';
+import type { Log } from '../../node/ports/interfaces.ts';
 import { describeRefusal } from '../node/refusals.ts';
-import type { Log } from '../ports/interfaces.ts';
 import { handleMembershipChange, MEMBERS_PATH } from './members.ts';
 import { createMetricsRegistry } from './metrics.ts';
 import { PermitVerifier } from './permit.ts';
@@ -58,6 +59,7 @@ export async function serveHttp(address: Address, parts: NodeParts, warn?: Log) 
       registry.metrics().then((text) => send(200, text, registry.contentType), failWith(500));
     else send(404, '/health, /status or /metrics\n');
   });
+  server.maxConnections = getConnectionLimits().http;
   await listen(server, address, warn);
   return {
     close: () =>

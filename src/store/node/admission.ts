@@ -1,11 +1,12 @@
 /** Decides whether a node has the memory for a request. */
+
+import { MAX_JSON_CHARS_PER_BYTE } from '../../json.ts';
 import { executeCommands, mayAddData, type StoreCommand } from '../../systems/store/commands.ts';
 import { lookUp } from '../../systems/store/map.ts';
 import {
   countEncodedReplyBytes,
   estimateCommandBytes,
   estimateEncodedCommandBytes,
-  MAX_JSON_CHARS_PER_BYTE,
 } from '../../systems/store/sizes.ts';
 import { estimateStateBytes, leaseOf, type StoreState, valuesOf } from '../../systems/store/state.ts';
 import type { StoreFull, TooLarge } from './request-failure.ts';

@@ -8,12 +8,13 @@
  * later, the log records protocol 4. From then on no peer can lower the version, as with etcd's cluster
  * version.
  */
+
+import type { NodeId } from '../../node/ports/interfaces.ts';
+import type { Membership } from '../../node/runtime/membership.ts';
+import { FIRST_PROTOCOL, PROTOCOL } from '../../node-protocol.ts';
 import { getRequiredProtocol, type StoreCommand } from '../../systems/store/commands.ts';
-import { FIRST_PROTOCOL, PROTOCOL } from '../../systems/store/protocol.ts';
 import { recordedProtocolOf, requiredProtocolOf, type StoreState } from '../../systems/store/state.ts';
-import type { NodeId } from '../ports/interfaces.ts';
-import type { Membership } from './membership.ts';
-import type { RequestBatcher } from './request-batcher.ts';
+import type { StoreBatcher } from './request-failure.ts';
 
 /** The last protocol that the log cannot record, because its nodes lack the `require-protocol` command. */
 const LAST_UNRECORDED_PROTOCOL = 3;
@@ -28,7 +29,7 @@ export interface OutdatedMember {
 /** The parts of a node that `ClusterVersion` uses. */
 interface VersionParts {
   readonly id: NodeId;
-  readonly batcher: Pick<RequestBatcher, 'executeUrgently'>;
+  readonly batcher: Pick<StoreBatcher, 'executeUrgently'>;
   /** Returns the current state of the local replica's store. */
   readonly state: () => StoreState;
   readonly membership: Pick<Membership, 'members' | 'known'>;

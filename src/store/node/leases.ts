@@ -12,9 +12,9 @@ import {
   type LeaseClock,
   leaseClockRules as rules,
 } from '../../../spec/log/lease-clock/rules.ts';
+import type { Clock } from '../../node/ports/interfaces.ts';
 import { diffMaps, type StringMap } from '../../systems/store/map.ts';
 import { leaseClockOf, leasesOf, parseLease, type StoreState } from '../../systems/store/state.ts';
-import type { Clock } from '../ports/interfaces.ts';
 import { Scheduler } from './scheduler.ts';
 
 const MAX_ENDS_PER_COMMAND = 1000;

@@ -3,7 +3,7 @@
  * Every node holds the whole store in memory, and a node that rejoins must also have room to load the store
  * from a peer.
  */
-import { getHeapStatistics } from 'node:v8';
+import { computeLogLimits, type LogLimits } from '../../node/runtime/log-limits.ts';
 
 const MIB = 2 ** 20;
 
@@ -30,17 +30,11 @@ const STORE_SHARE = 0.25;
 const OPERATION_SHARE = 1 / 24;
 
 /** The limits, in bytes, on everything that commands make a node hold. */
-export interface MemoryLimits {
+export interface MemoryLimits extends LogLimits {
   /** The size of the store. It applies only to writes: a larger store on disk still loads fully. */
   readonly storeBytes: number;
   /** The size of one request as JSON, and also of the replies to one operation of the log. */
   readonly operationBytes: number;
-  /** The size of a node's own batches in progress, or of a leader's proposals, at which further ones wait. */
-  readonly inFlightBytes: number;
-  /** The size at which the replicated log is truncated. */
-  readonly logBytes: number;
-  /** The size of the votes and decisions for unapplied slots at which a node that is behind drops more. */
-  readonly unappliedBytes: number;
   /** The memory of all client connections together, unless `settings.clientBytes` is lower. */
   readonly clientBytes: number;
 }
@@ -51,10 +45,7 @@ export function computeMemoryLimits(heapBytes: number): MemoryLimits {
     storeBytes: Math.max(STORE_SHARE * (heapBytes - RESERVED_HEAP_BYTES), MIN_STORE_SHARE * heapBytes),
     // Even a heap below the minimum takes a value of 1 MiB, whatever its bytes are.
     operationBytes: Math.floor(OPERATION_SHARE * Math.max(heapBytes, MIN_HEAP_MIB * MIB)),
-    // A new leader receives all proposals in a single message from each acceptor, which must fit into a frame.
-    inFlightBytes: Math.min(heapBytes / 128, 16 * MIB),
-    logBytes: Math.min(heapBytes / 64, 32 * MIB),
-    unappliedBytes: heapBytes / 16,
+    ...computeLogLimits(heapBytes),
     clientBytes: 32 * MIB + heapBytes / 8,
   };
 }
@@ -74,20 +65,4 @@ const roundHeap = (bytes: number) => Math.max(MIN_HEAP_MIB, 16 * Math.ceil(bytes
 /** Names a heap size together with the option of Node.js that sets it. */
 export function describeHeap(heapMib: number): string {
   return `a heap of at least ${heapMib} MiB (--max-old-space-size=${heapMib})`;
-}
-
-/**
- * Returns the size of the heap that can hold long-lived data. V8's limit also counts the young generation,
- * which keeps its size when `--max-old-space-size` shrinks the old generation. Without that option, the young
- * generation is only a few percent of the limit.
- *
- * @param nodeOptions the options of Node.js; a later option overrides an earlier one
- */
-export function usableHeapBytes(
-  limitBytes: number = getHeapStatistics().heap_size_limit,
-  nodeOptions: string = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' '),
-): number {
-  const oldSpaceOptions = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)];
-  const oldSpaceMib = Number(oldSpaceOptions.at(-1)?.[1]);
-  return oldSpaceMib > 0 ? Math.min(limitBytes, oldSpaceMib * MIB) : limitBytes;
 }

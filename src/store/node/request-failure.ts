@@ -1,7 +1,10 @@
 /**
  * The reasons why a request gets no replies. ../resp/errors.ts turns them into the errors that clients see.
  */
+import type { BatchResult, NodeRefusal, UnknownOutcome } from '../../node/runtime/request.ts';
+import type { RequestBatcher } from '../../node/runtime/request-batcher.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
+import type { StoreReply } from '../../systems/store/reply.ts';
 
 /** A request would add data to a store that is larger than its limit. */
 export interface StoreFull {
@@ -21,15 +24,10 @@ export interface TooLarge {
 }
 
 /** Why a request was refused. None of its commands has taken effect, so the client may send it again. */
-export type RequestRefusal =
-  | StoreFull
-  | TooLarge
-  | { readonly kind: 'queue-full' | 'no-leader' | 'catching-up' | 'stopping' | 'no-memory-for-reply' };
-
-/** Why the outcome of a request is unknown. Its commands may have taken effect, or may do so later. */
-export interface UnknownOutcome {
-  readonly kind: 'no-response';
-}
+export type RequestRefusal = StoreFull | TooLarge | NodeRefusal | { readonly kind: 'no-memory-for-reply' };
 
 /** The result of a request that has no replies. */
 export type RequestFailure = { readonly refused: RequestRefusal } | { readonly unknown: UnknownOutcome };
+
+export type RequestResult = BatchResult<StoreReply, RequestRefusal>;
+export type StoreBatcher = RequestBatcher<StoreCommand, StoreReply, RequestRefusal>;

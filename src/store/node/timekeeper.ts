@@ -6,15 +6,16 @@
  * timekeeper. The timekeeper regularly writes a checkpoint of the clock to the log, and proposes to end the
  * leases that have expired.
  */
+
+import type { Settings } from '../../node/runtime/settings.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import { hashKey } from '../../systems/store/map.ts';
 import { LEASE_CLOCK_PROTOCOL } from '../../systems/store/protocol.ts';
 import type { StoreReply } from '../../systems/store/reply.ts';
 import { leaseClockOf, recordedProtocolOf, type StoreState } from '../../systems/store/state.ts';
-import type { LeaseReport } from '../ports/lease-messages.ts';
+import type { LeaseReport } from './lease-messages.ts';
 import type { Leases } from './leases.ts';
-import type { RequestBatcher } from './request-batcher.ts';
-import type { Settings } from './settings.ts';
+import type { StoreBatcher } from './request-failure.ts';
 
 /**
  * The distance from a checkpoint to its horizon, in checkpoint intervals. The horizon is the time at which
@@ -26,7 +27,7 @@ const HORIZON_INTERVALS = 3;
 /** The parts of a node that `Timekeeper` uses. */
 interface TimekeeperParts {
   readonly leases: Leases;
-  readonly batcher: Pick<RequestBatcher, 'executeUrgently'>;
+  readonly batcher: Pick<StoreBatcher, 'executeUrgently'>;
   /**
    * `election`, the election timeout, is also the interval between checkpoints, since the clock stands still
    * for about that long at a change of leader anyway.

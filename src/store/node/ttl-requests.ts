@@ -8,13 +8,12 @@
  */
 
 import { leaseClockRules } from '../../../spec/log/lease-clock/rules.ts';
+import type { Clock, NodeId, Transport } from '../../node/ports/interfaces.ts';
+import type { Settings } from '../../node/runtime/settings.ts';
 import { isQuery, type StoreCommand } from '../../systems/store/commands.ts';
 import type { StoreReply } from '../../systems/store/reply.ts';
-import type { Clock, NodeId, Transport } from '../ports/interfaces.ts';
-import type { LeaseMessage, LeaseReport } from '../ports/lease-messages.ts';
-import type { RequestBatcher, RequestResult } from './request-batcher.ts';
-import type { RequestRefusal } from './request-failure.ts';
-import type { Settings } from './settings.ts';
+import type { LeaseMessage, LeaseReport } from './lease-messages.ts';
+import type { RequestRefusal, RequestResult, StoreBatcher } from './request-failure.ts';
 import type { Timekeeper } from './timekeeper.ts';
 
 /**
@@ -28,7 +27,7 @@ interface TtlParts {
   readonly id: NodeId;
   /** How often the node has started, including this start. */
   readonly starts: number;
-  readonly batcher: Pick<RequestBatcher, 'execute'>;
+  readonly batcher: Pick<StoreBatcher, 'execute'>;
   readonly timekeeper: Pick<Timekeeper, 'report'>;
   readonly transport: Pick<Transport, 'send'>;
   readonly clock: Clock;
@@ -63,7 +62,7 @@ export class TtlRequests {
     this.lastId = parts.starts * IDS_PER_START;
   }
 
-  /** Works like `RequestBatcher.execute`, but appends the milliseconds left to each reply about a lease. */
+  /** Works like `StoreBatcher.execute`, but appends the milliseconds left to each reply about a lease. */
   execute(
     commands: readonly StoreCommand[],
     done: (result: RequestResult) => void,

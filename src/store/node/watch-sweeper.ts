@@ -5,11 +5,11 @@
  */
 import { randomUUID } from 'node:crypto';
 import { getOrAdd } from '../../collections.ts';
+import type { Clock, NodeId } from '../../node/ports/interfaces.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import { estimateStringBytes } from '../../systems/store/sizes.ts';
 import { listWatches, type StoreState } from '../../systems/store/state.ts';
-import type { Clock, NodeId } from '../ports/interfaces.ts';
-import type { RequestResult } from './request-batcher.ts';
+import type { RequestResult } from './request-failure.ts';
 
 const SWEEP_INTERVAL_MS = 2000;
 /** The leader ends a watch after its node has been unreachable for this long. */

@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
 import { MAX_REPLY_BYTES, type StoreCommand } from '../../systems/store/commands.ts';
 import { estimateStringBytes } from '../../systems/store/sizes.ts';
-import type { RequestResult } from '../node/request-batcher.ts';
-import type { StoreFull } from '../node/request-failure.ts';
+import type { RequestResult, StoreFull } from '../node/request-failure.ts';
 import { encodeError, Refused, toRespError } from './errors.ts';
 import type { MemoryBudget, MemoryHolder } from './memory.ts';
 import { nextPortion } from './portion.ts';

@@ -3,10 +3,12 @@
  * this file turns them into text. Client libraries match that text, above all its first word, so it must not
  * change. The errors that result from executing a command are in src/systems/store/error-replies.ts.
  */
+
+import type { UnknownOutcome } from '../../node/runtime/request.ts';
 import type { OutdatedMember } from '../node/cluster-version.ts';
 import { computeHeapForOperation, computeHeapForStore, describeHeap } from '../node/memory-limits.ts';
 import { describeMembers, formatMegabytes } from '../node/refusals.ts';
-import type { RequestFailure, RequestRefusal, UnknownOutcome } from '../node/request-failure.ts';
+import type { RequestFailure, RequestRefusal } from '../node/request-failure.ts';
 import { encodeErrorText } from './reply.ts';
 
 /** An error message quotes at most this many bytes of a word that the client has sent. */

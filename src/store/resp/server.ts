@@ -5,9 +5,11 @@
  */
 
 import type { Socket } from 'node:net';
-import { Listener } from '../net/listener.ts';
-import type { Address, TlsCredentials } from '../net/transport.ts';
-import type { Log } from '../ports/interfaces.ts';
+import type { Renewable } from '../../node/net/certificates.ts';
+import { getConnectionLimits } from '../../node/net/descriptors.ts';
+import { Listener } from '../../node/net/listener.ts';
+import type { Address, TlsCredentials } from '../../node/net/transport.ts';
+import type { Log } from '../../node/ports/interfaces.ts';
 import { Connection, type ServerHooks } from './connection.ts';
 import { encodeError } from './errors.ts';
 import { MemoryBudget } from './memory.ts';
@@ -17,7 +19,7 @@ import { Session, type SessionOptions } from './session.ts';
 
 export interface ClientServerOptions extends SessionOptions, Pick<ServerHooks, 'execute' | 'replyLengths'> {
   readonly listen: Address;
-  readonly tls?: Pick<TlsCredentials, 'cert' | 'key'>;
+  readonly tls?: Pick<TlsCredentials, 'cert' | 'key'> & Renewable;
   /** The memory budget that all connections share, in bytes. */
   readonly maxMemoryBytes: number;
   /** The maximum number of open connections. The default is 10,000. */
@@ -63,6 +65,7 @@ export class ClientServer {
   private readonly connections = new Map<Socket, Connection>();
   private readonly memory: MemoryBudget;
   private readonly scripts = new ScriptCache();
+  private readonly maxConnections: number;
   private lastSessionId = 0;
   /** The time at which each warning was last logged, indexed by its message. */
   private readonly lastWarningTimes = new Map<string, number>();
@@ -71,9 +74,14 @@ export class ClientServer {
   constructor(options: ClientServerOptions) {
     this.options = options;
     this.memory = new MemoryBudget(options.maxMemoryBytes);
-    const { tls } = options;
-    this.listener = new Listener(tls && { ...tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS }, (socket) =>
-      this.accept(socket),
+    const { tls, maxConnections = 10_000 } = options;
+    const maxSockets = getConnectionLimits().clients;
+    // A refused client needs a socket too, until it has its error.
+    this.maxConnections = Math.min(maxConnections, Math.floor(0.9 * maxSockets));
+    this.listener = new Listener(
+      tls && { ...tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS },
+      (socket) => this.accept(socket),
+      maxSockets,
     );
   }
 
@@ -104,7 +112,7 @@ export class ClientServer {
     // A client may close its sending side and still read replies. This is set per socket, so that closing
     // before the TLS handshake is complete still ends the connection.
     socket.allowHalfOpen = true;
-    if (this.connections.size >= (this.options.maxConnections ?? 10_000)) {
+    if (this.connections.size >= this.maxConnections) {
       socket.on('error', () => {}).write(encodeError({ kind: 'too-many-clients' }));
       socket.destroySoon();
       return;

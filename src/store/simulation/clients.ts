@@ -1,8 +1,8 @@
+import type { NodeId } from '../../node/ports/interfaces.ts';
 import type { HistoryLine } from '../histories/format.ts';
 import { toHistoryCommand, toHistoryReply } from '../histories/store.ts';
-import type { RequestResult } from '../node/request-batcher.ts';
+import type { RequestResult } from '../node/request-failure.ts';
 import type { Scheduler } from '../node/scheduler.ts';
-import type { NodeId } from '../ports/interfaces.ts';
 import type { Host } from './host.ts';
 import { MAX_CLOCK_DRIFT } from './locks.ts';
 import type { ClientRequest } from './plan.ts';

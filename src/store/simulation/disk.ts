@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type RowChange, StorageError } from '../ports/interfaces.ts';
+import { type RowChange, StorageError } from '../../node/ports/interfaces.ts';
 
 /** Returns a checksum of 16 hexadecimal digits. */
 const computeChecksum = (text: string) => createHash('sha256').update(text).digest('hex').slice(0, 16);

@@ -1,5 +1,5 @@
+import type { NodeId } from '../../node/ports/interfaces.ts';
 import type { Scheduler } from '../node/scheduler.ts';
-import type { NodeId } from '../ports/interfaces.ts';
 import type { Host } from './host.ts';
 import type { Network } from './network.ts';
 import type { Fault, FaultTarget, SimulationPlan } from './plan.ts';

@@ -1,6 +1,11 @@
+import {
+  type NodeEnvironment,
+  type NodeId,
+  type PeerMessage,
+  StorageError,
+} from '../../node/ports/interfaces.ts';
 import { type NodeOptions, type Runtime, startNode } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
-import { type NodeEnvironment, type NodeId, type PeerMessage, StorageError } from '../ports/interfaces.ts';
 import { Chance } from './chance.ts';
 import { DamagedRecordError, Disk } from './disk.ts';
 import type { CountEffect } from './effects.ts';

@@ -3,10 +3,10 @@
  * believe at the same time that they hold the lock. Their clocks show simulated time, without drift.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { NodeId } from '../../node/ports/interfaces.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
-import type { RequestResult } from '../node/request-batcher.ts';
+import type { RequestResult } from '../node/request-failure.ts';
 import type { Scheduler } from '../node/scheduler.ts';
-import type { NodeId } from '../ports/interfaces.ts';
 import type { Chance } from './chance.ts';
 import type { Host } from './host.ts';
 

@@ -9,12 +9,13 @@ import { replyMessages } from '../../../spec/log/snapshots.ts';
 import { applyAtMostOnce } from '../../../spec/log/state-machine.ts';
 import type { LeaderRule, ReplicaRule } from '../../../spec/log/states.ts';
 import { createRuleReplacer, mapRules } from '../../../spec/shared/mutant.ts';
+import type { NodeRoles } from '../../node/runtime/roles.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
 import { decodeCommands, encodeCommands } from '../../systems/store/encoding.ts';
 import { store } from '../../systems/store/machine.ts';
 import { getLeafEntries, hashKey } from '../../systems/store/map.ts';
 import { valuesOf } from '../../systems/store/state.ts';
-import { type NodeRoles, nodeRoles } from '../node/roles.ts';
+import { nodeRoles } from '../node/runtime.ts';
 import type { SyncMode } from './host.ts';
 import { RUNTIME_MUTANTS, type RuntimeMutantName } from './mutant-names.ts';
 

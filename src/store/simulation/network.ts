@@ -1,5 +1,5 @@
+import type { NodeId } from '../../node/ports/interfaces.ts';
 import type { Scheduler } from '../node/scheduler.ts';
-import type { NodeId } from '../ports/interfaces.ts';
 import type { Chance } from './chance.ts';
 import type { CountEffect } from './effects.ts';
 

@@ -4,8 +4,8 @@
  * Changing the order of the random draws in this file changes the plan of every seed.
  */
 
+import type { NodeId } from '../../node/ports/interfaces.ts';
 import type { StoreCommand } from '../../systems/store/commands.ts';
-import type { NodeId } from '../ports/interfaces.ts';
 import { Chance } from './chance.ts';
 import { MAX_CLOCK_DRIFT } from './locks.ts';
 

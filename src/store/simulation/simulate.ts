@@ -5,14 +5,14 @@
  */
 import { createHash } from 'node:crypto';
 import { changesIn } from '../../../spec/log/reconfiguration.ts';
+import type { NodeId } from '../../node/ports/interfaces.ts';
+import type { Transition } from '../../node/runtime/observe.ts';
+import { Settings } from '../../node/runtime/settings.ts';
 import { checkHistory } from '../histories/check.ts';
 import { explainViolation } from '../histories/describe.ts';
 import type { HistoryLine } from '../histories/format.ts';
 import { pairOperations } from '../histories/operations.ts';
-import type { Transition } from '../node/observe.ts';
 import { Scheduler } from '../node/scheduler.ts';
-import { Settings } from '../node/settings.ts';
-import type { NodeId } from '../ports/interfaces.ts';
 import { Chance } from './chance.ts';
 import { SimulatedClients } from './clients.ts';
 import { type CountEffect, createEffectCounts, type EffectCounts } from './effects.ts';

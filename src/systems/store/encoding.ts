@@ -7,8 +7,8 @@
 import { z } from 'zod';
 import { previewValue } from '../../input-error.ts';
 import { tryParseJson } from '../../json.ts';
+import { UnsupportedVersion } from '../../node-protocol.ts';
 import { commands, StoreCommand } from './commands.ts';
-import { UnsupportedVersion } from './protocol.ts';
 import { StoreReply } from './reply.ts';
 
 const Commands = z.array(StoreCommand).readonly();

@@ -4,13 +4,14 @@
  */
 
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
+import { MAX_JSON_CHARS_PER_BYTE } from '../../json.ts';
+import type { StoredMachine } from '../../stored-machine.ts';
 import { executeCommand, executeCommands, MAX_REPLY_BYTES, type StoreCommand } from './commands.ts';
 import { decodeCommands, encodeRepliesUnescaped } from './encoding.ts';
 import { createLeftOutReply } from './error-replies.ts';
-import { sizeOf } from './map.ts';
 import { countReplyBytes, type StoreReply } from './reply.ts';
-import { countEncodedReplyBytes, MAX_JSON_CHARS_PER_BYTE } from './sizes.ts';
-import { diffRows, estimateStateBytes, type StoreState, valuesOf, withRow } from './state.ts';
+import { countEncodedReplyBytes } from './sizes.ts';
+import { diffRows, type StoreState, withRow } from './state.ts';
 
 /**
  * The size limit of all replies to one operation of the log. It is needed because replicas keep these
@@ -22,23 +23,6 @@ const LEFT_OUT_REPLY: StoreReply = createLeftOutReply(MAX_BATCH_REPLY_BYTES);
 /** Returns the size in bytes of the reply that each command would get, if the commands ran on this state. */
 export function replyLengths(state: StoreState, commands: readonly StoreCommand[]): number[] {
   return Array.from(executeCommands(state, commands), ({ reply }) => countReplyBytes(reply));
-}
-
-/**
- * A state machine whose state can be flattened into *rows*, which are pairs of strings: a name and a value.
- * This lets a node store and send the state in pieces.
- */
-export interface StoredMachine<T extends StateMachine['initial']> extends StateMachine<T> {
-  /**
-   * Lazily lists the rows that differ between two states, with their new values. Null marks a removed row.
-   */
-  changes(before: T, nextState: T): Iterable<readonly [string, string | null]>;
-  /** Returns the state with the changed rows applied. */
-  withChanges(state: T, changes: Iterable<readonly [string, string | null]>): T;
-  /** Returns the number of keys in a state. */
-  size(state: T): number;
-  /** Estimates the memory that a state takes, in bytes. */
-  bytes(state: T): number;
 }
 
 /**
@@ -92,8 +76,6 @@ export const createStore = (
     for (const [row, value] of changes) nextState = withRow(nextState, row, value);
     return nextState as typeof state;
   },
-  size: (state) => sizeOf(valuesOf(state)),
-  bytes: estimateStateBytes,
 });
 
 /** The store without a limit that depends on the heap. */

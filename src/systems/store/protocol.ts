@@ -1,30 +1,6 @@
-/** The versions of the protocol between nodes. docs/upgrades.md lists what each version has added. */
+/** The versions of the protocol between nodes (../../node-protocol.ts) that changed the state of the store. */
 
-/**
- * The latest version, which this release speaks. A release that adds commands to the replicated log raises
- * the version, so that nodes know which commands their peers can execute (`sinceProtocol` in commands.ts).
- */
-export const PROTOCOL = 4;
-/** The oldest version, which this release still speaks with old peers. */
-export const FIRST_PROTOCOL = 1;
 /** The version that added leases and watches to the state. */
 export const LEASE_PROTOCOL = 3;
 /** The version that added the lease clock, which measures leases across changes of the leader. */
 export const LEASE_CLOCK_PROTOCOL = 4;
-
-/** Thrown if the replicated log or a snapshot holds something that only a later release understands. */
-export class UnsupportedVersion extends Error {
-  override name = 'UnsupportedVersion';
-}
-
-/**
- * Checks that this release speaks the protocol version that the cluster requires.
- *
- * @throws UnsupportedVersion if the required version is too new
- */
-export function checkProtocol(required: number): void {
-  if (required > PROTOCOL)
-    throw new UnsupportedVersion(
-      `the cluster requires protocol ${required}, but this version speaks protocol ${PROTOCOL}: start a later version of synod`,
-    );
-}

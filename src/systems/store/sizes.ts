@@ -1,15 +1,8 @@
-/**
- * Measures commands and replies in the two forms in which a node holds them: as objects, and as the JSON of
- * encoding.ts.
- */
 import type { StoreCommand } from './commands.ts';
 import { countReplyBytes, type StoreReply } from './reply.ts';
 
 /** The approximate memory of a string apart from its characters, including the lists that refer to it. */
 export const STRING_OVERHEAD_BYTES = 64;
-
-/** In JSON, a control character such as the zero byte takes six characters: \u0000. */
-export const MAX_JSON_CHARS_PER_BYTE = 6;
 
 /** The number of characters by which JSON lengthens each byte. */
 const ESCAPE_CHARS = Uint8Array.from(

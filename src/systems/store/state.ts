@@ -9,6 +9,7 @@
  */
 import type { Lease } from '../../../spec/log/expiry.ts';
 import { INITIAL_LEASE_CLOCK, LeaseClock, leaseClockRules } from '../../../spec/log/lease-clock/rules.ts';
+import { checkProtocol, FIRST_PROTOCOL, UnsupportedVersion } from '../../node-protocol.ts';
 import {
   diffMaps,
   entriesOf,
@@ -21,7 +22,7 @@ import {
   sizeOf,
   withValue,
 } from './map.ts';
-import { checkProtocol, FIRST_PROTOCOL, LEASE_PROTOCOL, UnsupportedVersion } from './protocol.ts';
+import { LEASE_PROTOCOL } from './protocol.ts';
 
 interface FullState {
   readonly values: StringMap;

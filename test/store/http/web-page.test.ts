@@ -4,7 +4,7 @@ import { request } from 'node:https';
 import { connect } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
-import { PROTOCOL } from '../../../src/store/net/handshake.ts';
+import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import { type ClientServer, serveClients } from '../../../src/store/resp/server.ts';
 import { freePorts } from '../node/machine.ts';
 

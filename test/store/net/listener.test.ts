@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Listener } from '../../../src/store/net/listener.ts';
+import { Listener } from '../../../src/node/net/listener.ts';
 import { freePorts } from '../node/machine.ts';
 
 const pem = (name: string) => readFileSync(new URL(`../fixtures/${name}`, import.meta.url), 'utf8');

@@ -1,10 +1,11 @@
 /** Messages between nodes as bytes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FIRST_PROTOCOL, PROTOCOL } from '../../../src/store/net/handshake.ts';
-import { decodeMessages, encodeMessages } from '../../../src/store/net/messages.ts';
-import { packEscapes, unpackEscapes } from '../../../src/store/net/texts.ts';
-import type { PeerMessage } from '../../../src/store/ports/interfaces.ts';
+import { FIRST_PROTOCOL, PROTOCOL } from '../../../src/node/net/handshake.ts';
+import { encodeMessages } from '../../../src/node/net/messages.ts';
+import { packEscapes, unpackEscapes } from '../../../src/node/net/texts.ts';
+import type { PeerMessage } from '../../../src/node/ports/interfaces.ts';
+import { decodeMessages } from '../../../src/store/node/formats.ts';
 
 const ballot = { round: 1, proposer: 'p1' };
 /** Arbitrary bytes, complete and incomplete escape sequences, and characters above 0xFF. */

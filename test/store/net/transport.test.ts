@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { LogMessage } from '../../../spec/log/message.ts';
-import { encodeFrame, FrameReader } from '../../../src/store/net/frames.ts';
-import { computeKeyProof, createNonce, FrameAuthenticator, Hello } from '../../../src/store/net/handshake.ts';
-import { openTransport, type TcpTransport, type TransportOptions } from '../../../src/store/net/transport.ts';
-import { PeerRecords } from '../../../src/store/node/peers.ts';
-import type { PeerMessage } from '../../../src/store/ports/interfaces.ts';
+import { encodeFrame, FrameReader } from '../../../src/node/net/frames.ts';
+import { computeKeyProof, createNonce, FrameAuthenticator, Hello } from '../../../src/node/net/handshake.ts';
+import { PeerRecords } from '../../../src/node/net/peers.ts';
+import { openTransport, type TcpTransport, type TransportOptions } from '../../../src/node/net/transport.ts';
+import type { PeerMessage } from '../../../src/node/ports/interfaces.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
 
 const open: TcpTransport[] = [];

@@ -1,8 +1,8 @@
 /** Requests are counted in the form in which a node holds them, and refused before they exhaust its heap. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { RequestResult } from '../../../src/store/node/request-batcher.ts';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
+import type { RequestResult } from '../../../src/store/node/request-failure.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import {
   decodeReplies,

@@ -1,15 +1,15 @@
 /** Which commands a cluster of mixed versions executes, and what it says about the commands that it refuses. */
 import { describe, expect, test } from 'vitest';
 import { describeRefusalsAndUpgrades } from '../../../src/cli/commands/status.ts';
+import type { NodeId } from '../../../src/node/ports/interfaces.ts';
+import { PROTOCOL, UnsupportedVersion } from '../../../src/node-protocol.ts';
 import { healthResponse } from '../../../src/store/http/server.ts';
 import type { NodeStatus } from '../../../src/store/http/status.ts';
 import type { Refusal } from '../../../src/store/node/refusals.ts';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
-import type { NodeId } from '../../../src/store/ports/interfaces.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { getRequiredProtocol, type StoreCommand } from '../../../src/systems/store/commands.ts';
 import { decodeCommands, encodeCommands } from '../../../src/systems/store/encoding.ts';
 import { store } from '../../../src/systems/store/machine.ts';
-import { PROTOCOL, UnsupportedVersion } from '../../../src/systems/store/protocol.ts';
 import { recordedProtocolOf, type StoreState } from '../../../src/systems/store/state.ts';
 import { Cluster, get, set } from './cluster.ts';
 

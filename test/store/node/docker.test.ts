@@ -5,8 +5,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
 import { NodeConfig } from '../../../src/store/node/config.ts';
-import { parseHostAndPort } from '../../../src/store/ports/interfaces.ts';
 import { synod } from '../../cli/run.ts';
 
 const root = new URL('../../../', import.meta.url);

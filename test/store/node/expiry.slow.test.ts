@@ -1,10 +1,10 @@
 /** Expiry in a cluster on a virtual clock: what PTTL promises, how much faults delay a key's end, and batching. */
 import { describe, expect, test } from 'vitest';
-import type { RequestResult } from '../../../src/store/node/request-batcher.ts';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
-import { Settings } from '../../../src/store/node/settings.ts';
-import type { NodeId } from '../../../src/store/ports/interfaces.ts';
-import { streamBackup } from '../../../src/store/storage/backup.ts';
+import type { NodeId } from '../../../src/node/ports/interfaces.ts';
+import { Settings } from '../../../src/node/runtime/settings.ts';
+import { streamBackup } from '../../../src/store/node/backup.ts';
+import type { RequestResult } from '../../../src/store/node/request-failure.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { hashKey } from '../../../src/systems/store/map.ts';
 import { leaseClockOf, type StoreState } from '../../../src/systems/store/state.ts';

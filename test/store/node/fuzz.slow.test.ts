@@ -6,8 +6,7 @@ import { connect, type Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { NodeStatus } from '../../../src/store/http/status.ts';
-import { encodeFrame, FrameReader } from '../../../src/store/net/frames.ts';
+import { encodeFrame, FrameReader } from '../../../src/node/net/frames.ts';
 import {
   computeKeyProof,
   createNonce,
@@ -16,9 +15,11 @@ import {
   type Hello,
   PROTOCOL,
   Welcome,
-} from '../../../src/store/net/handshake.ts';
-import { decodeMessages, encodeMessages } from '../../../src/store/net/messages.ts';
-import { type PeerMessage, parseHostAndPort } from '../../../src/store/ports/interfaces.ts';
+} from '../../../src/node/net/handshake.ts';
+import { encodeMessages } from '../../../src/node/net/messages.ts';
+import { type PeerMessage, parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
+import type { NodeStatus } from '../../../src/store/http/status.ts';
+import { decodeMessages } from '../../../src/store/node/formats.ts';
 import { type RunningNode, runNode } from '../../../src/store/server.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
 import { budget } from '../../budget.ts';

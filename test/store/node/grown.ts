@@ -1,7 +1,7 @@
 /** A cluster of three initial nodes, and a fourth that may join it, which only its own configuration has. */
 import { writeFileSync } from 'node:fs';
+import type { Settings } from '../../../src/node/runtime/settings.ts';
 import type { NodeConfig } from '../../../src/store/node/config.ts';
-import type { Settings } from '../../../src/store/node/settings.ts';
 import { type Place, place } from './machine.ts';
 
 export const FIRST = ['n1', 'n2', 'n3'] as const;

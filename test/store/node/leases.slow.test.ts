@@ -6,6 +6,7 @@ import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
 import { store } from '../../../src/systems/store/machine.ts';
 import {
+  estimateStateBytes,
   isStoreState,
   leaseOf,
   type StoreState,
@@ -213,7 +214,7 @@ describe('the store with leases', () => {
   test('includes leases in its memory estimate', () => {
     const plain = withKey(null, 'k', 'v') as typeof store.initial;
     const leased = withKey(null, 'k', 'v', 1000) as typeof store.initial;
-    expect(store.bytes(leased)).toBeGreaterThan(3 * store.bytes(plain));
+    expect(estimateStateBytes(leased)).toBeGreaterThan(3 * estimateStateBytes(plain));
   });
 
   test('drops all watches when there are too many', () => {

@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { createLogs, withoutRepeatedLines } from '../../../src/store/node/logs.ts';
+import { createLogs, withoutRepeatedLines } from '../../../src/node/runtime/logs.ts';
 
 test('a repeated warning is logged once a minute, and again after the state changes', () => {
   const lines: string[] = [];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LeaderState } from '../../../spec/log/states.ts';
-import type { RequestResult } from '../../../src/store/node/request-batcher.ts';
+import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { Cluster, set } from './cluster.ts';
 
 test('long commands are proposed a few at a time, so that one message can report them all', async () => {

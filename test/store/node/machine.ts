@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Settings } from '../../../src/node/runtime/settings.ts';
 import { NodeConfig } from '../../../src/store/node/config.ts';
-import type { Settings } from '../../../src/store/node/settings.ts';
 
 /** Below the ports of outgoing connections: a node that calls another before that listens could be given its port. */
 const PORTS = { first: 10_000, last: 32_000 };

@@ -2,13 +2,17 @@
 
 import { describe, expect, test } from 'vitest';
 import { encodeChange } from '../../../spec/log/reconfiguration.ts';
+import type { Addresses, NodeId } from '../../../src/node/ports/interfaces.ts';
 import {
   type ChangeRefusal,
   describeChangeRefusal,
   isConcurrentChange,
-} from '../../../src/store/node/change-refusal.ts';
-import { computeMembers, findChangeRefusal, type MembershipChange } from '../../../src/store/node/members.ts';
-import type { Addresses, NodeId } from '../../../src/store/ports/interfaces.ts';
+} from '../../../src/node/runtime/change-refusal.ts';
+import {
+  computeMembers,
+  findChangeRefusal,
+  type MembershipChange,
+} from '../../../src/node/runtime/members.ts';
 import { Cluster, get, set } from './cluster.ts';
 
 const at = (node: NodeId): Addresses => ({ peer: `${node}:7101`, client: `${node}:7001` });

@@ -1,8 +1,8 @@
 /** The order in which a node's router delivers messages. */
 import { expect, test } from 'vitest';
 import type { LogMessage } from '../../../spec/log/message.ts';
-import { clusterActors } from '../../../src/store/node/actors.ts';
-import { MessageRouter } from '../../../src/store/node/message-router.ts';
+import { clusterActors } from '../../../src/node/runtime/actors.ts';
+import { MessageRouter } from '../../../src/node/runtime/message-router.ts';
 
 const ballot = { round: 1, proposer: 'p1' };
 const vote = (value: string): LogMessage => ({

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { PeerRecords } from '../../../src/store/node/peers.ts';
+import { PeerRecords } from '../../../src/node/net/peers.ts';
 import { temporaryFolder } from '../../cli/run.ts';
 import { nodes } from './running.ts';
 

@@ -1,8 +1,8 @@
 /** Recorded traces of nodes conform to the specification, including elections, crashes and log truncation. */
 import { describe, expect, test } from 'vitest';
-import { TraceRecorder, traceHeader } from '../../../src/store/node/recorder.ts';
-import { Settings } from '../../../src/store/node/settings.ts';
-import type { DurableState } from '../../../src/store/storage/rows.ts';
+import { TraceRecorder, traceHeader } from '../../../src/node/runtime/recorder.ts';
+import { Settings } from '../../../src/node/runtime/settings.ts';
+import type { DurableState } from '../../../src/node/storage/rows.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
 import { checked } from '../../conformance/traces/checked.ts';
 import { Cluster, get, set } from './cluster.ts';

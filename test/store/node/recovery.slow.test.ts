@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { streamBackup } from '../../../src/store/storage/backup.ts';
+import { streamBackup } from '../../../src/store/node/backup.ts';
 import { withKey } from '../../../src/systems/store/state.ts';
 import { synod } from '../../cli/run.ts';
 import { nodes } from './running.ts';

@@ -1,10 +1,13 @@
 /** Batching and long replies: every request gets its reply, and no batch of replies exceeds the limit. */
+
 import { describe, expect, test } from 'vitest';
 import type { LogMessage } from '../../../spec/log/message.ts';
 import { decodeCommand } from '../../../spec/log/state-machine.ts';
-import { clusterActors } from '../../../src/store/node/actors.ts';
-import { RequestBatcher, type RequestResult } from '../../../src/store/node/request-batcher.ts';
-import { Settings } from '../../../src/store/node/settings.ts';
+import { clusterActors } from '../../../src/node/runtime/actors.ts';
+import { RequestBatcher } from '../../../src/node/runtime/request-batcher.ts';
+import { Settings } from '../../../src/node/runtime/settings.ts';
+import { storeBatches } from '../../../src/store/node/formats.ts';
+import type { RequestResult, StoreBatcher } from '../../../src/store/node/request-failure.ts';
 import { MAX_REPLY_BYTES, type StoreCommand } from '../../../src/systems/store/commands.ts';
 import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
 import { replyLengths, store } from '../../../src/systems/store/machine.ts';
@@ -49,7 +52,8 @@ function gatewayOn(replica: typeof state) {
   const lengths: number[] = [];
   const clock = { now: () => 0, after: () => () => {} };
   const send = (sent: readonly LogMessage[]) => void messages.push(...sent);
-  const gateway = new RequestBatcher(
+  const gateway: StoreBatcher = new RequestBatcher(
+    storeBatches,
     clusterActors('n1', ['n1']),
     1,
     Settings.parse({}),
@@ -84,7 +88,8 @@ describe('a gateway', () => {
     const sent: LogMessage[] = [];
     const clock = { now: () => 0, after: () => () => {} };
     const cast = clusterActors('n1', ['n1']);
-    const gateway = new RequestBatcher(
+    const gateway: StoreBatcher = new RequestBatcher(
+      storeBatches,
       cast,
       1,
       Settings.parse({}),

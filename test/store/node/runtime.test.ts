@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { NO_OP } from '../../../spec/log/entry.ts';
-import type { RequestResult } from '../../../src/store/node/request-batcher.ts';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
+import type { RequestResult } from '../../../src/store/node/request-failure.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { Cluster, get, set } from './cluster.ts';
 

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createClient } from '@redis/client';
 import { afterEach, expect, test, vi } from 'vitest';
 import { InputError } from '../../../src/input-error.ts';
-import { readCertificates } from '../../../src/store/node/certificates.ts';
+import { readCertificates } from '../../../src/node/net/certificates.ts';
 import { readConfig } from '../../../src/store/node/config.ts';
 import { type RunningNode, runNode } from '../../../src/store/server.ts';
 import { built, root } from '../../cli/run.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { Settings } from '../../../src/store/node/settings.ts';
+import { Settings } from '../../../src/node/runtime/settings.ts';
 
 test('the manual lists every setting with its default', () => {
   const page = readFileSync(new URL('../../../docs/node.md', import.meta.url), 'utf8');

@@ -1,8 +1,8 @@
 /** Snapshot transfer between two nodes, with a fake network and clock. */
 import { expect, test } from 'vitest';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
-import { SnapshotTransport } from '../../../src/store/node/snapshots/transport.ts';
-import type { NodeId, PeerMessage } from '../../../src/store/ports/interfaces.ts';
+import type { NodeId, PeerMessage } from '../../../src/node/ports/interfaces.ts';
+import { SnapshotTransport } from '../../../src/node/runtime/snapshots/transport.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 
 const { machine } = nodeRoles;
 const rows = Array.from({ length: 100 }, (_, at): [string, string] => [`k${at}`, 'x'.repeat(50)]);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
-import { Settings } from '../../../src/store/node/settings.ts';
-import { Timers } from '../../../src/store/node/timers.ts';
+import { Settings } from '../../../src/node/runtime/settings.ts';
+import { Timers } from '../../../src/node/runtime/timers.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 
 const settings = Settings.parse({});
 const [leader, replica] = [nodeRoles.leader.initial, nodeRoles.replica.initial];

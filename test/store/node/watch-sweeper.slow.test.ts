@@ -1,6 +1,6 @@
 /** Watches whose client is gone leave the store, and all other watches stay. */
 import { expect, onTestFinished, test } from 'vitest';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { createWatcherName, WatchSweeper } from '../../../src/store/node/watch-sweeper.ts';
 import { listWatches, type StoreState } from '../../../src/systems/store/state.ts';
 import { Cluster } from './cluster.ts';

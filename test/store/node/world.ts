@@ -1,9 +1,9 @@
 /** Nodes that are processes of their own, clients that ask them all the time, what is done to the nodes, and what has become of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
+import type { Settings } from '../../../src/node/runtime/settings.ts';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import { pairOperations } from '../../../src/store/histories/operations.ts';
-import type { Settings } from '../../../src/store/node/settings.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
 import { checkedFiles } from '../../conformance/traces/checked.ts';
 import { type Place, place } from './machine.ts';

@@ -1,8 +1,8 @@
 /** Every command of the server's table, alone, in a pipeline and in a transaction, in every condition of a node. */
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL } from '../../../src/store/net/handshake.ts';
-import { nodeRoles } from '../../../src/store/node/roles.ts';
-import type { Settings } from '../../../src/store/node/settings.ts';
+import { PROTOCOL } from '../../../src/node/net/handshake.ts';
+import type { Settings } from '../../../src/node/runtime/settings.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { Cluster, get, set } from '../node/cluster.ts';
 import { type Client, isErrorReply, type Reply, type Request } from './client.ts';
 import { EXTEND, RELEASE, RENEW, sha1 } from './lock-scripts.ts';

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { FIRST_PROTOCOL } from '../../../src/node-protocol.ts';
 import type { RequestFailure } from '../../../src/store/node/request-failure.ts';
 import {
   encodeError,
@@ -8,7 +9,6 @@ import {
   toRespError,
 } from '../../../src/store/resp/errors.ts';
 import { Session } from '../../../src/store/resp/session.ts';
-import { FIRST_PROTOCOL } from '../../../src/systems/store/protocol.ts';
 
 test.each<[RequestFailure, string]>([
   [{ refused: { kind: 'queue-full' } }, 'TRYAGAIN nothing was done: too many requests are waiting'],

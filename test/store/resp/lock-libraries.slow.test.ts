@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
 import { Mutex } from 'redis-semaphore';
 import { expect, onTestFinished, test } from 'vitest';
-import { BackupEntry, streamBackup } from '../../../src/store/storage/backup.ts';
+import { BackupEntry, streamBackup } from '../../../src/store/node/backup.ts';
 import { Cluster } from '../node/cluster.ts';
 import { nodes } from '../node/running.ts';
 import { EXTEND } from './lock-scripts.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL } from '../../../src/store/net/handshake.ts';
+import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import { encodeReply } from '../../../src/store/resp/commands.ts';
 import { formatError, Refused } from '../../../src/store/resp/errors.ts';
 import { ProtocolError, RequestReader } from '../../../src/store/resp/reader.ts';

@@ -1,7 +1,7 @@
 /** The real client server on a real socket, in front of a node of a cluster with a virtual clock. */
 import { onTestFinished } from 'vitest';
-import { PROTOCOL } from '../../../src/store/net/handshake.ts';
-import type { RequestResult } from '../../../src/store/node/request-batcher.ts';
+import { PROTOCOL } from '../../../src/node/net/handshake.ts';
+import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { type ClientServerOptions, serveClients } from '../../../src/store/resp/server.ts';
 import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { replyLengths } from '../../../src/systems/store/machine.ts';

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { RowChange } from '../../../src/store/ports/interfaces.ts';
-import { Journal } from '../../../src/store/storage/journal.ts';
+import type { RowChange } from '../../../src/node/ports/interfaces.ts';
+import { Journal } from '../../../src/node/storage/journal.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'synod-journal-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));

@@ -1,12 +1,12 @@
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { toStorageError } from '../../../src/store/ports/disk-error.ts';
-import type { RowChange } from '../../../src/store/ports/interfaces.ts';
-import { StorageError, StorageUnavailable } from '../../../src/store/ports/interfaces.ts';
+import { toStorageError } from '../../../src/node/ports/disk-error.ts';
+import type { RowChange } from '../../../src/node/ports/interfaces.ts';
+import { StorageError, StorageUnavailable } from '../../../src/node/ports/interfaces.ts';
+import type { LevelStorage } from '../../../src/node/storage/level-storage.ts';
+import { openStorage } from '../../../src/node/storage/open.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
-import type { LevelStorage } from '../../../src/store/storage/level-storage.ts';
-import { openStorage } from '../../../src/store/storage/open.ts';
 import { budget } from '../../budget.ts';
 import { folderForAll } from '../../cli/run.ts';
 import { needsPosix } from '../../needs.ts';

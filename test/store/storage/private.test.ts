@@ -1,7 +1,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { isWorldReadable } from '../../../src/store/storage/permissions.ts';
+import { isWorldReadable } from '../../../src/node/storage/permissions.ts';
 import { folderForAll } from '../../cli/run.ts';
 import { needsPosix } from '../../needs.ts';
 

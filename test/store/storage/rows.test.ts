@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { durablePart } from '../../../spec/index.ts';
-import { type NodeRoles, nodeRoles } from '../../../src/store/node/roles.ts';
-import { type DurableState, diffDurableState, parseDurableState } from '../../../src/store/storage/rows.ts';
+import type { NodeRoles } from '../../../src/node/runtime/roles.ts';
+import { type DurableState, diffDurableState, parseDurableState } from '../../../src/node/storage/rows.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { budget } from '../../budget.ts';
 
 const slot = fc.integer({ min: 1, max: 30 });

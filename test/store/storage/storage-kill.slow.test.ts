@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
+import { openStorage } from '../../../src/node/storage/open.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
-import { openStorage } from '../../../src/store/storage/open.ts';
 import { budget } from '../../budget.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'synod-killed-'));

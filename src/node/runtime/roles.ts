@@ -6,7 +6,6 @@ import { leader } from '../../../spec/log/leader.ts';
 import type { LogMessage, LogReceive } from '../../../spec/log/message.ts';
 import type { LogRoles } from '../../../spec/log/model/multi-paxos.ts';
 import { replicaOf } from '../../../spec/log/replica.ts';
-import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import type {
   LeaderContext,
   LeaderEvent,
@@ -17,7 +16,7 @@ import type {
   ReplicaEvent,
   ReplicaState,
 } from '../../../spec/log/states.ts';
-import { createStore, type StoredMachine } from '../../systems/store/machine.ts';
+import type { StoredMachine } from '../../stored-machine.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 import type { DurableState } from '../storage/rows.ts';
 import { actorOf, type ClusterActors, clusterActors } from './actors.ts';
@@ -28,25 +27,15 @@ import { MAX_ELECTION_BACKOFFS, type Settings } from './settings.ts';
 /** The roles that a node runs. A mutant replaces some of them. */
 export interface NodeRoles extends Omit<LogRoles, 'client'> {
   /** The replicated state machine. */
-  readonly machine: StoredMachine<StateMachine['initial']>;
+  readonly machine: StoredMachine;
 }
 
-/**
- * Creates the roles of the specification, with the key-value store as the state machine.
- *
- * @param maxReplyBytes the size that the replies to one operation may have as JSON
- */
-export function createNodeRoles(maxReplyBytes: number): NodeRoles {
-  const store = createStore(maxReplyBytes);
-  return {
-    acceptor: logAcceptor,
-    leader,
-    replica: replicaOf(store),
-    machine: store as unknown as NodeRoles['machine'],
-  };
+/** Returns the roles of the specification for a state machine. */
+export function rolesFor<State>(ownMachine: StoredMachine<State>): NodeRoles {
+  // The runtime never looks into a state.
+  const machine = ownMachine as unknown as StoredMachine;
+  return { acceptor: logAcceptor, leader, replica: replicaOf(machine), machine };
 }
-
-export const nodeRoles: NodeRoles = createNodeRoles(Number.POSITIVE_INFINITY);
 
 export type HostedAcceptor = HostedRole<LogAcceptorContext, LogAcceptorState, LogReceive>;
 export type HostedLeader = HostedRole<LeaderContext, LeaderState, LeaderEvent>;

@@ -2,44 +2,34 @@ import { client } from '../../../spec/log/client.ts';
 import type { LogMessage } from '../../../spec/log/message.ts';
 import type { ClientContext, ClientState } from '../../../spec/log/states.ts';
 import { fire, restart } from '../../../spec/role.ts';
-import { isQuery, type StoreCommand } from '../../systems/store/commands.ts';
-import { decodeReplies, encodeCommands } from '../../systems/store/encoding.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
-import { estimateCommandBytes, MAX_JSON_CHARS_PER_BYTE } from '../../systems/store/sizes.ts';
+import { MAX_JSON_CHARS_PER_BYTE } from '../../json.ts';
 import type { Clock } from '../ports/interfaces.ts';
 import { type ClusterActors, clientOf } from './actors.ts';
 import type { RoleTransitionListener } from './observe.ts';
-import type { RequestFailure, RequestRefusal } from './request-failure.ts';
+import type { BatchFormat, BatchResult } from './request.ts';
 import type { Settings } from './settings.ts';
 
-/**
- * The result of a request: the replies in the order of its commands, a refusal if no command has taken
- * effect, or an unknown outcome.
- *
- * If all commands are queries and their replies are long, there may be replies to the first commands only.
- * The caller must then send the remaining commands again.
- */
-export type RequestResult = { readonly replies: readonly StoreReply[] } | RequestFailure;
+type Kind = 'command' | 'query';
 
 /** The commands that a user sends together. They take effect in order. */
-interface Request {
-  readonly commands: readonly StoreCommand[];
+interface Request<C, R, F> {
+  readonly commands: readonly C[];
   /** The approximate size of the commands. */
   readonly bytes: number;
   /** The expected size of the replies that every replica keeps, which is 0 for a query. */
   readonly keptReplyBytes: number;
   /** The time after which the request may be refused, if it is still queued. */
   readonly deadline: number;
-  readonly done: (result: RequestResult) => void;
+  readonly done: (result: BatchResult<R, F>) => void;
 }
 
 /** A client of the log (spec/log/client.ts), which sends one batch of requests at a time. */
-interface Session {
-  readonly kind: 'command' | 'query';
+interface Session<C, R, F> {
+  readonly kind: Kind;
   readonly context: ClientContext;
   state: ClientState;
   /** The requests in progress. The list is empty while the session is idle. */
-  batch: readonly Request[];
+  batch: readonly Request<C, R, F>[];
   /** The messages that carry the batch, kept so that they can be sent again. */
   sent: readonly LogMessage[];
   /** The memory that the batch in progress and its replies may take as JSON. */
@@ -60,30 +50,33 @@ const LONG_REPLY_CHARS = 2 ** 20;
 const SEQUENCE_NUMBERS_PER_START = 2 ** 32;
 
 /** Keeps the batches within the node's memory. */
-export interface BatchLimits {
+export interface BatchLimits<C, F> {
   /** The size of the batches of one kind in progress at which further batches wait. */
   readonly inFlightBytes: number;
   /** Returns the reason to refuse a request whose turn has come, or undefined if there is no reason. */
-  readonly findRefusal: (commands: readonly StoreCommand[]) => RequestRefusal | undefined;
+  readonly findRefusal: (commands: readonly C[]) => F | undefined;
 }
 
 /**
- * Groups the requests of *users*, such as Redis clients, into batches, and sends each batch to the log as one
+ * Groups the requests of *users* into batches, and sends each batch to the log as one
  * command or one read.
  *
  * Replicas keep the last reply to each client of the log forever, in order to recognize repeated commands. So
  * users are not clients of the log themselves. They share a few clients with permanent names, here called
  * *sessions*. While all sessions are busy, requests are queued, up to a limit.
+ *
+ * `C` is the type of the service's commands, `R` that of its replies, and `F` that of its own refusals.
  */
-export class RequestBatcher {
+export class RequestBatcher<C, R, F> {
+  private readonly format: BatchFormat<C, R>;
   private readonly settings: Settings;
-  private readonly limits: BatchLimits;
+  private readonly limits: BatchLimits<C, F>;
   private readonly clock: Clock;
   private readonly send: (messages: readonly LogMessage[]) => void;
   private readonly observe: RoleTransitionListener | undefined;
-  private readonly sessions: readonly Session[];
+  private readonly sessions: readonly Session<C, R, F>[];
   /** The requests that are not yet in a batch. A request that only reads goes into `query`. */
-  private readonly queues = { command: [] as Request[], query: [] as Request[] };
+  private readonly queues = { command: [] as Request<C, R, F>[], query: [] as Request<C, R, F>[] };
   /** The totals of all unfinished requests, whether queued or in a batch. */
   private unfinished = { commands: 0, bytes: 0 };
   /** The time of the last reply of each kind. Queued requests do not time out while replies keep coming. */
@@ -91,14 +84,16 @@ export class RequestBatcher {
 
   /** @param starts how often the node has started, including this start; keeps sequence numbers unique */
   constructor(
+    format: BatchFormat<C, R>,
     actors: ClusterActors,
     starts: number,
     settings: Settings,
-    limits: BatchLimits,
+    limits: BatchLimits<C, F>,
     clock: Clock,
     send: (messages: readonly LogMessage[]) => void,
     observe?: RoleTransitionListener,
   ) {
+    this.format = format;
     this.settings = settings;
     this.limits = limits;
     this.clock = clock;
@@ -106,7 +101,7 @@ export class RequestBatcher {
     this.observe = observe;
 
     const indexes = Array.from({ length: settings.sessions }, (_, index) => index);
-    const createSession = (kind: Session['kind'], name: string): Session => ({
+    const createSession = (kind: Kind, name: string): Session<C, R, F> => ({
       kind,
       context: { id: clientOf(actors.self, name), leaders: actors.leaders },
       // `number` is the last sequence number used, and `pending` the operation that awaits a reply.
@@ -133,12 +128,8 @@ export class RequestBatcher {
    *
    * @param keptReplyBytes the expected size of the replies, if the commands write
    */
-  execute(
-    commands: readonly StoreCommand[],
-    done: (result: RequestResult) => void,
-    keptReplyBytes = 0,
-  ): void {
-    const bytes = estimateCommandBytes(commands);
+  execute(commands: readonly C[], done: (result: BatchResult<R, F>) => void, keptReplyBytes = 0): void {
+    const bytes = this.format.estimateCommandBytes(commands);
     const { queueCommands, queueBytes, timeout } = this.settings;
     if (
       this.unfinished.commands + commands.length > queueCommands ||
@@ -152,7 +143,7 @@ export class RequestBatcher {
       bytes: this.unfinished.bytes + bytes,
     };
     const deadline = this.clock.now() + timeout;
-    this.queues[commands.every(isQuery) ? 'query' : 'command'].push({
+    this.queues[commands.every(this.format.isQuery) ? 'query' : 'command'].push({
       commands,
       bytes,
       keptReplyBytes,
@@ -163,10 +154,10 @@ export class RequestBatcher {
 
   /**
    * Queues a command of the node itself. The command goes to the front of the queue and ignores its limits,
-   * so that an overload does not hold up the commands that make leases expire.
+   * so that an overload does not hold it up.
    */
-  executeUrgently(command: StoreCommand, done: (result: RequestResult) => void): void {
-    const bytes = estimateCommandBytes([command]);
+  executeUrgently(command: C, done: (result: BatchResult<R, F>) => void): void {
+    const bytes = this.format.estimateCommandBytes([command]);
     this.unfinished = { commands: this.unfinished.commands + 1, bytes: this.unfinished.bytes + bytes };
     const queue = this.queues.command;
     // `tick` expects the deadlines in the queue to be in order.
@@ -187,13 +178,13 @@ export class RequestBatcher {
     }
   }
 
-  private hasRoom(kind: Session['kind']): boolean {
+  private hasRoom(kind: Kind): boolean {
     const bytes = this.sessions.reduce((sum, each) => sum + (each.kind === kind ? each.inFlightBytes : 0), 0);
     return bytes < this.limits.inFlightBytes;
   }
 
   /** Returns the number of requests in the largest batch of this kind that is in progress. */
-  private largestBatchSize(kind: Session['kind']): number {
+  private largestBatchSize(kind: Kind): number {
     return this.sessions.reduce(
       (largest, session) => (session.kind === kind ? Math.max(largest, session.batch.length) : largest),
       0,
@@ -207,11 +198,11 @@ export class RequestBatcher {
     // The client role's rule `return` fires only for the first reply to the pending operation.
     if (!session || this.fireClient(session, { type: 'receive', message }).rule !== 'return') return;
 
-    const replies = decodeReplies(message.reply);
+    const replies = this.format.decodeReplies(message.reply);
     const { kind } = session;
     this.lastReplyAt[kind] = this.clock.now();
     const batch = this.takeBatch(session);
-    const unanswered: Request[] = [];
+    const unanswered: Request<C, R, F>[] = [];
     for (const [index, request] of batch.entries()) {
       const requestReplies = replies.splice(0, request.commands.length);
       // The replies to a read may be cut off at a size limit. A request that was cut off is queued again,
@@ -231,7 +222,7 @@ export class RequestBatcher {
     for (const kind of ['command', 'query'] as const) {
       if (this.lastReplyAt[kind] + this.settings.timeout >= now) continue;
       while ((this.queues[kind][0]?.deadline ?? now) < now)
-        this.release(this.queues[kind].shift() as Request).done({ refused: { kind: 'no-leader' } });
+        this.release(this.queues[kind].shift() as Request<C, R, F>).done({ refused: { kind: 'no-leader' } });
     }
     for (const session of this.sessions) {
       if (session.state.pending === null) continue;
@@ -255,7 +246,7 @@ export class RequestBatcher {
   /**
    * Moves as many queued requests as fit, and at least one, into the session's batch, and sends the batch.
    */
-  private sendBatch(session: Session): void {
+  private sendBatch(session: Session<C, R, F>): void {
     const queue = this.queues[session.kind];
     let commands = 0;
     let bytes = 0;
@@ -268,7 +259,7 @@ export class RequestBatcher {
       requestCount++;
     }
 
-    // The store may have become full while the requests were queued.
+    // A reason to refuse may have arisen while the requests were queued.
     session.batch = queue.splice(0, requestCount).filter((request) => {
       const refused = this.limits.findRefusal(request.commands);
       if (refused) this.release(request).done({ refused });
@@ -279,8 +270,8 @@ export class RequestBatcher {
   }
 
   /** Sends the session's batch as one operation with a new sequence number. */
-  private invoke(session: Session): void {
-    const operation = encodeCommands(session.batch.flatMap(({ commands }) => commands));
+  private invoke(session: Session<C, R, F>): void {
+    const operation = this.format.encodeCommands(session.batch.flatMap(({ commands }) => commands));
     session.sent = this.fireClient(session, { type: 'invoke', kind: session.kind, operation }).send;
     session.inFlightBytes = session.batch.reduce(
       (sum, { bytes, keptReplyBytes }) => sum + bytes + MAX_JSON_CHARS_PER_BYTE * keptReplyBytes,
@@ -291,7 +282,7 @@ export class RequestBatcher {
   }
 
   /** Resends a batch: a command unchanged, and a read with a new sequence number, like a restarted client. */
-  private resend(session: Session): void {
+  private resend(session: Session<C, R, F>): void {
     if (session.kind === 'query') {
       // `restart` forgets the pending operation, and keeps the sequence number.
       session.state = restart(client, session.state);
@@ -303,16 +294,16 @@ export class RequestBatcher {
   }
 
   /** Fails a batch. A read has had no effect and is refused, but a command may still be decided. */
-  private giveUp(session: Session): void {
+  private giveUp(session: Session<C, R, F>): void {
     session.state = restart(client, session.state);
-    const result: RequestResult =
+    const result: BatchResult<R, F> =
       session.kind === 'query' ? { refused: { kind: 'no-leader' } } : { unknown: { kind: 'no-response' } };
     const requests = this.takeBatch(session).map((request) => this.release(request));
     for (const { done } of requests) done(result);
   }
 
   /** Removes the batch from a session, and returns the batch's requests. */
-  private takeBatch(session: Session): readonly Request[] {
+  private takeBatch(session: Session<C, R, F>): readonly Request<C, R, F>[] {
     const { batch } = session;
     session.batch = [];
     session.sent = [];
@@ -321,14 +312,14 @@ export class RequestBatcher {
   }
 
   /** Subtracts a finished request from the totals, and returns the request. */
-  private release(request: Request): Request {
+  private release(request: Request<C, R, F>): Request<C, R, F> {
     const { commands, bytes } = this.unfinished;
     this.unfinished = { commands: commands - request.commands.length, bytes: bytes - request.bytes };
     return request;
   }
 
   /** Passes an event to the session's client role, and stores the role's next state. */
-  private fireClient(session: Session, event: Parameters<(typeof client.rules)[string]>[2]) {
+  private fireClient(session: Session<C, R, F>, event: Parameters<(typeof client.rules)[string]>[2]) {
     const before = session.state;
     const { rule, state, send } = fire(client, session.context, before, event);
     session.state = state;

@@ -11,10 +11,10 @@
  */
 import { createHmac, createSecretKey, type KeyObject, randomBytes, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
-import type { FolderId } from '../node/peers.ts';
 import { NodeId } from '../ports/interfaces.ts';
+import type { FolderId } from './peers.ts';
 
-export { FIRST_PROTOCOL, PROTOCOL } from '../../systems/store/protocol.ts';
+export { FIRST_PROTOCOL, PROTOCOL } from '../../node-protocol.ts';
 
 /**
  * The first protocol version in which a nonce starts with the id of the sender's data folder, and in which a

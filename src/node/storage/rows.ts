@@ -8,13 +8,12 @@ import type { Slot } from '../../../spec/log/entry.ts';
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import { LeaderState, LogAcceptorState, ReplicaState } from '../../../spec/log/states.ts';
 import { describeThrownValue } from '../../input-error.ts';
-import type { StoredMachine } from '../../systems/store/machine.ts';
-import { estimateRowBytes, PROTOCOL_ROW } from '../../systems/store/state.ts';
+import type { StoredMachine } from '../../stored-machine.ts';
 import { type RowChange, StorageError } from '../ports/interfaces.ts';
 
 /**
  * The durable parts of the three roles of a node. `truncated` is the last slot that was dropped from the
- * replicated log, and `machine` is the state of the key-value store.
+ * replicated log, and `machine` is the state of the state machine.
  */
 export interface DurableState {
   readonly acceptor: Pick<LogAcceptorState, 'promised' | 'accepted' | 'truncated'>;
@@ -27,18 +26,7 @@ export interface DurableState {
   readonly starts: number;
 }
 
-const MACHINE_PREFIX = 'replica/machine/';
-const PROTOCOL_KEY = `${MACHINE_PREFIX}${PROTOCOL_ROW}`;
-
-/** Estimates how much a stored row adds to the size of the store. */
-export const estimateStoreBytes = (key: string, value: string): number =>
-  key.startsWith(MACHINE_PREFIX) ? estimateRowBytes(key.slice(MACHINE_PREFIX.length), value) : 0;
-
-/**
- * Returns whether a change writes the row that records the cluster's protocol version. Rows that only later
- * versions understand are never written before this row.
- */
-export const recordsProtocol = ([key]: RowChange): boolean => key === PROTOCOL_KEY;
+export const MACHINE_PREFIX = 'replica/machine/';
 
 /** Pads a slot with zeros, so that the keys of rows sort in slot order. */
 const formatSlot = (slot: Slot) => String(slot).padStart(16, '0');

@@ -6,8 +6,7 @@
  */
 import type { LogMessage } from '../../../../spec/log/message.ts';
 import type { ReplicaState } from '../../../../spec/log/states.ts';
-import type { Clock, NodeId, PeerMessage, Transport } from '../../ports/interfaces.ts';
-import type { LeaseMessage } from '../../ports/lease-messages.ts';
+import type { Clock, NodeId, PeerMessage, ServiceMessage, Transport } from '../../ports/interfaces.ts';
 import type { Snapshot, SnapshotMachine } from '../../ports/snapshot-messages.ts';
 import { SnapshotReceiver } from './receiver.ts';
 import { SnapshotSender } from './sender.ts';
@@ -25,7 +24,7 @@ const WHOLE_SNAPSHOT_PAUSE_FACTOR = 20;
 /** A snapshot counts as large once this many of its pieces have arrived. */
 const LARGE_SNAPSHOT_PIECES = 16;
 
-type Receive = (from: NodeId, messages: readonly (LogMessage | LeaseMessage)[]) => void;
+type Receive = (from: NodeId, messages: readonly (LogMessage | ServiceMessage)[]) => void;
 type Progress = Pick<ReplicaState, 'applied' | 'truncated'>;
 
 interface SnapshotTransportOptions {
@@ -130,7 +129,7 @@ export class SnapshotTransport {
   /**
    * Handles a received message. Returns what the runtime gets: a completed snapshot, or any other message.
    */
-  private handleMessage(from: NodeId, message: PeerMessage): readonly (LogMessage | LeaseMessage)[] {
+  private handleMessage(from: NodeId, message: PeerMessage): readonly (LogMessage | ServiceMessage)[] {
     switch (message.type) {
       case 'snapshot-offer':
         if (!this.receiver.pendingFetch && message.last > this.progress.applied) {

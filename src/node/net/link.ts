@@ -119,7 +119,7 @@ export class Link {
     const sendHello = () => socket.write(encodeJsonFrame(hello));
     // The handshake identifies the peer, so its certificate does not need to name the host.
     const socket: Socket = tls
-      ? connectTls({ host, port, ...tls, checkServerIdentity: () => undefined }, sendHello)
+      ? connectTls({ host, port, ...tls, ...tls.latest?.(), checkServerIdentity: () => undefined }, sendHello)
       : connectTcp({ host, port }, sendHello);
     // The older protocol version to offer in the next attempt, if the peer refuses the current version.
     let fallbackProtocol: number | undefined;

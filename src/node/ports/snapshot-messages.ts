@@ -6,7 +6,7 @@
  */
 import { z } from 'zod';
 import { LogSnapshot } from '../../../spec/log/message.ts';
-import type { StoredMachine } from '../../systems/store/machine.ts';
+import type { StoredMachine } from '../../stored-machine.ts';
 
 /**
  * Announces a snapshot. The offer has all fields of `LogSnapshot`, the message that carries a whole snapshot,

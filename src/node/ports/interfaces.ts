@@ -1,11 +1,10 @@
 /**
- * The interfaces between a node and the outside world. The node's event loop (../node/runtime.ts) uses no
+ * The interfaces between a node and the outside world. The node's event loop (../runtime/runtime.ts) uses no
  * other clock, network, disk or source of randomness, so the same code runs on a machine and in a simulation,
  * where a seed determines all four.
  */
 import { z } from 'zod';
 import type { LogMessage } from '../../../spec/log/message.ts';
-import type { LeaseMessage } from './lease-messages.ts';
 import type { TransferMessage } from './snapshot-messages.ts';
 
 /** The name of a node: n1, n2, ... Node n1 hosts the acceptor a1, the leader p1 and the replica r1. */
@@ -16,7 +15,7 @@ export type NodeId = z.infer<typeof NodeId>;
 const ADDRESS = /^(?:\[([0-9a-fA-F:.]+)\]|([^:\s[\]]+)):([1-9]\d{0,4})$/;
 
 /** An address of the form "host:port". An IPv6 address is written in brackets, as in "[::1]:7001". */
-const HostAndPort = z
+export const HostAndPort = z
   .string()
   .max(300)
   .regex(ADDRESS, { error: 'expected a host and a port, such as 127.0.0.1:7001' })
@@ -24,7 +23,7 @@ const HostAndPort = z
     error: 'expected a port below 65536',
   });
 
-/** The addresses of a node: for other nodes, for Redis clients, and optionally for its HTTP server. */
+/** The addresses of a node: for other nodes, for clients, and optionally for its HTTP server. */
 export const Addresses = z.strictObject({
   peer: HostAndPort,
   client: HostAndPort,
@@ -68,11 +67,13 @@ export class StorageUnavailable extends StorageError {
   override name = 'StorageUnavailable';
 }
 
-/**
- * A message between nodes: for a role of the replicated log, for the transfer of a snapshot, or about the
- * time left on leases.
- */
-export type PeerMessage = LogMessage | TransferMessage | LeaseMessage;
+/** The service that runs on a node adds its own messages to this interface. They have no field `from`. */
+// biome-ignore lint/suspicious/noEmptyInterface: services extend it by declaration merging
+export interface ServiceMessages {}
+export type ServiceMessage = ServiceMessages[keyof ServiceMessages];
+
+/** A message between nodes: for a role of the replicated log, for the transfer of a snapshot, or for the service. */
+export type PeerMessage = LogMessage | TransferMessage | ServiceMessage;
 
 /**
  * The network between nodes. It may lose, delay, duplicate and reorder messages without notice. Received

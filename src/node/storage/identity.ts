@@ -15,7 +15,7 @@ import { replaceFile } from './replace-file.ts';
 export const INITIAL_FORMAT = 2;
 /**
  * The format of a folder once its data includes the protocol version that the cluster requires (see
- * `recordsProtocol` in rows.ts). From then on the folder may hold data that earlier versions of Synod would
+ * `needsLatestFormat` in open.ts). From then on the folder may hold data that earlier versions of Synod would
  * misread.
  */
 export const LATEST_FORMAT = 3;

@@ -1,5 +1,5 @@
 import type { LogMessage } from '../../../spec/log/message.ts';
-import type { StoredMachine } from '../../systems/store/machine.ts';
+import type { StoredMachine } from '../../stored-machine.ts';
 import type { Clock, Storage } from '../ports/interfaces.ts';
 import { type DurableState, diffDurableState } from '../storage/rows.ts';
 import type { TraceRecorder } from './recorder.ts';

@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { syncFolder } from '../../sync-folder.ts';
 import { toStorageError } from '../ports/disk-error.ts';
-import { type NodeId, StorageError } from '../ports/interfaces.ts';
+import { type NodeId, type RowChange, StorageError } from '../ports/interfaces.ts';
 import { claimFolder, releaseClaim } from './claim.ts';
 import { addChecksum, HEAD_KEY, Head, type Level, SALT_PREFIX, verifyAndStripChecksum } from './database.ts';
 import { checkIdentity, INITIAL_FORMAT, readIdentity, writeIdentity } from './identity.ts';
@@ -27,6 +27,10 @@ export interface StorageOptions {
   readonly node: NodeId;
   /** Whether this may be the node's first start, so that a folder without data is acceptable. */
   readonly firstStart: boolean;
+  /** The name under which the user sets `firstStart`, for messages. The default is the flag of `synod node`. */
+  readonly firstStartOption?: string;
+  /** Returns whether a row rules out the earlier data format. */
+  readonly needsLatestFormat?: (change: RowChange) => boolean;
   /** The size of each of the journal's two files, in bytes. */
   readonly capacity?: number;
 }
@@ -47,11 +51,11 @@ export async function openStorage(options: StorageOptions): Promise<LevelStorage
 }
 
 async function openAndVerify(options: StorageOptions): Promise<LevelStorage> {
-  const { folder } = options;
+  const { folder, firstStartOption = '--first-start' } = options;
   const identity = readIdentity(folder, options);
   if (!identity && !options.firstStart)
     throw new StorageError(
-      `${folder} has no data of a node. If this node has never been started, use --first-start. A node that has lost its data has lost its votes, and must not come back under the same name.`,
+      `${folder} has no data of a node. If this node has never been started, use ${firstStartOption}. A node that has lost its data has lost its votes, and must not come back under the same name.`,
     );
 
   const firstCreatedFolder = await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -86,7 +90,7 @@ async function openAndVerify(options: StorageOptions): Promise<LevelStorage> {
         `${folder}: data is damaged or missing: write ${marker.lastWriteAtOpen} was synced to disk, but the last write found is ${lastWrite}`,
       );
     makePrivate(folder, NODE_FILES);
-    return new LevelStorage(db, journal, marker, head, unflushedRecords);
+    return new LevelStorage(db, journal, marker, head, unflushedRecords, options.needsLatestFormat);
   } catch (error) {
     await journal?.close();
     marker?.close();

@@ -8,40 +8,35 @@
  */
 import { z } from 'zod';
 import { LogMessage, LogSnapshot } from '../../../spec/log/message.ts';
-import { isStoreState } from '../../systems/store/state.ts';
 import type { PeerMessage } from '../ports/interfaces.ts';
-import { LeaseQuery, LeaseReport } from '../ports/lease-messages.ts';
 import { SnapshotFetch, SnapshotOffer, SnapshotPiece } from '../ports/snapshot-messages.ts';
 import { FIRST_PROTOCOL } from './handshake.ts';
 import { isLatin1, packEscapes, unpackEscapes } from './texts.ts';
 
-type MachineState = z.infer<typeof LogSnapshot>['machine'];
-
-/**
- * A snapshot message whose state is validated by `isStoreState`. Zod would take a second to validate a few
- * megabytes of arbitrary JSON, and would block the node for that time.
- */
-const StoreSnapshot = LogSnapshot.extend({
-  machine: z.custom<MachineState>(isStoreState, { error: 'expected a state of the store' }),
-});
-const nonSnapshotMessages = LogMessage.options.filter((option) => option !== LogSnapshot);
 const MAX_MESSAGES_PER_FRAME = 100_000;
-/** The messages of protocol 1, which sends a snapshot as a single message. */
-const FirstProtocolMessages = z
-  .array(z.discriminatedUnion('type', [StoreSnapshot, ...nonSnapshotMessages]))
-  .max(MAX_MESSAGES_PER_FRAME);
-const snapshotTransferMessages = [SnapshotOffer, SnapshotFetch, SnapshotPiece] as const;
-/** The messages of later protocols, which send a snapshot in pieces. */
-const Messages = z
-  .array(
-    z.discriminatedUnion('type', [
-      ...snapshotTransferMessages,
-      LeaseQuery,
-      LeaseReport,
-      ...nonSnapshotMessages,
-    ]),
-  )
-  .max(MAX_MESSAGES_PER_FRAME);
+const nonSnapshotMessages = LogMessage.options.filter((option) => option !== LogSnapshot);
+
+/** Returns the schema of a frame with the messages of the roles, and some others. */
+const createFrameSchema = (...others: [z.ZodObject, ...z.ZodObject[]]) =>
+  z
+    .array(z.discriminatedUnion('type', [...others, ...nonSnapshotMessages]))
+    .max(MAX_MESSAGES_PER_FRAME) as unknown as z.ZodType<PeerMessage[]>;
+
+/** Decodes and validates the messages in the body of a frame. Throws if the bytes are invalid. */
+export type MessageDecoder = (protocol: number, bytes: Buffer) => PeerMessage[];
+
+/** @param wholeState the schema of the state in protocol 1, which sends a snapshot as a single message */
+export function createMessageDecoder(
+  serviceMessages: readonly z.ZodObject[] = [],
+  wholeState: z.ZodType = z.never(),
+): MessageDecoder {
+  const firstProtocolFrame = createFrameSchema(LogSnapshot.extend({ machine: wholeState }));
+  const frame = createFrameSchema(SnapshotOffer, SnapshotFetch, SnapshotPiece, ...serviceMessages);
+  return (protocol, bytes) =>
+    protocol === FIRST_PROTOCOL
+      ? firstProtocolFrame.parse(JSON.parse(bytes.toString()))
+      : frame.parse(parseBody(bytes));
+}
 
 /** A string of up to this many characters stays inside the JSON. */
 const MAX_INLINE_STRING_LENGTH = 256;
@@ -80,16 +75,10 @@ export function encodeMessages(protocol: number, messages: readonly PeerMessage[
   return Buffer.concat([Buffer.from(`${json}\n`), ...attachments]);
 }
 
-/**
- * Decodes and validates the messages in the body of a frame.
- *
- * @throws Error if the bytes are invalid
- */
-export function decodeMessages(protocol: number, bytes: Buffer): PeerMessage[] {
-  if (protocol === FIRST_PROTOCOL) return FirstProtocolMessages.parse(JSON.parse(bytes.toString()));
+function parseBody(bytes: Buffer): unknown {
   // `JSON.stringify` never writes a raw newline, so the first newline marks the end of the JSON.
   const jsonEnd = bytes.indexOf('\n');
-  if (jsonEnd < 0) return Messages.parse(JSON.parse(bytes.toString()));
+  if (jsonEnd < 0) return JSON.parse(bytes.toString());
 
   let offset = jsonEnd + 1;
   const readAttachment = (length: unknown): Buffer => {
@@ -109,5 +98,5 @@ export function decodeMessages(protocol: number, bytes: Buffer): PeerMessage[] {
   });
   if (offset < bytes.length)
     throw new Error(`a frame has ${bytes.length - offset} extra bytes after its last string`);
-  return Messages.parse(messages);
+  return messages;
 }

@@ -29,10 +29,10 @@ import {
   SALT_PREFIX,
   verifyAndStripChecksum,
 } from './database.ts';
+import { FolderWatch } from './folder-watch.ts';
 import { LATEST_FORMAT, writeIdentity } from './identity.ts';
 import type { Journal, JournalRecord } from './journal.ts';
 import type { LastWriteMarker } from './marker.ts';
-import { estimateStoreBytes, recordsProtocol } from './rows.ts';
 
 /** How many rows a flush handles before it yields to the event loop. */
 const ROWS_PER_TURN = 200;
@@ -47,6 +47,8 @@ export class LevelStorage implements Storage {
   private readonly db: Level;
   private readonly journal: Journal;
   private readonly marker: LastWriteMarker;
+  private readonly needsLatestFormat: (change: RowChange) => boolean;
+  private readonly folderWatch: FolderWatch;
   private readonly databasePath: string;
   /** The head row of the database. */
   private head: Head;
@@ -76,7 +78,10 @@ export class LevelStorage implements Storage {
     marker: LastWriteMarker,
     head: Head,
     unflushedRecords: readonly JournalRecord[],
+    needsLatestFormat: (change: RowChange) => boolean = () => false,
   ) {
+    this.needsLatestFormat = needsLatestFormat;
+    this.folderWatch = new FolderWatch(dirname(db.location));
     this.db = db;
     this.journal = journal;
     this.marker = marker;
@@ -91,7 +96,7 @@ export class LevelStorage implements Storage {
   }
 
   /**
-   * A random, permanent id of this data folder, by which peers recognize it (../node/peers.ts). The first
+   * A random, permanent id of this data folder, by which peers recognize it (../net/peers.ts). The first
    * digit is 1 if the folder was created by a version that remembers such ids, and otherwise 0.
    */
   get id(): string {
@@ -134,13 +139,13 @@ export class LevelStorage implements Storage {
     return rows;
   }
 
-  /** Estimates the size of the store in the database, without holding its rows. */
-  async measureStore(): Promise<number> {
+  /** Estimates the size of the data in the database, without holding its rows. */
+  async measure(estimateRowBytes: (key: string, value: string) => number): Promise<number> {
     const iterator = this.db.iterator({ gte: ROW_PREFIX, highWaterMarkBytes: 2 ** 20 });
     let bytes = 0;
     for (let rows = await iterator.nextv(10_000); rows.length > 0; rows = await iterator.nextv(10_000))
       for (const [key, text] of rows)
-        bytes += estimateStoreBytes(key.slice(ROW_PREFIX.length), text.slice(CHECKSUM_DIGITS));
+        bytes += estimateRowBytes(key.slice(ROW_PREFIX.length), text.slice(CHECKSUM_DIGITS));
     await iterator.close();
     return bytes;
   }
@@ -150,7 +155,7 @@ export class LevelStorage implements Storage {
     try {
       // The format in identity.json is raised before the row with the cluster's protocol version reaches the
       // disk. Earlier versions of Synod refuse the new format, so they never open a folder that has this row.
-      if (changes.some(recordsProtocol))
+      if (changes.some(this.needsLatestFormat))
         writeIdentity(dirname(this.databasePath), { ...this.head, format: LATEST_FORMAT });
     } catch (error) {
       this.failure ??= toStorageError(this.databasePath, error as Error);
@@ -176,6 +181,7 @@ export class LevelStorage implements Storage {
     const part = { write: ++this.lastWrite, changes: changes.slice(from, to) };
     this.journal.append(isLast ? part : { ...part, more: true }, (error) => {
       if (error) this.failure ??= toStorageError(this.databasePath, error);
+      this.failure ??= this.folderWatch.findLoss();
       if (this.failure) done(this.failure);
       else if (isLast) this.completeWrite(done);
       else this.scheduledCallback = setImmediate(() => this.appendParts(changes, to, done));

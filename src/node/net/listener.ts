@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
 import type { Log } from '../ports/interfaces.ts';
+import type { Renewable } from './certificates.ts';
 import type { Address } from './connection.ts';
 import { listen } from './listen.ts';
 
@@ -16,8 +17,14 @@ export class Listener {
    */
   private readonly rawSockets = new Set<Socket>();
 
-  constructor(tls: TlsOptions | undefined, onConnection: (socket: Socket) => void) {
-    this.server = tls ? createTlsServer(tls, onConnection) : createServer(onConnection);
+  /** @param maxSockets further connections are closed at once, even before a TLS handshake */
+  constructor(
+    tls: (TlsOptions & Renewable) | undefined,
+    onConnection: (socket: Socket) => void,
+    maxSockets = Infinity,
+  ) {
+    this.server = tls ? createRenewingServer(tls, onConnection) : createServer(onConnection);
+    this.server.maxConnections = maxSockets;
     this.server
       .on('connection', (rawSocket: Socket) => {
         this.rawSockets.add(rawSocket);
@@ -40,4 +47,18 @@ export class Listener {
   destroy(): void {
     for (const rawSocket of this.rawSockets) rawSocket.destroy();
   }
+}
+
+function createRenewingServer(
+  { latest, ...options }: TlsOptions & Renewable,
+  onConnection: (socket: Socket) => void,
+): Server {
+  const server = createTlsServer(options, onConnection);
+  let inUse: object | undefined;
+  // The server's own listener starts the handshake, so this listener must come first.
+  return server.prependListener('connection', () => {
+    const credentials = latest?.();
+    if (credentials !== inUse) server.setSecureContext({ ...options, ...credentials });
+    inUse = credentials;
+  });
 }

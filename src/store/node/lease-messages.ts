@@ -26,3 +26,9 @@ export const LeaseReport = z.strictObject({
 export type LeaseReport = z.infer<typeof LeaseReport>;
 
 export type LeaseMessage = LeaseQuery | LeaseReport;
+
+declare module '../../node/ports/interfaces.ts' {
+  interface ServiceMessages {
+    lease: LeaseMessage;
+  }
+}

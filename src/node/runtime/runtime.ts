@@ -1,0 +1,419 @@
+/**
+ * The event loop of a node, which runs the roles of the replicated log (docs/store-design.md).
+ *
+ * A role handles an event, the durable part of its new state is written to disk, and only then do its
+ * messages leave (roles.ts exempts most messages of the replica). During a write the roles handle further
+ * events, whose changes all go into the next write. All I/O goes through ../ports/interfaces.ts, so this code
+ * runs both on a machine (../open.ts) and in the simulator.
+ */
+import type { LogMessage } from '../../../spec/log/message.ts';
+import { UnsupportedVersion } from '../../node-protocol.ts';
+import type { Log, NodeEnvironment, NodeId, ServiceMessage } from '../ports/interfaces.ts';
+import { type DurableState, parseDurableState } from '../storage/rows.ts';
+import { clientOf, nodeOf } from './actors.ts';
+import { LeaderDriver } from './leader-driver.ts';
+import type { LogLimits } from './log-limits.ts';
+import { encodeMembershipChange, type Members, type MembershipChange } from './members.ts';
+import { Membership } from './membership.ts';
+import { MessageRouter } from './message-router.ts';
+import type { RoleTransitionListener, Transition } from './observe.ts';
+import type { TraceRecorder } from './recorder.ts';
+import { ReplicaDriver } from './replica-driver.ts';
+import type { BatchFormat, BatchResult, NodeRefusal } from './request.ts';
+import { type BatchLimits, RequestBatcher } from './request-batcher.ts';
+import { HostedRoles, type NodeRoles } from './roles.ts';
+import type { Settings } from './settings.ts';
+import { SnapshotTransport } from './snapshots/transport.ts';
+import { Timers } from './timers.ts';
+import { StateWriter } from './writer.ts';
+
+export interface RuntimeOptions {
+  readonly id: NodeId;
+  /** The initial nodes of the cluster. */
+  readonly nodes: readonly NodeId[];
+  /** Further nodes that have joined or will join. The node learns of others from the replicated log. */
+  readonly others?: readonly NodeId[];
+  readonly settings: Settings;
+  readonly roles: NodeRoles;
+  /** Called for every transition of the node's roles. */
+  readonly observe?: RoleTransitionListener;
+  readonly recorder?: TraceRecorder;
+  /** Called when an error has stopped the node. */
+  readonly failed?: (error: Error) => void;
+  readonly limits: LogLimits;
+  /** Writes changes of the leader and of the membership to the diagnostic log. */
+  readonly log?: Log;
+  /** Writes the loss of the leader to the diagnostic log. */
+  readonly warn?: Log;
+}
+
+/**
+ * Loads the stored state and starts a node with it.
+ *
+ * @throws StorageError if the stored state cannot be trusted
+ */
+export async function startRuntime<Runtime extends Pick<NodeRuntime<never, never>, 'start'>>(
+  options: RuntimeOptions,
+  environment: NodeEnvironment,
+  create: (stored: DurableState | null) => Runtime,
+): Promise<Runtime> {
+  const { machine } = options.roles;
+  const rows = await environment.storage.load();
+  const stored = parseDurableState(machine, rows);
+  if (stored) options.recorder?.recordRestart(stored);
+  const runtime = create(stored);
+  await new Promise<void>((resolve, reject) => runtime.start((error) => (error ? reject(error) : resolve())));
+  return runtime;
+}
+
+/**
+ * A running node. The runtime connects the node's components, and passes messages and ticks to them. A *service* is
+ * what a node offers to its users. A service that needs more than a state machine extends this class.
+ */
+export class NodeRuntime<Command, Reply, Refusal = never> {
+  private readonly options: RuntimeOptions;
+  private readonly environment: NodeEnvironment;
+  /** How often the node has started with its data, including this start. */
+  protected readonly starts: number;
+  protected readonly roles: HostedRoles;
+  protected readonly membership: Membership;
+  protected readonly router: MessageRouter;
+  protected readonly snapshots: SnapshotTransport;
+  private readonly timers: Timers;
+  protected readonly batcher: RequestBatcher<Command, Reply, Refusal>;
+  private readonly leaderDriver: LeaderDriver;
+  private readonly replicaDriver: ReplicaDriver;
+  private readonly writer: StateWriter;
+  /** Whether `processInbox` is running, which must not be re-entered. */
+  private isProcessing = false;
+  /** Whether a call of `processInbox` is scheduled. */
+  private isScheduled = false;
+  private isStopped = false;
+  private cancelTick: () => void = () => {};
+
+  /** @internal Use `startRuntime`. */
+  constructor(
+    options: RuntimeOptions,
+    environment: NodeEnvironment,
+    stored: DurableState | null,
+    format: BatchFormat<Command, Reply>,
+  ) {
+    const { id, settings, roles, recorder, limits } = options;
+    const { storage, transport, clock, random } = environment;
+    const observe = (transition: Transition) => {
+      recorder?.recordStep(transition);
+      options.observe?.(transition);
+    };
+
+    this.options = options;
+    this.environment = environment;
+    this.starts = (stored?.starts ?? 0) + 1;
+    this.membership = new Membership(options, stored?.replica ?? roles.replica.initial);
+    const { membership, starts } = this;
+    const { machine } = roles;
+    const { actors } = membership;
+
+    this.roles = new HostedRoles(roles, options, actors, stored, observe);
+    const { leader, replica } = this.roles;
+    this.snapshots = new SnapshotTransport({ transport, machine, clock, resend: settings.resend });
+    const router = new MessageRouter(actors, (to, messages) => this.snapshots.send(to, messages), random);
+    this.router = router;
+    this.timers = new Timers(settings, limits.logBytes, random, clock.now(), leader.state);
+    const send = (messages: readonly LogMessage[]) => router.route(messages);
+    const batchLimits: BatchLimits<Command, Refusal> = {
+      inFlightBytes: limits.inFlightBytes,
+      findRefusal: (commands) => this.findLateRefusal?.(commands),
+    };
+    this.batcher = new RequestBatcher(format, actors, starts, settings, batchLimits, clock, send, observe);
+
+    const onLeaderChange = () => {
+      if (router.leader === null) options.warn?.('no leader is known', { leader: null });
+      else options.log?.('the leader has changed', { leader: router.leader });
+      this.batcher.resendPending();
+    };
+    this.leaderDriver = new LeaderDriver({
+      id,
+      leader,
+      membership,
+      router,
+      timers: this.timers,
+      clock,
+      settings,
+      maxInFlightBytes: limits.inFlightBytes,
+      onLeaderChange,
+    });
+
+    this.replicaDriver = new ReplicaDriver(replica, router, () => {
+      this.onApplied?.();
+      this.updateMembers();
+    });
+
+    const onWritten = (released: readonly LogMessage[]) => {
+      router.route(released);
+      // The released messages have waited for the disk, and should not wait any longer.
+      router.flush();
+      this.processInbox();
+    };
+    const onError = (error: Error) => this.fail(error);
+    this.writer = new StateWriter(
+      { roles: this.roles, machine, starts, storage, clock, recorder, onWritten, onError },
+      stored,
+    );
+  }
+
+  /** @internal Stores the new number of starts, and then starts to take part in the cluster. */
+  start(done: (error?: Error) => void): void {
+    const { transport } = this.environment;
+    this.writer.writeNow((error) => {
+      if (!error) {
+        this.snapshots.updateProgress(this.roles.replica.state);
+        this.snapshots.start(
+          (from, messages) => this.receive(from, messages),
+          (peer) => this.handleDisconnect(peer),
+        );
+        transport.setNodes(this.membership.known);
+        this.tick();
+      }
+      done(error);
+    });
+  }
+
+  get id(): NodeId {
+    return this.options.id;
+  }
+
+  /** The membership according to the part of the log that this node has applied. */
+  get members(): Members {
+    return this.membership.members;
+  }
+
+  /**
+   * Executes commands in order, and calls `done` once. A request that has only queries becomes a linearizable
+   * read, whose replies may be cut short (see `BatchResult`). Any other request goes through the log, and
+   * is executed entirely or not at all.
+   */
+  execute(commands: readonly Command[], done: (result: BatchResult<Reply, Refusal>) => void): void {
+    const refused = this.findNodeRefusal();
+    if (refused) done({ refused });
+    else this.batcher.execute(commands, done);
+    this.scheduleProcessing();
+  }
+
+  protected findNodeRefusal(): NodeRefusal | undefined {
+    if (this.isStopped) return { kind: 'stopping' };
+    return this.snapshots.isReceivingLargeSnapshot ? { kind: 'catching-up' } : undefined;
+  }
+
+  /** Returns the service's reason to refuse a queued request whose turn has come. */
+  protected findLateRefusal?(commands: readonly Command[]): Refusal | undefined;
+  /** Called when the replica has applied more of the log. */
+  protected onApplied?(): void;
+  protected onTick?(now: number): void;
+  protected onServiceMessage?(from: NodeId, message: ServiceMessage): void;
+  protected onStop?(): void;
+
+  /**
+   * Asks the leader for a membership change. The request may be lost, so the caller must check `status` to
+   * see whether the change was made.
+   */
+  reconfigure(change: MembershipChange): void {
+    const { id } = this.options;
+    const request = {
+      type: 'request' as const,
+      from: clientOf(id, 'members'),
+      to: this.router.actors.leaders,
+    };
+    this.router.route([{ ...request, value: encodeMembershipChange(change) }]);
+    this.processInbox();
+  }
+
+  /** Returns the state of this node and its view of the cluster. `/status` publishes these fields. */
+  status() {
+    const { acceptor, leader, replica } = this.states();
+    const { since, from, inForce, voters, nodes } = this.members;
+    return {
+      id: this.options.id,
+      /** The current leader, which may be this node, or null if no leader is known. */
+      leader: this.router.leader,
+      /** Whether this node is the leader. */
+      leads: leader.phase === 'lead',
+      /** The last slot that the replica has applied. */
+      applied: replica.applied,
+      /** The last slot that the replica has truncated. */
+      truncated: replica.truncated,
+      /** The highest ballot that the acceptor has promised. */
+      promised: acceptor.promised,
+      starts: this.starts,
+      /** The number of writes to disk since the node started. */
+      writes: this.writer.writeCount,
+      /** The number and the size of the commands that are queued or in progress. */
+      waiting: this.batcher.backlog,
+      /** The last applied slot in the state on disk. */
+      stored: this.writer.stored?.replica.applied ?? 0,
+      /** Whether this node is a voter, a non-voter or removed. */
+      part: this.membership.participation,
+      /** The number of ballots that this process has started. */
+      ballots: this.leaderDriver.ballotsStarted,
+      leaderChanges: this.leaderDriver.leaderChanges,
+      /** The membership. See `Members` for the meaning of the fields. */
+      members: { since, from, inForce, voters, nodes: Object.fromEntries(nodes) },
+    };
+  }
+
+  /** Returns the current states of the roles. The caller must not modify them. */
+  states() {
+    const { acceptor, leader, replica } = this.roles;
+    return { acceptor: acceptor.state, leader: leader.state, replica: replica.state };
+  }
+
+  /** Stops the event loop. Unfinished requests fail, and nothing more is sent. The storage stays open. */
+  stop(): void {
+    if (this.isStopped) return;
+    this.isStopped = true;
+    this.cancelTick();
+    this.writer.stop();
+    this.onStop?.();
+    this.batcher.stop();
+    this.snapshots.stop();
+  }
+
+  private receive(from: NodeId, messages: readonly (LogMessage | ServiceMessage)[]): void {
+    const forRoles: LogMessage[] = [];
+    for (const message of messages) {
+      if (!('from' in message)) this.onServiceMessage?.(from, message);
+      // A node may only send messages of its own actors.
+      else if (nodeOf(message.from) === from) forRoles.push(message);
+    }
+    this.router.receive(forRoles);
+    this.scheduleProcessing();
+  }
+
+  /**
+   * Handles the loss of the connection to a peer. If the peer was the leader, the voters start ballots
+   * without waiting for the election timeout. To avoid competing, they take turns: the voter after the leader
+   * in the list goes first, and each further voter waits two more heartbeats, unless a new leader appears.
+   */
+  private handleDisconnect(peer: NodeId): void {
+    // The router delays proposals to nodes that the quorum does not need. Send those proposals now, because
+    // such a node may have to vote in place of the peer.
+    this.router.flush(/* includeNonUrgent */ true);
+    const { id, settings } = this.options;
+    const { voters } = this.members;
+    const ownIndex = voters.indexOf(id);
+    const peerIndex = voters.indexOf(peer);
+    if (peer !== this.router.leader || ownIndex < 0) return;
+    const votersAhead = (ownIndex - peerIndex - 1 + voters.length) % voters.length;
+    this.timers.shortenElectionTimeout(this.environment.clock.now() + 2 * votersAhead * settings.heartbeat);
+  }
+
+  /**
+   * Schedules `processInbox` for when all pending input has arrived. Handling that input in one go puts many
+   * requests into one batch, and many votes into one write.
+   */
+  protected scheduleProcessing(): void {
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    this.environment.clock.after(0, () => {
+      this.isScheduled = false;
+      this.processInbox();
+      // The router defers received votes that nobody on this node waits for. They are handled in a later
+      // pass, so that they do not delay the write just started.
+      if (this.router.admitDeferred()) this.scheduleProcessing();
+    });
+  }
+
+  /** Handles all messages in the inbox, sends the messages that may leave, and starts a write if needed. */
+  private processInbox(): void {
+    if (this.isProcessing || this.isStopped) return;
+    this.isProcessing = true;
+    try {
+      this.drainInbox();
+    } catch (error) {
+      // `UnsupportedVersion` means that the log or a snapshot holds something that needs a later release.
+      if (!(error instanceof UnsupportedVersion)) throw error;
+      this.fail(error);
+      return;
+    }
+    this.isProcessing = false;
+    this.router.flush();
+    this.writer.writeIfAwaited();
+  }
+
+  /** Delivers messages and sends batches until neither produces another local message. */
+  private drainInbox(): void {
+    const { inbox } = this.router;
+    do {
+      for (let message = inbox.shift(); message; message = inbox.shift()) this.deliver(message);
+      this.batcher.sendBatches();
+    } while (inbox.length > 0);
+  }
+
+  /** Delivers a message to the roles of this node. */
+  private deliver(message: LogMessage): void {
+    const event = { type: 'receive' as const, message };
+    const { acceptor, leader, replica } = this.roles;
+    switch (message.type) {
+      case 'request':
+        this.leaderDriver.handleRequest(event);
+        return;
+      case 'read':
+        this.leaderDriver.handleRead(event);
+        return;
+      // The leader's response to a read names the slot up to which the replica must first apply the log.
+      case 'read-index':
+        this.replicaDriver.handleRead(event);
+        return;
+      case 'reply':
+        this.batcher.receive(message);
+        return;
+      case 'accepted':
+        // Drop votes for slots far ahead. The replica knows the acceptors only of the next `changesAfter`
+        // slots, so it cannot count later votes yet, and they would pile up while it catches up. The factor 4
+        // is a margin for a replica that is only slightly behind.
+        if (message.slot > replica.state.applied + 4 * this.options.settings.changesAfter) return;
+    }
+    if (this.roles.hasNoRoomFor(message, this.options.limits.unappliedBytes)) return;
+    if (message.to.includes(acceptor.id)) this.router.route(acceptor.handle(event));
+    if (message.to.includes(replica.id)) this.replicaDriver.handle(event);
+    if (message.to.includes(leader.id)) this.leaderDriver.handle(event);
+  }
+
+  /** Passes the replica's progress on to the snapshot transport, and applies any change of the membership. */
+  private updateMembers(): void {
+    const { roles, membership, router } = this;
+    this.snapshots.updateProgress(roles.replica.state);
+    if (!membership.update(roles.replica.state)) return;
+
+    const { voters, nodes, from, inForce } = membership.members;
+    this.options.log?.('the nodes change', { voters, nodes: [...nodes.keys()], from, inForce });
+    router.actors = membership.actors;
+    roles.updateMembers(router.actors);
+    this.environment.transport.setNodes(membership.known);
+  }
+
+  /** Runs the periodic work of all components, and schedules the next tick in half a heartbeat interval. */
+  private tick(): void {
+    const { clock } = this.environment;
+    const { leader, replica } = this.roles;
+    const now = clock.now();
+    this.batcher.tick(now);
+    this.onTick?.(now);
+    for (const type of this.timers.poll(now, leader.state, replica.state)) {
+      if (type === 'truncate') this.replicaDriver.truncate();
+      else if (type === 'catch-up') this.replicaDriver.requestCatchUp();
+      else this.leaderDriver.handleTimer(type);
+    }
+
+    this.processInbox();
+    this.router.flush(/* includeNonUrgent */ true);
+    const tickIntervalMs = Math.max(1, Math.floor(this.options.settings.heartbeat / 2));
+    this.writer.writeIfIdle(tickIntervalMs);
+    if (!this.isStopped) this.cancelTick = clock.after(tickIntervalMs, () => this.tick());
+  }
+
+  /** Stops the node after a fatal error: a failed write, or data that needs a later version. */
+  private fail(error: Error): void {
+    this.stop();
+    this.options.failed?.(error);
+  }
+}
