@@ -65,6 +65,7 @@ function translate(path) {
 /** The entry points of the package. The examples import them by name, which must work without a build. */
 const sources = new Map([
   ['synod', './src/index.ts'],
+  ['synod/node', './src/node/index.ts'],
   ['synod/spec', './spec/index.ts'],
   ['synod/model-check', './model-check/index.ts'],
 ]);

@@ -61,7 +61,13 @@ export function acceptedWith(
 }
 
 /** The acceptor role. One acceptor serves all slots. */
-export const logAcceptor: Role<LogAcceptorContext, LogAcceptorState, LogReceive, LogMessage> = {
+export const logAcceptor: Role<
+  LogAcceptorContext,
+  LogAcceptorState,
+  LogReceive,
+  LogMessage,
+  '1b' | '2b' | 'forget' | 'confirm' | 'nack'
+> = {
   name: 'acceptor',
   state: LogAcceptorState,
   event: LogReceive,

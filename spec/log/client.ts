@@ -26,7 +26,7 @@ const receiveReply: ClientRule = (_context, state, event) => {
 /**
  * The client role. All replicas give the same reply to a command, so the client trusts the first to reply.
  */
-export const client: Role<ClientContext, ClientState, ClientEvent, LogMessage> = {
+export const client: Role<ClientContext, ClientState, ClientEvent, LogMessage, 'invoke' | 'return'> = {
   name: 'client',
   state: ClientState,
   event: ClientEvent,

@@ -27,7 +27,7 @@ const MIN_STORE_SHARE = 1 / 16;
 const STORE_SHARE = 0.25;
 
 /** The share of the heap for one operation, of which a node holds several copies while it is replicated. */
-const OPERATION_SHARE = 1 / 24;
+const OPERATION_SHARE = 1 / 20;
 
 /** The limits, in bytes, on everything that commands make a node hold. */
 export interface MemoryLimits extends LogLimits {

@@ -4,7 +4,7 @@ import {
   type PeerMessage,
   StorageError,
 } from '../../node/ports/interfaces.ts';
-import { type NodeOptions, type Runtime, startNode } from '../node/runtime.ts';
+import type { NodeOptions, Runtime } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';
 import { DamagedRecordError, Disk } from './disk.ts';
@@ -43,9 +43,10 @@ export interface HostEnvironment {
  * A simulated machine with a disk, on which one node runs, dies and restarts. The host runs the real code of
  * the node, and gives it a simulated clock, transport, storage and source of randomness (see `createWorld`).
  */
-export class Host {
+export class Host<Node = Runtime> {
   readonly id: NodeId;
   readonly disk = new Disk();
+  private readonly startNode: (options: NodeOptions, environment: NodeEnvironment) => Promise<Node>;
   private readonly environment: HostEnvironment;
   /**
    * The number of starts so far. An *incarnation* is the life of the node from one start to its death.
@@ -54,7 +55,7 @@ export class Host {
   private incarnation = 0;
   private isUp = false;
   /** The running node, or null while the node is down or still reading its disk. */
-  runtime: Runtime | null = null;
+  runtime: Node | null = null;
   /** Whether the node has found its disk damaged, and therefore refuses to start again. */
   isDiskRefused = false;
   /** The speed of the node's clock, as a multiple of simulated time. */
@@ -66,7 +67,8 @@ export class Host {
   private onReceive: ((from: NodeId, messages: readonly PeerMessage[]) => void) | null = null;
   private onPeerLost: ((peer: NodeId) => void) | null = null;
 
-  constructor(id: NodeId, environment: HostEnvironment) {
+  constructor(id: NodeId, environment: HostEnvironment, startNode: Host<Node>['startNode']) {
+    this.startNode = startNode;
     this.id = id;
     this.environment = environment;
     this.disk.latency = environment.syncMs;
@@ -83,7 +85,7 @@ export class Host {
     this.environment.recordEvent('start', this.id);
     // The node calls `failed` when an error has stopped it.
     const failed = (error: Error) => this.handleFailure(incarnation, error);
-    startNode(
+    this.startNode(
       { ...this.environment.getNodeOptions(this.id), id: this.id, failed },
       this.createWorld(incarnation),
     ).then(

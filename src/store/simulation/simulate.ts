@@ -3,6 +3,7 @@
  * all determined by a seed. First the planned requests and faults run. Then the faults are healed, all keys
  * are read back, and the result is checked. See docs/verified.md.
  */
+
 import { createHash } from 'node:crypto';
 import { changesIn } from '../../../spec/log/reconfiguration.ts';
 import type { NodeId } from '../../node/ports/interfaces.ts';
@@ -12,6 +13,7 @@ import { checkHistory } from '../histories/check.ts';
 import { explainViolation } from '../histories/describe.ts';
 import type { HistoryLine } from '../histories/format.ts';
 import { pairOperations } from '../histories/operations.ts';
+import { startNode } from '../node/runtime.ts';
 import { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';
 import { SimulatedClients } from './clients.ts';
@@ -144,7 +146,7 @@ class Simulation {
         this.fail('defect', `${node}: ${error instanceof Error ? error.stack : error}`),
     };
 
-    this.hosts = new Map(this.allNodes.map((id) => [id, new Host(id, environment)]));
+    this.hosts = new Map(this.allNodes.map((id) => [id, new Host(id, environment, startNode)]));
     this.clients = new SimulatedClients(scheduler, this.hosts, (host) =>
       this.requestDueReconfiguration(host),
     );

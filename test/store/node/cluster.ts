@@ -1,4 +1,5 @@
 /** A cluster in this process, on a virtual clock, with disks and a network in memory. */
+
 import { expect, onTestFinished } from 'vitest';
 import type { NodeId, PeerMessage } from '../../../src/node/ports/interfaces.ts';
 import type { Transition } from '../../../src/node/runtime/observe.ts';
@@ -9,6 +10,7 @@ import { PROTOCOL } from '../../../src/node-protocol.ts';
 import { computeMemoryLimits } from '../../../src/store/node/memory-limits.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import type { Runtime } from '../../../src/store/node/runtime.ts';
+import { startNode } from '../../../src/store/node/runtime.ts';
 import { Scheduler } from '../../../src/store/node/scheduler.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
 import { Host, type HostEnvironment } from '../../../src/store/simulation/host.ts';
@@ -76,7 +78,7 @@ export class Cluster {
         throw error;
       },
     };
-    this.hosts = this.nodes.map((id) => new Host(id, environment));
+    this.hosts = this.nodes.map((id) => new Host(id, environment, startNode));
     if (!roles) onTestFinished(() => this.explained());
   }
 

@@ -1,7 +1,7 @@
 /** No permitted command ends a node: random heavy requests against processes with a limited heap. */
 import { expect, onTestFinished, test } from 'vitest';
 import { budget } from '../../budget.ts';
-import { HeavyLoad } from './heavy-load.ts';
+import { connectTo, HeavyLoad } from './heavy-load.ts';
 import { place } from './machine.ts';
 import { askUntilAnswered, Processes, until } from './processes.ts';
 
@@ -9,7 +9,7 @@ const SIZE = budget({ ci: 1, night: 3 });
 const CLIENTS = budget({ ci: 4, night: 9 });
 const PIPELINES = budget({ ci: 2, night: 8 });
 
-test.each(budget({ ci: [256], night: [256, 1024] }))(
+test.each(budget({ ci: [256], night: [256, 512, 1024] }))(
   'nodes with a heap of %i MiB survive random heavy commands and a restart',
   async (heapMib) => {
     // On a busy machine, the default timeouts would turn most requests into errors.
@@ -36,6 +36,13 @@ test.each(budget({ ci: [256], night: [256, 1024] }))(
     await Promise.all(addresses.map((address) => askUntilAnswered(address, 'TTL probe')));
 
     const load = new HeavyLoad(budget({ ci: heapMib, night: Math.floor(Date.now() / 86_400_000) }));
+    const client = connectTo(addresses[0] as string);
+    const zeros = Array.from({ length: Math.min(heapMib / 128, 7) }, (_, index) => [
+      `blob${index}`,
+      '\0'.repeat(2 ** 20),
+    ]);
+    expect(await client.send('MSET', ...zeros.flat())).toBe('+OK');
+    client.close();
     await load.readZeroBytes(addresses[0] as string);
     await load.run(addresses, CLIENTS, PIPELINES);
     assertRunning();

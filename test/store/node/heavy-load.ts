@@ -37,7 +37,7 @@ export class HeavyLoad {
   /** Each function returns one pipeline. */
   private readonly kinds: (() => Request[])[] = [
     () => range(3, () => ['SET', this.blob(), this.value(), ...this.pick([], ['GET'], ['EX', '9999'])]),
-    () => [['MSET', ...range(this.pick(1, 7), () => [this.blob(), this.value()]).flat()]],
+    () => [['MSET', ...range(this.pick(1, 2, 4, 7), () => [this.blob(), this.value()]).flat()]],
     () => [['MSET', ...range(8000, () => [this.newKey(), '1']).flat()]],
     () => range(40, () => ['SET', this.longKey(), '1', ...this.pick([], ['EX', '9999'])]),
     () => transaction(...range(4000, () => ['EXPIRE', this.oldKey(), '9999'])),

@@ -1,0 +1,122 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { MachineHost } from '../../src/node/embedded/machine-host.ts';
+import type { Any } from '../model-check/untyped.ts';
+
+/** Runs a machine as a replica does, with its rows on a disk that holds UTF-8. */
+function hostOf(machine: Any) {
+  const rows = new Map<string, string>();
+  let host = new MachineHost(machine, () => {});
+  let saved = host.initial;
+  return {
+    rows,
+    writtenChars: 0,
+    warnings: () => [...host.warnings.values()],
+    read: (query = '') => JSON.parse(host.query(saved, JSON.stringify([query])))[0],
+    submit(...commands: string[]) {
+      const { state, reply } = host.apply(saved, JSON.stringify(commands));
+      for (const [key, value] of host.changes(saved, state)) {
+        if (value === null) rows.delete(key);
+        else rows.set(key, Buffer.from(value).toString());
+        this.writtenChars += value?.length ?? 0;
+      }
+      saved = state;
+      return JSON.parse(reply);
+    },
+    restart(next = machine) {
+      host = new MachineHost(next, () => {});
+      saved = host.withChanges(host.initial, [...rows].sort());
+      host.load(saved);
+    },
+  };
+}
+
+/** Changes its input, also before it fails. */
+const list = {
+  initial: [],
+  apply(state: unknown[], command: string) {
+    state.push(command === 'map' ? new Map([['key', 'value']]) : command);
+    if (command === 'throw') throw new Error('oops');
+    if (command === 'async') return Promise.reject(new Error('later'));
+    return command === 'no state'
+      ? { reply: '' }
+      : { state, reply: command === 'number' ? 1 : `${state.length}` };
+  },
+  query: (state: unknown[]) =>
+    JSON.stringify(state.map((item) => (item instanceof Map ? item.get('key') : item))),
+};
+const FAILING = ['throw', 'async', 'no state', 'number'];
+const LONG = 'x'.repeat(5000);
+
+test('across restarts, the state has exactly the commands that did not fail', () => {
+  const command = fc.oneof(
+    fc.string({ unit: 'binary' }),
+    fc.constantFrom(...FAILING, 'map', '\ud800', LONG, '😀'.repeat(40_000)),
+  );
+  const steps = fc.array(fc.option(fc.array(command, { maxLength: 4 })));
+  fc.assert(
+    fc.property(steps, (batches) => {
+      const host = hostOf(list);
+      const expected: string[] = [];
+      const replyTo = (text: string) =>
+        FAILING.includes(text)
+          ? { reason: 'machine-failed' }
+          : `${expected.push(text === 'map' ? 'value' : text)}`;
+      for (const batch of [...batches, null])
+        if (batch) expect(host.submit(...batch)).toMatchObject(batch.map(replyTo));
+        else host.restart();
+      expect(JSON.parse(host.read())).toEqual(expected);
+    }),
+  );
+  expect(list.initial).toEqual([]);
+});
+
+test.each([
+  [new Date(0), 'an instance of Date'],
+  [Number.NaN, 'NaN'],
+  [1n, 'bigint'],
+  [undefined, 'undefined'],
+  [Object.assign([], { named: 1 }), 'an array with named fields'],
+])('a state with %s gets a warning that names the place', (value, kind) => {
+  const host = hostOf({ initial: {}, apply: () => ({ state: { items: [value] }, reply: '' }) });
+  host.submit('');
+  expect(host.warnings()).toEqual([expect.stringContaining(`state.items.0: ${kind}: expected a JSON value`)]);
+});
+
+test('a query cannot change the state, even inside a frozen object', () => {
+  const host = hostOf({
+    initial: LONG,
+    apply: () => ({ state: Object.freeze({ items: [2, 1] }), reply: '' }),
+    query: ({ items }: Any, query: string) => (query === 'sort' ? items.sort() : items).join(),
+  });
+  host.submit('');
+  expect(host.read('sort').text).toContain('a query must not change the state');
+  expect(host.read()).toBe('2,1');
+});
+
+test('a changed machine gets a warning for another reply, and is refused if it fails a stored command', () => {
+  const host = hostOf(list);
+  host.submit(LONG, 'kept');
+  host.restart({ ...list, apply: (state: unknown) => ({ state, reply: 'other' }) });
+  expect(host.warnings()).toEqual([expect.stringContaining('is not deterministic')]);
+  expect(() => host.restart({ ...list, apply: () => null })).toThrow('the data is intact');
+  host.restart();
+  expect(JSON.parse(host.read())).toEqual([LONG, 'kept']);
+});
+
+test('a command is applied even if its reply is too long', () => {
+  const host = hostOf({
+    initial: 0,
+    apply: (count: number) => ({ state: count + 1, reply: 'x'.repeat(9e6) }),
+    query: String,
+  });
+  expect(host.submit('')).toMatchObject([{ reason: 'reply-too-long' }]);
+  expect(host.read()).toBe('1');
+});
+
+test.each([10_000, 100_000])('a command writes a bounded amount with a state of %i characters', (size) => {
+  const host = hostOf({ initial: 'x'.repeat(size), apply: (state: string) => ({ state, reply: '' }) });
+  for (let count = 0; count < 2000; count++) host.submit('command');
+  expect(host.writtenChars / 2000).toBeLessThan(300);
+  expect(host.rows.size).toBeLessThan(size / 200);
+});

@@ -1,0 +1,138 @@
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { startNode } from '../../src/node/index.ts';
+import { root, temporaryFolder } from '../cli/run.ts';
+import { needsTool } from '../needs.ts';
+import { has } from '../programs.ts';
+import { freePorts } from '../store/node/machine.ts';
+import { journal } from './journal.ts';
+
+const key = 'a key of the tests';
+const settings = { timeout: 60_000, keptSlots: 5 };
+
+async function start(options: { folder: string } & Record<string, unknown>) {
+  const logged: string[] = [];
+  const onWarning = (...line: unknown[]) => logged.push(JSON.stringify(line));
+  const node = await startNode({ machine: journal, settings, onWarning, ...options });
+  onTestFinished(node.stop);
+  return { ...node, logged };
+}
+
+async function clusterOf(size: number) {
+  const parent = temporaryFolder();
+  const [spare = '', ...addresses] = (await freePorts(size + 1)).map((port) => `127.0.0.1:${port}`);
+  const peers = Object.fromEntries(addresses.map((address, index) => [`n${index + 1}`, address]));
+  const startPeer = (id: string, more = {}) =>
+    start({ id, folder: join(parent, id), peers, key, firstStart: true, ...more });
+  return { peers, spare, startPeer };
+}
+
+test('a single node survives a bad command and a restart, and refuses another machine', async () => {
+  const folder = temporaryFolder();
+  const node = await start({ folder });
+  const results = await Promise.allSettled(
+    ['a', 'bad', 7 as never, 'x'.repeat(2 ** 20 + 1), 'b'].map(node.submit),
+  );
+  const refused = (reason: string) => ({ reason: { reason, mayHaveBeenApplied: false } });
+  expect(results).toMatchObject([
+    { value: '0' },
+    refused('machine-failed'),
+    refused('invalid'),
+    refused('invalid'),
+    { value: '1' },
+  ]);
+  await node.stop();
+  await expect(node.submit('c')).rejects.toMatchObject(refused('stopping').reason);
+
+  for (const change of [{ name: 'other' }, { version: 2 }, { initial: { lines: ['x'] } }])
+    await expect(start({ folder, machine: { ...journal, ...change } })).rejects.toThrow(
+      /data of cluster \(machine "", version 1/,
+    );
+  const restarted = await start({ folder });
+  expect(await restarted.submit('a')).toBe('2');
+  expect(await restarted.read('')).toBe('a,b,a');
+});
+
+test.each([
+  [{ peer: {} }, /peer/],
+  [{ key }, /peers: missing/],
+  [{ key: 'secret' }, /^startNode: key: (?!.*secret).*16 characters/],
+  [{ id: 'n1', peers: { n1: '127.0.0.1:1' } }, /key: missing/],
+  [{ id: 'n2', key, peers: { n1: '127.0.0.1:1' } }, /id: n2: expected one of/],
+  [{ id: 'n1', key, peers: { n1: '127.0.0.1:1' } }, /use the option firstStart/],
+  [{ machine: { ...journal, initial: { lines: new Set() } } }, /machine.initial.lines: an instance of Set/],
+])('refuses the options %j', async (options, message) => {
+  await expect(start({ folder: temporaryFolder(), ...options })).rejects.toThrow(message);
+});
+
+test.each([
+  [{ machine: { ...journal, version: 2 } }, 'version 2'],
+  [{ key: `another ${key}` }, 'does not know the key'],
+])(
+  'a peer with %j is refused, and a command without a majority has an unknown outcome',
+  async (change, text) => {
+    const { startPeer } = await clusterOf(2);
+    const node = await startPeer('n1', { settings: { timeout: 300 } });
+    await startPeer('n2', change);
+    await expect.poll(() => node.logged.join()).toContain(text);
+    await expect(node.submit('a')).rejects.toMatchObject({ reason: 'no-response', mayHaveBeenApplied: true });
+    await expect(node.read('')).rejects.toMatchObject({ reason: 'no-leader', mayHaveBeenApplied: false });
+  },
+);
+
+test('a lost node is replaced, after which another node may fail', async () => {
+  const { peers, spare, startPeer } = await clusterOf(3);
+  const [n1, n2, n3] = [await startPeer('n1'), await startPeer('n2'), await startPeer('n3')];
+  const lines = Array.from({ length: 30 }, (_, index) => `${index}`.repeat(100));
+  for (const [index, line] of lines.entries()) await [n1, n2, n3][index % 3]?.submit(line);
+  await n2.stop();
+
+  const n4 = await startPeer('n4', {
+    peers: { n1: peers['n1'], n3: peers['n3'], n4: spare },
+    first: Object.keys(peers),
+  });
+  await expect(n1.replace('n2', { id: 'n3', address: spare })).rejects.toThrow('a name that no node has had');
+  for (const _ of [1, 2]) await n1.replace('n2', { id: 'n4', address: spare });
+  expect(n1.status().voters).toEqual(['n1', 'n3', 'n4']);
+  await n1.stop();
+  await n4.submit('last');
+  expect(await n4.read('')).toBe([...lines, 'last'].join());
+});
+
+test('a node stops acknowledging commands once its folder is deleted', async () => {
+  const folder = temporaryFolder();
+  const node = await start({ folder });
+  await node.submit('a');
+  rmSync(folder, { recursive: true });
+  await vi.waitFor(() => expect(node.submit('b')).rejects.toThrow(), 60_000);
+  expect((await node.stopped)?.message).toContain('was deleted');
+});
+
+test(
+  'a node warns of an expiring certificate, and uses the renewed one',
+  needsTool('openssl', has('openssl', 'version')),
+  async () => {
+    const { startPeer } = await clusterOf(2);
+    const filesIn = (folder: string) => ({
+      cert: join(folder, 'node.pem'),
+      key: join(folder, 'node.key'),
+      ca: join(folder, 'ca.pem'),
+    });
+    const [own, valid] = [filesIn(temporaryFolder()), filesIn(join(root, 'test/store/fixtures'))];
+    const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=n1';
+    execFileSync('openssl', [...request.split(' '), '-keyout', own.key, '-out', own.cert], { stdio: 'pipe' });
+    copyFileSync(valid.ca, own.ca);
+    const node = await startPeer('n1', { tls: own });
+    await startPeer('n2', { tls: valid });
+    expect(node.status().warnings).toEqual([expect.stringContaining('node.pem expires at')]);
+
+    writeFileSync(own.cert, 'half a file');
+    await expect.poll(() => node.status().warnings.join()).toContain('the previous certificate stays in use');
+    expect(node.status().connected).toEqual([]);
+    for (const name of ['cert', 'key'] as const) copyFileSync(valid[name], own[name]);
+    expect(await node.submit('a')).toBe('0');
+    expect(node.status().warnings).toEqual([]);
+  },
+);
