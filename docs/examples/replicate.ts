@@ -1,6 +1,7 @@
 /** A state machine of one's own, replicated by Multi-Paxos over a network in memory that delivers the last message first. */
 import {
   encodeCommand,
+  fire,
   type LogMessage,
   leader,
   logAcceptor,
@@ -8,7 +9,6 @@ import {
   type Role,
   replicaOf,
   type StateMachine,
-  step,
 } from 'synod/spec';
 
 /** The machine: an account that is never overdrawn. */
@@ -28,7 +28,7 @@ const network: LogMessage[] = [];
 function actor<C extends { id: string }, S extends object, E>(role: Role<C, S, E, LogMessage>, context: C) {
   let state = role.initial;
   return (event: unknown) => {
-    const outcome = step(role, context, state, event);
+    const outcome = fire(role, context, state, role.event.parse(event));
     state = outcome.state;
     for (const message of outcome.send) {
       if (message.type === 'reply')

@@ -1,22 +1,20 @@
 /** `npm run types` checks the lines that must not compile. */
 import { expect, test } from 'vitest';
-import { acceptor, client, leader, replicaOf, restart, step } from '../../spec/index.ts';
+import { acceptor, client, fire, replicaOf, restart, step } from '../../spec/index.ts';
 import { journal } from './journal.ts';
 
 test("a replica's state has the type of its machine", () => {
   expect(replicaOf(journal).initial.machine.lines).toEqual([]);
 });
 
-test('step takes values of the right type or of an unknown type, and names its rules', () => {
+test('fire takes only values of the right type, and an outcome names its rule', () => {
   const context = { id: 'a1', tells: [], nacks: true };
   const event: unknown = {
     type: 'receive',
     message: { type: 'prepare', from: 'p1', to: ['a1'], ballot: { round: 1, proposer: 'p1' } },
   };
-  // @ts-expect-error: this is the state of another role
-  expect(() => step(acceptor, context, leader.initial, event)).toThrow();
   // @ts-expect-error: the type is misspelt
-  expect(() => step(acceptor, context, acceptor.initial, { type: 'recieve' })).toThrow();
+  expect(() => fire(acceptor, context, acceptor.initial, { type: 'recieve' })).toThrow();
   const { rule } = step(acceptor, context, acceptor.initial, event);
   // @ts-expect-error: the acceptor has no such rule
   expect([rule === '1b', rule === 'folow']).toEqual([true, false]);

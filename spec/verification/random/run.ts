@@ -4,7 +4,8 @@ import { electionTimeoutFactor } from '../../log/election.ts';
 import { type LeaseClockRules, leaseClockRules } from '../../log/lease-clock/rules.ts';
 import type { LogMessage } from '../../log/message.ts';
 import { type LogRoles, logRoles } from '../../log/model/multi-paxos.ts';
-import { replicaOf } from '../../log/replica.ts';
+import { type ReplicaRole, replicaOf } from '../../log/replica.ts';
+import type { StateMachine } from '../../log/state-machine.ts';
 import type { Message } from '../../message.ts';
 import { parse } from '../../parse.ts';
 import { majorities, type QuorumSystem } from '../../quorum.ts';
@@ -19,7 +20,7 @@ import { describeDifference, type RecordedStep } from './text.ts';
 export interface Subjects {
   readonly paxos: Roles;
   readonly log: LogRoles;
-  readonly replicaOf: typeof replicaOf;
+  readonly replicaOf: (machine: StateMachine) => ReplicaRole;
   readonly leaseClock: LeaseClockRules;
   readonly electionTimeoutFactor: typeof electionTimeoutFactor;
   /** Returns the quorums in the form in which the roles get them. */

@@ -7,8 +7,9 @@ import { clusterActors } from '../../../src/node/runtime/actors.ts';
 import { RequestBatcher } from '../../../src/node/runtime/request-batcher.ts';
 import { Settings } from '../../../src/node/runtime/settings.ts';
 import { storeBatches } from '../../../src/store/node/formats.ts';
-import type { RequestResult, StoreBatcher } from '../../../src/store/node/request-failure.ts';
+import type { RequestRefusal, RequestResult } from '../../../src/store/node/request-failure.ts';
 import { MAX_REPLY_BYTES, type StoreCommand } from '../../../src/systems/store/commands.ts';
+import type { StoreReply } from '../../../src/systems/store/reply.ts';
 import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
 import { replyLengths, store } from '../../../src/systems/store/machine.ts';
 import { STRING_OVERHEAD_BYTES } from '../../../src/systems/store/sizes.ts';
@@ -52,7 +53,7 @@ function gatewayOn(replica: typeof state) {
   const lengths: number[] = [];
   const clock = { now: () => 0, after: () => () => {} };
   const send = (sent: readonly LogMessage[]) => void messages.push(...sent);
-  const gateway: StoreBatcher = new RequestBatcher(
+  const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>(
     storeBatches,
     clusterActors('n1', ['n1']),
     1,
@@ -88,7 +89,7 @@ describe('a gateway', () => {
     const sent: LogMessage[] = [];
     const clock = { now: () => 0, after: () => () => {} };
     const cast = clusterActors('n1', ['n1']);
-    const gateway: StoreBatcher = new RequestBatcher(
+    const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>(
       storeBatches,
       cast,
       1,
