@@ -9,9 +9,9 @@ import { Settings } from '../../../src/node/runtime/settings.ts';
 import { storeBatches } from '../../../src/store/node/formats.ts';
 import type { RequestRefusal, RequestResult } from '../../../src/store/node/request-failure.ts';
 import { MAX_REPLY_BYTES, type StoreCommand } from '../../../src/systems/store/commands.ts';
-import type { StoreReply } from '../../../src/systems/store/reply.ts';
 import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
 import { replyLengths, store } from '../../../src/systems/store/machine.ts';
+import type { StoreReply } from '../../../src/systems/store/reply.ts';
 import { STRING_OVERHEAD_BYTES } from '../../../src/systems/store/sizes.ts';
 
 const MIB = 2 ** 20;
