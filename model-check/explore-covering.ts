@@ -12,10 +12,12 @@ import { hasDecisiveViolation, selectViolationToShow } from './search/report-par
 import type { Envelope, System } from './system/system.ts';
 import { SentHistory } from './tables/sent-history.ts';
 
+type CoveringContext = CheckContext & { readonly maxComparisons: number };
+
 export async function exploreCovering<S, M extends Envelope, E>(
   system: System<S, M, E>,
   options: InternalCheckOptions,
-  context: CheckContext,
+  context: CoveringContext,
 ): Promise<DraftReport> {
   const history = new SentHistory<M>(system.actors.length);
   const { search, stopped } = await searchUntilHistoryIsKnown(system, history, options, context);
@@ -41,7 +43,7 @@ async function searchUntilHistoryIsKnown<S, M extends Envelope, E>(
   system: System<S, M, E>,
   history: SentHistory<M>,
   options: InternalCheckOptions,
-  context: CheckContext,
+  context: CoveringContext,
 ) {
   for (;;) {
     history.isStale = false;
@@ -60,7 +62,7 @@ async function runSearch<S, M extends Envelope, E>(
   search: CoveringSearch<S, M, E>,
   shouldAbandon: () => boolean,
   { enough = () => hasDecisiveViolation(search), onProgress }: InternalCheckOptions,
-  { limits, seconds }: CheckContext,
+  { limits, seconds, maxComparisons }: CoveringContext,
 ): Promise<StopReason | null> {
   const nextBatchSize = createAdaptiveBatchSize(MAX_BATCH_STATES);
   const pause = createThrottledYield();
@@ -89,7 +91,7 @@ async function runSearch<S, M extends Envelope, E>(
         statesPerSecond,
       });
     }
-    search.run(Math.min(nextBatchSize(), sliceEnd - cursor));
+    search.run(Math.min(nextBatchSize(), sliceEnd - cursor), maxComparisons);
     await pause();
   }
   return null;

@@ -1,5 +1,7 @@
 /** Implements the option `reduce`: chooses the exact reductions that apply to a check, and reports the choice. */
 import type { InternalCheckOptions, LevelListener } from './check-options.ts';
+import { TooManyComparisons } from './covering/covering-search.ts';
+import { EndlessSaturation } from './covering/deliveries.ts';
 import { explainNoCovering, wouldCoveringPay } from './covering/payoff.ts';
 import { isHandlerException } from './gateway/exceptions.ts';
 import type { DraftReport } from './report/draft-report.ts';
@@ -11,12 +13,11 @@ import { DEFAULT_TUNING } from './tables/tuning.ts';
 const SWITCHED_OFF = 'it is switched off';
 const CHECKPOINTS = 'checkpoints do not support it';
 
-const REDUCTION_NAMES = ['dead-messages', 'symmetry', 'receive-only', 'covering'] as const;
+const BREADTH_FIRST_REDUCTIONS = ['dead-messages', 'symmetry', 'receive-only'] as const;
 
-/** Returns the report's list of reductions for a check that uses none of them. */
-export function skipAllReductions(reason: string): NonNullable<DraftReport['reductions']> {
-  return REDUCTION_NAMES.map((name) => ({ name, skipped: reason }));
-}
+/** In a turn, the covering search gets this many comparisons for each state that the breadth-first search gets. */
+const COMPARISONS_PER_STATE = 16;
+const TURN_GROWTH = 8;
 
 class SearchAbandoned extends Error {}
 
@@ -30,7 +31,7 @@ export async function checkWithReductions<S, M extends Envelope, E>(
   system: System<S, M, E>,
   options: InternalCheckOptions,
   checkWith: (options: InternalCheckOptions) => Promise<DraftReport>,
-  checkCovering: () => Promise<DraftReport>,
+  checkCovering: (maxComparisons: number) => Promise<DraftReport>,
 ): Promise<DraftReport> {
   const hasCheckpoints = options.checkpoints !== undefined || options.resume !== undefined;
   const noCovering = hasCheckpoints ? CHECKPOINTS : explainNoCovering(system);
@@ -58,7 +59,21 @@ export async function checkWithReductions<S, M extends Envelope, E>(
     noCovering ?? 'it would not be faster',
   );
   if (first) return first;
-  const covered = await checkCovering();
+
+  // A slow covering search may still be the only search that can finish, so the two take ever longer turns.
+  let covered: DraftReport | undefined;
+  for (let turn = tuning.firstTurnStates; !covered; turn *= TURN_GROWTH) {
+    try {
+      covered = await checkCovering(COMPARISONS_PER_STATE * turn);
+    } catch (error) {
+      if (error instanceof EndlessSaturation)
+        return (await tryBreadthFirst(() => false, 'one state leads to too many messages')) as DraftReport;
+      if (!(error instanceof TooManyComparisons)) throw error;
+      const report = await tryBreadthFirst(({ size }) => size > turn, 'too few states cover others');
+      if (report?.stopped?.kind === 'state-limit') turn = Infinity;
+      else if (report) return report;
+    }
+  }
   if (endsInViolation(covered)) {
     const shortest = await tryBreadthFirst(
       ({ size }) => size > tuning.maxShortestRunStates,
@@ -66,7 +81,7 @@ export async function checkWithReductions<S, M extends Envelope, E>(
     );
     if (shortest && endsInViolation(shortest)) return shortest;
   }
-  const others = skipAllReductions('covering replaces it').filter(({ name }) => name !== 'covering');
+  const others = BREADTH_FIRST_REDUCTIONS.map((name) => ({ name, skipped: 'covering replaces it' }));
   return { ...covered, reductions: [...others, { name: 'covering' }] };
 }
 

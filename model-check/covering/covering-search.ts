@@ -21,6 +21,11 @@ import { MaximalNetworks } from './maximal-networks.ts';
 /** The parent of an initial state. */
 const NO_STATE = -1;
 
+/** Beyond this average, the comparisons cost more than everything else that the search does for a state. */
+const FREE_COMPARISONS_PER_STATE = 256;
+
+export class TooManyComparisons extends Error {}
+
 export class CoveringSearch<S, M extends Envelope, E> extends SystemTables<S, M, E> {
   readonly deliveries: Deliveries<S, M, E>;
   readonly cores: TupleInterner;
@@ -79,14 +84,20 @@ export class CoveringSearch<S, M extends Envelope, E> extends SystemTables<S, M,
     return super.bytes + this.networks.bytes + this.cores.bytes + columnBytes;
   }
 
-  /** Expands up to `count` states, and stops early after one that has led to a violation. */
-  run(count: number): void {
+  /**
+   * Expands up to `count` states, and stops early after one that has led to a violation.
+   *
+   * @throws TooManyComparisons after `maxComparisons` comparisons of networks that were not free
+   */
+  run(count: number, maxComparisons = Infinity): void {
     const violations = this.violated.length;
     for (const end = this.cursor + count; this.cursor < Math.min(end, this.size); ) {
       if (this.cursor === this.levelEnd) {
         this.levelEnd = this.size;
         this.depth += 1;
       }
+      if (this.networks.comparisons > maxComparisons + FREE_COMPARISONS_PER_STATE * this.size)
+        throw new TooManyComparisons();
       const witnessCount = this.witnesses.size;
       this.expand(this.cursor++);
       if (this.witnesses.size > witnessCount && this.violated.length > violations) return;

@@ -3,6 +3,12 @@ import { IntArray } from '../containers/int-array.ts';
 import type { Envelope } from '../system/system.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
 
+/** One saturation may add this many words, or about 8,000 messages. No limit or signal can interrupt a saturation. */
+const MAX_NEW_WORDS = 256;
+
+/** The steps that only send keep producing new messages, so the network may never be saturated. */
+export class EndlessSaturation extends Error {}
+
 /** The messages to one actor. Each has a *position*, which is its index in `messages`. */
 interface Inbox {
   readonly messages: number[];
@@ -72,6 +78,7 @@ export class Deliveries<S, M extends Envelope, E> {
    */
   saturate(locals: Int32Array, onSend?: (transition: number) => void): void {
     this.delivered.fill(0);
+    const maxWords = this.wordCount + MAX_NEW_WORDS;
     for (let hasGrown = true; hasGrown; ) {
       hasGrown = false;
       for (let actor = 0; actor < this.inboxes.length; actor++) {
@@ -82,6 +89,7 @@ export class Deliveries<S, M extends Envelope, E> {
           const word = words[index] as number;
           const fresh = (this.network[word] as number) & ~(this.delivered[word] as number);
           if (fresh === 0) continue;
+          if (this.wordCount > maxWords) throw new EndlessSaturation();
           (this.delivered[word] as number) |= fresh;
           const unknown = fresh & ~(effects.tabulated[index] ?? 0);
           if (unknown !== 0) this.tabulate(actor, local, index, unknown);

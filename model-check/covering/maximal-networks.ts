@@ -10,6 +10,8 @@ const END = 0;
 
 /** Keeps, for each core, the networks that no other network of that core includes. */
 export class MaximalNetworks {
+  /** The number of kept networks with which `add` has compared a new one. */
+  comparisons = 0;
   private readonly pool = new IntArray();
   /** The offset of the first row of each core. */
   private readonly firstRows = new IntArray();
@@ -68,6 +70,7 @@ export class MaximalNetworks {
       row !== END;
       row = data[previous + NEXT] as number
     ) {
+      this.comparisons += 1;
       const rowLength = data[row + LENGTH] as number;
       let word = rowLength - 1;
       if (rowLength <= length)

@@ -33,6 +33,8 @@ export interface Tuning {
   readonly minStatesPerCore: number;
   /** A search whose next level has less than this share of its states is close to its end, and is not replaced. */
   readonly minFrontierShare: number;
+  /** The states that the breadth-first search may take when the covering search first turns out to be slow. */
+  readonly firstTurnStates: number;
   /** After the covering search has found a violation, the search for a shortest run may take this many states. */
   readonly maxShortestRunStates: number;
 }
@@ -54,5 +56,6 @@ export const DEFAULT_TUNING: Tuning = {
   minCoveringStates: 1 << 14,
   minStatesPerCore: 4,
   minFrontierShare: 1 / 8,
+  firstTurnStates: 1 << 20,
   maxShortestRunStates: 1 << 20,
 };

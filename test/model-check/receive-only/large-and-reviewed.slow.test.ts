@@ -75,7 +75,7 @@ describe('a design gets the same warnings if its receiver is derived', () => {
   });
 });
 
-test('a report says that no reduction was used in the search for an exception', async () => {
+test('a report says that no actor was derived in the search for an exception', async () => {
   const throws = {
     state: { seen: false },
     receive: {
@@ -89,5 +89,5 @@ test('a report says that no reduction was used in the search for an exception', 
     { reduce: true },
   );
   expect(report.verdict).toBe('violated');
-  expect(report.reductions?.map(({ skipped }) => skipped)).toEqual(Array(4).fill('a handler throws'));
+  expect(report.reductions).toContainEqual({ name: 'receive-only', skipped: 'a handler throws' });
 });
