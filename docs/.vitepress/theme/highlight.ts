@@ -17,5 +17,7 @@ export async function highlight(code: string, language: string): Promise<string>
     lang: language,
     themes: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
     defaultColor: false,
+    // On a busy machine, the default limit ends a line early, and the later lines get wrong colours.
+    tokenizeTimeLimit: 0,
   });
 }
