@@ -42,7 +42,10 @@ async function simulate(seed: number, syncMode: SyncMode) {
   const hosts = nodes.map(
     (id) =>
       new Host(id, environment, (...args) =>
-        startMachineRuntime(new MachineHost(journal, expect.fail), ...args),
+        startMachineRuntime(
+          new MachineHost(journal, (warning) => expect(warning).toContain('a bad command')),
+          ...args,
+        ),
       ),
   );
   const advance = async (milliseconds: number) => {

@@ -43,6 +43,7 @@ test('a single node survives a bad command and a restart, and refuses another ma
     refused('invalid'),
     { value: '1' },
   ]);
+  expect(node.status().warnings).toEqual([expect.stringContaining('has skipped a command')]);
   await node.stop();
   await expect(node.submit('c')).rejects.toMatchObject(refused('stopping').reason);
 
@@ -53,6 +54,15 @@ test('a single node survives a bad command and a restart, and refuses another ma
   const restarted = await start({ folder });
   expect(await restarted.submit('a')).toBe('2');
   expect(await restarted.read('')).toBe('a,b,a');
+});
+
+test('new code that throws for the last acknowledged command does not lose it', async () => {
+  const folder = temporaryFolder();
+  const node = await start({ folder });
+  await node.submit('a');
+  await node.stop();
+  const machine = { ...journal, apply: () => expect.unreachable() };
+  expect(await (await start({ folder, machine })).read('')).toBe('a');
 });
 
 test.each([

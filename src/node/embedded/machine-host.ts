@@ -24,6 +24,8 @@ const COMMAND_WEIGHT_CHARS = 256;
 const MAX_BATCH_REPLY_CHARS = 2 ** 23;
 const MAX_ERROR_CHARS = 1000;
 
+type WarningKind = 'not-json' | 'not-deterministic' | 'skipped-command';
+
 /** The user's state that a `SavedState` stands for. */
 interface Live<State> {
   saved: SavedState;
@@ -37,7 +39,7 @@ export class MachineHost<State> implements StoredMachine<SavedState> {
   readonly initial = withBase('');
   readonly changes = diffRows;
   readonly withChanges = withRows;
-  readonly warnings = new Map<'not-json' | 'not-deterministic', string>();
+  readonly warnings = new Map<WarningKind, string>();
   private readonly machine: StateMachine<State>;
   private readonly initialJson: string;
   private readonly onWarning: (warning: string) => void;
@@ -55,7 +57,13 @@ export class MachineHost<State> implements StoredMachine<SavedState> {
     const replies = (JSON.parse(batch) as string[]).map((command): MachineReply => {
       const live = this.load(saved);
       const reply = this.applyOne(live, command);
-      if (typeof reply !== 'string') return reply;
+      if (typeof reply !== 'string') {
+        this.warn(
+          'skipped-command',
+          `the node has skipped a command, so it now differs from any node whose code accepts that command: ${reply.text}`,
+        );
+        return reply;
+      }
       const row = JSON.stringify([command, digestOf(reply)]);
       live.saved = withCommand(saved, row);
       saved = addWeight(live, row) ? this.renewBase(live) : live.saved;
@@ -154,7 +162,7 @@ export class MachineHost<State> implements StoredMachine<SavedState> {
     }
   }
 
-  private warn(kind: 'not-json' | 'not-deterministic', text: string): void {
+  private warn(kind: WarningKind, text: string): void {
     // The user's listener must not throw inside a step of the replica.
     if (!this.warnings.has(kind)) queueMicrotask(() => this.onWarning(text));
     this.warnings.set(kind, text);

@@ -66,7 +66,8 @@ export function startMachineRuntime<State>(
   given: Omit<RuntimeOptions, 'roles' | 'limits'>,
   environment: NodeEnvironment,
 ): Promise<MachineRuntime> {
-  const options = { ...given, roles: rolesFor(machine), limits: computeLogLimits(usableHeapBytes()) };
+  const roles = { ...rolesFor(machine), savesBeforeReply: true };
+  const options = { ...given, roles, limits: computeLogLimits(usableHeapBytes()) };
   return startRuntime(options, environment, (stored) => {
     // A machine that does not fit the data fails the start, instead of the first request.
     if (stored) machine.load(stored.replica.machine as unknown as SavedState);

@@ -28,6 +28,11 @@ import { MAX_ELECTION_BACKOFFS, type Settings } from './settings.ts';
 export interface NodeRoles extends Omit<LogRoles, 'client'> {
   /** The replicated state machine. */
   readonly machine: StoredMachine;
+  /**
+   * Whether a reply waits until the replica's state is on disk. A user's code may change between two starts, and the
+   * node can notice a different outcome of a command only if it has stored the first outcome.
+   */
+  readonly savesBeforeReply?: boolean;
 }
 
 /** Returns the roles of the specification for a state machine. */
@@ -75,7 +80,13 @@ export class HostedRoles {
     this.acceptor = new HostedRole(acceptor, contexts.acceptor, restore(acceptor, stored?.acceptor), observe);
     this.leader = new HostedRole(leader, contexts.leader, restore(leader, stored?.leader), observe);
     const replicaState = restore(replica, stored?.replica);
-    this.replica = new HostedRole(replica, contexts.replica, replicaState, observe, needsSync);
+    this.replica = new HostedRole(
+      replica,
+      contexts.replica,
+      replicaState,
+      observe,
+      (message) => needsSync(message) || (message.type === 'reply' && roles.savesBeforeReply === true),
+    );
   }
 
   get all() {
