@@ -145,8 +145,8 @@ describe('options', () => {
       },
     },
     {
-      flags: ['lamport-paxos', '--acceptors', '2', '--values', '1', '--ballots', '2', '--time-limit', '60'],
-      file: { system: 'lamport-paxos', acceptors: 2, values: 1, ballots: 2, timeLimit: 60 },
+      flags: ['lamport-paxos', '--acceptors', '2', '--values', '1', '--ballots', '2', '--time-limit', '10h'],
+      file: { system: 'lamport-paxos', acceptors: 2, values: 1, ballots: 2, timeLimit: 36_000 },
     },
   ];
 

@@ -67,7 +67,8 @@ describe('exit status and verdict', () => {
   });
 
   test('a bound that is not reached changes nothing', async () => {
-    const bounded = await report(...small, '--max-states', '100000', '--time-limit', '100');
+    // The time limit counts from the start of the process, which the test files share.
+    const bounded = await report(...small, '--max-states', '100000', '--time-limit', '10h');
     expect(timeless(bounded)).toEqual(timeless(await report(...small)));
   });
 
