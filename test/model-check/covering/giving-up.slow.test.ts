@@ -6,7 +6,10 @@ import { checkTuned } from '../compare.ts';
 const load = (name: string) => import(`../../fixtures/designs/${name}.mjs`);
 
 test('an unbounded retry ends at the state limit', async () => {
-  const report = await check((await load('covering-ignores-limits')).default, { reduce: true, maxStates: 50_000 });
+  const report = await check((await load('covering-ignores-limits')).default, {
+    reduce: true,
+    maxStates: 50_000,
+  });
   expect(report.verdict).toBe('incomplete');
   expect(report.reductions?.at(-1)?.skipped).toBe('one state leads to too many messages');
 });
@@ -23,7 +26,10 @@ test.each([
 });
 
 test('the run to an exception is found with the reductions', async () => {
-  const report = await check((await load('assertion-loses-reductions')).default, { reduce: true, maxStates: 50_000 });
+  const report = await check((await load('assertion-loses-reductions')).default, {
+    reduce: true,
+    maxStates: 50_000,
+  });
   expect(report.verdict).toBe('violated');
   expect(report.counterexample?.facts).toContain('a request has been overtaken');
 });
