@@ -53,6 +53,32 @@ def stateful(make):
     serve(answer)
 
 
+def log_role(start):
+    """A role of the log as an object that `start(me, disk)` makes, with `handle`, `state` and, for a replica, `log`.
+
+    `handle` gets a message or another event, and returns the messages to send. Only the dict `disk` survives a crash."""
+    actor = me = disk = None
+
+    def answer(question):
+        nonlocal actor, me, disk
+        response = {}
+        match question:
+            case {"type": "hello"}:
+                return {"protocol": 1, "kind": "stateful", "restart": True}
+            case {"type": "reset"}:
+                me, disk = question["self"], {}
+                actor = start(me, disk)
+            case {"type": "restart"}:
+                actor = start(me, disk)
+            case {"event": event}:
+                response["send"] = actor.handle(event.get("message", event))
+        if me["role"] == "replica":
+            response["log"] = actor.log()
+        return {"state": {**actor.state(), "disk": disk}, **response}
+
+    serve(answer)
+
+
 def raft_server(start):
     """A Raft server as an object that `start(me, disk)` makes, with `time_out`, `command`, `receive`, `state`, `stop` and a list `sent`.
 

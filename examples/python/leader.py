@@ -1,0 +1,97 @@
+"""A leader of plain Multi-Paxos: synod check multi-paxos --leader "python3 examples/python/leader.py"
+
+The comments name the rules of spec/log/leader.ts. There are no reads, snapshots, heartbeats or reconfigurations."""
+
+from synod import key, log_role, quorum
+
+NO_OP = "no-op"
+
+
+class Leader:
+    def __init__(self, me, disk):
+        self.me, self.disk = me, disk
+        disk.setdefault("round", 0)
+        self.seen_round = 0  # The round that a nack has reported.
+        self.decided = set()  # The slots that replicas have announced.
+        self.step_down()
+
+    def step_down(self):
+        self.phase = "idle"
+        self.promised_by = set()
+        self.reported = {}  # By slot, the highest reported proposal that has yet to be proposed again.
+        self.next_slot = 1
+
+    def handle(self, event):
+        match event["type"]:
+            case "time-out":
+                return self.start_ballot()
+            case "promise" if self.phase == "prepare" and event["ballot"] == self.ballot():
+                return self.collect(event)
+            case "request" if self.may_propose():  # Rule propose. A client retries a request that is dropped.
+                return [self.propose(event["value"])]
+            case "decision":  # Rule decided.
+                self.decided.add(event["slot"])
+                return self.propose_reported()
+            case "nack" if self.phase != "idle" and event["ballot"] == self.ballot():  # Rule preempted.
+                self.seen_round = event["promised"]["round"]
+                self.step_down()
+        return []
+
+    def start_ballot(self):
+        """Rule 1a. The round is stored first, because a ballot that is used twice could get two values in a slot."""
+        self.step_down()
+        self.disk["round"] = max(self.disk["round"], self.seen_round) + 1
+        self.phase, self.next_slot, self.seen_round = "prepare", self.first_undecided(), 0
+        return [{"type": "prepare", "ballot": self.ballot(), "first": self.next_slot}]
+
+    def collect(self, promise):
+        """Rules collect and 2a. Each slot is an instance of Paxos, so reports are compared slot by slot."""
+        self.promised_by.add(promise["from"])
+        for report in promise["accepted"]:
+            highest = self.reported.get(report["slot"])
+            if highest is None or key(report["ballot"]) > key(highest["ballot"]):
+                self.reported[report["slot"]] = report
+        if quorum(self.me["quorums"]["phase1"], self.promised_by):
+            self.phase, self.promised_by = "lead", set()
+        return self.propose_reported()
+
+    def propose_reported(self):
+        """Proposes the reported values, and no-ops between them. Reports beyond the window wait until it moves.
+
+        So whenever the window has room for a new command, no report is left."""
+        sent = []
+        while self.reported and self.may_propose():
+            report = self.reported.pop(self.next_slot, None)
+            sent.append(self.propose(report["value"] if report else NO_OP))
+        return sent
+
+    def may_propose(self):
+        return self.phase == "lead" and self.next_slot < self.first_undecided() + self.me["window"]
+
+    def propose(self, value):
+        slot = self.next_slot
+        self.next_slot += 1
+        return {"type": "accept", "ballot": self.ballot(), "slot": slot, "value": value}
+
+    def first_undecided(self):
+        slot = 1
+        while slot in self.decided:
+            slot += 1
+        return slot
+
+    def ballot(self):
+        return {"round": self.disk["round"], "proposer": self.me["id"]}
+
+    def state(self):
+        return {
+            "phase": self.phase,
+            "next_slot": self.next_slot,
+            "seen_round": self.seen_round,
+            "promised_by": sorted(self.promised_by),
+            "reported": self.reported,
+            "decided": sorted(self.decided),
+        }
+
+
+if __name__ == "__main__":
+    log_role(Leader)

@@ -1,0 +1,32 @@
+"""An acceptor of plain Multi-Paxos: synod check multi-paxos --acceptor "python3 examples/python/log_acceptor.py"
+
+The comments name the rules of spec/log/acceptor.ts. There are no nacks, reads or snapshots."""
+
+from synod import key, log_role
+
+
+class LogAcceptor:
+    def __init__(self, _me, disk):
+        self.disk = disk
+        if not disk:
+            disk.update(promised=None, accepted={})  # One promise for all slots, and the last vote of each slot.
+
+    def handle(self, message):
+        disk = self.disk
+        match message:
+            case {"type": "prepare", "ballot": ballot, "first": first} if key(ballot) > key(disk["promised"]):  # Rule 1b.
+                disk["promised"] = ballot
+                votes = [vote for slot, vote in sorted(disk["accepted"].items()) if slot >= first]
+                return [{"type": "promise", "ballot": ballot, "first": first, "accepted": votes, "truncated": 0}]
+            case {"type": "accept", "ballot": ballot, "slot": slot} if key(ballot) >= key(disk["promised"]):  # Rule 2b.
+                disk["promised"] = ballot
+                disk["accepted"][slot] = {"slot": slot, "ballot": ballot, "value": message["value"]}
+                return [{"type": "accepted", **disk["accepted"][slot]}]
+        return []
+
+    def state(self):
+        return {}  # The whole state is on disk.
+
+
+if __name__ == "__main__":
+    log_role(LogAcceptor)

@@ -1,0 +1,53 @@
+/** The roles of plain Multi-Paxos in examples/python, under the checker. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { root, synod, temporaryFolder } from '../../cli/run.ts';
+import { needsTool } from '../../needs.ts';
+
+const examples = join(root, 'examples/python');
+
+describe.each([
+  {
+    role: 'leader',
+    file: 'leader.py',
+    bounds: '--acceptors 1 --crashes 1',
+    mistake: 'ignores the reported values',
+    edit: ['report["value"] if report else NO_OP', 'NO_OP'],
+  },
+  {
+    role: 'replica',
+    file: 'replica.py',
+    bounds: '--acceptors 1 --leaders 1 --replicas 1 --commands 1 --crashes 1',
+    mistake: 'applies a retried command again',
+    edit: ['number > last_number', 'number >= last_number'],
+  },
+  {
+    role: 'acceptor',
+    file: 'log_acceptor.py',
+    bounds: '--acceptors 1 --slots 1 --crashes 1',
+    mistake: 'clears its disk when it starts',
+    edit: ['if not disk:', 'if True:'],
+  },
+] as const)('$file', ({ role, file, bounds, mistake, edit: [from, to] }) => {
+  const check = (folder: string) =>
+    synod(
+      'check',
+      'multi-paxos',
+      `--${role}`,
+      `python3 '${join(folder, file)}'`,
+      ...bounds.split(' '),
+      '--strict',
+    );
+
+  test('holds', needsTool('python3'), async () => {
+    expect(await check(examples)).toMatchObject({ status: 0 });
+  });
+
+  test(`is violated if it ${mistake}`, needsTool('python3'), async () => {
+    const copy = temporaryFolder();
+    cpSync(join(examples, 'synod.py'), join(copy, 'synod.py'));
+    writeFileSync(join(copy, file), readFileSync(join(examples, file), 'utf8').replace(from, to));
+    expect(await check(copy)).toMatchObject({ status: 1, stdout: expect.stringMatching(/violated/i) });
+  });
+});
