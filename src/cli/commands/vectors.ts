@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { PaxosConfiguration, RaftConfiguration } from '../../../spec/index.ts';
 import { VectorLine, VectorManifest } from '../../conformance/paxos/vectors/format.ts';
+import { generateLogVectors } from '../../conformance/paxos/vectors/log.ts';
+import { LogVector } from '../../conformance/paxos/vectors/log-format.ts';
 import { generateVectorFiles } from '../../conformance/paxos/vectors/write.ts';
 import { RaftVector } from '../../conformance/raft/vector-format.ts';
 import { generateRaftVectors } from '../../conformance/raft/vectors.ts';
@@ -22,11 +24,10 @@ export async function runVectors(
   { out: folder, ...options }: { out: string } & Record<string, unknown>,
 ): Promise<number> {
   const name = system.toLowerCase();
-  if (name !== 'paxos' && name !== 'raft')
-    throw new InputError(`system: ${previewValue(system)}: expected paxos or raft`);
-
-  const writeVectors = name === 'paxos' ? writePaxosVectors : writeRaftVectors;
-  await writeVectors(folder, options);
+  if (name === 'paxos') await writePaxosVectors(folder, options);
+  else if (name === 'multi-paxos') writeLogVectors(folder, options);
+  else if (name === 'raft') await writeRaftVectors(folder, options);
+  else throw new InputError(`system: ${previewValue(system)}: expected paxos, multi-paxos or raft`);
   return 0;
 }
 
@@ -61,23 +62,40 @@ async function writePaxosVectors(folder: string, options: Record<string, unknown
   print(...rows, `digest ${manifest.digest}`);
 }
 
-/** Writes one file of Raft vectors for each server, and one JSON schema for all. Then prints a summary. */
+/** Writes one file of vectors for each feature and role of the log. */
+function writeLogVectors(folder: string, options: Record<string, unknown>): void {
+  if (Object.keys(options).length > 0)
+    throw new InputError('the vectors of multi-paxos are a fixed sample, so --out is their only option');
+  writeWithSchema(folder, [...generateLogVectors()], 'log-vector', LogVector);
+}
+
+/** Writes one file of Raft vectors for each server. */
 async function writeRaftVectors(folder: string, options: Record<string, unknown>): Promise<void> {
   // `campaigns` gives the number of elections that each server starts. The default has three numbers, so no
   // defaults are applied if the user sets `--servers`.
   const defaults = 'servers' in options ? {} : { campaigns: [1, 1, 0], entries: 2, crashes: 1 };
   const built = await loadRequestedSystem(buildCheckRequest('raft', { ...defaults, ...options }));
   const vectorsByServer = await generateRaftVectors(RaftConfiguration.parse(built.configuration));
+  const named = [...vectorsByServer].map(([id, vectors]) => [`server-${id}`, vectors] as const);
+  writeWithSchema(folder, named, 'raft-vector', RaftVector);
+}
 
-  const files = [...vectorsByServer].map(([id, vectors]) => ({
-    name: `server-${id}.jsonl`,
+/** Writes files of vectors that need no manifest, and one JSON schema for all. Then prints a summary. */
+function writeWithSchema<Vector>(
+  folder: string,
+  vectorsByName: readonly (readonly [string, readonly Vector[]])[],
+  schemaName: string,
+  format: z.ZodType<Vector>,
+): void {
+  const files = vectorsByName.map(([name, vectors]) => ({
+    name: `${name}.jsonl`,
     text: vectors.map((vector) => `${JSON.stringify(vector)}\n`).join(''),
-    format: RaftVector,
+    format,
     count: vectors.length,
   }));
   const schemaFile = {
-    name: 'raft-vector.schema.json',
-    text: toIndentedJson(z.toJSONSchema(RaftVector, { io: 'input' })),
+    name: `${schemaName}.schema.json`,
+    text: toIndentedJson(z.toJSONSchema(format, { io: 'input' })),
   };
   writeVectorFolder(folder, [...files, schemaFile]);
 

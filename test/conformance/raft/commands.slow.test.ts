@@ -54,7 +54,9 @@ describe('a Raft server', needsTool('python3'), () => {
     const folder = temporaryFolder();
     expect((await synod('vectors', 'raft', '--out', folder, '--entries', '1')).status).toBe(0);
     expect(statuses(join(folder, 'server-s1.jsonl'))).toEqual([0, 1]);
-    expect(refusal(await synod('vectors', 'voting', '--out', folder))).toMatch(/expected paxos or raft$/);
+    expect(refusal(await synod('vectors', 'voting', '--out', folder))).toMatch(
+      /expected paxos, multi-paxos or raft$/,
+    );
   });
 });
 
