@@ -41,7 +41,7 @@ export const VectorManifest = z.strictObject({
   /** The bounds. The vectors cover every step of every interleaving within these bounds. */
   configuration: PaxosConfiguration,
   /**
-   * The vectors are guaranteed to detect every difference in an implementation that has at most this many
+   * The parameter of the W-method: the vectors are designed for an implementation that has at most this many
    * more states than Synod's role.
    */
   extraStates: z.literal(0),
@@ -58,7 +58,7 @@ export const VectorManifest = z.strictObject({
       states: count,
       /** The number of distinct calls, that is, pairs of a local state and an input, counted likewise. */
       questions: count,
-      /** The number of input sequences that are appended to each call to identify the resulting state. */
+      /** The number of input sequences that identify a state, not counting replacements for inconsistent ones. */
       suffixes: count,
       /** The SHA-256 digest of the file. */
       sha256,

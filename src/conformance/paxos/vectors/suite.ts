@@ -13,10 +13,11 @@
  * nack.
  */
 import { canonical, canonicalSet } from '../../../../model-check/internal.ts';
-import { groupBy, uniqueBy } from '../../../collections.ts';
+import { getOrAdd, groupBy, uniqueBy } from '../../../collections.ts';
 import { BreadthFirstQueue } from '../../../runs/breadth-first.ts';
 import { inputKey, type PaxosInput } from '../../programs/local-state.ts';
-import { findShortestPaths } from '../../programs/reachable-calls.ts';
+import { groupCallsByState } from '../../programs/reachable-calls.ts';
+import { isConsistent } from './consistency.ts';
 import type { MealyMachine } from './machine.ts';
 import { type ExpectedMessages, isAsExpected, listOptionalMessages } from './optional-messages.ts';
 
@@ -37,7 +38,7 @@ export interface VectorSuite {
   readonly stateCount: number;
   /** The number of distinct calls, that is, pairs of a local state and an input, in all interleavings. */
   readonly callCount: number;
-  /** The number of suffixes that are appended to each call. */
+  /** The number of suffixes that are appended to each call with which they are consistent. */
   readonly suffixCount: number;
 }
 
@@ -49,16 +50,12 @@ const MAX_STATE_PAIRS = 500;
  * then the call, then the suffix. Each suffix alone is also a vector, which tests the initial state. Vectors
  * that are a prefix of another vector are left out.
  *
- * An implementation that passes, and has no more states than the machine, is equivalent to the machine in all
- * reachable steps, including those that leave the state unchanged.
+ * A suffix that contradicts the inputs before it is replaced by consistent suffixes that distinguish the same
+ * states, where short ones exist.
  */
-export function generateVectorSuite({
-  self,
-  initial,
-  take,
-  reachableCalls: calls,
-}: MealyMachine): VectorSuite {
-  const pathsByState = findShortestPaths(initial, take, calls);
+export function generateVectorSuite(original: MealyMachine): VectorSuite {
+  const machine = { ...original, take: cacheByIdentity(original.take) };
+  const { self, initial, take, reachableCalls: calls } = machine;
   const alphabet = removeDuplicates(calls.map(({ input }) => input));
   const states = removeDuplicates(calls.map(({ state }) => state));
   const expectedStepsFrom = (startState: unknown, inputs: readonly PaxosInput[]) =>
@@ -75,19 +72,97 @@ export function generateVectorSuite({
       ? [...characterizingSet, ...findExtraSuffixes(states, alphabet, characterizingSet, expectedStepsFrom)]
       : characterizingSet;
 
-  const initialStateTests = suffixes.map((suffix) => ({ leadingSteps: 0, inputs: suffix }));
-  const callTests = calls.flatMap(({ state, input }) => {
-    const path = pathsByState.get(canonical(state)) as readonly PaxosInput[];
-    return suffixes.map((suffix) => ({ leadingSteps: path.length + 1, inputs: [...path, input, ...suffix] }));
-  });
+  const selectSuffixes = createSuffixSelector(machine, states, alphabet, suffixes);
+  const tests = [...findPathsThroughCalls(machine), []].flatMap((path) =>
+    selectSuffixes(path).map((suffix) => ({ leadingSteps: path.length, inputs: [...path, ...suffix] })),
+  );
   return {
-    vectors: removeRedundantTests([...callTests, ...initialStateTests]).map(({ leadingSteps, inputs }) => ({
+    vectors: removeRedundantTests(tests).map(({ leadingSteps, inputs }) => ({
       reached: leadingSteps,
       steps: expectedStepsFrom(initial, inputs),
     })),
     stateCount: states.length,
     callCount: calls.length,
     suffixCount: suffixes.length,
+  };
+}
+
+/** The generator replays the same steps many times, and serializing their states would take most of its time. */
+function cacheByIdentity(take: MealyMachine['take']): MealyMachine['take'] {
+  const responses = new Map<unknown, Map<PaxosInput, ReturnType<typeof take>>>();
+  return (state, input) =>
+    getOrAdd(
+      getOrAdd(responses, state, () => new Map()),
+      input,
+      () => take(state, input),
+    );
+}
+
+/**
+ * Returns, for each reachable call, a shortest consistent sequence of inputs that ends with the call. One path
+ * for each state is not enough, because a call may contradict an input that the state no longer reflects.
+ */
+function findPathsThroughCalls(machine: MealyMachine): PaxosInput[][] {
+  const { initial, take, reachableCalls: calls } = machine;
+  const callsByState = groupCallsByState(calls);
+  const pathsByCall = new Map<(typeof calls)[number], PaxosInput[]>();
+  const start = { state: initial, path: [] as PaxosInput[] };
+  const queue = new BreadthFirstQueue(start, ({ state, path }) => [
+    state,
+    canonicalSet(removeDuplicates(path)),
+  ]);
+  for (const { state, path } of queue) {
+    for (const call of callsByState.get(canonical(state)) ?? []) {
+      const next = { state: take(state, call.input).state, path: [...path, call.input] };
+      const changesState = canonical(next.state) !== canonical(state);
+      if ((!changesState && pathsByCall.has(call)) || !isConsistent(machine, next.path)) continue;
+      getOrAdd(pathsByCall, call, () => next.path);
+      if (changesState) queue.add(next);
+    }
+    if (pathsByCall.size === calls.length) return calls.map((call) => pathsByCall.get(call) as PaxosInput[]);
+  }
+  throw new Error(`a reachable call of ${machine.self.id} has no consistent path`);
+}
+
+/** Returns a function that gives the consistent suffixes which identify the state at the end of a path. */
+function createSuffixSelector(
+  machine: MealyMachine,
+  states: readonly unknown[],
+  alphabet: readonly PaxosInput[],
+  suffixes: readonly PaxosInput[][],
+): (path: readonly PaxosInput[]) => PaxosInput[][] {
+  const { initial, take } = machine;
+  const outputKey = (state: unknown, inputs: readonly PaxosInput[]) =>
+    computeExpectedSteps(machine, state, inputs)
+      .map(({ send }) => canonicalSet(send))
+      .join('|');
+  const outputsBySuffix = new Map<string, string[]>();
+  const listOutputs = (suffix: readonly PaxosInput[]) =>
+    getOrAdd(outputsBySuffix, canonical(suffix), () => states.map((state) => outputKey(state, suffix)));
+
+  // Without a limit, a search that cannot succeed would let a proposer start hundreds of ballots.
+  const maxLength = Math.max(...suffixes.map(({ length }) => length)) + 1;
+
+  return (path) => {
+    const fits = (suffix: readonly PaxosInput[]) =>
+      suffix.length <= maxLength && isConsistent(machine, [...path, ...suffix]);
+    const selected = suffixes.filter(fits);
+    if (selected.length === suffixes.length) return selected;
+
+    const state = path.reduce((before, input) => take(before, input).state, initial);
+    const listDistinguished = (suffix: readonly PaxosInput[]) => {
+      const [expected, outputs] = [outputKey(state, suffix), listOutputs(suffix)];
+      return states.filter((_, index) => outputs[index] !== expected);
+    };
+    const remaining = new Set(suffixes.flatMap(listDistinguished));
+    for (const other of selected.flatMap(listDistinguished)) remaining.delete(other);
+    for (const other of remaining) {
+      const suffix = findDistinguishingSequence([state, other], alphabet, take, fits);
+      if (!suffix) continue;
+      selected.push(suffix);
+      for (const distinguished of listDistinguished(suffix)) remaining.delete(distinguished);
+    }
+    return selected.length === 0 ? [[]] : selected;
   };
 }
 
@@ -198,11 +273,13 @@ export function findDistinguishingSequence(
   pair: readonly [unknown, unknown],
   alphabet: readonly PaxosInput[],
   take: MealyMachine['take'],
+  isAllowed: (inputs: readonly PaxosInput[]) => boolean = () => true,
 ): PaxosInput[] | undefined {
   const start = { states: pair, inputs: [] as PaxosInput[] };
   const queue = new BreadthFirstQueue(start, ({ states }) => states, MAX_STATE_PAIRS);
   for (const { states, inputs } of queue) {
     for (const input of alphabet) {
+      if (!isAllowed([...inputs, input])) continue;
       const responseA = take(states[0], input);
       const responseB = take(states[1], input);
       if (canonicalSet(responseA.send) !== canonicalSet(responseB.send)) return [...inputs, input];

@@ -71,7 +71,6 @@ export async function generateVectorFiles(
   const manifest: VectorManifest = {
     format: 'synod-vectors/1',
     configuration,
-    // The vectors are complete only for implementations with no more states than Synod's role.
     extraStates: 0,
     files: manifestEntries,
     digest: overallDigest,
