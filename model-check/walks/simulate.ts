@@ -20,7 +20,7 @@ import { createAdaptiveBatchSize, createThrottledYield } from '../search/pacing.
 import { SystemTables } from '../search/system-tables.ts';
 import type { Envelope, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
-import { EpisodeWalker, type WalkEnding } from './episode-walker.ts';
+import { EpisodeWalker, type Steer, type WalkEnding } from './episode-walker.ts';
 import { type SimulationReport, selectPropertyToShow } from './simulation-report.ts';
 import { describeIfUndecidable, type FinishedWalk, WalkTotals } from './totals.ts';
 import { Walker } from './walk.ts';
@@ -80,6 +80,8 @@ export interface SimulationOptions {
 /** What the check of external programs adds to walks by episodes. */
 export interface EpisodeHooks<S, M extends Envelope, E> {
   readonly ending?: WalkEnding<S, M, E> | undefined;
+  /** Replaces the episodes. */
+  readonly steer?: Steer<S, M, E>;
   /** The number of the first walk, which lets a simulation continue an earlier one. */
   readonly firstWalk?: number;
   /** Ends the simulation between two walks. Unlike the time limit, it does not cut the shrinking short. */
@@ -236,13 +238,14 @@ class Simulation<S, M extends Envelope, E> {
     const { seed, shard, walks, steps } = this.options;
     const {
       ending,
+      steer,
       firstWalk = shard.index,
       shouldPause,
       onTablesDropped,
       takeElsewhere,
       onWalk,
     } = this.hooks;
-    let walker = new EpisodeWalker(this.system, seed, ending);
+    let walker = new EpisodeWalker(this.system, seed, ending, steer);
     for (let walk = firstWalk; walk < walks && !(await this.pause()) && !shouldPause?.(); walk += shard.of) {
       const takenElsewhere = await takeElsewhere?.(walk);
       if (takenElsewhere) {
@@ -252,7 +255,7 @@ class Simulation<S, M extends Envelope, E> {
       if (walker.tables.tabulation.totalLocalStates > MAX_EPISODE_LOCAL_STATES) {
         await this.verifyPurity(walker.tables);
         onTablesDropped?.();
-        walker = new EpisodeWalker(this.system, seed, ending);
+        walker = new EpisodeWalker(this.system, seed, ending, steer);
       }
       const taken = walker.walk(walk, steps);
       const { length, reachedGoals, firedRules } = taken.run;

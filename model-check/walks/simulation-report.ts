@@ -24,6 +24,10 @@ export const SimulationReport = z.strictObject({
   /** The name of the mutant, or null for the correct system. */
   mutant: z.string().nullable(),
   verdict: Verdict,
+  /** Present if the user accepts samples, and this sample has passed. The verdict is still `incomplete`. */
+  accepted: z.literal(true).optional(),
+  /** Present if the sample would have passed without strict mode. */
+  failedByWarnings: z.literal(true).optional(),
   /** The bounds of the system, in words. */
   covers: z.array(z.string()),
   /** Describes the restriction, if only some of the runs within the bounds are sampled. */

@@ -14,6 +14,8 @@ export type CheckMode =
   | 'randomWalks'
   /** Random walks, or a check of external servers, which takes walks too. */
   | 'someWalks'
+  /** Random walks, or a sample of external servers. */
+  | 'onlyWalks'
   | 'externalProgram'
   | 'server'
   | 'checkpoint'

@@ -34,7 +34,7 @@ type ModeStates = Partial<
  * @param isModule true if the system may be a user's module. A module can declare external programs itself,
  *   so the mode `externalProgram` is unknown until the module is loaded.
  */
-export function detectCheckModes(run: RunOptions, isModule: boolean): ModeStates {
+export function detectCheckModes(run: RunOptions, isModule: boolean, system?: unknown): ModeStates {
   const flagIfSet = (name: RunOptionName, text = toFlagName(name)) => (isSet(run[name]) ? text : undefined);
   const externalRole = EXTERNAL_PROGRAM_ROLES.find((role) => run[role] !== undefined);
   return {
@@ -44,6 +44,10 @@ export function detectCheckModes(run: RunOptions, isModule: boolean): ModeStates
     },
     randomWalks: { enabledBy: flagIfSet('randomWalks'), howToEnable: '--random-walks' },
     someWalks: { enabledBy: flagIfSet('randomWalks') ?? flagIfSet('server'), howToEnable: '--random-walks' },
+    onlyWalks: {
+      enabledBy: flagIfSet('randomWalks') ?? flagIfSet(system === 'multi-paxos' ? 'server' : 'acceptSampled'),
+      howToEnable: '--random-walks',
+    },
     server: { enabledBy: flagIfSet('server'), howToEnable: '--server' },
     checkpoint: { enabledBy: flagIfSet('checkpoint') ?? flagIfSet('resume'), howToEnable: '--checkpoint' },
     deriveReceiveOnly: {
@@ -145,5 +149,38 @@ export function assertAllowedWithVariants(options: Record<string, unknown>, plac
     if (isForSingleCheck && options[name] !== undefined && options[name] !== false)
       throw new InputError(
         `${place([name])} cannot be combined with ${place(['variants'])}: check a single variant with --mutant instead`,
+      );
+}
+
+/** The options that have an effect on a sample of external servers. */
+const SAMPLE_OPTIONS: readonly string[] = [
+  'server',
+  'acceptSampled',
+  'property',
+  'strict',
+  'timeLimit',
+  'seed',
+  'walks',
+  'steps',
+  'timeout',
+  'showStderr',
+  'diagram',
+  'junit',
+  'markdown',
+  'json',
+  'verbose',
+  'quiet',
+] satisfies RunOptionName[];
+
+/** Throws an InputError for a bound or an option that a sample of external servers would ignore. */
+export function assertOnlySampleOptions(
+  options: Record<string, unknown>,
+  enabledBy: string,
+  place: PlaceFormatter,
+): void {
+  for (const [name, value] of Object.entries(options))
+    if (isSet(value) && !SAMPLE_OPTIONS.includes(name))
+      throw new InputError(
+        `${place([name])} cannot be combined with ${enabledBy}, which takes a fixed plan of walks through whole servers`,
       );
 }

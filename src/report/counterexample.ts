@@ -11,11 +11,14 @@ import type { AnySystem } from '../systems/registry.ts';
 import { formatChanges, formatValue } from './changes.ts';
 import { colors as pc } from './colors.ts';
 import { formatStepCount } from './rows.ts';
-import { listCaptions } from './run-shape.ts';
+import { foldRepeats, listCaptions } from './run-shape.ts';
 import { formatStderrLines } from './terminal.ts';
 
 /** The parts of a system that printing needs. All are optional, because `synod merge` may have no system. */
-export type PrintedSystem = Partial<Pick<AnySystem, 'name' | 'show' | 'describeMessage' | 'properties'>>;
+export type PrintedSystem = Partial<Pick<AnySystem, 'name' | 'show' | 'describeMessage' | 'properties'>> & {
+  /** Whether to fold steps that read like earlier ones, such as heartbeats. */
+  readonly foldsRepeats?: boolean;
+};
 
 /** Returns whether a system, or the system of a report, is Raft with external programs as its servers. */
 export const isExternalRaft = (
@@ -104,13 +107,15 @@ export function formatCounterexampleLines(
     `${pc.bold(pc.red(`${property} is violated`))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
     '',
     ...(initial ? [`starts in ${formatValue(initial, system.show)}`, ''] : []),
-    ...explainSteps(steps, system).flatMap(({ number, text, remark, details }) => [
-      ...captions
-        .filter(({ start }) => start === number)
-        .map((caption) => `  ${pc.yellow(`-- ${caption.text} --`)}`),
-      `  ${String(number).padStart(numberWidth)}  ${text}${remark && pc.yellow(remark)}`,
-      ...details.map((detail) => pc.dim(`  ${' '.repeat(numberWidth)}    ${detail}`)),
-    ]),
+    ...explainSteps(system.foldsRepeats ? foldRepeats(counterexample) : steps, system).flatMap(
+      ({ number, text, remark, details }) => [
+        ...captions
+          .filter(({ start }) => start === number)
+          .map((caption) => `  ${pc.yellow(`-- ${caption.text} --`)}`),
+        `  ${String(number).padStart(numberWidth)}  ${text}${remark && pc.yellow(remark)}`,
+        ...details.map((detail) => pc.dim(`  ${' '.repeat(numberWidth)}    ${detail}`)),
+      ],
+    ),
     '',
     `  ${pc.bold(pc.red('=>'))} ${failure}`,
     ...formatStderrLines(stderrLines),

@@ -100,6 +100,7 @@ export function formatReportTitle(report: AnyReport): string {
 function getCompletenessResult(report: AnyReport): Pick<TestCase, 'problem'> {
   if (report.verdict === 'holds') return {};
   if (report.verdict === 'violated') return markSkipped('the search stopped at the violation');
+  if ('accepted' in report) return markSkipped('a sample of the interleavings was accepted');
   // In the report of a search, `stopped` names what ended it. In that of random walks, it is a list.
   const cause =
     typeof report.stopped === 'string'

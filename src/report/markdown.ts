@@ -60,7 +60,11 @@ export function renderMarkdownSummary(
     if (Buffer.byteLength(summary + text) <= maxBytes) summary += text;
   };
 
-  appendIfFits(`### ${STATUS_SYMBOLS[verdict]} ${verdict}: ${toSafeText(formatReportTitle(report))}`, '');
+  const outcome =
+    'accepted' in report
+      ? `${STATUS_SYMBOLS.holds} sample accepted`
+      : `${STATUS_SYMBOLS[verdict]} ${verdict}`;
+  appendIfFits(`### ${outcome}: ${toSafeText(formatReportTitle(report))}`, '');
   appendIfFits(
     '| | property | |',
     '| --- | --- | --- |',

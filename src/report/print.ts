@@ -298,8 +298,12 @@ function formatWalkConclusion(report: SimulationReport, scope: readonly string[]
       ...formatLemmaOnlyNote(report),
     ];
   }
+  const outcome = report.accepted
+    ? `${holdsSymbol()} ${pc.bold('sample accepted')}`
+    : `${incompleteSymbol()} ${pc.bold('incomplete')}`;
   return [
-    `${incompleteSymbol()} ${pc.bold('incomplete')}: no violation in ${formatWalkCount(walked)}, which cover only some interleavings.` +
+    `${outcome}: no violation in ${formatWalkCount(walked)}, which cover only some interleavings.` +
+      (report.failedByWarnings ? ' Strict mode does not allow the warnings below.' : '') +
       ` Sampled${restricted ? `: ${restricted}, for` : ''}:`,
     ...scope,
   ];

@@ -47,3 +47,34 @@ export function listCaptions(counterexample: Counterexample): { start: number; t
     { start: recovery.repeatsFrom, text: 'from here on, rounds like the following repeat' },
   ];
 }
+
+/** A few repeated steps are more likely the duplicates that cause a violation than heartbeats. */
+const MIN_FOLDED_STEPS = 4;
+
+/** Replaces each stretch of steps that repeats an earlier stretch word for word by one step that says so. */
+export function foldRepeats(counterexample: Counterexample): Counterexample['steps'] {
+  const { steps } = counterexample;
+  const kept = new Set([steps.length, ...listCaptions(counterexample).map(({ start }) => start)]);
+  const countRepeated = (earlier: number, later: number) => {
+    let count = 0;
+    while (!kept.has(later + count + 1) && steps[earlier + count]?.text === steps[later + count]?.text)
+      count++;
+    return count;
+  };
+  let next = 0;
+  return steps.flatMap((step, index) => {
+    if (index < next) return [];
+    const counts = steps.slice(0, index).map((_, earlier) => countRepeated(earlier, index));
+    const count = Math.max(0, ...counts);
+    if (count < MIN_FOLDED_STEPS) return [step];
+    next = index + count;
+    const first = counts.indexOf(count) + 1;
+    const last = Math.min(index, first + count - 1);
+    return [
+      {
+        ...step,
+        text: `(steps ${index + 1} to ${next} repeat ${first === last ? `step ${first}` : `steps ${first} to ${last}`})`,
+      },
+    ];
+  });
+}

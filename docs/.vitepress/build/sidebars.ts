@@ -31,7 +31,12 @@ const learn: Section = {
 };
 
 const check: Section = {
-  'Check Paxos code': inDocs('is-my-code-paxos', 'first-acceptor', 'your-own-implementation'),
+  'Check Paxos code': inDocs(
+    'is-my-code-paxos',
+    'first-acceptor',
+    'your-own-implementation',
+    'multi-paxos-server',
+  ),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
   'Check a design': [
     ...inDocs('your-own-system', 'liveness', 'warnings', 'low-level-systems'),

@@ -26,7 +26,7 @@ import {
 } from '../../../model-check/internal.ts';
 import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../input-error.ts';
 import { describeInputPath, readJson } from '../../read-input.ts';
-import { formatCounterexampleLines } from '../../report/counterexample.ts';
+import { formatCounterexampleLines, type PrintedSystem } from '../../report/counterexample.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import {
   findRecordedInitialState,
@@ -56,29 +56,51 @@ const ReplayableReport = z.object({
 });
 type ReplayableReport = z.infer<typeof ReplayableReport>;
 
+const isAboutLogServers = ({
+  system,
+  configuration,
+}: Pick<ReplayableReport, 'system' | 'configuration'>): boolean =>
+  system === 'multi-paxos' && 'servers' in configuration;
+
 /**
  * Runs `synod replay`.
  *
  * @returns the exit status 1, which means that the violation is confirmed
  * @throws InputError if the system does not reproduce the counterexample
  */
-export async function runReplay(file: string, { json = false }: { json?: boolean }): Promise<number> {
+export async function runReplay(
+  file: string,
+  { json = false, server }: { json?: boolean; server?: readonly string[] },
+): Promise<number> {
   const content = readJson(file);
   const locate = placeInFile(describeInputPath(file));
   parseInput(ReplayableReport, content, locate);
   // Use the original JSON rather than the parsed copy, because Zod drops keys named `__proto__`.
   const report = content as ReplayableReport;
 
-  const { module } = report.configuration;
-  const system = await rebuildReportedSystem(report, locate);
-  return await withModuleErrors(typeof module === 'string' ? module : report.system, () => {
-    const replayed = replayCounterexample(system, report.counterexample, locate);
+  const confirm = (replayed: Counterexample, system: PrintedSystem) => {
     const { property, length, facts } = replayed;
-    const summary = `replayed ${formatCount(length, 'step')} on the current specification: ${property} is violated`;
+    const summary = `replayed ${formatCount(length, 'step')} on the current ${server ? 'servers' : 'specification'}: ${property} is violated`;
     if (json) printJson({ replayed: length, violated: property, facts });
     else print(formatCounterexampleLines(replayed, system, /* lengthRemark */ ''), '', summary);
     return 1;
-  });
+  };
+
+  if (server) {
+    if (!isAboutLogServers(report))
+      throw new InputError('--server: requires a report of synod check multi-paxos --server');
+    const { replayed, system } = await (await import('./log-servers.ts')).replayOnServers(
+      content,
+      server,
+      locate,
+    );
+    return confirm(replayed, system);
+  }
+  const { module } = report.configuration;
+  const system = await rebuildReportedSystem(report, locate);
+  return await withModuleErrors(typeof module === 'string' ? module : report.system, () =>
+    confirm(replayCounterexample(system, report.counterexample, locate), system),
+  );
 }
 
 /**
@@ -91,6 +113,11 @@ export async function rebuildReportedSystem(
   locate: PlaceFormatter,
 ): Promise<AnySystem> {
   const { module, parameters } = report.configuration;
+  // A report may come from anyone, so a command in it is never run.
+  if (isAboutLogServers(report))
+    throw new InputError(
+      `${locate(['system'])}: a report of Multi-Paxos servers needs their program: use synod replay with --server COMMAND`,
+    );
   if (module === undefined) {
     // A report has `system` and `mutant` at its top level, and all other options under `configuration`.
     const isTopLevel = (path: readonly PropertyKey[]) => path[0] === 'system' || path[0] === 'mutant';

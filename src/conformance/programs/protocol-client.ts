@@ -76,6 +76,8 @@ export class ProtocolClient {
   private readonly allActorIds: readonly string[];
   private readonly transport: LineTransport;
   private readonly links: readonly Link[];
+  /** Whether the transport has validated the responses, so that the role's own format does not apply. */
+  private readonly isAdapted: boolean;
   private helloResponse: HelloResponse | undefined;
   private schemas: ReturnType<typeof createResponseSchemas> | undefined;
   /**
@@ -89,7 +91,9 @@ export class ProtocolClient {
     allActorIds: readonly string[],
     transport: LineTransport,
     links: readonly Link[] = [],
+    isAdapted = false,
   ) {
+    this.isAdapted = isAdapted;
     this.links = links;
     this.role = role;
     this.allActorIds = allActorIds;
@@ -201,7 +205,7 @@ export class ProtocolClient {
   }
 
   private parseResponse({ call, self }: ActorCall, line: JsonLine, callIndex: number): ParsedResponse {
-    this.schemas ??= createResponseSchemas(this.role, this.hello);
+    this.schemas ??= createResponseSchemas(this.isAdapted ? 'actor' : this.role, this.hello);
     // The schema `start` is for `init`, `reset` and `restart`, whose responses have no messages.
     const response = validateLine(
       call.type === 'step' ? this.schemas.step : this.schemas.start,

@@ -32,6 +32,8 @@ export interface ProgramOptions extends CallOptions {
   readonly command: string;
   /** The links of a design, on which the number and the order of a step's messages matter. */
   readonly links?: readonly Link[];
+  /** Present if the transport translates another protocol, which `page` describes, and makes up the states. */
+  readonly adaptedProtocol?: { readonly page: string };
 }
 
 /** Maps the name of each actor that a program plays to that program. */
@@ -107,7 +109,7 @@ export class ExternalRole {
     this.options = options;
     this.selves = new Map(selves.map((self) => [self.id, self]));
     this.transport = transport;
-    this.client = new ProtocolClient(name, allActorIds, transport, options.links);
+    this.client = new ProtocolClient(name, allActorIds, transport, options.links, !!options.adaptedProtocol);
   }
 
   /**
@@ -447,7 +449,8 @@ export class ExternalRole {
     { kind, message }: ProgramError,
   ): Finding {
     const show = (shownInput: Input) => showRoleInput(this.name, shownInput);
-    const inState = 'state' in state ? ` in state ${previewValue(state.state)}` : '';
+    const inState =
+      'state' in state && !this.options.adaptedProtocol ? ` in state ${previewValue(state.state)}` : '';
     // The first path of a walk is long, and need not be that of the shortened counterexample.
     const afterPath =
       path.length === 0 || this.client.hello.kind === 'stateless' || this.isWalked

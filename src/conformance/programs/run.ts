@@ -6,6 +6,7 @@ import { addWarnings, type Warning } from '../../../model-check/internal.ts';
 import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from './limits.ts';
 import { checkWithoutBlamingProbes } from './recheck.ts';
 import type { ConformanceResult, ConformanceResultDraft } from './result.ts';
+import type { ExternalRole } from './role.ts';
 import { describeScopePart } from './scope.ts';
 import { finishConformanceReport } from './stop-reason.ts';
 
@@ -43,8 +44,11 @@ function conclude(draft: ConformanceResultDraft, limits: CheckLimits): Conforman
 /** Warns of programs that were never crashed, although one of the checked systems allows crashes. */
 function listUncheckedCrashes({ system, otherSystems = [], roles }: ConformanceResultDraft): Warning[] {
   if (![system, ...otherSystems].some(({ crashes }) => crashes?.budget)) return [];
+  return warnOfMissingRestart(roles.flat());
+}
+
+export function warnOfMissingRestart(roles: readonly ExternalRole[]): Warning[] {
   return roles
-    .flat()
     .filter(({ hello }) => !hello.restart)
     .map(({ options: { command } }) => ({
       name: 'no-restart',

@@ -41,7 +41,9 @@ export function startProgram(role: ExternalRole, origin: string): void {
     role.start();
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
-    const page = role.name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md';
+    const page =
+      role.options.adaptedProtocol?.page ??
+      (role.name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md');
     const { command } = role.options;
     const { failure, stderrLines } = splitQuotedStderr(error.message);
     const missing = findMissingFile(command, stderrLines);

@@ -12,6 +12,13 @@ import { repeatRun } from './repeat-run.ts';
 import type { ExternalRole } from './role.ts';
 import { WELL_BEHAVED_PROPERTY } from './system.ts';
 
+export interface WalkResult {
+  readonly report: SimulationReport;
+  readonly system: OpaqueSystem;
+  /** The programs, whose processes have ended. */
+  readonly roles: readonly ExternalRole[];
+}
+
 /** The recorded responses save calls, but are freed after about this many, so that long walks need no more memory. */
 const MAX_RECORDED_CALLS = 40_000;
 

@@ -3,7 +3,7 @@
  * break at any time, which loses messages in transit, and is reopened without telling the servers. Any number of
  * breaks can lose any message, so the connections are modelled as lossy links, which need no count of breaks.
  */
-import type { Break } from '../../../model-check/index.ts';
+import type { Break, Link } from '../../../model-check/internal.ts';
 import type { AnyMessage, OpaqueActor, OpaqueSystem } from '../programs/local-state.ts';
 import { type Cluster, listServersWith, type ServerMessage } from './cluster.ts';
 import { recordVotes } from './properties.ts';
@@ -15,6 +15,9 @@ const MAX_MESSAGES_IN_TRANSIT = 2;
 
 const hasOrderedLinks = (cluster: Cluster) => listServersWith(cluster, 'orderedLinks').length > 0;
 
+export const createLossyLinks = (servers: readonly string[]): Link[] =>
+  servers.flatMap((from) => servers.map((to) => ({ from, to, lossy: true })));
+
 /** Connects the servers by ordered links, if they have announced them. */
 export function withLinks(
   system: OpaqueSystem,
@@ -24,9 +27,7 @@ export function withLinks(
   if (!hasOrderedLinks(cluster)) return system;
   const { servers } = cluster;
   const capacity = isUnbounded ? Infinity : MAX_MESSAGES_IN_TRANSIT;
-  const links = servers.flatMap((from) =>
-    servers.map((to) => ({ from, to, lossy: true, ...(!isUnbounded && { capacity }) })),
-  );
+  const links = createLossyLinks(servers).map((link) => ({ ...link, ...(!isUnbounded && { capacity }) }));
   const withFittingSends = (actor: OpaqueActor): OpaqueActor => ({
     ...actor,
     transition(state, event) {

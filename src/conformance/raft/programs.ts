@@ -1,10 +1,10 @@
-/** Starts and stops the programs that play Raft servers. */
+/** Starts and stops the programs that play whole servers, of Raft or of Multi-Paxos. */
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { InputError, previewValue } from '../../input-error.ts';
 import { assignActors } from '../../systems/assignment.ts';
 import type { ProgramsUnderTest } from '../programs/check.ts';
 import type { LineTransport } from '../programs/protocol-client.ts';
-import { ExternalRole } from '../programs/role.ts';
+import { ExternalRole, type ProgramOptions } from '../programs/role.ts';
 import { startProgram } from '../programs/startup.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 
@@ -19,7 +19,9 @@ export interface WalkThreads {
  * The server programs to check, with the options of the check. Each command line is a value of `--server`:
  * either `COMMAND`, which applies to all servers, or `s1=COMMAND`, which applies to the named server.
  */
-export interface ServerPrograms extends ProgramsUnderTest<readonly string[]> {
+export interface ServerPrograms
+  extends ProgramsUnderTest<readonly string[]>,
+    Pick<ProgramOptions, 'adaptedProtocol'> {
   /** Returns the connection to a program. By default, the command is run as a child process. */
   readonly connect?: (command: string) => LineTransport;
   /** A scenario with more states than this is searched with reductions, unless the option `reduce` is given. */
@@ -65,7 +67,7 @@ export class RunningServers {
     const running = this.rolesBySize.get(configuration.servers);
     if (running) return running;
 
-    const { walkCommands, callOptions, connect } = this.programs;
+    const { walkCommands, callOptions, connect, adaptedProtocol } = this.programs;
     const commands = (isUnbounded && walkCommands) || this.programs.commands;
     const { servers } = raftTopologyOf(configuration);
     const serversByCommand = assignActors('--server', commands, servers);
@@ -83,7 +85,7 @@ export class RunningServers {
         'server',
         selves,
         servers,
-        { ...callOptions, command },
+        { ...callOptions, command, ...(adaptedProtocol && { adaptedProtocol }) },
         connect?.(command),
       );
       roles.push(role);

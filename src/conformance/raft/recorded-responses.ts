@@ -133,14 +133,18 @@ function warnOfUnannouncedCapabilities(role: ExternalRole): string[] {
   );
 }
 
+export function listCapabilityWarnings(roles: readonly ExternalRole[]): Warning[] {
+  const texts = new Set(roles.flatMap(warnOfUnannouncedCapabilities));
+  return [...texts].map((text) => ({ name: 'unannounced-capability', text }));
+}
+
 /** Returns the warnings about servers that hold within the bounds, without repetitions. */
 export function listWarnings(roles: readonly ExternalRole[]): Warning[] {
   const counted = roles.flatMap((role) =>
     role.actors.flatMap((actor) => warnOfCountedPastResponses(role, actor)),
   );
-  const unannounced = [...new Set(roles.flatMap(warnOfUnannouncedCapabilities))];
   return [
-    ...unannounced.map((text): Warning => ({ name: 'unannounced-capability', text })),
+    ...listCapabilityWarnings(roles),
     ...warnOfIgnoredTerms(roles).map((text): Warning => ({ name: 'ignored-term', text })),
     ...counted.slice(0, 1).map((text): Warning => ({ name: 'counted-old-response', text })),
   ];

@@ -6,9 +6,8 @@ import type {
   Warning,
 } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
-import type { OpaqueSystem } from '../programs/local-state.ts';
-import type { ExternalRole } from '../programs/role.ts';
-import { walkPrograms } from '../programs/walks.ts';
+import { MAX_PLANNED_STEPS } from '../programs/sample.ts';
+import { type WalkResult, walkPrograms } from '../programs/walks.ts';
 import { createCluster } from './cluster.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
 import { refuseShiftedIndices } from './recorded-responses.ts';
@@ -16,13 +15,6 @@ import { RECOVERS, Recovery } from './recovery.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 import { createExternalRaftSystem } from './system.ts';
 import { WalkPool, type WorkerViolation } from './walk-pool.ts';
-
-export interface WalkResult {
-  readonly report: SimulationReport;
-  readonly system: OpaqueSystem;
-  /** The programs, whose processes have ended. */
-  readonly roles: readonly ExternalRole[];
-}
 
 /** Returns whether a scenario leaves room for the fair schedule of `recovers`. */
 export const canTestRecovery = ({ isUnbounded, timers, failedCalls }: ServerScenario): boolean =>
@@ -100,9 +92,6 @@ function createPool(
   const options = { ...withoutUndefined({ properties, seed, walks, steps }), shard, episodes: true };
   return new WalkPool({ scenario, programs, options }, walkThreads);
 }
-
-/** The maximum length of the faults of a walk in the default check. Longer walks have found no more bugs. */
-const MAX_PLANNED_STEPS = 300;
 
 /** The walks of one plan, which a time limit may interrupt and continue. */
 export class PlannedWalks {

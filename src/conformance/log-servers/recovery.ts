@@ -1,0 +1,90 @@
+/** Ends each walk with fair rounds among a majority, which must then decide a new command. */
+import type {
+  Envelope,
+  FailedEnding,
+  RandomStream,
+  WalkEnding,
+  Warning,
+} from '../../../model-check/internal.ts';
+import type { ObservedServer, ServerEvent } from './adapter.ts';
+import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
+import { listCommands } from './properties.ts';
+
+export const RECOVERS = {
+  name: 'recovers',
+  kind: 'requirement',
+  statement: 'After the faults, every server of a connected majority decides a new command.',
+} as const;
+
+/** Leaves time for a lease to expire, if a server counts ticks. */
+const MAX_ROUNDS = 60;
+/** The rounds if a stall would not be reported. They still bring conflicting decisions to light. */
+const MAX_UNJUDGED_ROUNDS = 6;
+/** A report shows this many rounds. Each of them has commands, and later only every fifth round has. */
+const SHOWN_ROUNDS = 3;
+
+export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEvent> {
+  readonly property = RECOVERS;
+  warning: Warning | undefined;
+  private onStall: 'fail' | 'warn' | 'ignore';
+
+  /** A stall is a warning by default, since the wrapper's timers may be its cause. */
+  constructor(selectedProperties: readonly string[] | undefined) {
+    if (!selectedProperties) this.onStall = 'warn';
+    else this.onStall = selectedProperties.includes(RECOVERS.name) ? 'fail' : 'ignore';
+  }
+
+  finish(run: ServerRun, random: RandomStream): FailedEnding | undefined {
+    const countDecisions = (server: string) => Object.keys(run.stateOf(server).decided).length;
+    const order = random.shuffle(listServers(run));
+    // If a server has decided too early, the servers that know least may now decide something else.
+    if (random.nextChance(0.7)) order.sort((a, b) => countDecisions(a) - countDecisions(b));
+    const members = random.nextChance(0.2) ? order : order.slice(0, majorityOf(run));
+    const stall = takeRounds(run, members, this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : MAX_ROUNDS);
+    if (!stall || this.onStall === 'ignore') return undefined;
+    if (this.onStall === 'fail') return stall;
+    this.onStall = 'ignore';
+    this.warning = {
+      name: 'no-recovery',
+      text: `${stall.facts}. Either the server has a bug, or its wrapper lacks a timer. To see the run, add --property recovers`,
+    };
+    return undefined;
+  }
+}
+
+function takeRounds(run: ServerRun, members: readonly string[], rounds: number): FailedEnding | undefined {
+  const group = new Group(run, members);
+  const newCommands = new Set<unknown>();
+  const isBehind = (server: string) =>
+    !listCommands(run.stateOf(server).decided).some((each) => newCommands.has(each));
+  const roundStarts: number[] = [];
+  run.undelivered.clear();
+  for (let round = 0; round < rounds; round++) {
+    roundStarts.push(run.length + 1);
+    for (const server of members) {
+      group.act(server, 'start');
+      if (!group.hasLeader) group.act(server, 'election');
+      if (round < SHOWN_ROUNDS || round % 5 === 0 || newCommands.size === 0) {
+        for (const event of run.listOwnEvents(server))
+          if (event.type === 'command') newCommands.add(event.command);
+        group.act(server, 'command');
+      }
+      if (members.some(isBehind)) group.act(server, 'timer');
+      if (run.isOver || !members.some(isBehind)) return undefined;
+    }
+  }
+  const connected = members.toSorted();
+  const failure =
+    newCommands.size === 0
+      ? 'none of them becomes the leader'
+      : `no new command is decided by ${connected.filter(isBehind).join(', ')}`;
+  return {
+    length: (roundStarts[SHOWN_ROUNDS] as number) - 1,
+    recovery: {
+      connected,
+      start: roundStarts[0] as number,
+      repeatsFrom: roundStarts[SHOWN_ROUNDS - 1] as number,
+    },
+    facts: `${connected.join(', ')} of ${run.actors.length} servers stay connected for ${rounds} rounds, but ${failure}`,
+  };
+}

@@ -1,0 +1,95 @@
+/**
+ * Chooses the faults of a walk. In Raft, a lemma notices a mistake at once. Here a mistake shows only when two
+ * decisions conflict, so the general episodes take turns with styles that make leaders compete for the same slots.
+ */
+import { type RandomStream, takeEpisodes } from '../../../model-check/internal.ts';
+import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
+
+type Style = (run: ServerRun, random: RandomStream, maxSteps: number) => unknown;
+
+const MAX_LATE_MESSAGES = 6;
+
+function deliverLate(run: ServerRun, random: RandomStream, server: string): void {
+  const sends = random.shuffle(run.sends.filter(({ to }) => to === server));
+  for (const send of sends.slice(0, MAX_LATE_MESSAGES)) run.deliver(send);
+}
+
+/** Two sides take turns. They share one server, which alone keeps them consistent, or are the two halves. */
+const takeRivalries: Style = (run, random, maxSteps) => {
+  const order = random.shuffle(listServers(run));
+  const size = random.nextChance(0.2) ? Math.ceil(order.length / 2) : majorityOf(run);
+  const sides = [order.slice(0, size), order.toReversed().slice(0, size)];
+  const crashChance = random.pick([0, 0.4]) as number;
+  const lossChance = random.pick([0, 0.1, 0.2]) as number;
+  const lateChance = random.pick([0, 0.5]) as number;
+  for (let turns = 5 + random.nextIntBelow(8); turns > 0 && run.length < maxSteps; turns--) {
+    if (random.nextChance(0.55)) sides.reverse();
+    const side = sides[0] as string[];
+    const head = side.find((server) => run.stateOf(server).leads) ?? (side[0] as string);
+    const group = new Group(run, side, () => random.nextChance(lossChance));
+    run.undelivered.clear();
+    if (run.stateOf(head).leads ?? random.nextChance(0.5))
+      group.act(head, random.nextChance(0.8) ? 'command' : 'timer');
+    else group.elect(head);
+    if (random.nextChance(lateChance)) deliverLate(run, random, head);
+    if (random.nextChance(crashChance))
+      group.act(random.nextChance(0.7) ? (side.at(-1) as string) : head, 'crash');
+  }
+};
+
+/** One majority after another elects a leader, which is cut off with some of its commands half done. */
+const takeReigns: Style = (run, random, maxSteps) => {
+  const crashChance = random.pick([0, 0.3, 0.7]) as number;
+  const lateChance = random.pick([0, 0.6]) as number;
+  for (let reigns = 2 + random.nextIntBelow(6); reigns > 0 && run.length < maxSteps; reigns--) {
+    const order = random.shuffle(listServers(run));
+    if (random.nextChance(0.5))
+      order.sort((a, b) => Number(run.stateOf(a).leads) - Number(run.stateOf(b).leads));
+    const members = order.slice(0, majorityOf(run));
+    const end = random.nextChance(0.5) ? maxSteps : run.length + random.nextIntBelow(8 * members.length);
+    const connect = (servers: readonly string[]) => new Group(run, servers, () => run.length >= end);
+    if (random.nextChance(0.7)) run.undelivered.clear();
+    connect(members).elect(members[0] as string);
+    const leader = members.find((server) => run.stateOf(server).leads) ?? (members[0] as string);
+    for (let commands = random.nextIntBelow(4); commands > 0; commands--)
+      connect(random.nextChance(0.5) ? members : [leader]).act(leader, 'command');
+    if (random.nextChance(0.3)) connect(members).act(random.pick(members) as string, 'timer');
+    if (random.nextChance(lateChance)) deliverLate(run, random, leader);
+    if (random.nextChance(crashChance)) connect([]).act(random.pick(members) as string, 'crash');
+  }
+};
+
+/** Old messages often reach a server before the responses to what it has just sent. */
+const takeStragglers: Style = (run, random, maxSteps) => {
+  const crashChance = random.pick([0, 0.25]) as number;
+  for (let acts = 5 + random.nextIntBelow(10); acts > 0 && run.length < maxSteps; acts--) {
+    const members = random.shuffle(listServers(run)).slice(0, majorityOf(run));
+    const server = members[0] as string;
+    run.undelivered.clear();
+    const event = random.pick(run.listOwnEvents(server).filter(({ type }) => type !== 'crash'));
+    if (event) run.take(server, event);
+    if (random.nextChance(0.4)) deliverLate(run, random, server);
+    for (const send of run.undelivered) {
+      if (!members.includes(send.to)) continue;
+      if (random.nextChance(0.12)) break;
+      run.deliver(send);
+    }
+    if (random.nextChance(crashChance)) new Group(run, []).act(random.pick(members) as string, 'crash');
+  }
+};
+
+/** A walk by episodes is several times as long as the others. */
+const STYLES: readonly Style[] = [
+  takeEpisodes,
+  takeReigns,
+  takeReigns,
+  takeRivalries,
+  takeRivalries,
+  takeStragglers,
+  takeStragglers,
+  takeStragglers,
+];
+
+export function takeFaults(run: ServerRun, random: RandomStream, maxSteps: number): boolean {
+  return random.pick(STYLES)?.(run, random, maxSteps) !== false;
+}

@@ -1,0 +1,88 @@
+/** Builds the system in which external Multi-Paxos servers get commands, timers and crashes. */
+import type { Break, Envelope, LocalStep, System } from '../../../model-check/internal.ts';
+import { toTruncatedJson } from '../../brief.ts';
+import { previewValue } from '../../input-error.ts';
+import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
+import type { ExternalRole } from '../programs/role.ts';
+import { withPrograms } from '../programs/system.ts';
+import { createLossyLinks } from '../raft/links.ts';
+import type { ObservedServer, ServerEvent } from './adapter.ts';
+import { createSafetyProperties, DECIDES, nameCommand } from './properties.ts';
+
+type ServerStep = LocalStep<ObservedServer, Envelope, ServerEvent>;
+
+const MAX_CRASHES = 9;
+const MAX_MESSAGE_CHARS = 300;
+
+export function createServerSystem(roles: readonly ExternalRole[]): OpaqueSystem {
+  const servers = roles.flatMap(({ actors }) => actors).sort();
+  const isOrdered = roles.some(({ hello }) => hello.orderedLinks);
+  const canCrash = roles.some(({ hello }) => hello.restart);
+  const covers = [
+    isOrdered ? 'ordered links that break at any time' : 'reordered, delayed, duplicated and lost messages',
+    `commands and timers at any time, and ${canCrash ? `up to ${MAX_CRASHES} crashes in a walk` : 'no crashes'}`,
+  ];
+  const host: System<ObservedServer, Envelope, ServerEvent> = {
+    name: 'multi-paxos',
+    covers,
+    actors: servers.map((name, index) => ({
+      name,
+      role: 'server',
+      // `withPrograms` replaces the initial state and the transition function with calls to the program.
+      initial: {} as ObservedServer,
+      transition: (state) => ({ rule: null, state, send: [] }),
+      internal: (state) => listEvents(index, state),
+    })),
+    crashes: { budget: canCrash ? MAX_CRASHES : 0 },
+    properties: createSafetyProperties(servers),
+    coverageGoals: [DECIDES],
+    describe: (step) => [describeEvent(step), ...listEffects(step)].join(', and '),
+  };
+  const commands = new Set(roles.map(({ options }) => options.command));
+  return {
+    ...withPrograms({ system: host as unknown as OpaqueSystem }, roles),
+    covers: [...covers, `the servers are ${[...commands].join(' and ')}`],
+    ...(isOrdered && { links: createLossyLinks(servers) }),
+  };
+}
+
+function listEvents(
+  serverIndex: number,
+  { timers, leads, commandCount, unsent }: ObservedServer,
+): ServerEvent[] {
+  const events: ServerEvent[] = timers.map((name) => ({ type: name === 'election' ? name : 'timer', name }));
+  if (leads !== false) events.push({ type: 'command', command: nameCommand(serverIndex, commandCount + 1) });
+  if (unsent.length > 0) events.push({ type: 'start' });
+  return events;
+}
+
+function describeEvent(step: ServerStep): string {
+  const { actor, event } = step;
+  if (isBreak(step))
+    return `the connection from ${actor} to ${(event as unknown as Break).to} loses a message`;
+  switch (event.type) {
+    case 'crash':
+      return `${actor} crashes, and restarts`;
+    case 'start':
+      return `${actor} sends the messages of its start`;
+    case 'command':
+      return `${actor} gets the command ${event.command}`;
+    case 'timer':
+    case 'election':
+      return `${actor} fires its timer ${event.name}`;
+    default: {
+      const { from, to: _, ...content } = event.message;
+      return `${actor} receives ${toTruncatedJson(content, MAX_MESSAGE_CHARS)} from ${from}`;
+    }
+  }
+}
+
+function listEffects({ before: { state: before }, after: { state: after } }: ServerStep): string[] {
+  const decisions = Object.entries(after.decided)
+    .filter(([slot]) => !(slot in before.decided))
+    .map(([slot, value]) => `${previewValue(value)} in slot ${slot}`);
+  return [
+    ...(!before.leads === !after.leads ? [] : [after.leads ? 'now leads' : 'no longer leads']),
+    ...(decisions.length > 0 ? [`decides ${decisions.join(', ')}`] : []),
+  ];
+}

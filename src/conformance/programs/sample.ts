@@ -1,0 +1,98 @@
+/** Takes a *sample*: a fixed number of walks through clusters of several sizes, with one report for all of them. */
+import type { SimulationOptions, SimulationReport } from '../../../model-check/internal.ts';
+import { groupBy, uniqueBy } from '../../collections.ts';
+import { formatCount } from '../../words.ts';
+import { warnOfMissingRestart } from './run.ts';
+import type { WalkResult } from './walks.ts';
+
+export interface SamplePart {
+  readonly servers: number;
+  readonly walks: number;
+}
+
+export interface SampleOptions extends SimulationOptions {
+  /** Whether a finished sample without a violation passes. */
+  readonly acceptSampled?: boolean | undefined;
+  /** Whether a warning keeps the sample from passing. */
+  readonly strict?: boolean | undefined;
+}
+
+/** The maximum length of the faults of a planned walk. Longer walks have found no more bugs. */
+export const MAX_PLANNED_STEPS = 300;
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
+
+/**
+ * Takes the walks of a plan, up to the first violation. The option `walks` scales the plan to about that total.
+ *
+ * @param goal the coverage goal that each part must reach, since servers that do nothing violate nothing
+ */
+export async function sampleClusters(
+  plan: readonly SamplePart[],
+  goal: string,
+  { acceptSampled, strict, ...options }: SampleOptions,
+  walkCluster: (servers: number, options: SimulationOptions) => Promise<WalkResult>,
+): Promise<WalkResult> {
+  const planned = sum(plan.map(({ walks }) => walks));
+  const shared = { steps: MAX_PLANNED_STEPS, since: performance.now(), ...options, episodes: true };
+  const results: WalkResult[] = [];
+  for (const { servers, walks } of plan) {
+    const scaled = Math.max(1, Math.round((walks * (options.walks ?? planned)) / planned));
+    const result = await walkCluster(servers, { ...shared, walks: scaled });
+    if (result.report.verdict === 'violated') return result;
+    results.push(result);
+    if (result.report.stopped.length > 0) break;
+  }
+
+  const reports = results.map(({ report }) => report);
+  const isFinished = reports.every(({ stopped, walked, walks }) => stopped.length === 0 && walked === walks);
+  const idle = reports.find(({ reached }) => !reached.some(({ name, walks }) => name === goal && walks > 0));
+  const warnings = [
+    ...reports.flatMap(({ namedWarnings = [] }) => namedWarnings),
+    ...warnOfMissingRestart(results.flatMap(({ roles }) => roles)),
+  ];
+  if (idle && isFinished)
+    warnings.push({
+      name: 'unreached-goal',
+      text: `no command is decided in ${describePart(idle)}, so the sample cannot pass`,
+    });
+  const report: SimulationReport = {
+    ...addReports(reports),
+    ...(warnings.length > 0 && { namedWarnings: uniqueBy(warnings, ({ name }) => name) }),
+  };
+  if (acceptSampled && isFinished && !idle)
+    report[strict && warnings.length > 0 ? 'failedByWarnings' : 'accepted'] = true;
+  return { ...(results.at(-1) as WalkResult), report };
+}
+
+const describePart = ({ walked, configuration }: SimulationReport): string =>
+  `${formatCount(walked, 'walk')} of ${configuration['servers']} servers`;
+
+/** Adds up reports that have no violation. */
+function addReports(reports: readonly SimulationReport[]): SimulationReport {
+  const last = reports.at(-1) as SimulationReport;
+  const total = (field: 'walks' | 'walked' | 'stepsTaken' | 'deadEnds' | 'seconds') =>
+    sum(reports.map((report) => report[field]));
+  const addByName = <Row extends { name: string; walks: number }>(rows: readonly Row[]): Row[] =>
+    [...groupBy(rows, ({ name }) => name).values()].map((same) => ({
+      ...(same[0] as Row),
+      walks: sum(same.map(({ walks }) => walks)),
+    }));
+  return {
+    ...last,
+    configuration: {
+      ...last.configuration,
+      servers: reports.map(({ configuration }) => configuration['servers'] ?? null),
+    },
+    covers: [reports.map(describePart).join(', '), ...new Set(reports.flatMap(({ covers }) => covers))],
+    walks: total('walks'),
+    walked: total('walked'),
+    stepsTaken: total('stepsTaken'),
+    deadEnds: total('deadEnds'),
+    seconds: total('seconds'),
+    stepsPerSecond: Math.round(total('stepsTaken') / Math.max(total('seconds'), 0.001)),
+    longest: Math.max(...reports.map(({ longest }) => longest)),
+    reached: addByName(reports.flatMap(({ reached }) => reached)),
+    rules: addByName(reports.flatMap(({ rules }) => rules)),
+  };
+}

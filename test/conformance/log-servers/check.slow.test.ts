@@ -1,0 +1,112 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { assertMultiPaxosSample, SimulationReport } from '../../../src/index.ts';
+import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
+import { needsTool } from '../../needs.ts';
+
+const python = needsTool('python3');
+const dictator = (words = '') => `node '${join(root, 'test/fixtures/programs/dictator.mjs')}' ${words}`;
+const node = (mistake = '') => `python3 '${join(root, 'test/fixtures/programs/node.py')}' ${mistake}`;
+const SMALL = '--servers 3 --walks 8 --steps 40';
+
+const check = (server: string, options: string, system = 'multi-paxos') =>
+  synod('check', system, '--server', server, ...options.split(' '));
+
+async function sample(server: string, options = SMALL, system?: string) {
+  const { status, stdout } = await check(server, `--accept-sampled --json ${options}`, system);
+  const report = SimulationReport.parse(JSON.parse(stdout));
+  return { status, report, warnings: report.namedWarnings?.map(({ name }) => name) };
+}
+
+test('a violation replays on the same server, and not on the fixed one', python, async () => {
+  const { status, report } = await sample(node('reuses-slot'), '--strict');
+  expect(status).toBe(1);
+  expect(report.counterexample?.length).toBeLessThan(25);
+  const file = temporaryFile('bug.json', report);
+  const replay = await synod('replay', file, '--json', '--server', node('reuses-slot'));
+  expect([replay.status, JSON.parse(replay.stdout).facts]).toEqual([1, report.counterexample?.facts]);
+  expect(refusal(await synod('replay', file, '--server', node()))).toContain('cannot confirm the violation');
+  expect(refusal(await synod('replay', file))).toContain('--server COMMAND');
+});
+
+test.each([
+  ['invents', 'validity', '"z9", which nobody has submitted'],
+  ['invents stateless', 'validity', '"z9"'],
+  ['forgets ordered', 'stability', 'and now decides'],
+  ['needs-order', 'stability', 'and now decides null'],
+  ['malformed', 'well-behaved', 'expected [slot, command]'],
+])('the server "%s" violates %s', async (words, property, facts) => {
+  const { status, report } = await sample(dictator(words), '--steps 40');
+  expect(status).toBe(1);
+  expect(report.counterexample).toMatchObject({ property, facts: expect.stringContaining(facts) });
+  if (words.includes('ordered'))
+    expect(
+      (await synod('replay', temporaryFile('bug.json', report), '--server', dictator(words))).status,
+    ).toBe(1);
+});
+
+test('ordered links neither reorder nor duplicate', async () => {
+  expect((await sample(dictator('needs-order ordered'), '--servers 3 --walks 40 --steps 40')).status).toBe(0);
+});
+
+test('an accepted sample is never said to hold, and is no error in JUnit', async () => {
+  const [junit, markdown] = [join(temporaryFolder(), 'a.xml'), join(temporaryFolder(), 'a.md')];
+  const { status, stdout } = await check(
+    dictator(),
+    `${SMALL} --accept-sampled --junit ${junit} --markdown ${markdown}`,
+  );
+  expect(status).toBe(0);
+  for (const text of [stdout, readFileSync(markdown, 'utf8')]) {
+    expect(text).toContain('sample accepted: ');
+    expect(text).not.toContain('holds');
+  }
+  expect(readFileSync(junit, 'utf8')).toContain('errors="0"');
+});
+
+test('a sample passes only if it is accepted, is finished, and has a decision', async () => {
+  expect((await check(dictator(), SMALL)).status).toBe(3);
+  expect((await sample(dictator(), '--walks 1M --time-limit 1s')).status).toBe(3);
+  expect(await sample(dictator('idle'))).toMatchObject({
+    status: 3,
+    warnings: expect.arrayContaining(['unreached-goal']),
+  });
+});
+
+test('a stall fails strict mode, and is a violation that replays if recovers is selected', async () => {
+  expect(await sample(dictator(), `${SMALL} --strict`)).toMatchObject({
+    status: 3,
+    warnings: ['no-recovery', 'no-restart'],
+  });
+  const { report } = await sample(dictator(), `${SMALL} --property recovers`);
+  expect(report.counterexample?.facts).toContain('none of them becomes the leader');
+  const replay = await synod('replay', temporaryFile('stall.json', report), '--server', dictator());
+  expect([replay.status, replay.stdout]).toEqual([1, expect.stringContaining('recovers is violated')]);
+});
+
+test.each(['--slots 2', '--quick', '--reduce', '--acceptor x', '--servers 9', '--timers 0'])(
+  '%s is refused',
+  async (option) => {
+    expect(refusal(await check(dictator(), option))).toContain(option.split(' ')[0]);
+  },
+);
+
+test('a capability that would be ignored is refused', async () => {
+  expect(refusal(await check(dictator('write-behind'), SMALL))).toMatch(
+    /writeBehind.*multi-paxos-server\.md/,
+  );
+});
+
+test('the assertion passes a correct server, and rejects a wrong one', python, async () => {
+  const report = await assertMultiPaxosSample(node(), { servers: 3, walks: 5, strict: true });
+  expect(report).toMatchObject({ accepted: true, verdict: 'incomplete', walked: 5 });
+  await expect(assertMultiPaxosSample(dictator('invents'))).rejects.toThrow('validity is violated');
+  await expect(assertMultiPaxosSample(node(), { walk: 1 } as never)).rejects.toThrow('walk');
+});
+
+test('Raft servers can be sampled too', python, async () => {
+  const server = `python3 '${join(root, 'examples/python/raft_timers.py')}'`;
+  const { status, report } = await sample(server, '--strict --walks 7 --steps 40', 'raft');
+  expect([status, report.configuration['servers']]).toEqual([0, [3, 4, 5]]);
+  expect(refusal(await check(server, '--accept-sampled --quick', 'raft'))).toContain('--quick cannot');
+});
