@@ -34,7 +34,7 @@ test.each([
   ['invents', 'validity', '"z9", which nobody has submitted'],
   ['invents stateless', 'validity', '"z9"'],
   ['forgets ordered', 'stability', 'and now decides'],
-  ['needs-order', 'stability', 'and now decides null'],
+  ['needs-order', 'agreement', 'has decided null'],
   ['malformed', 'well-behaved', 'expected [slot, command]'],
 ])('the server "%s" violates %s', async (words, property, facts) => {
   const { status, report } = await sample(dictator(words), '--steps 40');
