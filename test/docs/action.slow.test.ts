@@ -77,6 +77,12 @@ test('passes the job and writes a summary, a verdict and test results when the p
   expect(readFileSync(junit, 'utf8')).toContain('failures="0" errors="0"');
 });
 
+test('an accepted sample passes the job, but its verdict is not holds', async () => {
+  const server = `${process.execPath} test/fixtures/programs/dictator.mjs`;
+  const args = `multi-paxos --server "${server}" --accept-sampled --servers 3 --walks 8`;
+  expect(await checked({ arguments: args })).toMatchObject({ status: 0, output: 'verdict=sampled\n' });
+});
+
 test.each([
   ['paxos\n--mutant own-value \\\n  --property agreement\n', 1, 'verdict=violated\n', /^### ❌ violated/],
   ['paxos --mutant own-value', 1, 'verdict=violated\n', /^### ❌ violated/],

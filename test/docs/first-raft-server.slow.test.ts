@@ -28,6 +28,16 @@ test('the bug that the tutorial suggests next is found', async () => {
   expect(await check(forgetful, 1)).toContain('✗ violated: one-vote');
 });
 
+test('a sample of the server with the bug is not accepted', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'server.mjs'), server);
+  const { status } = await runInShell(
+    'synod check raft --server "node server.mjs" --accept-sampled --strict',
+    folder,
+  );
+  expect(status).toBe(1);
+});
+
 const FIX = 'message.entries.some((entry, index) => entry.term !== state.log[index]?.term)';
 
 test('the walks of --quick reject a fix that keeps the longer log', async () => {

@@ -84,7 +84,11 @@ function addReports(reports: readonly SimulationReport[]): SimulationReport {
       ...last.configuration,
       servers: reports.map(({ configuration }) => configuration['servers'] ?? null),
     },
-    covers: [reports.map(describePart).join(', '), ...new Set(reports.flatMap(({ covers }) => covers))],
+    // The largest cluster has all the servers, so its description applies to the others, except for its size.
+    covers: [
+      reports.map(describePart).join(', '),
+      ...last.covers.map((line) => line.replace(/^\d+ servers; /, '')),
+    ],
     walks: total('walks'),
     walked: total('walked'),
     stepsTaken: total('stepsTaken'),
