@@ -216,6 +216,8 @@ describe('options', () => {
       ...['param', 'variants'],
       // strict.slow.test.ts gives this.
       'strict',
+      // The tests in test/conformance/log-servers/ give this.
+      'acceptSampled',
       // spark.test.ts gives this.
       'engine',
     ]);
