@@ -55,8 +55,8 @@ describe('escaped bytes', () => {
   });
 
   test.each([
-    ['request', 304, [['MSET', 'a', ZEROS, 'b', ZEROS, 'n', '1']]],
-    ['reply', 304, [['MULTI'], ['MGET', 'k', 'k'], ['INCR', 'n'], ['EXEC']]],
+    ['request', 368, [['MSET', 'a', ZEROS, 'b', ZEROS, 'c', ZEROS, 'n', '1']]],
+    ['reply', 368, [['MULTI'], ['MGET', 'k', 'k', 'k'], ['INCR', 'n'], ['EXEC']]],
   ])(
     'in a %s are refused with the heap that is needed, and fit into that heap',
     async (part, heapMib, requests) => {
@@ -66,7 +66,7 @@ describe('escaped bytes', () => {
         return { reply: (await client.pipeline(requests)).at(-1), counter: await client.send('GET', 'n') };
       };
       expect(await send(256)).toEqual({
-        reply: expect.stringMatching(`^-OOM nothing was done: the ${part} takes 13 MB .*size=${heapMib}\\)$`),
+        reply: expect.stringMatching(`^-OOM nothing was done: the ${part} takes 19 MB .*size=${heapMib}\\)$`),
         counter: 'nil$',
       });
       expect((await send(heapMib)).counter).toBe('$1');
