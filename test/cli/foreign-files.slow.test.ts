@@ -16,6 +16,7 @@ import { expect, test } from 'vitest';
 import { claimFolder } from '../../src/node/storage/claim.ts';
 import { openStorage } from '../../src/node/storage/open.ts';
 import { runNode } from '../../src/store/server.ts';
+import { everyNth } from '../budget.ts';
 import { nodes } from '../store/node/running.ts';
 import { refusal, root, synod, temporaryFolder } from './run.ts';
 
@@ -74,7 +75,7 @@ test.each([
     expect((await write(own, ...otherBounds)).status).toBe(0);
     const names = readdirSync(own);
     expect(names.length).toBeGreaterThan(1);
-    for (const name of names) {
+    for (const name of everyNth(names, 4)) {
       const folder = temporaryFolder();
       const path = plant(join(folder, name));
       expect(refusal(await write(folder, ...otherBounds))).toContain(

@@ -2,17 +2,21 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'vitest';
+import { budget } from '../budget.ts';
 import { root } from '../cli/run.ts';
 import { needsTool } from '../needs.ts';
 import { lookAlike, runInShell } from './console.ts';
 import { documentsWithCommands, shownIn } from './documents.ts';
 import { expectTranscript } from './transcripts.ts';
 
+/** `npm run why` has no smaller size, and takes three CPU minutes. In CI, test/assurance/ makes its checks on samples. */
+const fitsBudget = (command: string) => budget({ ci: !command.startsWith('npm run -s why'), night: true });
+
 const needsPython = needsTool('python3');
 
 for (const page of documentsWithCommands()) {
   const text = readFileSync(join(root, page), 'utf8');
-  const shown = shownIn(text);
+  const shown = shownIn(text).filter(({ command }) => fitsBudget(command));
   if (shown.length === 0) continue;
   describe(page, () => {
     const folder = lookAlike();
