@@ -1,12 +1,11 @@
-/** Machines and projects that differ from a clone on Linux: Windows, CommonJS and Jest. */
-import { execFileSync } from 'node:child_process';
-import fs, { appendFileSync, copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
+/** Machines and projects that differ from a clone on Linux: Windows and CommonJS. `.ci/try-package` tries Jest. */
+import fs, { appendFileSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runNode } from '../../src/store/server.ts';
 import { place } from '../store/node/machine.ts';
-import { built, command, refusal, root, start, synod, temporaryFolder } from './run.ts';
+import { command, refusal, root, start, synod, temporaryFolder } from './run.ts';
 
 test.each([
   ['synod lab check', ['lab', 'check', '.']],
@@ -58,21 +57,4 @@ test.each([
   const { status, stderr } = await start([...command, 'check', name], { cwd }).ended;
   expect(status).toBe(2);
   expect(stderr.split('\n').at(-2)).toMatch(new RegExp(`^synod: ${name}: .*${hint}`));
-});
-
-test('Jest runs checks with the option that the manual gives', async () => {
-  const cwd = temporaryFolder();
-  execFileSync('npm', ['install', '--prefix', '.', '--no-audit', '--no-fund', 'jest@30'], { cwd });
-  for (const name of ['dist', 'package.json'])
-    cpSync(join(built, name), join(cwd, 'node_modules/synod', name), { recursive: true });
-  copyFileSync(join(root, 'docs/examples/payments.mjs'), join(cwd, 'payments.mjs'));
-  const body = `test('payments', async () => {
-    const { assertVariants } = await import('synod');
-    await assertVariants((await import('./payments.mjs')).default, { strict: true });
-  }, 120_000);`;
-  writeFileSync(join(cwd, 'payments.test.cjs'), body);
-  const [documented = ''] =
-    readFileSync(join(root, 'docs/install.md'), 'utf8').match(/^NODE_OPTIONS=.* jest$/m) ?? [];
-  const { status, stderr } = await start(['sh', '-c', documented], { cwd }).ended;
-  expect({ status, stderr }).toEqual({ status: 0, stderr: expect.stringContaining('1 passed') });
 });
