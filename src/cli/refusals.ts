@@ -162,6 +162,7 @@ const SAMPLE_OPTIONS: readonly string[] = [
   'seed',
   'walks',
   'steps',
+  'workers',
   'timeout',
   'showStderr',
   'diagram',

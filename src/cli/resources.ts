@@ -3,6 +3,7 @@
 import { availableParallelism, totalmem } from 'node:os';
 import type { CheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
 import { withoutUndefined } from '../collections.ts';
+import type { WalkThreads } from '../conformance/programs/walk-pool.ts';
 import { describeWalkProgress, withInterruptibleProgress } from '../report/progress.ts';
 import { printToStderr } from '../report/terminal.ts';
 import type { BuiltSystem } from '../systems/registry.ts';
@@ -18,6 +19,9 @@ import { TemporaryDisk } from './temporary-disk.ts';
  * some of the limited memory that a search can address.
  */
 const MAX_DEFAULT_THREADS = 4;
+
+/** A worker starts programs and fills tables of its own, which pays only if the remaining walks take this long. */
+const MIN_SECONDS_FOR_WALK_WORKERS = 10;
 
 /** How long a measurement of the peak memory is reused. */
 const PEAK_MEMORY_CACHE_MS = 20;
@@ -119,6 +123,12 @@ export function chooseThreadCount({ checkpoint, resume, maxStates }: RunOptions)
   const needsSingleThread = checkpoint !== undefined || resume !== undefined || maxStates !== undefined;
   return needsSingleThread ? 1 : Math.min(availableParallelism(), MAX_DEFAULT_THREADS);
 }
+
+/** A shard leaves the other cores to the other shards, and `--show-stderr` prints the output of one walk at a time. */
+export const chooseWalkThreads = ({ run }: CheckRequest): WalkThreads => ({
+  count: run.showStderr || run.shard ? 1 : (run.workers ?? chooseThreadCount(run)),
+  minSeconds: MIN_SECONDS_FOR_WALK_WORKERS,
+});
 
 /** Returns the checker options that a search and random walks have in common. */
 export function getCommonOptions(

@@ -1,19 +1,15 @@
 /** `synod check multi-paxos --server ...` and `synod replay --server ...`: whole Multi-Paxos servers. */
 import { z } from 'zod';
 import { Counterexample, SimulationReport, selectPropertyToShow } from '../../../model-check/internal.ts';
-import {
-  ClusterSize,
-  LOG_SERVER_PROPERTIES,
-  replayLogServers,
-  sampleLogServers,
-} from '../../conformance/log-servers/check.ts';
+import { ClusterSize, LOG_SERVER_PROPERTIES, sampleLogServers } from '../../conformance/log-servers/check.ts';
+import { replayLogServers } from '../../conformance/log-servers/walks.ts';
 import { DEFAULT_CALL_LIMITS } from '../../conformance/programs/limits.ts';
 import { InputError, type PlaceFormatter, parseInput } from '../../input-error.ts';
 import type { PrintedSystem } from '../../report/counterexample.ts';
 import { outputReport } from '../output.ts';
 import { assertOnlySampleOptions } from '../refusals.ts';
 import { type CheckRequest, getExternalCallLimits, resolvePropertyNames } from '../request.ts';
-import { withWalkOptions } from '../resources.ts';
+import { chooseWalkThreads, withWalkOptions } from '../resources.ts';
 
 /** Checks external Multi-Paxos servers, and returns the exit status. */
 export async function runLogServers(initialRequest: CheckRequest): Promise<number> {
@@ -22,7 +18,11 @@ export async function runLogServers(initialRequest: CheckRequest): Promise<numbe
   const { servers, ...bounds } = recipe.configuration;
   assertOnlySampleOptions({ ...bounds, ...run }, 'multi-paxos --server', place);
   const size = parseInput(ClusterSize.optional(), servers, () => place(['servers']));
-  const programs = { commands: run.server ?? [], callOptions: getExternalCallLimits(run) };
+  const programs = {
+    commands: run.server ?? [],
+    callOptions: getExternalCallLimits(run),
+    walkThreads: chooseWalkThreads(request),
+  };
   const { report, system } = await withWalkOptions({}, request, (options) =>
     sampleLogServers(programs, { ...options, acceptSampled: run.acceptSampled, strict: run.strict }, size),
   );

@@ -6,14 +6,8 @@ import type { ProgramsUnderTest } from '../programs/check.ts';
 import type { LineTransport } from '../programs/protocol-client.ts';
 import { ExternalRole, type ProgramOptions } from '../programs/role.ts';
 import { startProgram } from '../programs/startup.ts';
+import type { WalkThreads } from '../programs/walk-pool.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
-
-/** Starting a thread and its programs takes seconds of CPU time, which a short check would not get back. */
-export interface WalkThreads {
-  readonly count: number;
-  /** How long the remaining walks must be expected to take, for the further threads to start. */
-  readonly minSeconds: number;
-}
 
 /**
  * The server programs to check, with the options of the check. Each command line is a value of `--server`:

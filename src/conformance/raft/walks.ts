@@ -1,12 +1,9 @@
 /** Takes random walks through a cluster of external Raft servers. */
-import type {
-  EpisodeHooks,
-  SimulationOptions,
-  SimulationReport,
-  Warning,
-} from '../../../model-check/internal.ts';
+import type { EpisodeHooks, SimulationOptions, SimulationReport } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
+import { resolveWorkerScript } from '../../workers/file.ts';
 import { MAX_PLANNED_STEPS } from '../programs/sample.ts';
+import { WalkPool } from '../programs/walk-pool.ts';
 import { type WalkResult, walkPrograms } from '../programs/walks.ts';
 import { createCluster } from './cluster.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
@@ -14,7 +11,6 @@ import { refuseShiftedIndices } from './recorded-responses.ts';
 import { RECOVERS, Recovery } from './recovery.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 import { createExternalRaftSystem } from './system.ts';
-import { WalkPool, type WorkerViolation } from './walk-pool.ts';
 
 /** Returns whether a scenario leaves room for the fair schedule of `recovers`. */
 export const canTestRecovery = ({ isUnbounded, timers, failedCalls }: ServerScenario): boolean =>
@@ -51,46 +47,28 @@ export function walkServers(
           : (scenario.configuration as SimulationReport['configuration']),
         ...(properties && { properties: properties.filter((name) => name !== RECOVERS.name) }),
       },
-      {
-        ...hooks,
-        ending: recovery as never,
-        onWalk: (walk, isViolated) => hooks.onWalk?.(walk, isViolated || recovery?.warning !== undefined),
-        async takeElsewhere(walk) {
-          // A warning changes how later walks end, which the workers do not know.
-          if (recovery?.warning) await pool.stop();
-          return await pool.take(walk);
-        },
-      },
+      { ...pool.extendHooks(hooks, recovery), ending: recovery as never },
     ).finally(() => pool.stop());
     refuseShiftedIndices(roles);
-    const namedWarnings = [
-      recovery?.warning ?? [],
-      pool.violation ? warnOfUnrepeatedWalk(pool.violation) : [],
-    ].flat();
+    const namedWarnings = [recovery?.warning ?? [], pool.warning ?? []].flat();
     const isWarned = namedWarnings.length > 0 && !report.counterexample;
     return { report: { ...report, ...(isWarned && { namedWarnings }) }, system, roles };
   });
 }
 
-const warnOfUnrepeatedWalk = ({ walk, facts }: WorkerViolation): Warning => ({
-  name: 'unrepeated-walk',
-  text: `walk ${walk} went wrong once, but not when it was repeated: ${facts}. Either the server is not deterministic, or its processes share a file or a port, and need --workers 1`,
-});
-
 /** A worker can be sent only data, so it gets no callbacks. */
 function createPool(
   scenario: ServerScenario,
-  {
-    commands,
-    walkCommands,
-    callOptions: { timeout, maxDeliveries },
-    walkThreads = { count: 1, minSeconds: 0 },
-  }: ServerPrograms,
-  { properties, seed, walks, steps, shard = { index: 0, of: 1 } }: SimulationOptions,
+  { commands, walkCommands, callOptions: { timeout, maxDeliveries }, walkThreads }: ServerPrograms,
+  options: SimulationOptions,
 ): WalkPool {
   const programs = { commands, walkCommands, callOptions: { timeout, maxDeliveries }, checkOptions: {} };
-  const options = { ...withoutUndefined({ properties, seed, walks, steps }), shard, episodes: true };
-  return new WalkPool({ scenario, programs, options }, walkThreads);
+  return new WalkPool(
+    resolveWorkerScript(import.meta.url, 'walk-worker'),
+    { scenario, programs },
+    options,
+    walkThreads,
+  );
 }
 
 /** The walks of one plan, which a time limit may interrupt and continue. */

@@ -1,0 +1,5 @@
+/** A thread of a `WalkPool`. */
+import { serveWalkPool } from '../programs/walk-pool.ts';
+import { walkCluster } from './walks.ts';
+
+await serveWalkPool(walkCluster);

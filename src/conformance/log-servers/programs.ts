@@ -1,0 +1,24 @@
+import { ChildProgram } from '../programs/child.ts';
+import type { ExternalRole } from '../programs/role.ts';
+import { type ServerPrograms, withRunningServers } from '../raft/programs.ts';
+import { createUnboundedScenario } from '../raft/scenarios.ts';
+import { ServerAdapter } from './adapter.ts';
+
+export type LogServerPrograms = Pick<ServerPrograms, 'commands' | 'callOptions' | 'walkThreads'>;
+
+/** Starts the programs of a cluster, calls `use`, and stops the programs. */
+export function withCluster<T>(
+  size: number,
+  { commands, callOptions }: LogServerPrograms,
+  use: (roles: readonly ExternalRole[]) => Promise<T>,
+): Promise<T> {
+  const programs: ServerPrograms = {
+    commands,
+    callOptions,
+    checkOptions: {},
+    adaptedProtocol: { page: 'multi-paxos-server.md' },
+    connect: (command) =>
+      new ServerAdapter(new ChildProgram(command, callOptions.timeout, callOptions.onStderr)),
+  };
+  return withRunningServers(programs, (servers) => use(servers.getRoles(createUnboundedScenario(size))));
+}

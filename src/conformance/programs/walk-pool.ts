@@ -1,0 +1,190 @@
+/**
+ * Lets several threads take the walks, each with programs of its own. The main thread counts the walks in their order.
+ * At the first walk that has found something, it stops the workers and continues alone, starting with that walk. The
+ * result therefore does not depend on the number of threads.
+ */
+import { once } from 'node:events';
+import { parentPort, Worker, workerData } from 'node:worker_threads';
+import type {
+  EpisodeHooks,
+  FinishedWalk,
+  Shard,
+  SimulationOptions,
+  Warning,
+} from '../../../model-check/internal.ts';
+import { withoutUndefined } from '../../collections.ts';
+import type { WalkResult } from './walks.ts';
+
+/** Starting a thread and its programs takes seconds of CPU time, which a short check would not get back. */
+export interface WalkThreads {
+  readonly count: number;
+  /** How long the remaining walks must be expected to take, for the further threads to start. */
+  readonly minSeconds: number;
+}
+
+type PoolHooks = Pick<EpisodeHooks<never, never, never>, 'firstWalk' | 'onWalk' | 'takeElsewhere'>;
+
+/** What a worker needs for its walks. It must be plain data. */
+interface WalkSubject<Scenario = unknown, Programs = unknown> {
+  readonly scenario: Scenario;
+  readonly programs: Programs;
+}
+
+interface WalkJob<Scenario = unknown, Programs = unknown> extends WalkSubject<Scenario, Programs> {
+  readonly options: SimulationOptions & { readonly shard: Shard };
+}
+
+/** A worker reports each walk that has found nothing. It ends after any other walk, and reports a violation. */
+type WalkMessage = FinishedWalk | WorkerViolation;
+interface WorkerViolation {
+  readonly walk: number;
+  readonly facts: string;
+}
+
+/** The first walks are slow, and say little about the others. */
+const WALKS_BEFORE_ESTIMATE = 30;
+
+const warnOfUnrepeatedWalk = ({ walk, facts }: WorkerViolation): Warning => ({
+  name: 'unrepeated-walk',
+  text: `walk ${walk} went wrong once, but not when it was repeated: ${facts}. Either the server is not deterministic, or its processes share a file or a port, and need --workers 1`,
+});
+
+export class WalkPool {
+  /** The violation of a walk that the main thread was then told to repeat. */
+  private violation: WorkerViolation | undefined;
+  private readonly script: URL;
+  private readonly job: WalkJob;
+  private readonly threads: WalkThreads;
+  private readonly startedAtMs = performance.now();
+  private readonly messages = new Map<number, WalkMessage>();
+  /** The running workers, by their position in the rotation. */
+  private readonly workers = new Map<number, Worker>();
+  private walkedAlone = 0;
+  private firstShared: number | undefined;
+  private onChange = () => {};
+
+  /** @param script a module that calls `serveWalkPool` */
+  constructor(
+    script: URL,
+    subject: WalkSubject,
+    { properties, seed, walks, steps, shard = { index: 0, of: 1 } }: SimulationOptions,
+    threads: WalkThreads = { count: 1, minSeconds: 0 },
+  ) {
+    const options = { ...withoutUndefined({ properties, seed, walks, steps }), shard, episodes: true };
+    this.script = script;
+    this.job = { ...subject, options };
+    this.threads = threads;
+  }
+
+  /** The warning to give if the main thread has found no violation. */
+  get warning(): Warning | undefined {
+    return this.violation && warnOfUnrepeatedWalk(this.violation);
+  }
+
+  /** Adds the hooks that hand walks to the workers. A warning of the walks' ending counts as a finding. */
+  extendHooks<Hooks extends PoolHooks>(
+    hooks: Hooks,
+    ending?: { readonly warning: Warning | undefined },
+  ): Hooks {
+    return {
+      ...hooks,
+      onWalk: (walk, isViolated) => hooks.onWalk?.(walk, isViolated || ending?.warning !== undefined),
+      takeElsewhere: async (walk) => {
+        // A warning changes how later walks end, which the workers do not know.
+        if (ending?.warning) await this.stop();
+        return await this.take(walk);
+      },
+    };
+  }
+
+  /** Returns a walk that a worker has taken, or undefined if the caller must take the walk. */
+  private async take(walk: number): Promise<FinishedWalk | undefined> {
+    if (this.firstShared === undefined) {
+      if (!this.isWorthStarting(walk)) {
+        this.walkedAlone += 1;
+        return undefined;
+      }
+      this.firstShared = walk;
+      this.start(walk);
+    }
+    const position = ((walk - this.firstShared) / this.job.options.shard.of) % this.threads.count;
+    while (this.workers.has(position) && !this.messages.has(walk))
+      await new Promise<void>((resolve) => {
+        this.onChange = resolve;
+      });
+    const message = this.messages.get(walk);
+    this.messages.delete(walk);
+    if (message && !('facts' in message)) return message;
+    this.violation ??= message;
+    await this.stop();
+    return undefined;
+  }
+
+  /** Lets each worker finish its walk and stop its programs. */
+  async stop(): Promise<void> {
+    const workers = [...this.workers.values()];
+    for (const worker of workers) worker.postMessage('stop');
+    await Promise.allSettled(workers.map((worker) => once(worker, 'exit')));
+    this.messages.clear();
+    this.firstShared ??= 0;
+  }
+
+  private isWorthStarting(walk: number): boolean {
+    const { walks = Infinity, shard } = this.job.options;
+    const secondsPerWalk = (performance.now() - this.startedAtMs) / 1000 / this.walkedAlone;
+    const secondsLeft =
+      this.walkedAlone < WALKS_BEFORE_ESTIMATE ? 0 : (secondsPerWalk * (walks - walk)) / shard.of;
+    return this.threads.count > 1 && secondsLeft >= this.threads.minSeconds;
+  }
+
+  private start(firstWalk: number): void {
+    const { job, threads } = this;
+    const stride = job.options.shard.of;
+    for (let position = 0; position < threads.count; position++) {
+      const shard = { index: firstWalk + position * stride, of: threads.count * stride };
+      const ownJob: WalkJob = { ...job, options: { ...job.options, shard } };
+      const worker = new Worker(this.script, { workerData: ownJob });
+      this.workers.set(position, worker);
+      worker.on('message', (message: WalkMessage) => {
+        this.messages.set(message.walk, message);
+        this.onChange();
+      });
+      // The main thread takes the walks of a worker that has failed, and meets the same error if it matters.
+      worker.on('error', () => {});
+      worker.on('exit', () => {
+        this.workers.delete(position);
+        this.onChange();
+      });
+    }
+  }
+}
+
+/** Takes the walks that a pool has given to this worker thread. */
+export async function serveWalkPool<Scenario, Programs>(
+  takeWalks: (
+    scenario: Scenario,
+    programs: Programs,
+    options: SimulationOptions,
+    hooks: PoolHooks,
+  ) => Promise<WalkResult>,
+): Promise<void> {
+  const { scenario, programs, options } = workerData as WalkJob<Scenario, Programs>;
+  const { index: firstWalk, of } = options.shard;
+  const post = (message: WalkMessage) => parentPort?.postMessage(message);
+  const stopping = new AbortController();
+  parentPort?.once('message', () => stopping.abort());
+
+  const { report } = await takeWalks(
+    scenario,
+    programs,
+    { ...options, shard: { index: firstWalk % of, of }, signal: stopping.signal },
+    {
+      firstWalk,
+      // Stopping also skips the shrinking, which the main thread does.
+      onWalk: (walk, hasFound) => (hasFound ? stopping.abort() : post(walk)),
+    },
+  );
+  if (report.counterexample)
+    post({ walk: firstWalk + (report.walked - 1) * of, facts: report.counterexample.facts });
+  parentPort?.close();
+}

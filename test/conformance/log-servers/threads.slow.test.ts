@@ -1,0 +1,29 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { walkCluster } from '../../../src/conformance/log-servers/walks.ts';
+import { root } from '../../cli/run.ts';
+import { needsTool } from '../../needs.ts';
+
+async function walk(mistake: string, count: number) {
+  const programs = {
+    commands: [`python3 '${join(root, 'test/fixtures/programs/node.py')}' ${mistake}`],
+    callOptions: { timeout: 60, maxDeliveries: 4 },
+    walkThreads: { count, minSeconds: 0 },
+  };
+  const { report, roles } = await walkCluster(3, programs, { episodes: true, walks: 16, steps: 60 });
+  const { seconds, stepsPerSecond, peakMemoryBytes, ...result } = report;
+  return { result, hasWalked: roles.some(({ callCount }) => callCount > 0) };
+}
+
+test.for([
+  ['', undefined],
+  ['no-catch-up', 'no-recovery'],
+] as const)(
+  'two threads give the report of one, with the mistake "%s"',
+  needsTool('python3'),
+  async ([mistake, warning]) => {
+    const { result } = await walk(mistake, 1);
+    expect(result.namedWarnings?.[0]?.name).toBe(warning);
+    expect(await walk(mistake, 2)).toEqual({ result, hasWalked: warning !== undefined });
+  },
+);
