@@ -36,7 +36,7 @@ runs:
         status=0
         node "$GITHUB_ACTION_PATH/dist/cli/main.js" check "$@" --quiet --markdown "$GITHUB_STEP_SUMMARY" ${JUNIT:+--junit "$JUNIT"} || status=$?
         case $status in
-          0) if grep -qs '^### [^ ]* sample accepted:' "$GITHUB_STEP_SUMMARY"; then echo verdict=sampled; else echo verdict=holds; fi ;;
+          0) if grep -qsxF '<!-- synod:verdict=sampled -->' "$GITHUB_STEP_SUMMARY"; then echo verdict=sampled; else echo verdict=holds; fi ;;
           1) echo verdict=violated ;;
           3) echo verdict=incomplete ;;
         esac >>"$GITHUB_OUTPUT"

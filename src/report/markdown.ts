@@ -64,6 +64,8 @@ export function renderMarkdownSummary(
     'accepted' in report
       ? `${STATUS_SYMBOLS.holds} sample accepted`
       : `${STATUS_SYMBOLS[verdict]} ${verdict}`;
+  // action.yml reads this marker, because the exit status 0 does not tell a sample from the verdict `holds`.
+  if ('accepted' in report) appendIfFits('<!-- synod:verdict=sampled -->');
   appendIfFits(`### ${outcome}: ${toSafeText(formatReportTitle(report))}`, '');
   appendIfFits(
     '| | property | |',
