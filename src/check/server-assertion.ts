@@ -13,6 +13,7 @@ const Options = z
   .strictObject({
     servers: ClusterSize,
     walks: z.int().min(1),
+    steps: z.int().min(1),
     seed: z.int().min(0),
     properties: z.array(z.enum(LOG_SERVER_PROPERTIES.map(({ name }) => name))).min(1),
     timeLimit: z.number().positive(),

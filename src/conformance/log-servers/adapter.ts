@@ -13,9 +13,9 @@ import type { LineTransport } from '../programs/protocol-client.ts';
 
 /** What the checker remembers about a server, also across the server's crashes. */
 export interface ObservedServer {
-  /** A hash of all inputs since the reset. The walks therefore assume nothing about the state of a stateful server. */
+  /** A hash of all inputs since the reset, so that walks assume nothing about states. Empty if `own` is trusted. */
   readonly inputs: string;
-  /** The state of a stateless program, which gets it back with the next call. */
+  /** The reported state, if it is trusted, or if the program is stateless and gets it back with the next call. */
   readonly own?: unknown;
   /** The first decision that the server has reported for each slot. */
   readonly decided: Readonly<Record<string, unknown>>;
@@ -88,19 +88,30 @@ function formatCall({ state, event, ...call }: ServerCall): string {
   });
 }
 
-function observe(before: ObservedServer, call: ServerCall, response: Response): ObservedServer {
+const hashInputs = ({ inputs, own = null }: ObservedServer, call: ServerCall): string =>
+  createHash('sha256')
+    .update(inputs || canonical(own))
+    .update(canonical(call.event ?? call.type))
+    .digest('base64')
+    .slice(0, 22);
+
+function observe(
+  before: ObservedServer,
+  call: ServerCall,
+  response: Response,
+  trustsState: boolean,
+): ObservedServer {
   const decided = { ...before.decided };
   let { revised } = before;
   for (const [slot, value] of response.decided ?? []) {
     if (!(slot in decided)) decided[slot] = value;
     else if (!isSameJson(decided[slot], value)) revised ??= [slot, value];
   }
+  const own = response.state ?? null;
+  const isTrusted = trustsState && own !== null;
   return {
-    inputs: createHash('sha256')
-      .update(before.inputs + canonical(call.event ?? call.type))
-      .digest('base64')
-      .slice(0, 22),
-    ...((call.type === 'init' || call.state) && { own: response.state ?? null }),
+    inputs: isTrusted ? '' : hashInputs(before, call),
+    ...((isTrusted || call.type === 'init' || call.state) && { own }),
     decided,
     ...(revised && { revised }),
     timers: [...new Set(response.timers)].sort(),
@@ -116,9 +127,12 @@ function observe(before: ObservedServer, call: ServerCall, response: Response): 
 
 export class ServerAdapter implements LineTransport {
   private readonly server: LineTransport;
+  private readonly trustsState: boolean;
   private current = UNSTARTED;
 
-  constructor(server: LineTransport) {
+  /** @param trustsState whether two equal reported states count as the same state, as a search needs */
+  constructor(server: LineTransport, trustsState: boolean) {
+    this.trustsState = trustsState;
     this.server = server;
   }
 
@@ -136,7 +150,7 @@ export class ServerAdapter implements LineTransport {
     for (const call of calls) {
       if (!needsServer(call)) {
         const before = call.state ?? this.current;
-        this.current = { ...before, inputs: `${before.inputs}+`, unsent: [] };
+        this.current = { ...before, inputs: before.inputs && hashInputs(before, call), unsent: [] };
         lines.push({
           number: 0,
           text: JSON.stringify({ id: call.id, state: this.current, send: before.unsent }),
@@ -164,7 +178,7 @@ export class ServerAdapter implements LineTransport {
 
   private translate(call: ServerCall, response: Response): string {
     const before = call.type === 'init' || call.type === 'reset' ? UNSTARTED : (call.state ?? this.current);
-    this.current = observe(before, call, response);
+    this.current = observe(before, call, response, this.trustsState);
     const send = call.type === 'step' ? [...before.unsent, ...(response.send ?? [])] : undefined;
     return JSON.stringify({ id: call.id, state: this.current, send });
   }

@@ -6,6 +6,7 @@ import type { WalkResult } from '../programs/walks.ts';
 import type { LogServerPrograms } from './programs.ts';
 import { createSafetyProperties, DECIDES } from './properties.ts';
 import { RECOVERS } from './recovery.ts';
+import { SEARCHED_SERVERS, searchLogServers } from './search.ts';
 import { walkCluster } from './walks.ts';
 
 const PLAN: readonly SamplePart[] = [
@@ -22,14 +23,20 @@ export const LOG_SERVER_PROPERTIES: readonly { readonly name: string }[] = [
   RECOVERS,
 ];
 
-/** Takes the planned walks, or only those with the given number of servers. */
+/** Takes the planned walks and searches, or only those with the given number of servers. */
 export function sampleLogServers(
   programs: LogServerPrograms,
   options: SampleOptions,
   size?: number,
 ): Promise<WalkResult> {
   const plan = PLAN.filter(({ servers }) => servers === (size ?? servers));
-  return sampleClusters(plan, DECIDES.name, options, (servers, walkOptions) =>
-    walkCluster(servers, programs, walkOptions),
+  return sampleClusters(
+    plan,
+    DECIDES.name,
+    options,
+    (servers, walkOptions) => walkCluster(servers, programs, walkOptions),
+    plan.some(({ servers }) => servers === SEARCHED_SERVERS)
+      ? (searchOptions, scale) => searchLogServers(programs, searchOptions, scale)
+      : undefined,
   );
 }

@@ -5,8 +5,10 @@ export type ServerRun = SteeredRun<ObservedServer, Envelope, ServerEvent>;
 
 /** Ends an exchange that would go on forever. */
 const MAX_DELIVERIES_PER_SERVER = 60;
-/** An election by ticks takes several rounds. */
-const MAX_ELECTION_ROUNDS = 6;
+/** An election by ticks may have to wait for a lease to expire. */
+const MAX_ELECTION_ROUNDS = 20;
+/** The rounds of an election whose end cannot be seen, because the servers do not say who leads. */
+const BLIND_ELECTION_ROUNDS = 6;
 
 export const listServers = (run: ServerRun): string[] => run.actors.map(({ name }) => name);
 export const majorityOf = (run: ServerRun): number => Math.floor(run.actors.length / 2) + 1;
@@ -41,7 +43,8 @@ export class Group {
       this.act(candidate, 'election');
       return;
     }
-    for (let round = 0; round < MAX_ELECTION_ROUNDS && (round === 0 || !this.hasLeader); round++)
+    const rounds = this.run.stateOf(candidate).leads === null ? BLIND_ELECTION_ROUNDS : MAX_ELECTION_ROUNDS;
+    for (let round = 0; round < rounds && (round === 0 || !this.hasLeader); round++)
       for (const server of this.members) this.act(server, 'timer');
   }
 

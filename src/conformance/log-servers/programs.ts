@@ -9,7 +9,7 @@ export type LogServerPrograms = Pick<ServerPrograms, 'commands' | 'callOptions' 
 /** Starts the programs of a cluster, calls `use`, and stops the programs. */
 export function withCluster<T>(
   size: number,
-  { commands, callOptions }: LogServerPrograms,
+  { commands, callOptions, trustsState = false }: LogServerPrograms & { readonly trustsState?: boolean },
   use: (roles: readonly ExternalRole[]) => Promise<T>,
 ): Promise<T> {
   const programs: ServerPrograms = {
@@ -18,7 +18,7 @@ export function withCluster<T>(
     checkOptions: {},
     adaptedProtocol: { page: 'multi-paxos-server.md' },
     connect: (command) =>
-      new ServerAdapter(new ChildProgram(command, callOptions.timeout, callOptions.onStderr)),
+      new ServerAdapter(new ChildProgram(command, callOptions.timeout, callOptions.onStderr), trustsState),
   };
   return withRunningServers(programs, (servers) => use(servers.getRoles(createUnboundedScenario(size))));
 }

@@ -16,8 +16,9 @@ export const RECOVERS = {
   statement: 'After the faults, every server of a connected majority decides a new command.',
 } as const;
 
-/** Leaves time for a lease to expire, if a server counts ticks. */
 const MAX_ROUNDS = 60;
+/** Servers that count ticks wait for one timeout after another. With leases of 10 ticks, a library has needed 50. */
+const MAX_TICK_ROUNDS = 200;
 /** The rounds if a stall would not be reported. They still bring conflicting decisions to light. */
 const MAX_UNJUDGED_ROUNDS = 6;
 /** A report shows this many rounds. Each of them has commands, and later only every fifth round has. */
@@ -40,7 +41,9 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     // If a server has decided too early, the servers that know least may now decide something else.
     if (random.nextChance(0.7)) order.sort((a, b) => countDecisions(a) - countDecisions(b));
     const members = random.nextChance(0.2) ? order : order.slice(0, majorityOf(run));
-    const stall = takeRounds(run, members, this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : MAX_ROUNDS);
+    const countsTicks = !order.some((server) => run.stateOf(server).timers.includes('election'));
+    const rounds = countsTicks ? MAX_TICK_ROUNDS : MAX_ROUNDS;
+    const stall = takeRounds(run, members, this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : rounds);
     if (!stall || this.onStall === 'ignore') return undefined;
     if (this.onStall === 'fail') return stall;
     this.onStall = 'ignore';

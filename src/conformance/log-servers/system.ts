@@ -4,7 +4,7 @@ import { toTruncatedJson } from '../../brief.ts';
 import { previewValue } from '../../input-error.ts';
 import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import { withPrograms } from '../programs/system.ts';
+import { type ProgramLimits, withPrograms } from '../programs/system.ts';
 import { createLossyLinks } from '../raft/links.ts';
 import type { ObservedServer, ServerEvent } from './adapter.ts';
 import { createSafetyProperties, DECIDES, nameCommand } from './properties.ts';
@@ -14,7 +14,16 @@ type ServerStep = LocalStep<ObservedServer, Envelope, ServerEvent>;
 const MAX_CRASHES = 9;
 const MAX_MESSAGE_CHARS = 300;
 
-export function createServerSystem(roles: readonly ExternalRole[]): OpaqueSystem {
+/** What may happen in one run of a search. A list has a number for each of the first servers, and the others get 0. */
+export interface SearchBounds {
+  readonly elections: readonly number[];
+  readonly commands: readonly number[];
+  /** How often each server fires timers other than `election`. */
+  readonly timers: number;
+  readonly crashes: number;
+}
+
+export function createServerSystem(roles: readonly ExternalRole[], bounds?: SearchBounds): OpaqueSystem {
   const servers = roles.flatMap(({ actors }) => actors).sort();
   const isOrdered = roles.some(({ hello }) => hello.orderedLinks);
   const canCrash = roles.some(({ hello }) => hello.restart);
@@ -33,18 +42,23 @@ export function createServerSystem(roles: readonly ExternalRole[]): OpaqueSystem
       transition: (state) => ({ rule: null, state, send: [] }),
       internal: (state) => listEvents(index, state),
     })),
-    crashes: { budget: canCrash ? MAX_CRASHES : 0 },
+    crashes: { budget: canCrash ? (bounds?.crashes ?? MAX_CRASHES) : 0 },
     properties: createSafetyProperties(servers),
     coverageGoals: [DECIDES],
     describe: (step) => [describeEvent(step), ...listEffects(step)].join(', and '),
   };
+  const limits = bounds && new Map(servers.map((name, index) => [name, toLimits(bounds, index)]));
   const commands = new Set(roles.map(({ options }) => options.command));
   return {
-    ...withPrograms({ system: host as unknown as OpaqueSystem }, roles),
+    ...withPrograms({ system: host as unknown as OpaqueSystem, ...(limits && { limits }) }, roles),
     covers: [...covers, `the servers are ${[...commands].join(' and ')}`],
     ...(isOrdered && { links: createLossyLinks(servers) }),
   };
 }
+
+const toLimits = ({ elections, commands, timers }: SearchBounds, index: number): ProgramLimits => ({
+  budgets: { election: elections[index] ?? 0, command: commands[index] ?? 0, timer: timers, start: Infinity },
+});
 
 function listEvents(
   serverIndex: number,

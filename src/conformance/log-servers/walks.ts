@@ -49,24 +49,53 @@ export function walkCluster(
       { steer: takeFaults, ending: recovery, ...pool.extendHooks(hooks, recovery) } as never,
     ).finally(() => pool.stop());
     const namedWarnings = [recovery.warning ?? [], pool.warning ?? []].flat();
+    const shown = counterexample && simplify(counterexample);
     const isChecked = (name: string) => name !== RECOVERS.name || (properties?.includes(name) ?? true);
     return {
       report: {
         ...report,
-        properties: report.properties.filter(({ name }) => isChecked(name)),
+        properties: report.properties
+          .filter(({ name }) => isChecked(name))
+          .map((each) =>
+            each.first && shown ? { ...each, first: { ...each.first, length: shown.length } } : each,
+          ),
         ...(namedWarnings.length > 0 && !counterexample && { namedWarnings }),
-        // The changed fields are the checker's own records. The text of a step says what the server has decided.
-        ...(counterexample && {
-          counterexample: {
-            ...counterexample,
-            steps: counterexample.steps.map((step) => ({ ...step, changed: [] })),
-          },
-        }),
+        ...(shown && { counterexample: shown }),
       },
       system,
       roles,
     };
   });
+}
+
+/**
+ * Leaves out the losses on ordered links, which fill much of a run and follow from its deliveries. The changed fields
+ * go too, since they are the checker's own records.
+ */
+function simplify({ steps, recovery, ...counterexample }: Counterexample): Counterexample {
+  const kept = steps.filter((step) => !isBreak(step));
+  const renumber = (old: number) => kept.filter(({ number }) => number < old).length + 1;
+  return {
+    ...counterexample,
+    length: kept.length,
+    steps: kept.map((step, index) => ({ ...step, number: index + 1, changed: [] })),
+    ...(recovery && {
+      recovery: { ...recovery, start: renumber(recovery.start), repeatsFrom: renumber(recovery.repeatsFrom) },
+    }),
+  };
+}
+
+/** Takes recorded steps, and returns the number of the first that is not possible. */
+export function followSteps(run: ServerRun, steps: Counterexample['steps']): number | undefined {
+  // A delivery itself loses the messages ahead of it on a link.
+  return steps
+    .filter((step) => !isBreak(step))
+    .find(({ actor, event, message }) => {
+      if (message === null)
+        return !listServers(run).includes(actor) || !run.take(actor, event as ServerEvent);
+      const send = run.sends.find((each) => each.to === actor && isSameJson(each.message, message));
+      return !send || !run.deliver(send);
+    })?.number;
 }
 
 export interface SavedWalk {
@@ -83,15 +112,8 @@ export async function replayLogServers(
   { servers, seed, walk, counterexample: { property, steps, recovery } }: SavedWalk,
 ): Promise<WalkResult & { readonly impossibleStep: number | undefined }> {
   let impossibleStep: number | undefined;
-  // A delivery itself loses the messages ahead of it on a link.
-  const faults = steps.slice(0, recovery && recovery.start - 1).filter((step) => !isBreak(step));
   const steer = (run: ServerRun) => {
-    impossibleStep = faults.find(({ actor, event, message }) => {
-      if (message === null)
-        return !listServers(run).includes(actor) || !run.take(actor, event as ServerEvent);
-      const send = run.sends.find((each) => each.to === actor && isSameJson(each.message, message));
-      return !send || !run.deliver(send);
-    })?.number;
+    impossibleStep = followSteps(run, steps.slice(0, recovery && recovery.start - 1));
     return true;
   };
   // The signal keeps the run from being shortened again.

@@ -1,5 +1,5 @@
 /** Takes a *sample*: a fixed number of walks through clusters of several sizes, with one report for all of them. */
-import type { SimulationOptions, SimulationReport } from '../../../model-check/internal.ts';
+import type { SimulationOptions, SimulationReport, Warning } from '../../../model-check/internal.ts';
 import { groupBy, uniqueBy } from '../../collections.ts';
 import { formatCount } from '../../words.ts';
 import { warnOfMissingRestart } from './run.ts';
@@ -17,6 +17,15 @@ export interface SampleOptions extends SimulationOptions {
   readonly strict?: boolean | undefined;
 }
 
+/** What searches add to the walks of a sample. */
+export interface SampleSearches {
+  readonly violation?: WalkResult;
+  readonly covers?: readonly string[];
+  readonly warning?: Warning;
+  /** The time limit or interrupt that has ended the searches. */
+  readonly stoppedBy?: string;
+}
+
 /** The maximum length of the faults of a planned walk. Longer walks have found no more bugs. */
 export const MAX_PLANNED_STEPS = 300;
 
@@ -26,12 +35,14 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((total, each)
  * Takes the walks of a plan, up to the first violation. The option `walks` scales the plan to about that total.
  *
  * @param goal the coverage goal that each part must reach, since servers that do nothing violate nothing
+ * @param search follows the walks, and gets the factor by which their plan was scaled
  */
 export async function sampleClusters(
   plan: readonly SamplePart[],
   goal: string,
   { acceptSampled, strict, ...options }: SampleOptions,
   walkCluster: (servers: number, options: SimulationOptions) => Promise<WalkResult>,
+  search?: (options: SimulationOptions, scale: number) => Promise<SampleSearches>,
 ): Promise<WalkResult> {
   const planned = sum(plan.map(({ walks }) => walks));
   const shared = { steps: MAX_PLANNED_STEPS, since: performance.now(), ...options, episodes: true };
@@ -46,9 +57,14 @@ export async function sampleClusters(
 
   const reports = results.map(({ report }) => report);
   const isFinished = reports.every(({ stopped, walked, walks }) => stopped.length === 0 && walked === walks);
+  const searchedFromMs = performance.now();
+  const searches = isFinished && search ? await search(shared, (options.walks ?? planned) / planned) : {};
+  const { violation, covers = [], warning, stoppedBy } = searches;
+  if (violation) return violation;
   const idle = reports.find(({ reached }) => !reached.some(({ name, walks }) => name === goal && walks > 0));
   const warnings = [
     ...reports.flatMap(({ namedWarnings = [] }) => namedWarnings),
+    ...(warning ? [warning] : []),
     ...warnOfMissingRestart(results.flatMap(({ roles }) => roles)),
   ];
   if (idle && isFinished)
@@ -56,11 +72,15 @@ export async function sampleClusters(
       name: 'unreached-goal',
       text: `no command is decided in ${describePart(idle)}, so the sample cannot pass`,
     });
+  const walked = addReports(reports);
   const report: SimulationReport = {
-    ...addReports(reports),
+    ...walked,
+    covers: [...walked.covers, ...covers],
+    seconds: walked.seconds + (performance.now() - searchedFromMs) / 1000,
+    ...(stoppedBy && { stopped: [{ shard: 0, by: stoppedBy }] }),
     ...(warnings.length > 0 && { namedWarnings: uniqueBy(warnings, ({ name }) => name) }),
   };
-  if (acceptSampled && isFinished && !idle)
+  if (acceptSampled && isFinished && !stoppedBy && !idle)
     report[strict && warnings.length > 0 ? 'failedByWarnings' : 'accepted'] = true;
   return { ...(results.at(-1) as WalkResult), report };
 }

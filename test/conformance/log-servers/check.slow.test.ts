@@ -1,23 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { assertMultiPaxosSample, SimulationReport } from '../../../src/index.ts';
+import { assertMultiPaxosSample } from '../../../src/index.ts';
 import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
-import { needsTool } from '../../needs.ts';
-
-const python = needsTool('python3');
-const dictator = (words = '') => `node '${join(root, 'test/fixtures/programs/dictator.mjs')}' ${words}`;
-const node = (mistake = '') => `python3 '${join(root, 'test/fixtures/programs/node.py')}' ${mistake}`;
-const SMALL = '--servers 3 --walks 8 --steps 40';
-
-const check = (server: string, options: string, system = 'multi-paxos') =>
-  synod('check', system, '--server', server, ...options.split(' '));
-
-async function sample(server: string, options = SMALL, system?: string) {
-  const { status, stdout } = await check(server, `--accept-sampled --json ${options}`, system);
-  const report = SimulationReport.parse(JSON.parse(stdout));
-  return { status, report, warnings: report.namedWarnings?.map(({ name }) => name) };
-}
+import { check, dictator, node, python, SMALL, sample, variant } from './servers.ts';
 
 test('a violation replays on the same server, and not on the fixed one', python, async () => {
   const { status, report } = await sample(node('reuses-slot'), '--strict');
@@ -44,6 +30,18 @@ test.each([
     expect(
       (await synod('replay', temporaryFile('bug.json', report), '--server', dictator(words))).status,
     ).toBe(1);
+});
+
+test('a stall on ordered links is shown without the lost messages, and replays', python, async () => {
+  const { report } = await sample(variant('no-catch-up Ordered'), `--steps 40 --property recovers`);
+  expect(JSON.stringify(report.counterexample)).not.toContain('"break"');
+  const replay = await synod(
+    'replay',
+    temporaryFile('stall.json', report),
+    '--server',
+    variant('no-catch-up Ordered'),
+  );
+  expect(replay.status).toBe(1);
 });
 
 test('ordered links neither reorder nor duplicate', async () => {

@@ -1,12 +1,10 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { walkCluster } from '../../../src/conformance/log-servers/walks.ts';
-import { root } from '../../cli/run.ts';
-import { needsTool } from '../../needs.ts';
+import { node, python } from './servers.ts';
 
 async function walk(mistake: string, count: number) {
   const programs = {
-    commands: [`python3 '${join(root, 'test/fixtures/programs/node.py')}' ${mistake}`],
+    commands: [node(mistake)],
     callOptions: { timeout: 60, maxDeliveries: 4 },
     walkThreads: { count, minSeconds: 0 },
   };
@@ -20,7 +18,7 @@ test.for([
   ['no-catch-up', 'no-recovery'],
 ] as const)(
   'two threads give the report of one, with the mistake "%s"',
-  needsTool('python3'),
+  python,
   async ([mistake, warning]) => {
     const { result } = await walk(mistake, 1);
     expect(result.namedWarnings?.[0]?.name).toBe(warning);

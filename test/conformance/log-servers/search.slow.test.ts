@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { searchLogServers } from '../../../src/conformance/log-servers/search.ts';
+import { synod, temporaryFile } from '../../cli/run.ts';
+import { dictator, node, python, SMALL, sample, variant } from './servers.ts';
+
+const callOptions = { timeout: 60, maxDeliveries: 4 };
+const search = (command: string, scale: number, options = {}) =>
+  searchLogServers({ commands: [command], callOptions }, options, scale);
+
+test('a search finds a violation that the walks are too short for, and it replays', python, async () => {
+  const server = node('forgets-promise');
+  const { status, report } = await sample(server, '--servers 3 --walks 80 --steps 1');
+  expect([status, report.counterexample?.property, report.walks]).toEqual([1, 'agreement', 1]);
+  expect((await synod('replay', temporaryFile('bug.json', report), '--server', server)).status).toBe(1);
+});
+
+test('a search that runs out of calls is not listed as full', python, async () => {
+  expect(await search(node(), 0.015)).toEqual({
+    covers: [
+      expect.stringMatching(/^a full search .* elections 1,0,0;/),
+      expect.stringMatching(/^not finished .* 3 of 4 searches/),
+    ],
+  });
+});
+
+test('a state that omits the disk voids the searches, and fails strict mode', python, async () => {
+  const { status, report, warnings } = await sample(variant('correct HiddenDisk'), `${SMALL} --strict`);
+  expect([status, warnings]).toEqual([3, ['incomplete-state']]);
+  expect(report.covers.join()).not.toContain('search');
+});
+
+test('a server without a state is not searched', python, async () => {
+  expect(await search(variant('correct Batches'), 1)).toEqual({});
+});
+
+test('a search keeps ordered links in order', async () => {
+  expect(await search(dictator('needs-order stateless'), 1)).toHaveProperty('violation');
+  expect((await search(dictator('needs-order stateless ordered'), 1)).covers).toHaveLength(3);
+});
+
+test('an interrupted search says so', async () => {
+  expect(await search(dictator(), 1, { signal: AbortSignal.abort() })).toEqual({
+    covers: [],
+    stoppedBy: expect.any(String),
+  });
+});

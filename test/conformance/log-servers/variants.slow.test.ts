@@ -1,0 +1,30 @@
+/** The guide's advice on leases, batches, snapshots and a single decree, each with a right and a wrong server. */
+import { describe, expect, test } from 'vitest';
+import { assertMultiPaxosSample } from '../../../src/index.ts';
+import { python, variant } from './servers.ts';
+
+const SAFETY = { properties: ['validity', 'agreement', 'stability'] };
+const assertSample = (words: string, options: object) =>
+  assertMultiPaxosSample(variant(words), { servers: 3, walks: 8, steps: 100, strict: true, ...options });
+
+describe('a server in the shape of a real library', python, () => {
+  test.each([
+    ['Leases', {}],
+    ['Batches', {}],
+    ['Snapshots', { walks: 16 }],
+    ['OpaqueSnapshots', { walks: 16 }],
+    ['Decree', SAFETY],
+  ])('passes with %s', async (shape, options) => {
+    expect(await assertSample(`correct ${shape}`, options)).toMatchObject({ accepted: true });
+  });
+
+  test.each([
+    ['reuses-slot Leases', 'stability is violated', {}],
+    ['endless-lease Leases', 'none of them becomes the leader', { walks: 30 }],
+    ['cuts-batch Batches', 'agreement is violated', {}],
+    ['shifts-snapshot Snapshots', 'agreement is violated', { ...SAFETY, walks: 100 }],
+    ['forgets-votes Decree', 'agreement is violated', SAFETY],
+  ])('fails with %s: %s', async (words, text, options) => {
+    await expect(assertSample(words, options)).rejects.toThrow(text);
+  });
+});
