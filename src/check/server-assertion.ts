@@ -1,9 +1,12 @@
-/** Implements `assertMultiPaxosSample`, which src/index.ts loads on its first call. */
+/** Implements `assertMultiPaxosSample` and `assertRaftSample`, which src/index.ts loads on their first call. */
 import { z } from 'zod';
 import type { SimulationReport } from '../../model-check/internal.ts';
 import { withoutUndefined } from '../collections.ts';
 import { ClusterSize, LOG_SERVER_PROPERTIES, sampleLogServers } from '../conformance/log-servers/check.ts';
 import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
+import type { WalkResult } from '../conformance/programs/walks.ts';
+import { RAFT_PROPERTY_NAMES, resolveSkippedLemmas } from '../conformance/raft/property-names.ts';
+import { sampleRaftServers } from '../conformance/raft/sample.ts';
 import { parseInput } from '../input-error.ts';
 import { formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
@@ -25,11 +28,32 @@ export async function assertMultiPaxosSample(command: unknown, options: unknown)
   const place = (path: readonly PropertyKey[]) => ['assertMultiPaxosSample', ...path].join(': ');
   const commands = [parseInput(z.string().trim().min(1), command, () => place(['command']))];
   const { servers, ...walkOptions } = parseInput(Options, options, place);
-  const { report, system } = await sampleLogServers(
+  const result = await sampleLogServers(
     { commands, callOptions: DEFAULT_CALL_LIMITS },
     { ...withoutUndefined(walkOptions), acceptSampled: true },
     servers,
   );
+  return assertAccepted(result);
+}
+
+const RaftOptions = Options.pick({ walks: true, seed: true, timeLimit: true, strict: true }).extend({
+  properties: z.array(z.enum(RAFT_PROPERTY_NAMES)).min(1).optional(),
+  skipLemmas: z.array(z.string()).optional(),
+});
+
+export async function assertRaftSample(command: unknown, options: unknown): Promise<SimulationReport> {
+  const place = (path: readonly PropertyKey[]) => ['assertRaftSample', ...path].join(': ');
+  const commands = [parseInput(z.string().trim().min(1), command, () => place(['command']))];
+  const { skipLemmas, ...walkOptions } = parseInput(RaftOptions, options, place);
+  const result = await sampleRaftServers(
+    { commands, callOptions: DEFAULT_CALL_LIMITS, checkOptions: {} },
+    { ...withoutUndefined(walkOptions), acceptSampled: true },
+    resolveSkippedLemmas(skipLemmas, walkOptions.properties, place(['skipLemmas'])),
+  );
+  return assertAccepted(result);
+}
+
+function assertAccepted({ report, system }: WalkResult): SimulationReport {
   if (!report.accepted)
     throw new Error(
       formatReportLines(report, { ...system, foldsRepeats: true })

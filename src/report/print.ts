@@ -212,11 +212,16 @@ const RAFT_GUARANTEES: readonly string[] = ['one-leader', 'log-matching', 'major
 /** Says so if external Raft servers violate no requirement, because an unusual server may still be safe. */
 function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
-  const isGrave = violated.some(({ kind, name }) => kind === 'requirement' || RAFT_GUARANTEES.includes(name));
-  if (!isExternalRaft(system, properties) || isGrave) return [];
-  return [
-    '  Only a lemma is violated, but that is usually a bug too. To search for a run that commits conflicting entries, which may need larger bounds, add --property state-machine-safety and leave out --quick.',
-  ];
+  const [lemma] = violated;
+  if (!isExternalRaft(system, properties) || !lemma || violated.some(({ kind }) => kind === 'requirement'))
+    return [];
+  const advice = `To look for other bugs, add --skip-lemma ${lemma.name}.`;
+  return violated.some(({ name }) => RAFT_GUARANTEES.includes(name))
+    ? [`  The property ${lemma.name} is a lemma. ${advice}`]
+    : [
+        `  Only a lemma is violated, but that is usually a bug too. ${advice}`,
+        '  To search for a run that commits conflicting entries, add --property state-machine-safety and leave out --quick.',
+      ];
 }
 
 /** Names the wrong responses behind a counterexample. */
@@ -269,9 +274,12 @@ function formatSearchConclusion(report: Report, scope: readonly string[]): strin
     ];
   if (verdict === 'incomplete') {
     const { failure: stopReason, stderrLines } = splitQuotedStderr(stopped ?? '');
+    // A check of Raft servers may also stop in its walks or between two searches, where no depth applies.
+    const extent =
+      frontier === 0 && isExternalRaft(report.system, report.properties) ? 'so far' : describeExtent(report);
     return [
       ...formatStderrLines(stderrLines),
-      `${incompleteSymbol()} ${pc.bold('incomplete')}: stopped by ${stopReason}. No violation ${describeExtent(report)}` +
+      `${incompleteSymbol()} ${pc.bold('incomplete')}: stopped by ${stopReason}. No violation ${extent}` +
         `${frontier > 0 ? `; ${formatCount(frontier, 'state')} left in the queue` : ''}. Covered${restricted ? `: ${restricted}, for` : ''}:`,
       ...scope,
       ...formatGrowth(report),

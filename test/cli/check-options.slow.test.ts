@@ -207,7 +207,7 @@ describe('options', () => {
       ...['acceptor', 'proposer', 'learner', 'leader', 'replica', 'server'],
       ...['patience', 'maxDeliveries', 'lock'],
       // The tests in test/conformance/raft/ give these.
-      ...['quick', 'timers', 'failedCalls', 'compactions'],
+      ...['quick', 'skipLemma', 'timers', 'failedCalls', 'compactions'],
       // results.test.ts, itf.test.ts and explore.test.ts give these.
       ...['junit', 'markdown', 'itf', 'open'],
       // answers/guilty.test.ts gives this.

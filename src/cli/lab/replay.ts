@@ -37,8 +37,11 @@ export interface Origin {
   readonly command: string;
 }
 
-/** @param reported the configuration as it stands in the report, without defaults */
-export function findOrigin(reported: Partial<RaftConfiguration>, stepCount: number): Origin {
+/** Takes the configuration as it stands in the report, without defaults */
+export function findOrigin(
+  { skipped: _, ...reported }: Partial<RaftConfiguration> & { skipped?: unknown },
+  stepCount: number,
+): Origin {
   const configuration = RaftConfiguration.parse(reported);
   // The report of an unbounded walk leaves out the bounds that do not apply.
   if (reported.campaigns === undefined)

@@ -50,6 +50,7 @@ const Hello = z.looseObject({
   failingCalls: unsupported,
   snapshots: unsupported,
   matchIndexes: unsupported,
+  quorums: z.never({ error: 'expected no quorums for a Multi-Paxos server' }).optional(),
 });
 
 /** Go writes an empty list as null. */

@@ -121,7 +121,7 @@ export class ProtocolClient {
         'differs',
         `responds to hello with ${line.text} in a new process: expected the same response as before`,
       );
-    const capability = SERVER_CAPABILITIES.find((name) => hello[name]);
+    const capability = [...SERVER_CAPABILITIES, 'quorums' as const].find((name) => hello[name]);
     if (this.role !== 'server' && capability)
       throw new ProgramError('malformed', `announces ${capability}, but is no Raft server`);
     this.helloResponse = hello;

@@ -35,7 +35,7 @@ export function describeScopePart(part: ScopePart): string {
       const amounts = part.counts.map(
         ({ walks, servers }) => `${formatInteger(walks)} with ${servers} servers`,
       );
-      return `only sampled: ${part.testsRecovery ? 'recovers, and ' : ''}longer runs, in walks from seed ${part.seed} (${amounts.join(', ')})`;
+      return `only sampled: longer runs${part.testsRecovery ? ' and the recovery from faults' : ''}, in random walks from seed ${part.seed} (${amounts.join(', ')})`;
     }
     case 'same-under-labels':
       return `the same answers to ${part.calls} calls under other labels: ${part.labels.join(', ')}`;

@@ -43,6 +43,31 @@ export type ServerCapabilities = {
   readonly [Name in (typeof SERVER_CAPABILITIES)[number]]?: boolean | undefined;
 };
 
+const QuorumSizes = z.strictObject({ election: z.int().min(1), commit: z.int().min(1) });
+/** How many servers elect a leader, and how many commit an entry. Both numbers include the leader. */
+export type QuorumSizes = z.infer<typeof QuorumSizes>;
+
+const BY_SERVER_COUNT = {
+  error: 'expected the sizes by number of servers, such as {"4":{"election":3,"commit":2}}',
+};
+
+/** The sizes are listed for each number of servers, since a program responds to `hello` before it knows its cluster. */
+export const AnnouncedQuorums = z
+  .record(z.string().regex(/^[1-9]\d*$/, BY_SERVER_COUNT), QuorumSizes, BY_SERVER_COUNT)
+  .superRefine((announced, context) => {
+    for (const [key, { election, commit }] of Object.entries(announced)) {
+      const refuse = (message: string) => context.addIssue({ code: 'custom', path: [key], message });
+      const servers = Number(key);
+      if (Math.max(election, commit) > servers) refuse(`expected quorums of at most ${servers} servers`);
+      else if (2 * election <= servers)
+        refuse('expected at least a majority for an election, or a term could have two leaders');
+      else if (election + commit <= servers)
+        refuse(
+          `expected sizes that add up to more than ${servers}, or a leader could lack a committed entry`,
+        );
+    }
+  });
+
 const IndexByFollower = z.record(z.string(), z.int(), {
   error: 'expected an index for each follower, by name',
 });

@@ -3,7 +3,12 @@ import type { Local, LocalStep, Property } from '../../../model-check/index.ts';
 import { memoize } from '../../collections.ts';
 import { type Input, isBreak } from '../programs/local-state.ts';
 import { type ExternalRole, indexRolesByActor } from '../programs/role.ts';
-import type { RaftServerState, ServerCapabilities, ServerSnapshot } from '../programs/server-state.ts';
+import type {
+  QuorumSizes,
+  RaftServerState,
+  ServerCapabilities,
+  ServerSnapshot,
+} from '../programs/server-state.ts';
 import { toRecordedState } from '../programs/system.ts';
 
 /**
@@ -55,8 +60,20 @@ export const entryAt = ({ snapshot, entries }: CompactedLog, index: number): Ser
 export const findTermAt = (log: CompactedLog, index: number): number | undefined =>
   index === log.snapshot.index ? log.snapshot.term : entryAt(log, index)?.term;
 
+export const majorityOf = (serverCount: number): number => Math.floor(serverCount / 2) + 1;
+
+/** Returns the quorums that a program announces for a size of cluster, or else majorities. */
+export const quorumsOf = (role: ExternalRole | undefined, serverCount: number): QuorumSizes =>
+  role?.hello.quorums?.[serverCount] ?? {
+    election: majorityOf(serverCount),
+    commit: majorityOf(serverCount),
+  };
+
 export interface Cluster {
   readonly servers: readonly string[];
+  readonly quorums: QuorumSizes;
+  /** The quorums in the response to `hello`, by the number of servers. */
+  readonly announcedQuorums: Readonly<Record<string, QuorumSizes>>;
   capabilitiesOf(server: string): ServerCapabilities;
   /** Returns whether the program supports the call `restart`. Otherwise its server never crashes. */
   canRestart(server: string): boolean;
@@ -86,6 +103,8 @@ export function createCluster(servers: readonly string[], roles: readonly Extern
   const roleOf = (server: string) => roleByServer.get(server) as ExternalRole;
   return {
     servers,
+    quorums: quorumsOf(roles[0], servers.length),
+    announcedQuorums: roles[0]?.hello.quorums ?? {},
     capabilitiesOf: (server) => roleOf(server).hello,
     canRestart: (server) => roleOf(server).hello.restart === true,
     logOf: (server, state) =>

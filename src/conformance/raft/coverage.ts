@@ -10,6 +10,7 @@ import {
   findTermAt,
   lastIndexOf,
   listServersWith,
+  majorityOf,
   type ServerLocalState,
   type ServerLocalStep,
   type ServerMessage,
@@ -53,10 +54,14 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
   return [
     describeBounds(scenario, cluster),
     `${describeLinks(scenario, cluster)}; election timeouts at any time${timers.length > 0 ? '' : ', and no other timers'}`,
-    ...(lostKinds.length === 0 ? [] : [`lost: ${lostKinds.map(({ name }) => name).join(', ')}`]),
+    ...(lostKinds.length === 0
+      ? []
+      : [`only runs that lose all of these messages: ${lostKinds.map(({ name }) => name).join('; ')}`]),
     ...(scenario.configuration.entries > 0 && !scenario.sameCommands
       ? ['no two servers get the same command']
       : []),
+    ...describeQuorums(cluster),
+    ...(scenario.skippedLemmas ?? []).map((name) => `not checked: the lemma ${name}, because you skipped it`),
     ...timers,
     ...describeCapability(
       'failingCalls',
@@ -70,6 +75,13 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
     ),
   ];
 }
+
+/** Lists the quorums for all sizes of cluster, since one verdict may cover several sizes. */
+const describeQuorums = ({ announcedQuorums }: Cluster): string[] =>
+  Object.entries(announcedQuorums).map(
+    ([servers, { election, commit }]) =>
+      `the announced quorums of ${servers} servers: ${election} to elect a leader, and ${commit} to commit an entry`,
+  );
 
 /** The goals that each configuration must reach. Any other goal must be reached in one configuration. */
 export const GOALS_OF_EVERY_CONFIGURATION: readonly string[] = ['elected', 'committed'];
@@ -156,7 +168,8 @@ export function createServerCoverageGoals(
         [logTerms],
         (logs) =>
           logs.some(({ commits }) => commits) &&
-          logs.filter(({ terms }) => terms.length > 0).length <= Math.floor(servers.length / 2) + 1,
+          logs.filter(({ terms }) => terms.length > 0).length <=
+            Math.max(majorityOf(servers.length), cluster.quorums.commit),
       ),
     },
     {
@@ -179,7 +192,12 @@ export function createServerCoverageGoals(
     {
       name: 'repaired',
       statement: 'A follower replaces an entry that conflicts with the log of the leader.',
-      notApplicable: notApplicableUnless(hasRivals && entries > 0, '3 servers, 2 candidates and an entry'),
+      notApplicable:
+        notApplicableUnless(hasRivals && entries > 0, '3 servers, 2 candidates and an entry') ??
+        notApplicableUnless(
+          cluster.quorums.election < servers.length,
+          'one server outside the quorum of an election',
+        ),
       step(step) {
         const [oldLog, log] = logsOf(step);
         // A server may remove the conflicting entry in one step, and receive the right entry in another.

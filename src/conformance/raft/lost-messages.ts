@@ -19,7 +19,7 @@ const REFUSED_VOTES: MessageKind = {
 };
 
 const PAST_TERM_REFUSALS: MessageKind = {
-  name: 'refusals of appends of past terms',
+  name: 'refusals of outdated appends',
   matches: ({ type, success, term }, received) =>
     type === 'appended' &&
     success === false &&
@@ -35,7 +35,7 @@ const isEmptyAppend = ({ type, entries, prevIndex, commit }: ServerMessage): boo
  * the common log in that way, and send its entries only afterwards.
  */
 const EMPTY_APPENDS: MessageKind = {
-  name: 'empty appends to an empty log and their answers (except after a refusal)',
+  name: 'heartbeats at index 0 and their replies, unless they follow a refusal',
   matches: (message, received) =>
     message.type === 'appended'
       ? message.success === true && message.index === 0 && !(received && isEmptyAppend(received))

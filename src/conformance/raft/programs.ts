@@ -1,4 +1,5 @@
 /** Starts and stops the programs that play whole servers, of Raft or of Multi-Paxos. */
+import { isSameJson } from '../../../model-check/internal.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { InputError, previewValue } from '../../input-error.ts';
 import { assignActors } from '../../systems/assignment.ts';
@@ -7,6 +8,7 @@ import type { LineTransport } from '../programs/protocol-client.ts';
 import { ExternalRole, type ProgramOptions } from '../programs/role.ts';
 import { startProgram } from '../programs/startup.ts';
 import type { WalkThreads } from '../programs/walk-pool.ts';
+import { quorumsOf } from './cluster.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 
 /**
@@ -96,6 +98,12 @@ export class RunningServers {
     if (unordered && roles.some(({ hello }) => hello.orderedLinks))
       throw new InputError(
         `--server: ${previewValue(unordered.options.command)}: expected "orderedLinks":true in the response to hello, since the other servers announce it`,
+      );
+    const quorums = quorumsOf(roles[0], servers.length);
+    const deviant = roles.find((role) => !isSameJson(quorumsOf(role, servers.length), quorums));
+    if (deviant)
+      throw new InputError(
+        `--server: ${previewValue(deviant.options.command)}: expected the same quorums as the other servers, which are ${previewValue(quorums)}`,
       );
     return roles;
   }

@@ -19,6 +19,7 @@ import {
   entryAt,
   findTermAt,
   lastIndexOf,
+  majorityOf,
   type ServerLocalState,
   type ServerLocalStep,
   type ServerLogEntry,
@@ -37,6 +38,7 @@ import {
 } from './history.ts';
 import { createMatchIndexLemmas } from './match-indexes.ts';
 import { parseStandardMessages } from './messages.ts';
+import { createRestartLemma } from './restarts.ts';
 
 const SAFETY_PROPERTY = 'state-machine-safety';
 
@@ -74,7 +76,8 @@ const hasEntry = (log: CompactedLog, index: number, entry: ServerLogEntry) =>
 
 /** Returns the requirement and the lemmas for a cluster. */
 export function createServerProperties(cluster: Cluster): ServerProperty[] {
-  const { servers } = cluster;
+  const { servers, quorums } = cluster;
+  const commitsByMajority = quorums.commit === majorityOf(servers.length);
   // The `state` of an observer is its record.
   const recordOf = <T>(name: string) => viewOf(name, name, ({ state }: ServerLocalState) => state as T);
   const committed = recordOf<CommitRecord>(COMMIT_OBSERVER);
@@ -159,12 +162,16 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
     {
       name: 'majority-keeps',
       kind: 'lemma',
-      statement: 'A committed entry stays in the logs of a majority.',
+      statement: `A committed entry stays in the logs of ${commitsByMajority ? 'a majority' : 'a quorum of the announced size'}.`,
       clauses: [
         clause([committed, logs], (record, serverLogs) => {
-          const entry = record.find((candidate) => 2 * countCopies(candidate, serverLogs) <= servers.length);
+          const entry = record.find((candidate) => countCopies(candidate, serverLogs) < quorums.commit);
           if (!entry) return undefined;
-          return `${showEntry(entry)} is committed at index ${entry.index}, but is in only ${countCopies(entry, serverLogs)} of ${servers.length} logs`;
+          const copies = countCopies(entry, serverLogs);
+          const facts = `${showEntry(entry)} is committed at index ${entry.index}, but is in only ${copies} of ${servers.length} logs`;
+          return commitsByMajority && copies > 1 && 2 * copies === servers.length
+            ? `${facts}. If half of the servers commit by design, announce "quorums" in the response to hello`
+            : facts;
         }),
       ],
     },
@@ -209,12 +216,7 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
       statement: 'The term of a server never falls while the server runs.',
       step: (step) => checkNeverFalls(step, 'term', 'term'),
     },
-    {
-      name: 'restart-adds-nothing',
-      kind: 'lemma',
-      statement: 'A restart brings back no entry that the server has removed.',
-      step: (step) => checkRestartAddsNothing(cluster, step),
-    },
+    createRestartLemma(cluster),
     {
       name: 'log-in-order',
       kind: 'lemma',
@@ -336,25 +338,6 @@ function checkLogIsInOrder(
     if (term > state.term) return `${actor} is in term ${state.term}, but has an entry of term ${term}`;
     if (term < previousTerm)
       return `in the log of ${actor}, an entry of term ${term} at index ${index} follows an entry of term ${previousTerm}`;
-  }
-  return undefined;
-}
-
-/**
- * Checks the log after a restart. A restart may lose entries that the server has not confirmed, and
- * `majority-keeps` notices if it loses others. A crash that undoes the last write (`lost`) is exempt.
- */
-function checkRestartAddsNothing(
-  cluster: Cluster,
-  { actor, event, before, after }: ServerLocalStep,
-): string | undefined {
-  if (event.type !== 'crash' || event.lost) return undefined;
-  const oldLog = cluster.logOf(actor, before.state);
-  const log = cluster.logOf(actor, after.state);
-  for (const [position, entry] of log.entries.entries()) {
-    const index = log.snapshot.index + position + 1;
-    if (index > oldLog.snapshot.index && !isSameEntry(entry, entryAt(oldLog, index)))
-      return `after its restart, ${actor} has ${showEntry(entry)} at index ${index}, which was not in its log before the crash`;
   }
   return undefined;
 }

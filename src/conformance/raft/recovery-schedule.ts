@@ -28,6 +28,10 @@ export class RecoverySchedule {
   /** The number of the run's moves and steps at the start of each round. */
   readonly rounds: { readonly moves: number; readonly steps: number }[] = [];
   readonly connected: readonly string[];
+  /** For each server that has timed out, whether it has ever raised its term or sent a message in that step. */
+  readonly hasCampaigned = new Map<string, boolean>();
+  /** The servers that have been the `leader` after some delivery. */
+  readonly leaders = new Set<string>();
   private readonly run: ServerRun;
   private readonly cluster: Cluster;
   /** The leader that has accepted new commands, and the index of the first. */
@@ -49,6 +53,11 @@ export class RecoverySchedule {
     const states = this.connected.map((server) => this.run.stateOf(server));
     const highestTerm = Math.max(...states.map(({ term }) => term));
     return this.connected[states.findIndex(({ role, term }) => role === 'leader' && term === highestTerm)];
+  }
+
+  /** The index for the first new command of the current leader, if that leader has been given a command. */
+  get newIndex(): number | undefined {
+    return this.isTargetOf(this.leader) ? this.target?.index : undefined;
   }
 
   /** Takes rounds until a new command is committed on all connected servers, and returns whether that happened. */
@@ -108,7 +117,14 @@ export class RecoverySchedule {
     if (this.timeoutCount === 0) this.exposeOldLeaders();
     const candidates = this.connected.filter((server) => this.run.stateOf(server).role !== 'leader');
     const turn = Math.floor(this.timeoutCount++ / TIMEOUTS_PER_TURN);
-    this.act(candidates[turn % candidates.length] as string, { type: 'time-out' });
+    const server = candidates[turn % candidates.length] as string;
+    const [{ term }, sendCount] = [this.run.stateOf(server), this.run.sends.length];
+    this.act(server, { type: 'time-out' });
+    if (!this.hasCampaigned.get(server))
+      this.hasCampaigned.set(
+        server,
+        this.run.sends.length > sendCount || this.run.stateOf(server).term > term,
+      );
   }
 
   /**
@@ -165,6 +181,7 @@ export class RecoverySchedule {
       if (!connected.includes(send.to) || !connected.includes(send.message.from))
         run.undelivered.delete(send);
       else if (deliveriesLeft-- > 0) run.deliver(send);
+      if (run.stateOf(send.to).role === 'leader' && send.to === this.leader) this.leaders.add(send.to);
     }
   }
 }

@@ -10,6 +10,7 @@ import {
   listServersWith,
   type ServerMessage,
 } from './cluster.ts';
+import { describeMissingProgress } from './missing-progress.ts';
 import { isFilledList } from './recorded-responses.ts';
 import { RecoverySchedule, type ServerRun } from './recovery-schedule.ts';
 
@@ -37,10 +38,10 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
 
   finish(run: ServerRun, random: RandomStream): FailedEnding | undefined {
     const { cluster } = this;
-    const { servers } = cluster;
+    const { servers, quorums } = cluster;
     // Without timers, each further stall would only repeat the warning.
     if (this.warning && listServersWith(cluster, 'timers').length < servers.length) return undefined;
-    const size = random.nextChance(0.4) ? servers.length : Math.floor(servers.length / 2) + 1;
+    const size = random.nextChance(0.4) ? servers.length : Math.max(quorums.election, quorums.commit);
     const order = random.shuffle(servers);
     // Without their leader, the servers must also show that they can elect one.
     const rankOf = (server: string) => Number(run.stateOf(server).role === 'leader');
@@ -71,7 +72,7 @@ export function findStall(run: ServerRun, cluster: Cluster, connected: readonly 
   const schedule = new RecoverySchedule(run, cluster, connected);
   if (schedule.recover() || run.isOver) return undefined;
 
-  const { rounds, leader } = schedule;
+  const { rounds } = schedule;
   const { first, end } = findRepeatingRounds(schedule, run);
   const repeatingMoves = run.moves.slice(rounds[first]?.moves);
   const describeServer = (server: string) => {
@@ -87,9 +88,7 @@ export function findStall(run: ServerRun, cluster: Cluster, connected: readonly 
     return `${server} (${state.role}, term ${state.term}) has committed ${state.commit} of ${formatCount(lastIndex, 'entry', 'entries')}${silence && `, and ${silence}`}`;
   };
   const names = connected.toSorted();
-  const problem =
-    leader === undefined ? 'elect no leader of their highest term' : 'do not all commit a new command';
-  const facts = `${names.join(', ')} stay connected for ${formatCount(rounds.length, 'round')}, but ${problem}: ${names.map(describeServer).join('; ')}`;
+  const facts = `${names.join(', ')} stay connected for ${formatCount(rounds.length, 'round')}, but ${describeMissingProgress(run, cluster, schedule)}. In the end, ${names.map(describeServer).join('; ')}`;
   const recovery = { connected: [...connected], start, repeatsFrom: (rounds[first]?.steps ?? 0) + 1 };
   const length = Math.min(rounds[end]?.steps ?? run.length, start + MAX_SHOWN_FAIR_STEPS);
   return {

@@ -10,6 +10,7 @@ import { isUpToDate } from '../../../spec/raft/election.ts';
 import { type Log, termAt } from '../../../spec/raft/log.ts';
 import { merged } from '../../../spec/raft/replication.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
+import { majorityOf } from './cluster.ts';
 import { type StandardMessage, toSpecLog } from './messages.ts';
 import { showLog } from './show.ts';
 import type { Expectation } from './vector-format.ts';
@@ -26,10 +27,10 @@ export interface ServerStep {
 }
 
 export interface RuleViolation {
-  /**
-   * The description of the mistake, to be printed after the word "it": "votes for s2; expected no vote: ...".
-   */
-  readonly text: string;
+  /** What the server does, to be printed after its name: "votes for s2". */
+  readonly did: string;
+  /** What the server should do, to be printed after "It should": "refuse, because ...". */
+  readonly should: string;
   /** What a test vector for this step should expect instead. */
   readonly expected: Expectation;
 }
@@ -43,6 +44,7 @@ type Figure2Rule = (
   step: ServerStep,
   steps: readonly ServerStep[],
   serverCount: number,
+  commitQuorum: number,
 ) => RuleViolation | undefined;
 
 const isPrefix = (prefix: Log, log: Log) => showLog(prefix) === showLog(log.slice(0, prefix.length));
@@ -64,7 +66,8 @@ const checkTerm: Figure2Rule = ({ before, after, received, sent }) => {
   const minTerm = Math.max(before.term, received && sent.length > 0 ? received.term : 0);
   if (after.term >= minTerm) return undefined;
   return {
-    text: `is in term ${after.term}; expected term ${minTerm}`,
+    did: `ends up in term ${after.term}`,
+    should: `be in term ${minTerm}`,
     expected: { state: { term: minTerm } },
   };
 };
@@ -76,7 +79,8 @@ const checkVote: Figure2Rule = ({ before, received, sent }, steps) => {
   if (received?.type !== 'request-vote' || !sent.some(({ type }) => type === 'vote')) return undefined;
   const { from, term, lastIndex, lastTerm } = received;
   const violation = (reason: string) => ({
-    text: `votes for ${from}; expected no vote: ${reason}`,
+    did: `votes for ${from}`,
+    should: `refuse, because ${reason}`,
     expected: { send: [] },
   });
   if (term < before.term) return violation(`it is in term ${before.term}`);
@@ -99,13 +103,15 @@ const checkElection: Figure2Rule = ({ before, after: { role, term } }, steps, se
   if (hasMajority(steps, serverCount, (vote) => vote.type === 'vote' && vote.granted && vote.term === term))
     return undefined;
   return {
-    text: `leads term ${term}; expected the votes of a majority in that term first`,
+    did: `becomes the leader of term ${term}`,
+    should: 'wait for the votes of a majority in that term',
     expected: { state: { role: before.role === 'leader' ? 'follower' : before.role } },
   };
 };
 
 const wrongLogViolation = (after: RaftServerState, expectedLog: Log): RuleViolation => ({
-  text: `has the log ${showLog(after.log)}; expected ${showLog(expectedLog)}`,
+  did: `ends up with the log ${showLog(after.log)}`,
+  should: `have the log ${showLog(expectedLog)}`,
   expected: { state: { log: expectedLog } },
 });
 
@@ -130,7 +136,8 @@ const checkAppend: Figure2Rule = ({ before, after, received, sent }) => {
   if (!confirmsUncommitted && showLog(after.log) === showLog(log)) return undefined;
 
   const violation = (reason: string) => ({
-    text: `accepts the append; expected a refusal: ${reason}`,
+    did: 'accepts an append',
+    should: `refuse, because ${reason}`,
     expected: { state: { log }, send: [] },
   });
   if (term < before.term) return violation(`it is in term ${before.term}`);
@@ -156,7 +163,8 @@ const checkAppend: Figure2Rule = ({ before, after, received, sent }) => {
   )
     return undefined;
   return {
-    text: `confirms its log up to index ${confirmation.index}; expected ${lastRequestIndex}, where the request ends`,
+    did: `confirms its log up to index ${confirmation.index}`,
+    should: `confirm only up to index ${lastRequestIndex}, where the append ends`,
     expected: { send: [{ ...confirmation, index: lastRequestIndex }] },
   };
 };
@@ -166,11 +174,17 @@ const checkAppend: Figure2Rule = ({ before, after, received, sent }) => {
  * an entry of its own term that a majority has confirmed. Any other server may advance it only as an append
  * allows.
  */
-const checkCommit: Figure2Rule = ({ before, after, received, isRestart }, steps, serverCount) => {
+const checkCommit: Figure2Rule = (
+  { before, after, received, isRestart },
+  steps,
+  serverCount,
+  commitQuorum,
+) => {
   const { role, term, commit } = after;
   if (commit === before.commit || (isRestart && commit < before.commit)) return undefined;
   const violation = (reason: string, expectedCommit = before.commit) => ({
-    text: `sets its commit index to ${commit}; expected ${expectedCommit}: ${reason}`,
+    did: `sets its commit index to ${commit}`,
+    should: `have the commit index ${expectedCommit}, because ${reason}`,
     expected: { state: { commit: expectedCommit } },
   });
   if (commit < before.commit) return violation('the commit index must not decrease');
@@ -182,9 +196,9 @@ const checkCommit: Figure2Rule = ({ before, after, received, isRestart }, steps,
     // An entry that every server has is committed whatever its term (section 5.4.2).
     if (countSupporters(steps, confirmsEntry) === serverCount) return undefined;
     if (!isEntryOfCurrentTerm) return violation('it has no entry of its current term at that index');
-    return hasMajority(steps, serverCount, confirmsEntry)
+    return countSupporters(steps, confirmsEntry) >= commitQuorum
       ? undefined
-      : violation('no majority has confirmed that entry in this term');
+      : violation('too few servers have confirmed that entry in this term');
   }
 
   if (received?.type !== 'append') return violation('no leader has announced that commit index');
@@ -205,8 +219,9 @@ const checkCommit: Figure2Rule = ({ before, after, received, isRestart }, steps,
 export function findRuleViolation(
   steps: readonly ServerStep[],
   serverCount: number,
+  commitQuorum = majorityOf(serverCount),
 ): RuleViolation | undefined {
   return [checkTerm, checkVote, checkElection, checkLogIsKept, checkAppend, checkCommit]
-    .map((rule) => rule(steps.at(-1) as ServerStep, steps, serverCount))
+    .map((rule) => rule(steps.at(-1) as ServerStep, steps, serverCount, commitQuorum))
     .find((violation) => violation !== undefined);
 }

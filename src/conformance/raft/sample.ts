@@ -12,9 +12,17 @@ const PLAN = [
   { servers: 4, walks: 50 },
 ].sort((a, b) => a.servers - b.servers);
 
-export function sampleRaftServers(programs: ServerPrograms, options: SampleOptions): Promise<WalkResult> {
+export function sampleRaftServers(
+  programs: ServerPrograms,
+  options: SampleOptions,
+  skippedLemmas?: readonly string[],
+): Promise<WalkResult> {
   return sampleClusters(PLAN, 'committed', options, async (servers, walkOptions) => {
-    const result = await walkServers(createUnboundedScenario(servers), programs, walkOptions);
+    const result = await walkServers(
+      { ...createUnboundedScenario(servers), skippedLemmas },
+      programs,
+      walkOptions,
+    );
     const { report, roles } = result;
     if (report.counterexample) return result;
     const namedWarnings = [...(report.namedWarnings ?? []), ...listCapabilityWarnings(roles)];

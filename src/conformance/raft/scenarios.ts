@@ -1,5 +1,6 @@
 /** The bounds in which external Raft servers are checked. See docs/your-own-raft.md. */
 import type { z } from 'zod';
+import type { Report } from '../../../model-check/index.ts';
 import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
 
 /** How often each server may use an optional capability in one run, if it announces the capability. */
@@ -20,6 +21,21 @@ export interface ServerScenario extends CapabilityBounds {
   readonly countsEmptyEntries?: true;
   /** Whether the scenario is for walks by episodes, which bound only the crashes, and deliver every kind of message. */
   readonly isUnbounded?: true;
+  /** The names of the lemmas that are not checked. */
+  readonly skippedLemmas?: readonly string[] | undefined;
+}
+
+/** Returns the `configuration` of a report, which has only the bounds that apply. */
+export function toReportedConfiguration({
+  configuration,
+  isUnbounded,
+  skippedLemmas,
+}: ServerScenario): Report['configuration'] {
+  const { servers, crashes } = configuration;
+  return {
+    ...(isUnbounded ? { servers, crashes } : (configuration as Report['configuration'])),
+    ...(skippedLemmas && { skipped: [...skippedLemmas] }),
+  };
 }
 
 export type ScenarioBounds = z.input<typeof RaftConfiguration> &

@@ -9,7 +9,7 @@
  * With a time limit, each part gets a share of the time, and the unfinished parts then get what is left. The limit
  * only cuts work off: a check that finishes within it has explored the same as a check without a limit.
  */
-import type { Progress, Report, SimulationProgress, StopReason } from '../../../model-check/internal.ts';
+import type { Progress, SimulationProgress, StopReason } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
 import { formatCount } from '../../words.ts';
 import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
@@ -20,7 +20,7 @@ import { describeBounds } from './coverage.ts';
 import type { RunningServers, ServerPrograms } from './programs.ts';
 import { refuseShiftedIndices } from './recorded-responses.ts';
 import { RECOVERS } from './recovery.ts';
-import { QUICK_SCENARIOS, type ServerScenario } from './scenarios.ts';
+import { QUICK_SCENARIOS, type ServerScenario, toReportedConfiguration } from './scenarios.ts';
 import { describeSize, type SearchResult } from './summary.ts';
 import { createExternalRaftSystem } from './system.ts';
 import { PlannedWalks } from './walks.ts';
@@ -111,7 +111,7 @@ export class ServerSchedule {
     await walks.continue(
       () => this.limits.elapsedSeconds() > deadline,
       ({ walked }: SimulationProgress) =>
-        this.noteProgress(`${name}: ${formatCount(walks.walked + walked, 'walk')} so far`),
+        this.noteProgress(`${name}: ${walks.walked + walked} of ${walks.plan.walks} finished`),
     );
     const outcome = walks.violation ? 'violated' : walks.isFinished ? 'no violation' : 'unfinished';
     const seconds = this.limits.elapsedSeconds() - startedAt;
@@ -207,7 +207,7 @@ export class ServerSchedule {
       {
         ...options,
         ...(properties && { properties: properties.filter((name) => name !== RECOVERS.name) }),
-        configuration: scenario.configuration as Report['configuration'],
+        configuration: toReportedConfiguration(scenario),
         // The search calls `enough` after each level that has a new violation, and stops if the result is true.
         enough: () => true,
         onProgress: (progress: Progress) => {

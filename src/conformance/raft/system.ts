@@ -61,7 +61,7 @@ export function createExternalRaftSystem(
     })),
     crashes: { budget: crashes },
     observers: createServerObservers(cluster),
-    properties: createServerProperties(cluster),
+    properties: createServerProperties(cluster).filter(({ name }) => !scenario.skippedLemmas?.includes(name)),
     coverageGoals: createServerCoverageGoals(scenario, cluster),
     describe: describeStep,
   };

@@ -1,5 +1,5 @@
 /** Takes random walks through a cluster of external Raft servers. */
-import type { EpisodeHooks, SimulationOptions, SimulationReport } from '../../../model-check/internal.ts';
+import type { EpisodeHooks, SimulationOptions } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
 import { MAX_PLANNED_STEPS } from '../programs/sample.ts';
@@ -9,7 +9,7 @@ import { createCluster } from './cluster.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
 import { refuseShiftedIndices } from './recorded-responses.ts';
 import { RECOVERS, Recovery } from './recovery.ts';
-import type { ServerScenario, WalkPlan } from './scenarios.ts';
+import { type ServerScenario, toReportedConfiguration, type WalkPlan } from './scenarios.ts';
 import { createExternalRaftSystem } from './system.ts';
 
 /** Returns whether a scenario leaves room for the fair schedule of `recovers`. */
@@ -26,7 +26,6 @@ export function walkServers(
   return withRunningServers(programs, async (servers) => {
     const roles = servers.getRoles(scenario);
     const system = createExternalRaftSystem(scenario, roles);
-    const { servers: size, crashes } = scenario.configuration;
     const isSelected = properties?.includes(RECOVERS.name);
     const cluster = createCluster(
       system.actors.map(({ name }) => name),
@@ -42,9 +41,7 @@ export function walkServers(
       roles,
       {
         ...options,
-        configuration: scenario.isUnbounded
-          ? { servers: size, crashes }
-          : (scenario.configuration as SimulationReport['configuration']),
+        configuration: toReportedConfiguration(scenario),
         ...(properties && { properties: properties.filter((name) => name !== RECOVERS.name) }),
       },
       { ...pool.extendHooks(hooks, recovery), ending: recovery as never },

@@ -6,9 +6,9 @@
 import type { Counterexample, Report } from '../../../model-check/index.ts';
 import { eventToInput, type Input, inputKey, isBreak, type LocalState } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import { showPath } from '../programs/show.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
 import { WELL_BEHAVED_PROPERTY } from '../programs/system.ts';
+import { quorumsOf } from './cluster.ts';
 import { isPrescribedMessage, parseStandardMessages } from './messages.ts';
 import { serverStateOf } from './recorded-responses.ts';
 import { findRuleViolation, type ServerStep } from './rules.ts';
@@ -36,7 +36,7 @@ export function withWrongServerResponses(
   const initialStates = roles.flatMap((role) => role.actors.map((actor) => role.getInitialState(actor)));
   const servers = initialStates.map(({ actor }) => actor).sort();
   const responsesByServer = initialStates.map((initial) =>
-    findWrongResponsesOfServer(initial, counterexample, servers),
+    findWrongResponsesOfServer(initial, counterexample, servers, quorumsOf(roles[0], servers.length).commit),
   );
   const responses = responsesByServer
     .flatMap((serverResponses) => serverResponses ?? [])
@@ -45,6 +45,11 @@ export function withWrongServerResponses(
   // `alone` says that a single response suffices for the violation. `others` would list responses that differ
   // from Synod's but are harmless, and Raft servers are not compared in that way.
   return { ...report, guiltyAnswers: { alone: responses.length === 1, answers: responses, others: [] } };
+}
+
+function describeInput(input: Input): string {
+  if (input === 'restart') return 'restarts';
+  return input.type === 'time-out' ? 'times out' : `receives ${showInput(input)}`;
 }
 
 /** The types of the events that the rules and the test vectors know. */
@@ -60,12 +65,14 @@ function findWrongResponsesOfServer(
   initial: LocalState,
   counterexample: Counterexample,
   servers: string[],
+  commitQuorum: number,
 ): ReportedResponse[] | undefined {
   const { actor } = initial;
   const wrongResponses: ReportedResponse[] = [];
   const earlierInputs: Input[] = [];
   const steps: ServerStep[] = [];
   let localState = initial;
+  let restartNote = '';
 
   for (const { event, number: stepNumber } of counterexample.steps.filter(
     (step) => step.actor === actor && !isBreak(step),
@@ -92,7 +99,7 @@ function findWrongResponsesOfServer(
       sent,
     });
 
-    const violation = findRuleViolation(steps, servers.length);
+    const violation = findRuleViolation(steps, servers.length, commitQuorum);
     if (violation) {
       const vectorSteps = [
         ...earlierInputs.map(toVectorStep),
@@ -103,13 +110,14 @@ function findWrongResponsesOfServer(
         actor,
         role: 'server',
         step: stepNumber,
-        text: `in step ${stepNumber}, ${showPath(earlierInputs.map(showInput))}, given ${showInput(input)}, it ${violation.text}`,
+        text: `${violation.did} in step ${stepNumber}, when it ${describeInput(input)}. It should ${violation.should}.${restartNote}`,
         // Later wrong responses reuse the test vector of the first. Their own inputs would include the first
         // wrong step, after which a correct server is in another state.
         vector: wrongResponses[0]?.vector ?? (vector as unknown as ReportedResponse['vector']),
       });
     }
 
+    if (input === 'restart') restartNote = ` It restarted in step ${stepNumber}.`;
     earlierInputs.push(input);
     localState = result.nextState;
   }

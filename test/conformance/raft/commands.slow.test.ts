@@ -44,7 +44,10 @@ describe('a Raft server', needsTool('python3'), () => {
     expect(report.guiltyAnswers).toMatchObject({
       alone: true,
       answers: [
-        { actor: 's3', text: expect.stringMatching(/restart, .* expected no vote: it has voted for s/) },
+        {
+          actor: 's3',
+          text: expect.stringMatching(/It should refuse, because it has voted for s.* It restarted in step/),
+        },
       ],
     });
     expect(statuses(file)).toEqual([0, 1]);

@@ -93,10 +93,10 @@ synod.raft_server(Wrapper)'`);
 describe('the report', needsTool('python3'), () => {
   test('ends with a note if only a lemma is violated', async () => {
     const server = example('raft', 'ignores-logs');
-    const lastLine = async (flags: string) =>
-      (await runCheck(server, flags)).stdout.trimEnd().split('\n').at(-1);
-    expect(await lastLine('--campaigns 1,1,0')).toContain('Only a lemma is violated');
-    expect(await lastLine('--campaigns 1,1,0 --property state-machine-safety')).not.toContain('lemma');
+    const lastLines = async (flags: string) =>
+      (await runCheck(server, flags)).stdout.trimEnd().split('\n').slice(-2).join();
+    expect(await lastLines('--campaigns 1,1,0')).toContain('Only a lemma is violated');
+    expect(await lastLines('--campaigns 1,1,0 --property state-machine-safety')).not.toContain('lemma');
   });
 
   test('counts the configurations, and adds up their states', async () => {
@@ -105,7 +105,7 @@ describe('the report', needsTool('python3'), () => {
     expect([status, lines.at(-1)?.[1], lines.at(-1)?.[2]]).toEqual([0, `${lines.length}`, `${lines.length}`]);
     const total = lines.reduce((sum, [, , , states = '']) => sum + Number(states.replaceAll(',', '')), 0);
     expect(stdout).toContain(`\n${total.toLocaleString('en-US')} distinct states`);
-    expect(stdout).toContain('only sampled: recovers');
+    expect(stdout).toContain('only sampled: longer runs and the recovery');
   });
 
   test('of a stateful server needs few lines for each call', async () => {
