@@ -49,8 +49,13 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
     return servers.length === 0 ? [] : [`${name} of ${servers.join(', ')}: ${text}`];
   };
   const lostKinds = listLostKinds(scenario);
-  const countsChanges = 'the bound is for each server, and counts the steps that change its state';
-  const timers = describeCapability('timers', 'timers', `a listed timer fires at any time; ${countsChanges}`);
+  const explainBound = (bound: number) =>
+    bound === Infinity ? '' : '; the bound is for each server, and counts the steps that change its state';
+  const timers = describeCapability(
+    'timers',
+    'timers',
+    `a listed timer fires at any time${explainBound(scenario.timers)}`,
+  );
   return [
     describeBounds(scenario, cluster),
     `${describeLinks(scenario, cluster)}; election timeouts at any time${timers.length > 0 ? '' : ', and no other timers'}`,
@@ -66,7 +71,7 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
     ...describeCapability(
       'failingCalls',
       'failed calls',
-      `a pending call fails at any time; ${countsChanges}`,
+      `a pending call fails at any time${explainBound(scenario.failedCalls)}`,
     ),
     ...describeCapability(
       'snapshots',
