@@ -7,8 +7,13 @@ import { describeMachine, type NodeOptions, parseOptions } from './embedded/opti
 import { replaceNode } from './embedded/replace.ts';
 import { sendRequest, startMachineRuntime } from './embedded/requests.ts';
 import { CertificateFiles } from './net/certificates.ts';
-import { clock, formatIdentity, NodeResources } from './open.ts';
-import { type Log, parseHostAndPort, type Transport } from './ports/interfaces.ts';
+import { clock, formatIdentity, NodeResources, parseInitialNodes } from './open.ts';
+import {
+  type Log,
+  type OtherClusterExplainer,
+  parseHostAndPort,
+  type Transport,
+} from './ports/interfaces.ts';
 
 export type { Machine, NodeOptions } from './embedded/options.ts';
 export { RequestError, type RequestFailureReason } from './embedded/requests.ts';
@@ -42,6 +47,9 @@ export interface NodeStatus {
   readonly warnings: readonly string[];
 }
 
+const ADVICE_ON_FIRST =
+  'Once the names in peers have changed, every node needs the option first, which lists the original nodes. A new node that has never joined because first was wrong also needs an empty folder.';
+
 const NO_NETWORK: Transport & { connectedPeers(): string[] } = {
   start() {},
   send() {},
@@ -58,12 +66,21 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
     ((message, details) => console.warn(`synod ${id}: ${message}`, JSON.stringify(details)));
   const certificates = tls && new CertificateFiles(tls);
   const machine = new MachineHost(given.machine, (warning) => warn(warning, {}));
-  const cluster = formatIdentity(describeMachine(given.machine), first, settings);
+  const name = describeMachine(given.machine);
+  const cluster = formatIdentity(name, first, settings);
+  const explainOtherCluster: OtherClusterExplainer = (identity, holder) => {
+    const nodes = parseInitialNodes(identity, name, settings);
+    return (
+      nodes &&
+      `${holder} says that the cluster began with ${nodes.join(', ')}, but the options of ${id} say ${first.join(', ')}. ${ADVICE_ON_FIRST}`
+    );
+  };
   const resources = new NodeResources({ log: () => {}, warn, fatal: warn });
   try {
     const storage = await resources.openStorage({
       folder,
       cluster,
+      explainOtherCluster,
       node: id,
       firstStart,
       firstStartOption: 'the option firstStart',
@@ -73,6 +90,7 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
       (await resources.openTransport(folder, storage, {
         self: id,
         cluster,
+        explainOtherCluster,
         key,
         listen: parseHostAndPort(given.listen ?? (peers[id] as string)),
         peers: mapValues(peers, parseHostAndPort),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { InputError } from '../input-error.ts';
 import { PeerRecords } from './net/peers.ts';
 import { openTransport, type TcpTransport, type TransportOptions } from './net/transport.ts';
-import { type Clock, type Log, type NodeId, StorageError } from './ports/interfaces.ts';
+import { type Clock, type Log, NodeId, StorageError } from './ports/interfaces.ts';
 import { type Logs, withoutRepeatedLines } from './runtime/logs.ts';
 import { DEFAULT_CHANGES_AFTER, type Settings } from './runtime/settings.ts';
 import type { LevelStorage } from './storage/level-storage.ts';
@@ -35,6 +35,15 @@ export function formatIdentity(
 ): string {
   const suffix = changesAfter === DEFAULT_CHANGES_AFTER ? '' : `, changes after ${changesAfter}`;
   return `${name} of ${initialNodes.join(', ')}${suffix}`;
+}
+
+/** Returns the initial nodes in an identity, or undefined if the identity has another name or other settings. */
+export function parseInitialNodes(identity: string, name: string, settings: Settings): NodeId[] | undefined {
+  const nodes = identity
+    .slice(`${name} of `.length)
+    .split(', ')
+    .filter((part) => NodeId.safeParse(part).success);
+  return formatIdentity(name, nodes, settings) === identity ? nodes : undefined;
 }
 
 /** Owns what a node has opened, and stops the node at its first fatal error. */

@@ -1,10 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { copyFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startNode } from '../../src/node/index.ts';
-import { root, temporaryFolder } from '../cli/run.ts';
-import { needsTool } from '../needs.ts';
+import { built, root, temporaryFolder } from '../cli/run.ts';
+import { needsPosix, needsTool } from '../needs.ts';
 import { has } from '../programs.ts';
 import { freePorts } from '../store/node/machine.ts';
 import { journal } from './journal.ts';
@@ -110,6 +110,46 @@ test('a lost node is replaced, after which another node may fail', async () => {
   await n4.submit('last');
   expect(await n4.read('')).toBe([...lines, 'last'].join());
 });
+
+test('a new node and a restarted node are told that they need the option first', async () => {
+  const { peers, spare, startPeer } = await clusterOf(2);
+  const later = { peers: { n1: peers['n1'], n3: spare } };
+  const n1 = await startPeer('n1');
+  const n3 = await startPeer('n3', later);
+  await expect
+    .poll(() => n3.logged.join())
+    .toMatch(/n3 says that the cluster began with n1, n3, but the options of n1 say n1, n2.*option first/);
+  await n1.stop();
+  await expect(startPeer('n1', { ...later, firstStart: false })).rejects.toThrow(
+    /began with n1, n2, but the options of n1 say n1, n3.*option first/,
+  );
+  await startPeer('n1', { ...later, firstStart: false, first: ['n1', 'n2'] });
+});
+
+test(
+  'an open folder is refused under any path, and stays locked for other processes',
+  needsPosix,
+  async () => {
+    const [folder, link] = [temporaryFolder(), join(temporaryFolder(), 'link')];
+    symlinkSync(folder, link);
+    const node = await start({ folder });
+    for (const path of [folder, link])
+      await expect(start({ folder: path })).rejects.toThrow('this process already has it open');
+
+    const script = `import { startNode } from 'synod/node';
+    const machine = { ...${JSON.stringify(journal)}, apply() {} };
+    await (await startNode({ machine, folder: process.argv[1] })).stop();`;
+    const { stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script, folder], {
+      cwd: built,
+      encoding: 'utf8',
+    });
+    expect(stderr).toContain(`${folder}: another process has it open`);
+
+    await node.submit('a');
+    await node.stop();
+    expect(await (await start({ folder: link })).read('')).toBe('a');
+  },
+);
 
 test('a node stops acknowledging commands once its folder is deleted', async () => {
   const folder = temporaryFolder();

@@ -10,7 +10,7 @@ const DISK_FULL = /\b(ENOSPC|EDQUOT)\b|no space left|quota exceeded/i;
 export function toStorageError(path: string, error: Error & { readonly code?: unknown }): StorageError {
   if (error.code === 'LEVEL_LOCKED')
     return new StorageUnavailable(
-      `${path}: another process has it open; each node needs its own data folder`,
+      `${path}: another ${error.message.includes('already held by process') ? 'part of this process' : 'process'} has it open; each node needs its own data folder`,
     );
   const ErrorClass = DISK_FULL.test(error.message) ? StorageUnavailable : StorageError;
   return new ErrorClass(`${path}: ${error.message}`);

@@ -123,3 +123,10 @@ export interface NodeEnvironment {
   readonly clock: Clock;
   readonly random: Random;
 }
+
+/**
+ * Explains the identity of another cluster in terms of the user's options, or returns undefined if it cannot.
+ *
+ * @param holder the peer or folder that has the other identity
+ */
+export type OtherClusterExplainer = (identity: string, holder: string) => string | undefined;

@@ -5,7 +5,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { NodeId, StorageError } from '../ports/interfaces.ts';
+import { NodeId, type OtherClusterExplainer, StorageError } from '../ports/interfaces.ts';
 import { replaceFile } from './replace-file.ts';
 
 /**
@@ -22,7 +22,7 @@ export const LATEST_FORMAT = 3;
 
 export const Identity = z.object({ format: z.int(), cluster: z.string(), node: NodeId });
 export type Identity = z.infer<typeof Identity>;
-type Owner = Omit<Identity, 'format'>;
+type Owner = Omit<Identity, 'format'> & { readonly explainOtherCluster?: OtherClusterExplainer };
 
 const identityPath = (folder: string): string => join(folder, 'identity.json');
 
@@ -56,7 +56,10 @@ export function checkIdentity({ format, cluster, node }: Identity, owner: Owner,
       `${location}: format ${format}; this version of synod knows formats ${INITIAL_FORMAT} and ${LATEST_FORMAT}`,
     );
   if (cluster !== owner.cluster)
-    throw new StorageError(`${location}: data of cluster ${cluster}; expected ${owner.cluster}`);
+    throw new StorageError(
+      owner.explainOtherCluster?.(cluster, location) ??
+        `${location}: data of cluster ${cluster}; expected ${owner.cluster}`,
+    );
   if (node !== owner.node)
     throw new StorageError(`${location}: data of node ${node}; expected ${owner.node}`);
 }

@@ -3,12 +3,24 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { ClassicLevel } from 'classic-level';
 import { syncFolder } from '../../sync-folder.ts';
 import { toStorageError } from '../ports/disk-error.ts';
-import { type NodeId, type RowChange, StorageError } from '../ports/interfaces.ts';
+import {
+  type NodeId,
+  type OtherClusterExplainer,
+  type RowChange,
+  StorageError,
+} from '../ports/interfaces.ts';
 import { claimFolder, releaseClaim } from './claim.ts';
-import { addChecksum, HEAD_KEY, Head, type Level, SALT_PREFIX, verifyAndStripChecksum } from './database.ts';
+import {
+  addChecksum,
+  HEAD_KEY,
+  Head,
+  type Level,
+  openDatabase,
+  SALT_PREFIX,
+  verifyAndStripChecksum,
+} from './database.ts';
 import { checkIdentity, INITIAL_FORMAT, readIdentity, writeIdentity } from './identity.ts';
 import { Journal, type JournalRecord } from './journal.ts';
 import { LevelStorage } from './level-storage.ts';
@@ -24,6 +36,7 @@ export interface StorageOptions {
   /** The data folder, which only this node may use. */
   readonly folder: string;
   readonly cluster: string;
+  readonly explainOtherCluster?: OtherClusterExplainer;
   readonly node: NodeId;
   /** Whether this may be the node's first start, so that a folder without data is acceptable. */
   readonly firstStart: boolean;
@@ -61,10 +74,7 @@ async function openAndVerify(options: StorageOptions): Promise<LevelStorage> {
   const firstCreatedFolder = await mkdir(folder, { recursive: true, mode: 0o700 });
   // `identity` is null at the first start. `claimFolder` throws if another program's files have these names.
   if (!identity) claimFolder(folder, [...NODE_FILES, 'identity.json.new', 'peers.json.new']);
-  const db = new ClassicLevel<string, string>(join(folder, 'db'), { createIfMissing: !identity });
-  await db.open().catch((error: Error & { cause?: Error }) => {
-    throw toStorageError(folder, error.cause ?? error);
-  });
+  const db = await openDatabase(folder, /* createIfMissing */ !identity);
 
   let marker: LastWriteMarker | undefined;
   let journal: Journal | undefined;

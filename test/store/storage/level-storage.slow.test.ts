@@ -93,7 +93,9 @@ describe('the storage on disk', () => {
     const folder = fresh();
     const storage = await openStorage(place(folder));
     await expect(openStorage(place(folder))).rejects.toThrow(
-      new StorageUnavailable(`${folder}: another process has it open; each node needs its own data folder`),
+      new StorageUnavailable(
+        `${folder}: this process already has it open; wait until the other node has stopped, or give each node its own data folder`,
+      ),
     );
     await storage.close();
   });
