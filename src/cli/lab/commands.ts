@@ -82,7 +82,7 @@ const EXPECTED_REPORT = 'a report of synod lab check --json';
 /** The fields that a replay needs from a report of `synod lab check --json`. */
 const LabReport = z.object({
   system: z.literal('raft', { error: `expected ${EXPECTED_REPORT}` }),
-  configuration: RaftConfiguration.loose(),
+  configuration: RaftConfiguration.safeExtend({ skipped: z.array(z.string()).optional() }),
   counterexample: Counterexample,
 });
 
