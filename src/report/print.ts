@@ -217,7 +217,7 @@ function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
     return [];
   const advice = `To look for other bugs, add --skip-lemma ${lemma.name}.`;
   return violated.some(({ name }) => RAFT_GUARANTEES.includes(name))
-    ? [`  The property ${lemma.name} is a lemma. ${advice}`]
+    ? [`  ${advice}`]
     : [
         `  Only a lemma is violated, but that is usually a bug too. ${advice}`,
         '  To search for a run that commits conflicting entries, add --property state-machine-safety and leave out --quick.',
