@@ -194,7 +194,7 @@ describe('synod lab replay', needsRecentGo, () => {
   const WRONG = 'STYLE=placeholder MISTAKE=forgets-vote';
   const found = join(folder, 'found.json');
   beforeAll(async () => {
-    const ended = await check(WRONG, labOf('2026'), '--quick --json');
+    const ended = await check(WRONG, labOf('2026'), '--quick --skip-lemma term-grows --json');
     expect(ended.status).toBe(1);
     writeFileSync(found, ended.stdout);
   });
