@@ -4,6 +4,7 @@ import type { DefaultTheme } from 'vitepress';
 /** The index has these words in front of a page's title, because readers search for them and the titles lack them. */
 const TITLE_PREFIXES: Readonly<Record<string, string>> = {
   'docs/install.md': 'Getting started',
+  'docs/upgrades.md': 'Backup',
   'docs/first-bug.md': 'Tutorial',
   'docs/first-acceptor.md': 'Tutorial',
   'docs/first-raft-server.md': 'Tutorial',
@@ -22,13 +23,24 @@ function boostDocument(id: string, term: string, section?: Record<string, unknow
   // The tables of mutants repeat the gallery.
   if (id.includes('/mutants/')) return 0.3;
   const isPage = (section?.['titles'] as string[] | undefined)?.length === 0;
-  return isPage && isInTitle ? 4 : 1;
+  if (isPage && isInTitle) return 4;
+  return id.includes('/reading/') ? 2 : 1;
+}
+
+/** Drops the words of a question that say nothing about its topic. This function also goes to the browser as text. */
+function processTerm(term: string): string | null {
+  const word = term.toLowerCase();
+  if (/^(an?|the|is|are|do|does|can|of|to|in|and|its?|i|there|what|how|why)$/.test(word)) return null;
+  return /^(vs|versus|differences?|differs)$/.test(word) ? 'differ' : word;
 }
 
 export const searchOptions: DefaultTheme.LocalSearchOptions = {
   detailedView: false,
   // A whole word counts far more than a longer word that starts with it, as "client" does with "CLI".
-  miniSearch: { searchOptions: { boostDocument, weights: { prefix: 0.1, fuzzy: 0.1 } } },
+  miniSearch: {
+    options: { processTerm },
+    searchOptions: { boostDocument, weights: { prefix: 0.1, fuzzy: 0.1 } },
+  },
   _render(source, env, md) {
     const html = md.render(source, env);
     const prefix = TITLE_PREFIXES[env.relativePath];
