@@ -11,6 +11,7 @@ const EXPORTS: Readonly<Record<string, string>> = {
   'model-check/index.ts': 'synod/model-check',
   'spec/index.ts': 'synod/spec',
   'src/index.ts': 'synod',
+  'src/node/index.ts': 'synod/node',
 };
 
 const INTRODUCTION = `These pages list everything that the package exports, by the module that you import it from. If you are new to the API,
@@ -18,7 +19,8 @@ start with [API by task](/api.md), which has a complete example for each task.
 
 Most programs need only [\`protocol\`](/api/synod/model-check.md#protocol), which describes a system,
 [\`check\`](/api/synod/model-check.md#check), which explores it, and [\`assertHolds\`](/api/synod.md#assertholds), which checks it in a test.
-[\`paxos\`](/api/synod/spec.md#paxos) and [\`multiPaxos\`](/api/synod/spec.md#multipaxos) build two of the built-in systems.`;
+[\`paxos\`](/api/synod/spec.md#paxos) and [\`multiPaxos\`](/api/synod/spec.md#multipaxos) build two of the built-in systems.
+[\`startNode\`](/api/synod/node.md#startnode) replicates your own state machine.`;
 
 /**
  * A page for each entry of the package, from the docstrings of what it exports.
