@@ -8,8 +8,8 @@ import { root } from '../../docs/.vitepress/build/paths.ts';
  * @throws Error if the file has no declaration of such a name: what a page shows cannot go stale unnoticed
  */
 export function excerpt(file: string, names: readonly string[]): string {
-  const text = readFileSync(`${root}${file}`, 'utf8');
-  const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
+  const source = parseSource(file);
+  const { text } = source;
   return names
     .map((name) => {
       const found = source.statements.find((statement) => declares(statement, name));
@@ -20,7 +20,11 @@ export function excerpt(file: string, names: readonly string[]): string {
     .join('\n\n');
 }
 
-function declares(statement: ts.Statement, name: string): boolean {
+export function parseSource(file: string): ts.SourceFile {
+  return ts.createSourceFile(file, readFileSync(`${root}${file}`, 'utf8'), ts.ScriptTarget.Latest, true);
+}
+
+export function declares(statement: ts.Statement, name: string): boolean {
   if (ts.isVariableStatement(statement))
     return statement.declarationList.declarations.some((each) => each.name.getText() === name);
   const named = statement as ts.Statement & { readonly name?: ts.Node };

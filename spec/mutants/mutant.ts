@@ -47,8 +47,8 @@ const correctPhase2a: Phase2a = {
 };
 
 /**
- * Returns the roles with some parts of phase 2a replaced. This rebuilds the proposer's rules `2a` and
- * `collect`.
+ * Returns the roles with some parts of phase 2a replaced. This rebuilds the proposer's rule `2a`, and also
+ * `collect` if promises are collected differently.
  */
 export function withPhase2a(roles: Roles, overrides: Partial<Phase2a>): Roles {
   const {
@@ -72,5 +72,5 @@ export function withPhase2a(roles: Roles, overrides: Partial<Phase2a>): Roles {
     const promises = collectPromises(state, event);
     return promises && { state: { ...state, promises }, send: [] };
   };
-  return withProposer(roles, { '2a': phase2a, collect });
+  return withProposer(roles, { '2a': phase2a, ...(overrides.collectPromises && { collect }) });
 }

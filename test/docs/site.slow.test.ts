@@ -57,8 +57,9 @@ describe('the files of the built site', () => {
     expect(descriptions.filter((text, at) => !text || descriptions.indexOf(text) < at)).toEqual([]);
   });
 
-  test('include the command reference and the tables of the galleries', () => {
+  test('include the references and the tables of the galleries', () => {
     const read = (page: string) => readFileSync(join(site, page), 'utf8');
+    expect(read('api/synod/node.html')).toContain('id="startnode"');
     expect(read('cli.html')).toContain('--max-states');
     expect(read('spec/raft/mutants/index.html')).toContain('--mutant vote-not-durable');
   });
@@ -92,10 +93,33 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
   test('the source viewer lists a folder, highlights a file, and refuses a path outside the sources', async () => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/source.html#path=spec`);
-    await page.getByRole('link', { name: 'spec/acceptor.ts' }).click();
-    expect(await page.locator('.shiki').textContent()).toBe(readFileSync('spec/acceptor.ts', 'utf8'));
+    await page.getByRole('link', { name: 'spec/parse.ts' }).click();
+    expect(await page.locator('.shiki').textContent()).toBe(readFileSync('spec/parse.ts', 'utf8'));
     await page.evaluate('location.hash = "path=../hashmap"');
     await page.getByRole('alert').getByText('does not include').waitFor();
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
+
+  test("an annotated rule has the paper's sentence beside it, or above it on a phone, and links to its mistakes", async () => {
+    const { page, context, complaints } = await open.page({ viewport: { width: 1280, height: 900 } });
+    await visit(page, `${open.url}/source.html#path=spec/acceptor.ts`);
+    const rule = page.locator('section', { hasText: 'const phase2b' });
+    const findBoxes = async () => ({
+      code: (await rule.locator('.shiki').boundingBox())!,
+      sentence: (await rule.locator('q', { hasText: 'receives an accept request' }).boundingBox())!,
+    });
+    const wide = await findBoxes();
+    expect(wide.sentence.x + wide.sentence.width).toBeLessThan(wide.code.x);
+    await page.setViewportSize({ width: 390, height: 800 });
+    const narrow = await findBoxes();
+    expect(narrow.sentence.y + narrow.sentence.height).toBeLessThan(narrow.code.y);
+    expect(await rule.locator('pre').evaluate((pre) => pre.scrollWidth - pre.clientWidth)).toBe(0);
+    expect(await rule.getByText('accepts-lower').getAttribute('href')).toMatch(
+      /\/gallery\.html#accepts-lower$/,
+    );
+    await page.getByRole('link', { name: 'Next: spec/proposer.ts' }).click();
+    await page.getByText('A proposer selects a proposal number').waitFor();
     expect(complaints).toEqual([]);
     await context.close();
   });

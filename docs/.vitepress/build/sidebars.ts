@@ -26,7 +26,7 @@ const start: Section = {
 
 const learn: Section = {
   Learn: lessons('index', 'acceptors', 'p2', 'phases', 'progress', 'log', 'database', 'raft', 'answers'),
-  "Lamport's argument": lessons('argument', 'machine', 'questions', 'since-2001'),
+  "Lamport's argument": lessons('argument', 'machine', 'questions', 'since-2001', 'specification'),
   'Try it': inDocs('explorer', 'check'),
 };
 

@@ -3,6 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { dirname, join, posix } from 'node:path';
 import { groupBy } from '../../../src/collections.ts';
 import { type Source, sourceDataPath } from '../site/source.ts';
+import { annotate } from './annotations.ts';
+import { listMistakes } from './mistakes.ts';
 import { root } from './paths.ts';
 
 /** The files that the source viewer shows: whatever a document links to, except for tests. */
@@ -10,6 +12,9 @@ export function sourceFiles(): string[] {
   const files = documents().flatMap(linkedFrom);
   return [...new Set(files)].filter((file) => !file.startsWith('test/')).sort();
 }
+
+/** Returns the files of the annotated specification in reading order, which its table of contents defines. */
+export const listAnnotatedFiles = (): string[] => linkedFrom('docs/reading/specification.md');
 
 /** The documents that are pages of the site. */
 function documents(): string[] {
@@ -42,7 +47,7 @@ function filesIn(folder: string): string[] {
     .filter((path) => statSync(`${root}${path}`, { throwIfNoEntry: false })?.isFile());
 }
 
-/** Writes the text of each source file, and the list of files of each folder, into the built site. */
+/** Writes each source file, and the list of files of each folder, into the built site. */
 export function writeSources(siteFolder: string): void {
   const write = (path: string, source: Source) => {
     const file = join(siteFolder, sourceDataPath(path));
@@ -50,6 +55,16 @@ export function writeSources(siteFolder: string): void {
     writeFileSync(file, JSON.stringify(source));
   };
   const files = sourceFiles();
-  for (const file of files) write(file, { text: readFileSync(`${root}${file}`, 'utf8') });
+  const annotated = listAnnotatedFiles();
+  const mistakes = listMistakes();
+  for (const file of files)
+    if (!annotated.includes(file)) write(file, { text: readFileSync(`${root}${file}`, 'utf8') });
+  for (const [index, file] of annotated.entries()) {
+    const annotations = annotate(file, mistakes);
+    const importedFiles = (annotations.imports.match(/(?<=from ')[^']+/g) ?? [])
+      .map((specifier) => posix.join(file, '..', specifier))
+      .filter((path) => files.includes(path));
+    write(file, { ...annotations, importedFiles, next: annotated[index + 1] });
+  }
   for (const [folder, itsFiles] of groupBy(files, dirname)) write(folder, { files: itsFiles });
 }

@@ -1,0 +1,77 @@
+/** Splits a file of the specification into sections, in which a doc comment stands as prose next to its code. */
+import ts from 'typescript';
+import { declares, parseSource } from '../../../scripts/pages/excerpt.ts';
+import type { AnnotatedSection, Annotations } from '../site/source.ts';
+import type { Mistake } from './mistakes.ts';
+
+/**
+ * Returns the file's opening comment, its imports, and a section for each documented declaration. A declaration
+ * without a comment stays in the preceding section.
+ *
+ * @throws Error if a mistake belongs to a declaration that the file does not have
+ */
+export function annotate(file: string, allMistakes: readonly Mistake[]): Annotations {
+  const source = parseSource(file);
+  const { text, statements } = source;
+  const findComment = (position: number) =>
+    ts.getLeadingCommentRanges(text, position)?.find(({ pos }) => text.startsWith('/**', pos));
+  const toProse = (comment?: ts.TextRange) =>
+    comment ? renderComment(text.slice(comment.pos, comment.end)) : '';
+  const mistakes = allMistakes
+    .filter((mistake) => mistake.file === file)
+    .map(({ name, mutant }) => {
+      const statement = statements.find((each) => declares(each, name));
+      if (!statement) throw new Error(`${file} declares no ${name}, which the mutant ${mutant.name} changes`);
+      return { statement, mutant };
+    });
+  const starts = statements
+    .filter((statement) => !ts.isImportDeclaration(statement))
+    .filter(
+      (statement, index) =>
+        index === 0 ||
+        findComment(statement.pos) ||
+        mistakes.some((mistake) => mistake.statement === statement),
+    );
+  const sections = starts.map((statement, index): AnnotatedSection => {
+    const comment = findComment(statement.pos);
+    return {
+      proseHtml: toProse(comment),
+      code: text.slice(comment?.end ?? statement.pos, starts[index + 1]?.pos).trim(),
+      mistakes: mistakes
+        .filter((mistake) => mistake.statement === statement)
+        .map(({ mutant }) => ({
+          name: mutant.name,
+          descriptionHtml: renderInline(mutant.breaks),
+          isHarmless: mutant.harmless !== undefined,
+        })),
+    };
+  });
+  const opening = findComment(0);
+  return {
+    introductionHtml: toProse(opening),
+    imports: text.slice(opening?.end, starts[0]?.pos).trim(),
+    sections,
+  };
+}
+
+/** Renders a doc comment as HTML. A blank line, an item of a list and a tag each start a paragraph. */
+export function renderComment(comment: string): string {
+  return comment
+    .slice('/**'.length, -'*/'.length)
+    .replace(/\n *\* ?/g, '\n')
+    .trim()
+    .split(/\n\n|\n(?=- |\d\. |@)/)
+    .map((paragraph) => `<p>${renderInline(paragraph.replace(/\s+/g, ' '))}</p>`)
+    .join('');
+}
+
+/** Marks up code, emphasis and quotations, and escapes all other text. */
+function renderInline(text: string): string {
+  return text
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replace(/`(.+?)`|\*(\w.*?)\*|"(.+?)"/g, (_, code?: string, emphasis?: string, quotation?: string) => {
+      if (code) return `<code>${code}</code>`;
+      return emphasis ? `<em>${emphasis}</em>` : `<q>${quotation}</q>`;
+    });
+}

@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { annotate, renderComment } from '../../docs/.vitepress/build/annotations.ts';
+import { listMistakes } from '../../docs/.vitepress/build/mistakes.ts';
+import { root } from '../../docs/.vitepress/build/paths.ts';
+import { listAnnotatedFiles } from '../../docs/.vitepress/build/sources.ts';
+import { logMutants } from '../../spec/log/mutants/index.ts';
+import { mutants } from '../../spec/mutants/index.ts';
+
+const mistakes = listMistakes();
+const files = listAnnotatedFiles().map((file) => ({ file, ...annotate(file, mistakes) }));
+
+/** Returns the file and the first line of each section that lists the mutant. */
+const findSections = (mutant: string) =>
+  files.flatMap(({ file, sections }) =>
+    sections
+      .filter((section) => section.mistakes.some(({ name }) => name === mutant))
+      .map(({ code }) => `${file}: ${code.split('\n')[0]}`),
+  );
+
+test('an annotated file has every word of its source, in order', () => {
+  const toText = (html: string) => html.replace(/<\/?\w+>|&\w+;/g, ' ');
+  expect(files.length).toBeGreaterThan(10);
+  for (const { file, introductionHtml, imports, sections } of files) {
+    const parts = [
+      toText(introductionHtml),
+      imports,
+      ...sections.flatMap(({ proseHtml, code }) => [toText(proseHtml), code]),
+    ];
+    expect(parts.join(' ').match(/\w+/g), file).toEqual(readFileSync(`${root}${file}`, 'utf8').match(/\w+/g));
+  }
+});
+
+test('every mutant of Paxos and the log is listed in some section', () => {
+  const names = [...mutants, ...logMutants].map(({ name }) => name);
+  expect(names.filter((name) => findSections(name).length === 0)).toEqual([]);
+});
+
+test.each([
+  ['accepts-lower', 'spec/acceptor.ts: const phase2b'],
+  ['own-value', 'spec/proposer.ts: const phase2a'],
+  ['promise-not-durable', 'spec/acceptor.ts: export const acceptor'],
+  ['half-is-a-quorum', 'spec/quorum.ts: export const QuorumSystem'],
+  ['read-confirmed-by-one', 'spec/log/reads.ts: export const readIndex'],
+  ['older-snapshot-installed', 'spec/log/snapshots.ts: export const install'],
+])('%s is listed only at the code that it changes', (mutant, section) => {
+  expect(findSections(mutant)).toEqual([expect.stringContaining(section)]);
+});
+
+test('a comment becomes paragraphs with quotations and code, and its text stays text', () => {
+  expect(renderComment('/**\n * A *rule*: "one\n * two".\n *\n * `a<b` & <i>\n */')).toBe(
+    '<p>A <em>rule</em>: <q>one two</q>.</p><p><code>a&lt;b</code> &amp; &lt;i></p>',
+  );
+});
