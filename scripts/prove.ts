@@ -3,6 +3,7 @@
  * checks that the proof fails for deliberately broken variants (the negative controls). `npm run prove --
  * multi-paxos` does the same for the replicated log, and `-- raft` for Raft. Exits with 1 on an unexpected result.
  */
+
 import type { Control } from '../spec/verification/proofs/control.ts';
 import { multiPaxosControls } from '../spec/verification/proofs/multi-paxos-controls.ts';
 import { multiPaxos } from '../spec/verification/proofs/multi-paxos-reads.ts';
@@ -11,6 +12,7 @@ import { paxosControls } from '../spec/verification/proofs/paxos-controls.ts';
 import { buildProofQueries, limitToSmallExamples, type Query } from '../spec/verification/proofs/queries.ts';
 import { raft } from '../spec/verification/proofs/raft.ts';
 import { raftControls } from '../spec/verification/proofs/raft-controls.ts';
+import { formatCount } from '../src/words.ts';
 import { startSolver } from './solver.ts';
 
 const proofs = [
@@ -52,7 +54,7 @@ async function prove(queries: readonly Query[]) {
     const proved: string[] = [];
     for (const query of queries.filter((candidate) => candidate.from === from))
       if ((await checkQuery(query, query.expected)) && query.expected === 'unsat') proved.push(query.claim);
-    print(`${from}: ${proved.length} proved`);
+    print(`${from}: ${formatCount(proved.length, 'claim')} proved`);
   }
 }
 
@@ -62,12 +64,13 @@ async function refute({ broken, theory, from, claim }: Control) {
     (candidate) => candidate.from === from && candidate.claim === claim,
   );
   if (!query) throw new Error(`no query about "${claim}" in ${from}`);
-  if (await checkQuery(query, 'sat')) print(`${broken}\n  ${from}: not "${claim}"`);
+  if (await checkQuery(query, 'sat'))
+    print(`${broken}\n  The proof fails in "${from}", at the claim "${claim}".`);
 }
 
 print(`Any number of ${proof.unbounded}; any quorums that intersect\n`);
 await prove(buildProofQueries(proof.theory));
-print('\nMutants, each with a counterexample:\n');
+print('\nThe proof must fail with each of these deliberate mistakes:\n');
 for (const control of proof.controls) await refute(control);
 const requirements = Object.keys(proof.theory.requirements);
 const theorem = `${requirements.slice(0, -1).join(', ')}, and ${requirements.at(-1)}`;

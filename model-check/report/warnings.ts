@@ -29,7 +29,10 @@ export function listWarnings(
     text: `possibly vacuous: ${describeCoverageGap(gap)}`,
   }));
   if (lemmas.length > 0)
-    derived.push({ name: 'violated-lemma', text: `${lemmas.join(', ')} violated, but not a requirement` });
+    derived.push({
+      name: 'violated-lemma',
+      text: `the checked requirements hold, but these lemmas of the usual proof are violated: ${lemmas.join(', ')}`,
+    });
   return [...namedWarnings, ...derived.filter(({ name }) => !isAccepted(report, name))];
 }
 

@@ -65,9 +65,11 @@ export function restrictDeliveries<S, M extends Envelope, E>(
     const matches = (words: string) => `${request} `.startsWith(`${words} `);
     return { ...message, to: message.to.filter((actor) => delivered[actor]?.some(matches)) };
   };
+  const [recipient, requests] = Object.entries(delivered).findLast(([, list]) => list.length > 0) ?? [];
+  const example = requests ? ` (for example, ${recipient} hears only ${requests.join(', ')})` : '';
   return {
     ...system,
-    restricted: 'only the runs in which each acceptor receives certain requests and no others',
+    restricted: `only the runs in which all requests outside a fixed list are lost${example}`,
     actors: system.actors.map((actor) => ({
       ...actor,
       transition: (state, event) => {

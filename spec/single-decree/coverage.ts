@@ -1,6 +1,6 @@
 /**
  * Describes what a check covers: the `covers` lines of a report, and the rules that cannot fire in a
- * configuration. The lines are part of released reports, so their wording must not change.
+ * configuration.
  */
 
 import type { QuorumSystem } from '../quorum.ts';
@@ -43,12 +43,12 @@ export function describeCrashCoverage(
 ): string {
   return crashes === 0 || processes.length === 0
     ? 'no crashes'
-    : `up to ${plural(crashes, 'crash')}, of ${[processes].flat().join(' or ')} at any point, of which only the durable state is left`;
+    : `up to ${plural(crashes, 'crash')}, of ${[processes].flat().join(' or ')} at any point; only durable state survives a crash`;
 }
 
 /** Returns the `covers` line that says whether acceptors send nacks. */
 export const describeNackCoverage = (nacks: boolean): string =>
-  nacks ? 'refusals answered by nacks' : 'no nacks (a refusal is silence)';
+  nacks ? 'acceptors answer refused requests with nacks' : 'no nacks: a refused request gets no response';
 
 /** Returns the rules that cannot fire in a configuration, each with the reason. */
 export function findIdlePaxosRules(topology: Topology): Record<string, string> {
@@ -94,7 +94,7 @@ export function describePaxosCoverage(
   const { acceptors, learners, crashes, nacks, learning, quorums } = configuration;
   const bounds = topology.proposers.map((id) => {
     const rounds = topology.bounds[id] as number;
-    return `${id} at most ${plural(rounds, 'ballot')} (${rounds === 1 ? 'round 1' : `rounds 1 to ${rounds}`}) for ${topology.values[id]}`;
+    return `${id} tries ${topology.values[id]} in ${rounds === 1 ? '1 ballot (round 1)' : `up to ${rounds} ballots (rounds 1 to ${rounds})`}`;
   });
   const recipients =
     learning === 'all'

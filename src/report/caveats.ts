@@ -7,27 +7,26 @@ import { formatCount, formatInteger } from '../words.ts';
 import type { PrintedSystem } from './counterexample.ts';
 import type { AnyReport } from './rows.ts';
 
-/** Says how many states have no successor, and how many lie beyond a constraint. */
-export function formatSearchEnds(report: Report, system: PrintedSystem): string[] {
-  const { deadEnds, beyondConstraints, frontier, configuration } = report;
-  const lines: string[] = [];
-  if (!deadEnds && report.reductions)
-    lines.push('states without a successor are not counted with these reductions');
-  else if (deadEnds?.states === 0) lines.push(`no state without a successor${frontier > 0 ? ' so far' : ''}`);
-  else if (deadEnds) {
-    const isUsersSystem = 'module' in configuration || system.describeMessage !== undefined;
-    const needsHint = isUsersSystem && !system.properties?.some(({ finalStates }) => finalStates);
-    lines.push(
-      `${formatCount(deadEnds.states, 'state')} without a successor${frontier > 0 ? ' so far' : ''}` +
-        (deadEnds.nearest === undefined
-          ? ''
-          : `, the nearest after ${formatCount(deadEnds.nearest, 'step')}`) +
-        (needsHint ? ' (to check for deadlocks, add deadlockFree)' : ''),
-    );
-  }
+/** Says where the search has ended: in states without a successor, and beyond a constraint. */
+export function formatSearchEnds(report: Report, system: PrintedSystem, verbose = true): string[] {
+  const { deadEnds, beyondConstraints, verdict, configuration } = report;
+  const lines = verbose ? formatDeadEnds(report) : [];
+  const isUsersSystem = 'module' in configuration || system.describeMessage !== undefined;
+  const checksDeadlocks = system.properties?.some(({ finalStates }) => finalStates);
+  if (deadEnds?.states && verdict !== 'violated' && isUsersSystem && !checksDeadlocks)
+    lines.push('some runs come to an end; to check that none ends in a deadlock, add deadlockFree');
   if (beyondConstraints)
     lines.push(`${formatCount(beyondConstraints, 'state')} beyond the constraints, checked but not expanded`);
   return lines;
+}
+
+function formatDeadEnds({ deadEnds, frontier, reductions }: Report): string[] {
+  if (!deadEnds)
+    return reductions ? ['states without a successor are not counted with these reductions'] : [];
+  const count = deadEnds.states === 0 ? 'no state' : formatCount(deadEnds.states, 'state');
+  const nearest =
+    deadEnds.nearest === undefined ? '' : `, the nearest after ${formatCount(deadEnds.nearest, 'step')}`;
+  return [`${count} without a successor${frontier > 0 ? ' so far' : ''}${nearest}`];
 }
 
 /** Says in which states an incomplete search has found no violation. */

@@ -25,6 +25,7 @@ export function formatChanges(changed: CounterexampleStep['changed'], show: Show
     // `field` is empty if the actor's state is not an object.
     const path = field === '' ? actor : `${actor}.${field}`;
     if (!show) return formatDifferences(path, from, to);
+    if (from === undefined || to === undefined) return formatPresence(path, to, show);
     const before = formatValue(from, show);
     const after = formatValue(to, show);
     // `show` may give different values the same text, such as null and {}. Use JSON in that case.
@@ -32,11 +33,16 @@ export function formatChanges(changed: CounterexampleStep['changed'], show: Show
   });
 }
 
+/** Describes a field that only one of the two states has. */
+const formatPresence = (path: string, to: unknown, show?: Show): string =>
+  to === undefined ? `${path}: removed` : `${path}: added, with the value ${formatValue(to, show)}`;
+
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function formatDifferences(path: string, from: unknown, to: unknown): string[] {
   if (isSameJson(from, to)) return [];
+  if (from === undefined || to === undefined) return [formatPresence(path, to)];
   if (isRecord(from) && isRecord(to)) {
     const before = new Map(Object.entries(from));
     const after = new Map(Object.entries(to));

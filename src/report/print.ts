@@ -57,7 +57,7 @@ export function formatReportLines(
     ...describeMutantQuorums(report),
     ...('walked' in report
       ? formatWalkStatistics(report, verbose)
-      : [...formatSearchStatistics(report, system, verbose), ...formatSearchEnds(report, system)]),
+      : [...formatSearchStatistics(report, system, verbose), ...formatSearchEnds(report, system, verbose)]),
     ...(verbose
       ? ['', ...formatAllTables(report)]
       : [...summarizeProperties(report), '', ...formatNotableRows(report)]),
@@ -188,12 +188,16 @@ function describeProgramCalls({
   return `${command} (${actors.join(', ')}): ${formatCount(callCount, 'call')}, ${repeatedText} repeated${otherPathsText}`;
 }
 
-const listViolatedProperties = ({ properties }: AnyReport) =>
-  properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
-
-/** Formats the verdict line of a report with violations. */
-const formatViolatedVerdict = (report: AnyReport) =>
-  `${violatedSymbol()} ${pc.bold('violated')}: ${listViolatedProperties(report).join(', ')}${report.mutant ? ` (mutant ${report.mutant})` : ''}`;
+/**
+ * Formats the verdict line of a report with violations. A bug that violates a requirement also violates the
+ * lemmas that lead to the requirement, which would read as further bugs, so only the table lists those lemmas.
+ */
+function formatViolatedVerdict({ properties, mutant }: AnyReport): string {
+  const violated = properties.filter(({ verdict }) => verdict === 'violated');
+  const requirements = violated.filter(({ kind }) => kind === 'requirement');
+  const names = (requirements.length > 0 ? requirements : violated).map(({ name }) => name);
+  return `${violatedSymbol()} ${pc.bold('violated')}: ${names.join(', ')}${mutant ? ` (mutant ${mutant})` : ''}`;
+}
 
 /**
  * States what `holds` assumes about stateful external programs, which keep their state themselves and only

@@ -11,8 +11,8 @@ const { actor, always, constraint, deadlockFree, eventually, possible, system } 
   type: 'ping';
 }>();
 
-const printReport = async (checked: AnySystem) =>
-  formatReportLines(await check(checked), checked)
+const printReport = async (checked: AnySystem, verbose = false) =>
+  formatReportLines(await check(checked), checked, verbose)
     .map(renderWithoutColors)
     .join('\n');
 
@@ -77,7 +77,7 @@ describe('the text report', () => {
   });
 
   test('prints equal assumptions once', async () => {
-    const text = await printReport(createBlinker()(1, 2));
+    const text = await printReport(createBlinker()(1, 2), true);
     expect(text).toContain('no state without a successor\n');
     expect(text).toMatch(/"reaches 1", "reaches 2" assume:\n {2}- weak fairness for blink$/);
   });
@@ -88,13 +88,15 @@ describe('the text report', () => {
     expect(text).toContain('two pings is violated in 1 step.\n');
   });
 
-  test('suggests deadlockFree only if the system lacks it', async () => {
+  test('suggests deadlockFree only if the system lacks it, and counts final states only on request', async () => {
     const { actors, server } = createPings(1);
     const line = '1 state without a successor, the nearest after 3 steps';
     const bounded = always('bounded', [server], ({ count }) => count <= 2);
-    expect(await printReport(system('a', { actors, properties: [bounded] }))).toContain(`${line} (to check`);
+    expect(await printReport(system('a', { actors, properties: [bounded] }))).toContain('add deadlockFree');
     const ends = deadlockFree('ends', [server], ({ count }) => count === 2);
-    expect(await printReport(system('b', { actors, properties: [bounded, ends] }))).toContain(`${line}\n`);
+    const checked = system('b', { actors, properties: [bounded, ends] });
+    expect(await printReport(checked)).not.toMatch(/deadlockFree|successor/);
+    expect(await printReport(checked, true)).toContain(`${line}\n`);
   });
 
   test('counts the states beyond a constraint, and prints warnings with a violation', async () => {
@@ -115,7 +117,7 @@ describe('the text report', () => {
 const long = Array.from({ length: 30 }, (_, index) => index);
 test.each([
   [[{ status: 'new' }], [{ status: 'paid' }], ['a.f[0].status: "new" -> "paid"']],
-  [{ 'x.y': 1 }, { z: null }, ['a.f["x.y"]: 1 -> nothing', 'a.f.z: nothing -> null']],
+  [{ 'x.y': 1 }, { z: null }, ['a.f["x.y"]: removed', 'a.f.z: added, with the value null']],
   [[1], [1, 2], ['a.f: [1] -> [1,2]']],
   [long, long.slice(1), ['a.f[0]: removed 0']],
   [long, [...long, 29], ['a.f[30]: inserted 29']],

@@ -39,7 +39,7 @@ describe('synod history check', () => {
     expect(told).toEqual({
       status: 0,
       stderr: `${page}: not written, since there is no violation to draw\n`,
-      stdout: `${file}: 3 operations of 2 clients, 1 without a reply; 1 independent part; 2 configurations explored\n✓ holds: the history is linearizable\n`,
+      stdout: `${file}: 3 operations of 2 clients, 1 without a reply; checked as 1 independent part, by a search of 2 states\n✓ holds: the history is linearizable\n`,
     });
     expect(existsSync(page)).toBe(false);
   });
@@ -50,7 +50,7 @@ describe('synod history check', () => {
     const told = await synod('history', 'check', file, '--html', page);
     expect(told).toMatchObject({ status: 1, stderr: '' });
     expect(told.stdout).toContain(
-      'No order of the operations explains the reply on line 8: bob got 1 for get x; 2 would have been valid.\n  Every shorter prefix of the history is linearizable.\n',
+      'No order of the operations explains the reply on line 8: bob got 1 for get x; 2 would have been valid.\n  Before that reply, the history is linearizable.\n',
     );
     expect(told.stdout).toContain(
       '    1  line 1  ann  set x 1 -> 1\n      2  line 3  ann  set x 2 -> no reply\n',

@@ -4,6 +4,7 @@ import { quorumSymmetries } from '../../shared/symmetry.ts';
 import { plural } from '../../single-decree/configuration.ts';
 import { createBallotsExhaustedPredicate } from '../model/ballots.ts';
 import type { LogTopology, MultiPaxosConfiguration } from '../model/configuration.ts';
+import { describeTurns } from '../model/coverage.ts';
 import type { Decider, DeciderActor, DeciderFact } from '../model/decider.ts';
 import { describeLogStep } from '../model/describe.ts';
 import { type LogStep, logFactsOf } from '../model/facts.ts';
@@ -40,7 +41,7 @@ export function multiPaxosDecider(
  */
 export function describeProposers(topology: LogTopology): string {
   const describeProposer = (id: ActorId) =>
-    `${id} at most ${plural(topology.bounds[id] as number, 'ballot')}, for ${topology.slots.map((slot) => topology.asked(id, slot)[0]).join(', ')}`;
+    `${id} starts at most ${plural(topology.bounds[id] as number, 'ballot')}, to propose ${describeTurns(topology, id)}`;
   return topology.leaders.map(describeProposer).join('; ');
 }
 

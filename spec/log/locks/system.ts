@@ -112,7 +112,7 @@ export function buildLocks(configuration: LocksConfiguration, rules: LockRules):
     name: 'locks',
     bounds: configuration,
     covers: [
-      `${plural(clients.length, 'client')} and ${plural(nodes.length, 'node')}; leases of ${lease} ticks, for which clients ask up to ${attempts.join(', ')} times`,
+      `${plural(clients.length, 'client')} and ${plural(nodes.length, 'node')}; a lease lasts ${plural(lease, 'tick')}; ${clients.map((name, index) => `${name} asks for at most ${plural(attempts[index] as number, 'lease')}`).join(', ')}, counting renewals`,
       `${plural(maxTimeUnits, 'unit')} of time, in each of which a clock advances by ${RATES.slow} or ${RATES.fast} ticks`,
       'any node may propose the end of a lease, at any time after it is over',
       NETWORK_COVERAGE,

@@ -13,6 +13,7 @@ import {
   keepIdleReasons,
   NETWORK_COVERAGE,
 } from '../../single-decree/coverage.ts';
+import { decodeCommand } from '../state-machine.ts';
 import type { LogTopology, MultiPaxosConfiguration } from './configuration.ts';
 
 /** Returns the rules that cannot fire in a configuration, as a map from rule name to reason. */
@@ -70,9 +71,9 @@ export function logIdleRules(
 
 /** The report's line about heartbeats and time-outs, for each value of the option `election`. */
 const ELECTION_DESCRIPTIONS: Readonly<Record<'asynchronous' | 'timely', string>> = {
-  asynchronous: 'heartbeats, and requests sent again; leaders begin ballots at any time',
+  asynchronous: 'leaders send heartbeats, resend requests, and may start ballots at any time',
   timely:
-    'heartbeats, and requests sent again; a leader begins a ballot at any time when it does not lead, and knows of no other leader',
+    'leaders send heartbeats and resend requests; a leader starts a ballot only while it neither leads nor knows of another leader',
 };
 
 /** Returns the lines of the report that say what the verdict "holds" covers. */
@@ -83,7 +84,7 @@ export function logCoverage(
 ): string[] {
   const { acceptors, replicas, crashes, nacks, learning, quorums } = configuration;
   const leaders = topology.leaders.map(
-    (id) => `${id} at most ${plural(topology.bounds[id] as number, 'ballot')}`,
+    (id) => `${id} starts at most ${plural(topology.bounds[id] as number, 'ballot')}`,
   );
   const recipients =
     learning === 'all'
@@ -111,21 +112,28 @@ export function logCoverage(
 /** Describes the acceptors of each range of slots. */
 function describeAcceptors({ first, changed, window }: LogTopology): string {
   if (!changed) return 'one set of acceptors';
-  return `acceptors ${first.join(', ')}, and ${plural(window, 'slot')} after that is chosen ${changed.join(', ')}`;
+  return `a command may change the acceptors from {${first.join(', ')}} to {${changed.join(', ')}}, with effect ${plural(window, 'slot')} later`;
+}
+
+/** Returns a command without its client and number, which only the steps of a run need. */
+const describeCommand = (value: string): string => decodeCommand(value)?.operation ?? value;
+
+/** Lists the command that a leader receives for each slot: `x then y`. */
+export function describeTurns({ slots, asked }: LogTopology, leader: string): string {
+  return slots.map((slot) => describeCommand(asked(leader, slot)[0] as string)).join(' then ');
 }
 
 /** Describes the commands and reads that leaders may receive. */
 function describeRequests({ requests }: MultiPaxosConfiguration, topology: LogTopology): string {
-  const { clients, commands, leaders, slots } = topology;
-  const describeTurns = (id: string) =>
-    `${id} for ${slots.map((slot) => topology.asked(id, slot)[0]).join(', ')}`;
+  const { clients, commands, leaders } = topology;
   if (clients.length > 0) {
     const asks = clients.map(({ id, asks: script }) => {
       const descriptions = script.map(({ kind, operation }) => `${kind} ${operation}`);
       return `${id} asks for ${descriptions.join(' and then ')}`;
     });
-    return `${asks.join('; ')}; any leader, as often as it is asked`;
+    return `${asks.join('; ')}; any leader may receive each request, any number of times`;
   }
-  if (requests === 'any') return `in each a leader is asked for any of ${commands.join(', ')}`;
-  return `in each a leader is asked for one command: ${leaders.map(describeTurns).join('; ')}`;
+  if (requests === 'any')
+    return `in each slot, a leader may propose any of the commands ${commands.map(describeCommand).join(', ')}`;
+  return `each leader has one new command for each slot: ${leaders.map((id) => `${id} has ${describeTurns(topology, id)}`).join(', ')}`;
 }

@@ -19,11 +19,17 @@ export function describeRaftCoverage({
   crashes,
   isTimely,
 }: RaftTopology): string[] {
-  const limits = servers.map((id) => `${id} ${campaigns[id]}`).join(', ');
+  const limits = servers
+    .map((id) =>
+      campaigns[id]
+        ? `${id} starts at most ${plural(campaigns[id], 'election')}`
+        : `${id} starts no election`,
+    )
+    .join(', ');
   return [
-    `${plural(servers.length, 'server')}; elections begun by each, at most: ${limits}; logs of at most ${plural(entries, 'entry')}`,
+    `${plural(servers.length, 'server')}; ${limits}; logs of at most ${plural(entries, 'entry')}`,
     NETWORK_COVERAGE,
-    'refused votes and requests of older terms are not answered; heartbeats are sent after an election, and to find where logs match',
+    'a server does not respond when it refuses a vote or gets a request of an older term; a leader sends heartbeats after its election, and to find where logs match',
     describeCrashCoverage(crashes, 'any server'),
     isTimely ? 'no time-out while there is a leader, or a candidate that can win' : 'time-outs at any time',
   ];

@@ -180,7 +180,7 @@ function formatTraceReport(report: TraceReport): string[] {
   const hiddenStepLines = bridged.first.map(({ beforeLine, step }) => `  before ${beforeLine}: ${step}`);
   const unlistedSteps = bridged.steps - bridged.first.length;
   return [
-    `${pc.bold(system)}${pc.dim(`  ${formatInteger(lines)} lines, ${formatInteger(explained)} of them explained${ignoredNote}`)}`,
+    `${pc.bold(system)}${pc.dim(`  ${formatCount(lines, 'line')} read, ${formatCount(explained, 'recorded step')} explained${ignoredNote}`)}`,
     ...(bridged.steps > 0
       ? ['', `${formatCount(bridged.steps, 'hidden step')}, which no line records:`, ...hiddenStepLines]
       : []),
@@ -208,7 +208,7 @@ function formatUnexplainedLine({
   allowed: alternatives,
 }: NonNullable<TraceReport['refusal']>): string[] {
   return [
-    `${location}: no run explains the trace up to this line`,
+    `${location}: no correct run matches the trace up to this line`,
     `  line: ${description}`,
     `  problem: ${problem}`,
     ...(alternatives.length > 0

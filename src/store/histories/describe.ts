@@ -77,8 +77,8 @@ export function explainViolation(violation: Violation): string[] {
   return [
     `No order of the operations explains the reply on line ${line}: ${showClient(client)} got ${showReply(reply)} for ${showCommand(command)}; ${alternatives}.`,
     shortest
-      ? 'Every shorter prefix of the history is linearizable.'
-      : 'A shorter prefix may be non-linearizable too: the search for one was cut short.',
+      ? 'Before that reply, the history is linearizable.'
+      : 'An earlier reply may be wrong too: the search for one was cut short.',
     ...(failedWrite
       ? [
           `The value that was read comes from the write on line ${failedWrite.invoked}, which line ${failedWrite.reported} reported as failed.`,

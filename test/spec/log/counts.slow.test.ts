@@ -129,7 +129,7 @@ describe('clients', () => {
 
   test('are configured by their lists of requests, and invalid lists are rejected', () => {
     expect(systemOf({ ...bounds, clients: 'wr,r' }).covers[1]).toBe(
-      '1 slot, window 1; c1 asks for command x and then query ?; c2 asks for query ?; any leader, as often as it is asked',
+      '1 slot, window 1; c1 asks for command x and then query ?; c2 asks for query ?; any leader may receive each request, any number of times',
     );
     for (const clients of ['', 'w,', 'x', 'w,wx', 'w, r', 'r,r,r,r,r,r,r,r,r,r'])
       expect(() => systemOf({ ...bounds, clients })).toThrow(/1 to 9 comma-separated clients/);

@@ -302,7 +302,7 @@ describe('a system with reconfiguration', () => {
     for (const reconfigure of ['', 'b1', 'a1,', 'a10', 'a1 a2'])
       expect(() => parsed({ reconfigure })).toThrow(/a2,a3,a4/);
     expect(multiPaxos(parsed({ acceptors: 1, reconfigure: 'a2', window: 2 })).covers.at(-1)).toContain(
-      'acceptors a1, and 2 slots after that is chosen a2',
+      'change the acceptors from {a1} to {a2}, with effect 2 slots later',
     );
   });
 });

@@ -75,7 +75,7 @@ describe('a Raft trace file', () => {
     writeFileSync(path, textOf(lines.toSpliced(3, 0, { level: 'info', msg: 'became follower' })));
     expect(await synod('trace', 'check', path)).toMatchObject({
       status: 0,
-      stdout: expect.stringContaining(`${lines.length} lines, ${lines.length} of them explained`),
+      stdout: expect.stringContaining(`${lines.length} lines read, ${lines.length} recorded steps explained`),
     });
   });
 
