@@ -82,7 +82,7 @@ describe('the report of a benchmark run', () => {
     ]);
     expect(cellsOf(LARGE)).toEqual([
       '| 4.00 | 8.00 | 10.0 | 1.00 | 0.500 |',
-      '| 0.500 | 4.00 |',
+      '| 0.50 | 4.0 |',
       '| 300 | 200 | 100 |',
       '| 4.40 | 2.20 |',
     ]);
@@ -190,21 +190,21 @@ describe('the time to a verdict', () => {
 
   test('is compared with the full search, and with Spin on the same arguments', () => {
     const text = squeeze(document(withTimings));
-    expect(text).toContain('| 2 | 40.0 | 2.00 | 20.0 |\n| 3 | | 30.0 | |');
+    expect(text).toContain('| 2 | 40.0 | 2.00 | 20 |\n| 3 | | 30.0 | |');
     expect(text).toContain('| 2 | 8,000,000 | 9,000 |\n| 3 | | 70,000 |');
     expect(text).toContain('| 2 | 100 | 200 |\n| 3 | | 100 |');
     expect(text).toContain('| `queue.ts` | 21,527 | 1.50 | 100 |');
     const rows = run.rows.filter(({ compared }) => compared);
     expect(squeeze(document({ ...withTimings, rows }))).toContain(
-      'On 2, Spin takes 8.00 s (4.00 times as long as the reduced search) for its search alone, and 10.0 s (5.00 times as long as the reduced search) with compiling.',
+      'On 2, Spin takes 8.00 s (4.0 times as long as the reduced search) for its search alone, and 10.0 s (5.0 times as long as the reduced search) with compiling.',
     );
   });
 
   test('is compared with TLC, which must count the same states', () => {
     const queue = { ...(timings[3] as Timing), tlcCosts: row('synod', [6]).costs };
-    expect(squeeze(document({ ...run, timings: [queue] }))).toContain('| 1.50 | 100 | 6.00 | 100 | 0.250 |');
+    expect(squeeze(document({ ...run, timings: [queue] }))).toContain('| 1.50 | 100 | 6.00 | 100 | 0.25 |');
     expect(filled('<!-- summary -->\n<!-- end -->', { ...run, timings: [queue] })).toContain(
-      '0.250 to 0.250 times the processor time of TLC',
+      '0.25 to 0.25 times the processor time of TLC',
     );
     const counted = '9 states generated, 15 distinct states found, 0 states left on queue.';
     expect(() => expectTlcCount('M', `No error has been found.\n${counted}`, 15)).not.toThrow();

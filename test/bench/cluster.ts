@@ -174,9 +174,9 @@ function rowsOf(measured: readonly Measured[]): string[] {
 }
 
 function told(gaps: readonly number[]): string {
-  const [median, late, most] = [0.5, 0.99, 1].map((share) => whole(quantile(gaps, share)));
+  const [median, most] = [0.5, 1].map((share) => whole(quantile(gaps, share)));
   const stored = KEYS > 0 ? `${whole(KEYS)} keys were stored. ` : '';
-  return `${stored}The leader was killed (\`kill -9\`) ${gaps.length} times while six clients wrote. No write succeeded for ${median} ms in the median, ${late} ms at the 99th percentile, ${most} ms at most.`;
+  return `${stored}The leader was killed (\`kill -9\`) ${gaps.length} times while six clients wrote. No write succeeded for ${median} ms in the median, and for ${most} ms at most.`;
 }
 
 /** What a node that comes back costs the others. */

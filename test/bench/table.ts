@@ -4,6 +4,8 @@ import { best, labelOf, peak, type Row, type Run, spread, type Timing } from './
 const whole = (value: number) => value.toLocaleString('en-US');
 /** Three digits. */
 const short = (value: number) => (value >= 100 ? value.toFixed(0) : value.toPrecision(3));
+/** A third digit of a ratio would only show the noise of the machine. */
+const formatRatio = (ratio: number) => (ratio >= 10 ? ratio.toFixed(0) : ratio.toPrecision(2));
 const mebibytes = (row: Row | Timing) => whole(Math.round(peak(row) / 2 ** 20));
 const cpu = (measured: Row | Timing) => best(measured, 'cpuSeconds');
 const cpuSeconds = (measured: Row | Timing) => short(cpu(measured));
@@ -86,7 +88,7 @@ function formatSummary({ rows, timings = [] }: Run): string {
   const describe = (ratios: readonly number[], sentence: (range: string) => string) =>
     ratios.length === 0
       ? []
-      : [`- ${sentence(`${short(Math.min(...ratios))} to ${short(Math.max(...ratios))}`)}`];
+      : [`- ${sentence(`${formatRatio(Math.min(...ratios))} to ${formatRatio(Math.max(...ratios))}`)}`];
   return [
     ...describe(
       againstSpin,
@@ -125,13 +127,13 @@ function formatSameQuestion({ rows, timings = [] }: Run): string | undefined {
   if (searches.length === 0) return undefined;
   const compare = (figure: (timing: Timing) => string) =>
     searches.map(({ full, reduced }) => [reduced.name, full ? figure(full) : '', figure(reduced)]);
-  const speedUps = searches.map(({ full, reduced }) => (full ? short(cpu(full) / cpu(reduced)) : ''));
+  const speedUps = searches.map(({ full, reduced }) => (full ? formatRatio(cpu(full) / cpu(reduced)) : ''));
   const head = ['question', 'full search', 'with `--reduce`'];
   const spinNotes = searches.flatMap(({ reduced }) => {
     const spin = rows.find((row) => row.tool === 'spin' && row.arguments === reduced.arguments);
     if (!spin) return [];
     const describe = (seconds: number) =>
-      `${short(seconds)} s (${short(seconds / cpu(reduced))} times as long as the reduced search)`;
+      `${short(seconds)} s (${formatRatio(seconds / cpu(reduced))} times as long as the reduced search)`;
     return [
       `On ${reduced.name}, Spin takes ${describe(cpu(spin))} for its search alone, and ${describe(cpuWithCompiling(spin))} with compiling.`,
     ];
@@ -157,7 +159,9 @@ function formatLargeRecords({ timings = [] }: Run): string | undefined {
     .filter(({ part }) => part === 'large-records')
     .map((timing) => {
       const tlc = timing.tlcCosts && { ...timing, costs: timing.tlcCosts };
-      const ofTlc = tlc ? [cpuSeconds(tlc), mebibytes(tlc), short(cpu(timing) / cpu(tlc))] : ['', '', ''];
+      const ofTlc = tlc
+        ? [cpuSeconds(tlc), mebibytes(tlc), formatRatio(cpu(timing) / cpu(tlc))]
+        : ['', '', ''];
       return [
         `\`${timing.arguments}\``,
         whole(timing.states),
@@ -207,7 +211,7 @@ function spaceTable(
 function formatComparison(spaces: readonly Row[][]): string[] {
   const tableOf = (...columns: Column[]) => spaceTable('state space', ({ space }) => space, spaces, columns);
   const wallSeconds = (row: Row) => short(best(row, 'wallSeconds'));
-  const ratio = (row: Row, synod: Row) => short(cpu(synod) / cpu(row));
+  const ratio = (row: Row, synod: Row) => formatRatio(cpu(synod) / cpu(row));
   const synod = 'Synod, 1 worker';
   return [
     'The state spaces are these arguments of `synod check`:',
