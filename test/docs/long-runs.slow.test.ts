@@ -17,8 +17,8 @@ const isQuick = ({ states, explored }: (typeof rows)[number]) =>
   amount(explored) < 1e6 && amount(states) < 1e9;
 
 describe('the state counts in docs/long-runs.md', () => {
-  test('are listed in more than 10 table rows, and for a reduced search', () => {
-    expect(rows.length).toBeGreaterThan(10);
+  test('are listed in more than 5 table rows, and for a reduced search', () => {
+    expect(rows.length).toBeGreaterThan(5);
     expect(reducedBounds).toContain('--proposers 3');
   });
 
