@@ -27,7 +27,7 @@ test('a verdict of holds lists its scope, its reductions, its states without a s
   expect(scope).toEqual(report.covers);
   expect(search).toContainEqual(expect.stringMatching(/^reductions: dead messages/));
   expect(warnings).toEqual(['warning: a property is trivially true [custom]']);
-  const printed = formatReportLines(withWarning, system).join('\n');
+  const printed = formatReportLines(withWarning, system, true).join('\n');
   for (const line of [...scope, ...search, ...warnings]) expect(printed).toContain(line);
   expect((await answer(question)).caveats.search).toEqual([expect.stringContaining('without a successor')]);
 });

@@ -93,8 +93,8 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
   test('the source viewer lists a folder, highlights a file, and refuses a path outside the sources', async () => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/source.html#path=spec`);
-    await page.getByRole('link', { name: 'spec/parse.ts' }).click();
-    expect(await page.locator('.shiki').textContent()).toBe(readFileSync('spec/parse.ts', 'utf8'));
+    await page.getByRole('link', { name: 'spec/role.ts' }).click();
+    expect(await page.locator('.shiki').textContent()).toBe(readFileSync('spec/role.ts', 'utf8'));
     await page.evaluate('location.hash = "path=../hashmap"');
     await page.getByRole('alert').getByText('does not include').waitFor();
     expect(complaints).toEqual([]);
