@@ -49,7 +49,7 @@ const MAX_UNFOLDED_MISTAKES = 4;
   max-width: 44em;
 }
 
-.annotated q {
+.annotated section .prose q {
   background: var(--vp-c-yellow-soft);
 }
 
