@@ -51,6 +51,7 @@ export function searchLogServers(
   options: SimulationOptions,
   scale: number,
 ): Promise<SampleSearches> {
+  if (options.properties?.every((name) => name === RECOVERS.name)) return Promise.resolve({});
   return withCluster(SEARCHED_SERVERS, { ...programs, trustsState: true }, async (roles) => {
     const initial = roles.flatMap((role) =>
       role.actors.map((actor) => (role.getInitialState(actor).state as { state: ObservedServer }).state),

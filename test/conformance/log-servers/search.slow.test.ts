@@ -33,6 +33,10 @@ test('a server without a state is not searched', python, async () => {
   expect(await search(variant('correct Batches'), 1)).toEqual({});
 });
 
+test('nothing is searched if only recovers is selected', async () => {
+  expect(await search(dictator(), 1, { properties: ['recovers'] })).toEqual({});
+});
+
 test('a search keeps ordered links in order', async () => {
   expect(await search(dictator('needs-order stateless'), 1)).toHaveProperty('violation');
   expect((await search(dictator('needs-order stateless ordered'), 1)).covers).toHaveLength(3);
