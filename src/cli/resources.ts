@@ -153,12 +153,15 @@ export function getCommonOptions(
  * because a search calls the function thousands of times a second.
  */
 function createPeakMemoryReader(): () => number {
+  // On Linux, `maxRSS` starts at the size of the parent process, so it counts only once this process has raised it.
+  const inherited = process.resourceUsage().maxRSS;
   let peakBytes = 0;
   let measuredAt = -Infinity;
   return () => {
     if (performance.now() - measuredAt > PEAK_MEMORY_CACHE_MS) {
       // `maxRSS` is in kibibytes.
-      peakBytes = process.resourceUsage().maxRSS * 1024;
+      const { maxRSS } = process.resourceUsage();
+      peakBytes = Math.max(peakBytes, maxRSS > inherited ? maxRSS * 1024 : process.memoryUsage.rss());
       measuredAt = performance.now();
     }
     return peakBytes;

@@ -24,3 +24,10 @@ test('a search on disk is resumed after Ctrl-C, with the report of a search in m
   expect(timeless(reportIn(rest))).toEqual(timeless(inMemory));
   expect(rest).toMatchObject({ status: 0, stderr: onDisk });
 });
+
+test('the memory of a large parent process does not count against --memory', async () => {
+  const parent = `globalThis.ballast = Buffer.alloc(6e8, 1);
+    child_process.spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit' });`;
+  const args = [join(built, 'dist/cli/main.js'), 'check', 'paxos', '--memory', '500MB', '--json'];
+  expect(reportIn(await start([process.execPath, '-e', parent, ...args]).ended).verdict).toBe('holds');
+});
