@@ -43,14 +43,16 @@ export function repeatMoves<S, M extends Envelope, E>(
  * @param retry returns the failure of a list of moves, or undefined if they do not fail in the same way
  * @param shouldStop ends the shrinking early. The latest result of `retry` is then not trusted.
  */
-export async function shrink<M, E, Failure extends { readonly moves: readonly Move<M, E>[] }>(
+export async function shrink<
+  Failure extends { readonly moves: readonly Pick<Move<never, never>, 'actor' | 'isIdle'>[] },
+>(
   failure: Failure,
-  retry: (moves: readonly Move<M, E>[]) => Failure | undefined,
+  retry: (moves: readonly Failure['moves'][number][]) => Failure | undefined,
   shouldStop: () => Promise<boolean>,
 ): Promise<Failure> {
   let best = failure;
   let isStopped = false;
-  const tryWithout = async (isLeftOut: (move: Move<M, E>, index: number) => boolean) => {
+  const tryWithout = async (isLeftOut: (move: Failure['moves'][number], index: number) => boolean) => {
     const moves = best.moves.filter((move, index) => !isLeftOut(move, index));
     if (isStopped || moves.length === best.moves.length) return;
     const candidate = retry(moves);

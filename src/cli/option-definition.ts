@@ -17,6 +17,8 @@ export type CheckMode =
   /** Random walks, or a sample of external servers. */
   | 'onlyWalks'
   | 'externalProgram'
+  /** A program that is given by an option, unlike the programs of a module. */
+  | 'role'
   | 'server'
   | 'checkpoint'
   | 'deriveReceiveOnly'

@@ -48,6 +48,9 @@ export function detectCheckModes(run: RunOptions, isModule: boolean, system?: un
       enabledBy: flagIfSet('randomWalks') ?? flagIfSet(system === 'multi-paxos' ? 'server' : 'acceptSampled'),
       howToEnable: '--random-walks',
     },
+    role: {
+ enabledBy: externalRole && toFlagName(externalRole),
+ howToEnable: '--server, or a program for a role, such as --acceptor' },
     server: { enabledBy: flagIfSet('server'), howToEnable: '--server' },
     checkpoint: { enabledBy: flagIfSet('checkpoint') ?? flagIfSet('resume'), howToEnable: '--checkpoint' },
     deriveReceiveOnly: {

@@ -232,15 +232,11 @@ function formatLemmaOnlyNote({ system, properties }: AnyReport): string[] {
 function formatCause({ guiltyAnswers }: Report): string[] {
   if (!guiltyAnswers) return [];
   const { alone, answers } = guiltyAnswers;
-  // The published text of a Raft server's response already names the step.
-  const causes = answers.map(
-    ({ actor, role, step, text }) => `${actor} ${role === 'server' ? '' : `in step ${step}, `}${text}`,
-  );
-  if (causes.length <= 1) return causes.map((cause) => `  Cause: ${cause}`);
-  return [
-    `  Causes, ${alone ? 'each of which is enough' : 'together'}:`,
-    ...causes.map((cause) => `  - ${cause}`),
-  ];
+  const count = answers.length > 1 ? `; ${alone ? 'each cause is enough' : 'the causes act together'}` : '';
+  return answers.flatMap(({ step, text, lines = [text] }, index) => [
+    `  Cause (step ${step}${index === 0 ? count : ''}):`,
+    ...lines.map((line) => `    ${line}`),
+  ]);
 }
 
 /** A short report only counts the further configurations of a check of programs, if there are more than this. */

@@ -19,6 +19,9 @@ const OTHER_ACTORS = '';
  */
 export const isForSingleActor = (optionValue: string): boolean => ACTOR_ASSIGNMENT_PATTERN.test(optionValue);
 
+/** Returns an option's value without the name of an actor in front. */
+export const commandOf = (optionValue: string): string => optionValue.replace(ACTOR_ASSIGNMENT_PATTERN, '$2');
+
 /**
  * Assigns the actors of one role to programs.
  *

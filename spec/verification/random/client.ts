@@ -2,6 +2,7 @@
 import { Choices, CLIENT_NAMES, listLookalikes } from './choices.ts';
 import { createCommandEntry } from './chosen-log.ts';
 import type { RandomCheck } from './run.ts';
+import { playMoves } from './run.ts';
 
 const LEMMAS = {
   'request-is-new':
@@ -59,7 +60,7 @@ export const clientCheck: RandomCheck<keyof typeof LEMMAS> = {
       isPending = false;
     }
 
-    run.play(moves, [
+    playMoves(moves, [
       [2, invoke],
       [4, completeRequests],
       [1, repeatReplies],

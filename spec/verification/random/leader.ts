@@ -11,7 +11,7 @@ import { Choices, CLIENT_NAMES, listLookalikes, PROPOSER_NAMES } from './choices
 import { type ChosenLog, chooseLog } from './chosen-log.ts';
 import { chooseBallotAbove, chooseBallotsBelow, chooseStoredBallot } from './definitions.ts';
 import { LEADER_LEMMAS, LeaderJudge, type LeaderLemma } from './leader-lemmas.ts';
-import { type RandomCheck, selectByType } from './run.ts';
+import { playMoves, type RandomCheck, selectByType } from './run.ts';
 
 type Prepare = Extract<LogMessage, { type: 'prepare' }>;
 
@@ -193,7 +193,7 @@ export const leaderCheck: RandomCheck<LeaderLemma> = {
       judge.crash();
     }
 
-    run.play(moves, [
+    playMoves(moves, [
       [7, campaign],
       [5, promise],
       [5, request],

@@ -5,6 +5,7 @@
 import type { LeaseClock } from '../../log/lease-clock/rules.ts';
 import type { Choices } from './choices.ts';
 import type { RandomCheck } from './run.ts';
+import { playMoves } from './run.ts';
 
 const LEMMAS = {
   'checkpoint-is-kept':
@@ -89,7 +90,7 @@ export const leaseClockCheck: RandomCheck<keyof typeof LEMMAS> = {
       });
     }
 
-    run.play(moves, [
+    playMoves(moves, [
       [1, startEpochs],
       [4, applyCheckpoint],
       [2, advance],

@@ -4,6 +4,7 @@ import type { Slot, SlotProposal } from '../../log/entry.ts';
 import { Choices, CLIENT_NAMES } from './choices.ts';
 import { isAbove, isAtLeast, isSameBallot } from './definitions.ts';
 import type { RandomCheck } from './run.ts';
+import { playMoves } from './run.ts';
 
 const LEMMAS = {
   'promise-is-phase-1b':
@@ -80,7 +81,7 @@ export const logAcceptorCheck: RandomCheck<keyof typeof LEMMAS> = {
       truncated = Math.max(truncated, last);
     }
 
-    run.play(moves, [
+    playMoves(moves, [
       [6, prepare],
       [4, accept],
       [4, confirm],

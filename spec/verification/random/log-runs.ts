@@ -10,6 +10,7 @@ import { chooseAcceptors, chooseStoredBallot } from './definitions.ts';
 import { LOG_REQUIREMENTS, LogJudge, type LogRequirement } from './log-requirements.ts';
 import { Network } from './network.ts';
 import type { RandomCheck } from './run.ts';
+import { playMoves } from './run.ts';
 
 const REPLICAS = ['r1', 'r2'];
 const CLIENTS = ['c1', 'c2', 'isPrototypeOf'];
@@ -176,7 +177,7 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
       }
     }
 
-    run.play(scenario.moves, [
+    playMoves(scenario.moves, [
       [5, requestMany],
       [3, campaign],
       [5, failOver],

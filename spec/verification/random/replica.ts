@@ -11,6 +11,7 @@ import { chooseLog, createCommandEntry } from './chosen-log.ts';
 import { chooseBallotAbove, chooseBallotsBelow, isQuorum } from './definitions.ts';
 import { REPLICA_LEMMAS, ReplicaJudge, type ReplicaLemma } from './replica-lemmas.ts';
 import type { RandomCheck } from './run.ts';
+import { playMoves } from './run.ts';
 
 export const replicaCheck: RandomCheck<ReplicaLemma> = {
   lemmas: REPLICA_LEMMAS,
@@ -117,7 +118,7 @@ export const replicaCheck: RandomCheck<ReplicaLemma> = {
     }
 
     if (skipped > 0) sendSnapshot(skipped);
-    run.play(moves, [
+    playMoves(moves, [
       [4, announceDecisions],
       [6, voteForChosen],
       [2, voteInVain],

@@ -130,15 +130,6 @@ export class Run<Lemma extends string = string> {
     return actor;
   }
 
-  /** Lets each move select and perform one of the actions. */
-  play(moves: readonly Move[], actions: Actions): void {
-    const lots = actions.flatMap(([weight, act]) => Array.from({ length: weight }, () => act));
-    for (const move of moves) {
-      const choose = new Choices(move);
-      choose.pick(lots)(choose);
-    }
-  }
-
   reach(goal: string, isReached: boolean): void {
     if (isReached) this.coverage.set(goal, true);
   }
@@ -159,4 +150,13 @@ export function selectByType<M extends { readonly type: string }, T extends M['t
   type: T,
 ): Extract<M, { type: T }>[] {
   return messages.filter((message): message is Extract<M, { type: T }> => message.type === type);
+}
+
+/** Lets each move select and perform one of the actions. */
+export function playMoves(moves: readonly Move[], actions: Actions): void {
+  const lots = actions.flatMap(([weight, act]) => Array.from({ length: weight }, () => act));
+  for (const move of moves) {
+    const choose = new Choices(move);
+    choose.pick(lots)(choose);
+  }
 }

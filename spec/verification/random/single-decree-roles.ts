@@ -18,6 +18,7 @@ import {
   isSameBallot,
 } from './definitions.ts';
 import type { RandomCheck } from './run.ts';
+import { playMoves } from './run.ts';
 import { showElectorate } from './text.ts';
 
 const ACCEPTOR_LEMMAS = {
@@ -64,7 +65,7 @@ export const acceptorCheck: RandomCheck<keyof typeof ACCEPTOR_LEMMAS> = {
       if (votes) [promised, accepted] = [ballot, { ballot, value }];
     }
 
-    run.play(moves, [
+    playMoves(moves, [
       [4, prepare],
       [4, accept],
       [1, acceptor.crash],
@@ -174,7 +175,7 @@ export const proposerCheck: RandomCheck<keyof typeof PROPOSER_LEMMAS> = {
       [refusedFor, waiting, isActive] = [null, undefined, false];
     }
 
-    run.play(moves, [
+    playMoves(moves, [
       [4, start],
       [7, promises],
       [1, sendStalePromises],
@@ -252,7 +253,7 @@ export const learnerCheck: RandomCheck<keyof typeof LEARNER_LEMMAS> = {
       }
     }
 
-    run.play(moves, [
+    playMoves(moves, [
       [30, votes],
       [1, voteAlone],
       [1, announce],

@@ -5,7 +5,7 @@ import type { Value } from '../../proposal.ts';
 import { Choices, PROPOSER_NAMES } from './choices.ts';
 import { chooseAcceptors, chooseStoredBallot, isQuorum } from './definitions.ts';
 import { Network } from './network.ts';
-import { type RandomCheck, selectByType } from './run.ts';
+import { playMoves, type RandomCheck, selectByType } from './run.ts';
 import { showData, showElectorate } from './text.ts';
 
 const REQUIREMENTS = {
@@ -91,7 +91,7 @@ export const paxosRunsCheck: RandomCheck<keyof typeof REQUIREMENTS> = {
       network.flush(choose);
     }
 
-    run.play(scenario.moves, [
+    playMoves(scenario.moves, [
       [12, runBallot],
       ...network.listFaults([...acceptors, ...proposers, ...learners]),
     ]);

@@ -7,7 +7,7 @@ import type { StateMachine } from '../../log/state-machine.ts';
 import { AWKWARD_VALUES, Choices } from './choices.ts';
 import { createCommandEntry } from './chosen-log.ts';
 import { createMajorityElectorate } from './definitions.ts';
-import { type RandomCheck, selectByType } from './run.ts';
+import { playMoves, type RandomCheck, selectByType } from './run.ts';
 
 type Json = StateMachine['initial'];
 
@@ -148,7 +148,7 @@ export const stateMachineCheck: RandomCheck<keyof typeof LEMMAS> = {
       act(choose.pick(replicas), choose);
       for (const { id, state } of replicas) expectState(`the state of ${id}`, state.machine, state.applied);
     };
-    run.play(moves, [
+    playMoves(moves, [
       [5, atAnyReplica(voteInNextSlot)],
       [2, atAnyReplica(read)],
       [3, atAnyReplica(truncate)],

@@ -1,5 +1,5 @@
 /**
- * Finds the configurations in which the mutants of a role are caught. Unless the user selects bounds, a
+ * Finds the configurations in which the mutants of a role are caught. A
  * program is also checked in these configurations, so that the check exposes every known mistake of its role.
  */
 import { PaxosConfiguration, paxosRoles, topologyOf } from '../../../spec/index.ts';

@@ -1,23 +1,18 @@
 import type { Confirmation, Lock, LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
+import { describeScopePart } from '../programs/scope.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';
 import { describeLabelDifferences } from './label-check.ts';
+import type { Plan } from './plan.ts';
+import { probePrograms, takeLargeRuns } from './runs/sample.ts';
 import type { PaxosPrograms, Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
-import { checkInAllScenarios, type KnownMistakeScenario } from './suite.ts';
+import { checkPlan, describeSample, isUnsupported, programsIn } from './suite.ts';
 
-/**
- * Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. Each additional
- * scenario is the configuration that catches one mutant of the programs' roles. The mutant itself is not run:
- * a program with the same mistake would be caught there too.
- */
-export function createLockablePaxosCheck(
-  main: Scenario,
-  additionalScenarios: readonly KnownMistakeScenario[],
-  programs: PaxosPrograms,
-): LockableCheck {
-  const scenarios = [main, ...additionalScenarios];
+/** Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. */
+export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
+  const scenarios = [plan.main, ...plan.further];
   return {
     // This object is stored in the lock file, so its keys must not change. `scenes` are the scenarios. `runs`
     // is null if all runs are explored. Otherwise it is the mutant's `hears`, which lists the only requests
@@ -25,6 +20,7 @@ export function createLockablePaxosCheck(
     checkInputs: {
       properties: programs.checkOptions.properties ?? null,
       ...(programs.checkOptions.reduce && { reduce: true }),
+      largeRuns: plan.runs ?? null,
       scenes: scenarios.map(({ setup, configuration, mutant }) => ({
         system: setup.system.name,
         configuration,
@@ -35,9 +31,27 @@ export function createLockablePaxosCheck(
       describeInput: showInput,
       describeResponse: ({ send }) => `sends ${send.map(showAnyMessage).join('; ') || 'nothing'}`,
     },
-    check: () => checkInAllScenarios(main, additionalScenarios, programs),
-    confirm: (lock) => confirmLock(lock, scenarios, programs),
+    check: () => checkPlan(plan, programs),
+    confirm: (lock) => confirmLock(lock, plan, programs),
   };
+}
+
+/** A lock file does not have the calls of the large runs, so the runs are taken again. */
+async function confirmLock(
+  lock: Lock,
+  { main, further, runs }: Plan,
+  programs: PaxosPrograms,
+): ReturnType<LockableCheck['confirm']> {
+  const confirmation = await confirmSearches(lock, [main, ...further].slice(0, lock.tables.length), programs);
+  if (!confirmation || !runs) return confirmation;
+  const probed = await probePrograms(programs, runs);
+  if (further.filter((scenario) => !isUnsupported(scenario, probed)).length + 1 !== lock.tables.length)
+    return undefined;
+  const sample = await takeLargeRuns(programs, probed, runs);
+  const isSame = describeSample(probed, sample).every((part) =>
+    lock.report.covers.includes(describeScopePart(part)),
+  );
+  return isSame && !sample.failure && !sample.stopped ? confirmation : undefined;
 }
 
 /**
@@ -45,16 +59,21 @@ export function createLockablePaxosCheck(
  * and actor. The calls are also repeated under other labels. Returns undefined if any response has
  * changed or depends on the labels, or if the check had to stop.
  */
-async function confirmLock(
+async function confirmSearches(
   { tables }: Lock,
   scenarios: readonly Scenario[],
-  { commands, callOptions, checkOptions }: PaxosPrograms,
+  programs: PaxosPrograms,
 ): ReturnType<LockableCheck['confirm']> {
   let first: Confirmation | undefined;
-  for (const [scenarioIndex, { setup }] of scenarios.entries()) {
+  for (const [scenarioIndex, scenario] of scenarios.entries()) {
+    const { setup } = scenario;
+    const { commands, callOptions, checkOptions } = programsIn(scenario, programs);
     const confirmation = await withStartedRoles(setup, commands, callOptions, async (roles) => {
       const programReports = await verifyResponseTables(roles, tables[scenarioIndex] ?? [], checkOptions);
-      if (!programReports || roles.some((role) => describeLabelDifferences(role, setup).length > 0))
+      if (
+        !programReports ||
+        (!scenario.properties && roles.some((role) => describeLabelDifferences(role, setup).length > 0))
+      )
         return undefined;
       return { system: withPrograms(setup, roles), foreign: programReports };
     });

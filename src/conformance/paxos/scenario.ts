@@ -13,6 +13,8 @@ export interface Scenario {
    * runs to those that expose it, the programs are explored only in those runs.
    */
   readonly mutant?: Mutant;
+  /** The only properties to check, as far as they apply. Such a scenario is not repeated under other labels. */
+  readonly properties?: readonly string[];
 }
 
 /** The programs that play roles of Paxos or Multi-Paxos, with the options that apply in every scenario. */

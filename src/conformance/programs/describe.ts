@@ -12,7 +12,7 @@ import { showAnyMessage, showInput } from './show.ts';
  * @param copies the running copies of the program, which play different actors
  */
 export function describeProgramCoverage(
-  { system, nacks = true }: { readonly system: OpaqueSystem; readonly nacks?: boolean },
+  { system }: { readonly system: OpaqueSystem },
   copies: readonly ExternalRole[],
 ): string[] {
   const { name, hello, kind, options } = copies[0] as ExternalRole;
@@ -31,8 +31,6 @@ export function describeProgramCoverage(
     lines.push(
       `${actorList} may receive any command at any time; a step beyond these bounds is not explored`,
     );
-  if (name.endsWith('acceptor') && !nacks)
-    lines.push(`a nack of ${actorList} is lost (with --nacks it is not)`);
   return lines;
 }
 

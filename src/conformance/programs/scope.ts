@@ -1,7 +1,25 @@
 /** What a verdict on programs covers beyond the system that the report describes, and what it leaves out. */
 import { formatCount, formatInteger } from '../../words.ts';
 
+/** What the programs have met in the large runs of Paxos roles. */
+export interface LargeRuns {
+  readonly runs: number;
+  readonly acceptors: readonly number[];
+  readonly rounds: number;
+  /** The length of the longest chosen log, or 0 for single-decree Paxos. */
+  readonly slots: number;
+  readonly features: readonly string[];
+}
+
 export type ScopePart =
+  | ({ readonly kind: 'large-runs' } & LargeRuns)
+  | {
+      readonly kind: 'lacks';
+      readonly role: string;
+      readonly lacks: readonly string[];
+      readonly failsOn: readonly string[];
+    }
+  | { readonly kind: 'quick' }
   /** A further configuration that holds. */
   | { readonly kind: 'configuration'; readonly size: string; readonly bounds: string }
   | { readonly kind: 'unfinished'; readonly count: number; readonly total: number }
@@ -27,6 +45,16 @@ export function describeScopePart(part: ScopePart): string {
   switch (part.kind) {
     case 'configuration':
       return `also (${part.size}): ${part.bounds}`;
+    case 'large-runs':
+      return describeLargeRuns(part);
+    case 'lacks': {
+      const features = part.lacks.map((name) =>
+        part.failsOn.includes(name) ? `${name} (it fails on them)` : name,
+      );
+      return `not checked, because the ${part.role} does not seem to implement them: ${features.join(', ')}`;
+    }
+    case 'quick':
+      return 'not checked, because of --quick: further configurations and large runs, which many mistakes need';
     case 'unfinished':
       return `not searched to their end: ${part.count} of the ${part.total} configurations`;
     case 'left-out':
@@ -38,10 +66,20 @@ export function describeScopePart(part: ScopePart): string {
       return `only sampled: longer runs${part.testsRecovery ? ' and the recovery from faults' : ''}, in random walks from seed ${part.seed} (${amounts.join(', ')})`;
     }
     case 'same-under-labels':
-      return `the same answers to ${part.calls} calls under other labels: ${part.labels.join(', ')}`;
+      return `${formatInteger(part.calls)} calls gave the same responses with other rounds, values and names: ${part.labels.join(', ')}`;
     case 'differs-under-labels':
-      return `${part.isHarmful ? 'the labels matter' : 'a difference under other labels that violates nothing'}: ${part.difference}`;
+      return `${part.isHarmful ? 'the responses depend on how rounds, values or names are written' : 'with other rounds, values or names, a response differs but violates nothing'}: ${part.difference}`;
     case 'labels-not-tried':
       return `not checked, because the program could not be led to use them: ${part.labels.join(', ')}`;
   }
+}
+
+function describeLargeRuns({ runs, acceptors, rounds, slots, features }: LargeRuns): string {
+  const most = formatCount(acceptors.at(-1) ?? 0, 'acceptor');
+  const sizes = [
+    acceptors.length > 1 ? `${acceptors[0]} to ${most}` : most,
+    `rounds up to ${rounds}`,
+    ...(slots > 0 ? [`up to ${formatCount(slots, 'slot')}`] : []),
+  ];
+  return `only sampled, in ${formatCount(runs, 'large run')}: ${[...sizes, ...features].join(', ')}`;
 }

@@ -23,6 +23,7 @@ export type ConformanceStopReason =
    * interrupt, or null if the program itself ended the repetition.
    */
   | { readonly kind: 'calls-not-repeated'; readonly cause: StopReason | null }
+  | { readonly kind: 'large-runs-incomplete'; readonly cause: StopReason }
   /** No property is violated, but only because the Raft servers miss a coverage goal. */
   | { readonly kind: 'vacuous'; readonly gap: CoverageGap; readonly hint: string | undefined }
   /**
@@ -48,6 +49,8 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
       return `the bound of ${reason.maxDeliveries} deliveries to each of ${reason.actors.join(', ')}, whose program does not report its state`;
     case 'calls-not-repeated':
       return `${reason.cause ? describeStopReason(reason.cause) : 'a program that ended'}, before all calls were repeated`;
+    case 'large-runs-incomplete':
+      return `${describeStopReason(reason.cause)}, before the large runs were finished`;
     case 'vacuous':
       return `servers that make no progress: ${describeCoverageGap(reason.gap)}${reason.hint ? ` (${reason.hint})` : ''}`;
     case 'known-mistakes-incomplete':

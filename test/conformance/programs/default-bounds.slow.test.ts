@@ -4,7 +4,8 @@ import { PaxosConfiguration } from '../../../spec/index.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
 import { listMutatedRoles } from '../../../src/conformance/paxos/known-mistakes.ts';
 import { createPaxosSetup } from '../../../src/conformance/paxos/setup/setup.ts';
-import { checkInAllScenarios, listKnownMistakeScenarios } from '../../../src/conformance/paxos/suite.ts';
+import { planCheck } from '../../../src/conformance/paxos/plan.ts';
+import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import { budget } from '../../budget.ts';
 import { ours } from './external.ts';
 
@@ -18,8 +19,7 @@ test.each(cases)('the default bounds catch $name', async (mutant) => {
   const configuration = PaxosConfiguration.parse({ learners: 1 });
   const program = ours(mutant.name, 'stateless', configuration);
   const commands = Object.fromEntries(listMutatedRoles(mutant).map((role) => [role, program]));
-  const main = { configuration, setup: createPaxosSetup(configuration) };
-  const { report } = await checkInAllScenarios(main, listKnownMistakeScenarios(commands, configuration), {
+  const { report } = await checkPlan(planCheck(configuration, commands), {
     commands,
     callOptions: { timeout: 60, maxDeliveries: 4 },
     checkOptions: {},

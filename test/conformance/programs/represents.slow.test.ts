@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
-import { checkInAllScenarios } from '../../../src/conformance/paxos/suite.ts';
+import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import type { BuiltInRoleName } from '../../../src/conformance/programs/protocol.ts';
 import { budget, everyNth } from '../../budget.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
@@ -101,9 +101,8 @@ test.each(everyNth(plays, 4))(
   async (roles, bounds) => {
     const configuration = MultiPaxosConfiguration.parse(bounds);
     const program = ours('none', 'stateless', configuration);
-    const { report } = await checkInAllScenarios(
-      { configuration, setup: createLogSetup(configuration) },
-      [],
+    const { report } = await checkPlan(
+{ main: { configuration, setup: createLogSetup(configuration) }, further: [], leftOut: [] },
       {
         commands: Object.fromEntries(roles.map((role) => [role, program])),
         callOptions: { timeout: 60, maxDeliveries: 4 },

@@ -3,7 +3,7 @@ import type { Report } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import type { Scenario } from '../../../src/conformance/paxos/scenario.ts';
 import { createLogSetup, createPaxosSetup } from '../../../src/conformance/paxos/setup/setup.ts';
-import { checkInAllScenarios } from '../../../src/conformance/paxos/suite.ts';
+import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import type { BuiltInRoleName } from '../../../src/conformance/programs/protocol.ts';
 
 function scenarioOf(role: BuiltInRoleName, bounds: object): Scenario {
@@ -20,7 +20,7 @@ function scenarioOf(role: BuiltInRoleName, bounds: object): Scenario {
 export async function reportOn(role: BuiltInRoleName, command: string, bounds: object = {}): Promise<Report> {
   const callOptions = { timeout: 60, maxDeliveries: 4 };
   const programs = { commands: { [role]: command }, callOptions, checkOptions: {} };
-  return (await checkInAllScenarios(scenarioOf(role, bounds), [], programs)).report;
+  return (await checkPlan({ main: scenarioOf(role, bounds), further: [], leftOut: [] }, programs)).report;
 }
 
 /** The command line of represents.mjs with a mistake. */

@@ -2,7 +2,8 @@
 import type { Report } from '../../../../model-check/index.ts';
 import type { Message, PaxosSystem } from '../../../../spec/index.ts';
 import type { PaxosInput } from '../../programs/local-state.ts';
-import { showAnyMessage, showInput, showPath } from '../../programs/show.ts';
+import { showAnyMessage } from '../../programs/show.ts';
+import { describeEvent, describeHistory, type RunEvent } from '../runs/step.ts';
 import { computeResponse, type MealyMachine, type PaxosActor } from '../vectors/machine.ts';
 import { computeExpectedSteps } from '../vectors/suite.ts';
 import { toVectorLine } from '../vectors/write.ts';
@@ -49,44 +50,36 @@ function describeResponse(response: DifferingResponse, ours: PaxosSystem): Repor
     reached: pathToState.length + 1,
     steps,
   }) as unknown as ReportedResponse['vector'];
-  return { actor: name, role, step, text: describeMistake(response, steps.at(-1)?.send ?? []), vector };
+  const lines = describeMistake(response, steps.at(-1)?.send ?? []);
+  return { actor: name, role, step, text: lines.join(' '), lines, vector };
 }
 
-/**
- * Describes an input, with the sender of a message unless the ballot of the message already names the sender.
- */
-function describeInput(input: PaxosInput): string {
-  const message = input !== 'restart' && input.type === 'receive' ? input.message : undefined;
-  const isSenderEvident = message?.type === 'prepare' || message?.type === 'accept';
-  return `${showInput(input)}${message && !isSenderEvident ? ` from ${message.from}` : ''}`;
+/** Shows two lists of messages. Recipients are named only if the lists would otherwise read the same. */
+function showBoth(sent: readonly Message[], expected: readonly Message[]): string[] {
+  const showWith = (show: (message: Message) => string) =>
+    [sent, expected].map((messages) => messages.map(show).join('; ') || 'nothing');
+  const short = showWith(showAnyMessage);
+  return short[0] === short[1]
+    ? showWith((message) => `${showAnyMessage(message)} to ${message.to.join(', ')}`)
+    : short;
 }
 
-/**
- * Returns "sends ...; expected ...". Recipients are named only if the two lists would otherwise read the
- * same.
- */
-function describeDifference(sentMessages: readonly Message[], expectedMessages: readonly Message[]): string {
-  const showBothLists = (show: (message: Message) => string) =>
-    [sentMessages, expectedMessages].map((messages) => messages.map(show).join('; ') || 'nothing');
-  const [shortSentText, shortExpectedText] = showBothLists(showAnyMessage);
-  const [sentText, expectedText] =
-    shortSentText === shortExpectedText
-      ? showBothLists((message) => `${showAnyMessage(message)} to ${message.to.join(', ')}`)
-      : [shortSentText, shortExpectedText];
-  return `sends ${sentText}; expected ${expectedText}`;
-}
-
-/**
- * Returns a sentence of the form "after <inputs>, given <input>, it sends <messages>; expected <messages>".
- * If only the next state is wrong, the sentence also names the inputs that reveal it. `sent` has the messages
- * that the faulty actor sends for the last input named.
- */
+/** Returns the three sentences of a cause. If only the next state is wrong, they go on to the inputs that reveal it. */
 function describeMistake(
-  { pathToState, input, losesLastWrite, sent, revealingInputs }: DifferingResponse,
+  { actor, pathToState, input, losesLastWrite, sent, revealingInputs }: DifferingResponse,
   expectedMessages: readonly Message[],
-): string {
-  const call = `${showPath(pathToState.map(describeInput))}, given ${losesLastWrite ? 'a restart without its last write' : describeInput(input)}`;
-  return revealingInputs.length === 0
-    ? `${call}, it ${describeDifference(sent, expectedMessages)}`
-    : `${call}, it continues from a wrong state: given ${revealingInputs.map(describeInput).join('; ')} next, it ${describeDifference(sent, expectedMessages)}`;
+): string[] {
+  const toEvent = (each: PaxosInput): RunEvent => (each === 'restart' ? { type: 'crash' } : each);
+  const call: RunEvent = losesLastWrite ? { type: 'crash', lost: true } : toEvent(input);
+  const history = describeHistory(actor, [...pathToState.map(toEvent), call]);
+  const [actual, expected] = showBoth(sent, expectedMessages);
+  if (revealingInputs.length === 0)
+    return [history, `${actor} then sends ${actual}.`, `${actor} should send ${expected}.`];
+  const fault = input === 'restart' ? 'has forgotten what it must keep on disk' : 'is now in a wrong state';
+  const next = revealingInputs.map(toEvent).map(describeEvent).join('; ');
+  return [
+    history,
+    `${actor} ${fault}: if it ${next}, it sends ${actual}.`,
+    `${actor} should send ${expected} instead.`,
+  ];
 }

@@ -16,7 +16,7 @@ import {
   NUMBERS_PER_MOVE,
 } from '../../../../spec/verification/random/choices.ts';
 import { Network } from '../../../../spec/verification/random/network.ts';
-import { type Actions, Run } from '../../../../spec/verification/random/run.ts';
+import { type Actions, playMoves } from '../../../../spec/verification/random/run.ts';
 import { startAcceptor, startLeader, startReplica } from './log-actors.ts';
 import type { LogVector } from './log-format.ts';
 
@@ -56,7 +56,7 @@ function recordRun(feature: Feature, index: number) {
     Array.from({ length: NUMBERS_PER_MOVE }, () => random.nextIntBelow(NUMBER_LIMIT));
   const cluster = new Cluster(feature, index);
   cluster.failOver(new Choices(drawMove()));
-  new Run().play(Array.from({ length: MOVES_PER_RUN }, drawMove), cluster.listActions(feature));
+  playMoves(Array.from({ length: MOVES_PER_RUN }, drawMove), cluster.listActions(feature));
 
   const pickLongest = (actors: readonly { readonly vector: LogVector }[]) =>
     actors.map(({ vector }) => vector).reduce((a, b) => (b.steps.length > a.steps.length ? b : a));

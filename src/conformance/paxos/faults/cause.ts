@@ -1,0 +1,123 @@
+/** Explains a wrong step in three sentences: what the program had received, what it did, and what it should do. */
+import { isSameJson, type Report } from '../../../../model-check/internal.ts';
+import { paxosRoles, type Replicated } from '../../../../spec/index.ts';
+import { actorOf } from '../../../../spec/role.ts';
+import { eventToInput, type PaxosInput } from '../../programs/local-state.ts';
+import type { Self } from '../../programs/protocol.ts';
+import { type ExternalRole, indexRolesByActor } from '../../programs/role.ts';
+import type { ConformanceDraft } from '../../programs/stop-reason.ts';
+import { WELL_BEHAVED_PROPERTY, withPrograms } from '../../programs/system.ts';
+import { PROGRESS_PROPERTY } from '../progress.ts';
+import { Judge } from '../runs/judge.ts';
+import { Ledger } from '../runs/ledger.ts';
+import { explainStall } from '../runs/stall.ts';
+import { type Cause, describeHistory, type RunEvent, type Step } from '../runs/step.ts';
+import type { Setup } from '../setup/setup.ts';
+import { startAcceptor, startLeader, startReplica } from '../vectors/log-actors.ts';
+import { computeResponse, type MealyMachine, type PaxosActor } from '../vectors/machine.ts';
+import { computeExpectedSteps } from '../vectors/suite.ts';
+import { toVectorLine } from '../vectors/write.ts';
+
+type WrongResponses = NonNullable<Report['guiltyAnswers']>;
+
+export function describeCause(
+  { step, slot, did, should }: Cause,
+  steps: readonly Step[],
+  selves: readonly Self[],
+): WrongResponses {
+  const { actor } = step;
+  const self = selves.find(({ id }) => id === actor) as Self;
+  const number = steps.indexOf(step) + 1;
+  const events = steps.slice(0, number).flatMap((each) => (each.actor === actor ? [each.event] : []));
+  const isRelevant = (event: RunEvent) =>
+    slot === undefined ||
+    event.type !== 'receive' ||
+    !('slot' in event.message) ||
+    event.message.slot === slot;
+  const lines = [
+    describeHistory(actor, events.filter(isRelevant)),
+    `${actor} then ${did}.`,
+    `${actor} should ${should}.`,
+  ];
+  const vector = buildVector(self, events) as WrongResponses['answers'][number]['vector'];
+  return {
+    alone: true,
+    answers: [{ actor, role: self.role, step: number, text: lines.join(' '), lines, vector }],
+    others: [],
+  };
+}
+
+/** Returns the responses of Synod's role to the same events. */
+function buildVector(self: Self, events: readonly RunEvent[]): unknown {
+  const recorder =
+    (self.role === 'log-acceptor' && startAcceptor(self)) ||
+    (self.role === 'leader' && startLeader(self, { getsNacks: true })) ||
+    (self.role === 'replica' && startReplica(self));
+  if (recorder) {
+    for (const event of events)
+      if (event.type === 'crash') recorder.crash();
+      else recorder.take(event as never);
+    return recorder.vector;
+  }
+  const ours = actorOf(paxosRoles[self.role as 'acceptor'], {
+    tells: [],
+    ...self,
+    nacks: false,
+  }) as PaxosActor;
+  const steps = computeExpectedSteps(
+    { self: self as MealyMachine['self'], take: (state, input) => computeResponse(ours, state, input) },
+    ours.initial,
+    events.map((event) => eventToInput(event as never) as PaxosInput),
+  );
+  return toVectorLine({ reached: steps.length, steps });
+}
+
+/** Adds the first step of a search's counterexample in which a program breaks a duty, unless the report has a cause. */
+export function withCause(
+  report: ConformanceDraft,
+  setup: Setup,
+  roles: readonly ExternalRole[],
+): ConformanceDraft {
+  const { counterexample, configuration } = report;
+  // The judge knows only one set of acceptors, whose quorums intersect.
+  const isJudgeable = !configuration['reconfigure'] && !configuration['allowDisjointQuorums'];
+  if (
+    report.guiltyAnswers ||
+    !counterexample ||
+    !isJudgeable ||
+    counterexample.property === WELL_BEHAVED_PROPERTY
+  )
+    return report;
+
+  const roleByActor = indexRolesByActor(roles);
+  const ledger = new Ledger(setup.selves.find((self) => 'quorums' in self)!.quorums);
+  const judge = new Judge(ledger);
+  const steps = restoreSteps(counterexample.steps, setup, roleByActor);
+  const isProgram = (actor: string) => roleByActor.has(actor);
+  const causes = steps.flatMap((step) => judge.observe(step)).flatMap(({ cause }) => cause ?? []);
+  const cause =
+    causes.find(({ step }) => isProgram(step.actor)) ??
+    (counterexample.property === PROGRESS_PROPERTY ? explainStall(steps, ledger, isProgram) : undefined);
+  return cause ? { ...report, guiltyAnswers: describeCause(cause, steps, setup.selves) } : report;
+}
+
+/** A report has neither the replicas' logs nor repeated messages, so the actors take the steps again. */
+function restoreSteps(
+  reported: NonNullable<Report['counterexample']>['steps'],
+  setup: Setup,
+  roleByActor: ReadonlyMap<string, ExternalRole>,
+): Step[] {
+  const system = withPrograms({ ...setup, isWithinBounds: () => true }, [...new Set(roleByActor.values())]);
+  const statesByActor = new Map(system.actors.map(({ name, initial }) => [name, [initial]]));
+  return reported.map(({ actor, role, event: recorded }) => {
+    const event = recorded as RunEvent;
+    const { transition, restart } = system.actors.find(({ name }) => name === actor)!;
+    const states = statesByActor.get(actor) as unknown[];
+    const { state, send } =
+      event.type === 'crash'
+        ? { state: restart?.(states.at(event.lost ? -2 : -1)), send: [] }
+        : transition(states.at(-1), event as never);
+    if (!isSameJson(state, states.at(-1))) states.push(state);
+    return { actor, event, send, log: role === 'replica' ? (state as Replicated) : undefined };
+  });
+}

@@ -1,0 +1,123 @@
+/**
+ * The default check of programs in Paxos roles: the user's configuration, further small configurations, and large
+ * runs. A bound that describes the cluster, such as the number of acceptors, holds for all three.
+ */
+import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
+import { withoutUndefined } from '../../collections.ts';
+import { isForSingleActor } from '../../systems/assignment.ts';
+import type { BuiltInRoleName } from '../programs/protocol.ts';
+import type { ScopePart } from '../programs/scope.ts';
+import { includesAllRuns, listMutantBounds, type PaxosRoleName } from './known-mistakes.ts';
+import type { ClusterOptions, FixedBounds } from './runs/cluster.ts';
+import type { Scenario } from './scenario.ts';
+import { createLogSetup, createPaxosSetup } from './setup/setup.ts';
+import type { RoleCommands } from './startup.ts';
+
+export interface Plan {
+  readonly main: Scenario;
+  readonly further: readonly Scenario[];
+  /** Absent if there are no large runs. */
+  readonly runs?: ClusterOptions;
+  readonly leftOut: readonly ScopePart[];
+}
+
+type Configuration = PaxosConfiguration | MultiPaxosConfiguration;
+
+/** The configurations besides those that catch the mutants of single-decree Paxos. Those with nacks come last. */
+const SMALL_CONFIGURATIONS: readonly (readonly [readonly BuiltInRoleName[], Partial<Configuration>])[] = [
+  [['learner'], { acceptors: 2, learners: 1, crashes: 1 }],
+  [['acceptor', 'proposer'], { acceptors: 1, ballots: [2, 1], crashes: 1, nacks: true }],
+  [['log-acceptor', 'leader'], { acceptors: 1, leaders: 2, slots: 1, requests: 'any', crashes: 1 }],
+  [['replica'], { acceptors: 1, leaders: 1, replicas: 1, requests: 'any', crashes: 1 }],
+  [['leader', 'replica'], { acceptors: 1, leaders: 2, replicas: 1, window: 1, learning: 'distinguished' }],
+  [['log-acceptor', 'leader'], { acceptors: 3, leaders: 2, slots: 1, ballots: [2, 1] }],
+  [['log-acceptor', 'leader'], { acceptors: 1, leaders: 2, slots: 1, ballots: [2, 1], nacks: true }],
+];
+
+/** The other requirements of the log describe Synod's own roles, which a safe program need not follow. */
+const SAFETY_PROPERTIES = [
+  'validity',
+  'agreement',
+  'learned-is-chosen',
+  'no-gap',
+  'in-order',
+  'at-most-once',
+];
+
+export function createScenario(configuration: Configuration): Scenario {
+  const setup = 'leaders' in configuration ? createLogSetup(configuration) : createPaxosSetup(configuration);
+  return { configuration, setup };
+}
+
+/** @param given the names of the bounds that the user has set */
+export function planCheck(
+  configuration: Configuration,
+  commands: RoleCommands,
+  { given = [], isQuick = false }: { readonly given?: readonly string[]; readonly isQuick?: boolean } = {},
+): Plan {
+  const main = createScenario(configuration);
+  if (isQuick) return { main, further: [], leftOut: [{ kind: 'quick' }] };
+
+  const hasSingleActors = Object.values(commands).flat().some(isForSingleActor);
+  const fixed = fixBounds(
+    configuration,
+    hasSingleActors ? [...given, 'acceptors', 'proposers', 'leaders'] : given,
+  );
+  const isLog = 'leaders' in configuration;
+  const runs: ClusterOptions = {
+    isLog,
+    fixed,
+    learners: isLog ? configuration.replicas : configuration.learners,
+    hasElection: isLog && configuration.election !== undefined,
+    hasChangesAfter: isLog && configuration.reconfigure !== undefined,
+  };
+  const defaults = listFurtherScenarios(configuration, Object.keys(commands) as BuiltInRoleName[]);
+  // A program may rely on its actor's name, or on the fields that elections and reconfiguration add to `self`.
+  const isSpecial = hasSingleActors || runs.hasElection || runs.hasChangesAfter;
+  const further = defaults.filter(
+    (scenario) =>
+      !isSpecial &&
+      Object.entries(fixed).every(([name, value]) => Object(scenario.configuration)[name] === value),
+  );
+  const count = defaults.length - further.length;
+  const cause = hasSingleActors ? 'single-actors' : 'own-bounds';
+  return {
+    main,
+    further,
+    // Without intersecting quorums, a correct program would be blamed.
+    ...(!configuration.allowDisjointQuorums && { runs }),
+    leftOut: count > 0 ? [{ kind: 'left-out', count, cause }] : [],
+  };
+}
+
+function fixBounds(configuration: Configuration, given: readonly string[]): FixedBounds {
+  const readGiven = (name: string) => (given.includes(name) ? Object(configuration)[name] : undefined);
+  return withoutUndefined({
+    acceptors: configuration.quorums ? configuration.acceptors : readGiven('acceptors'),
+    proposers: readGiven('proposers'),
+    leaders: readGiven('leaders'),
+    window: readGiven('window'),
+    quorums: configuration.quorums,
+    crashes: readGiven('crashes') === 0 ? (0 as const) : undefined,
+    nacks: readGiven('nacks') === false ? (false as const) : undefined,
+  });
+}
+
+function listFurtherScenarios(main: Configuration, roles: readonly BuiltInRoleName[]): Scenario[] {
+  const small = SMALL_CONFIGURATIONS.filter(([tested]) => tested.some((role) => roles.includes(role))).map(
+    ([, bounds]): Scenario => {
+      const scenario = createScenario(
+        ('leaders' in main ? MultiPaxosConfiguration : PaxosConfiguration).parse(bounds),
+      );
+      return { ...scenario, properties: SAFETY_PROPERTIES };
+    },
+  );
+  if ('leaders' in main) return small;
+  const knownMistakes = listMutantBounds(roles as PaxosRoleName[])
+    .filter(({ configuration, mutant }) => mutant.hears || !includesAllRuns(main, configuration))
+    .map(({ configuration, mutant }) => ({
+      ...createScenario({ ...configuration, nacks: main.nacks }),
+      mutant,
+    }));
+  return [...knownMistakes, ...small];
+}

@@ -1,0 +1,159 @@
+/**
+ * Finds out which optional parts of the protocol a program implements, by giving one of its actors a few inputs. The
+ * default check never sends a program an input of a feature that the program lacks.
+ */
+import type { Warning } from '../../../../model-check/internal.ts';
+import { Choices } from '../../../../spec/verification/random/choices.ts';
+import { selectByType } from '../../../../spec/verification/random/run.ts';
+import type { AnyMessage } from '../../programs/local-state.ts';
+import type { BuiltInRoleName, HelloResponse } from '../../programs/protocol.ts';
+import { ProgramError } from '../../programs/protocol-client.ts';
+import { type Cluster, type ClusterOptions, chooseCluster, READERS, WRITERS } from './cluster.ts';
+import { firstSlotOf } from './ledger.ts';
+import type { Processes } from './processes.ts';
+import { type RunEvent, slotOf } from './step.ts';
+
+export type Feature = 'nacks' | 'reads' | 'snapshots' | 'catch-up' | 'heartbeats' | 'resends';
+
+/** The feature that each optional type of event or message belongs to. */
+export const FEATURE_BY_INPUT: Readonly<Record<string, Feature>> = {
+  nack: 'nacks',
+  read: 'reads',
+  confirm: 'reads',
+  confirmed: 'reads',
+  'read-index': 'reads',
+  truncate: 'snapshots',
+  truncated: 'snapshots',
+  snapshot: 'snapshots',
+  'catch-up': 'catch-up',
+  ask: 'catch-up',
+  beat: 'heartbeats',
+  heartbeat: 'heartbeats',
+  resend: 'resends',
+};
+
+export interface ProbedProgram {
+  readonly role: BuiltInRoleName;
+  readonly command: string;
+  readonly hello: HelloResponse;
+  readonly lacks: readonly Feature[];
+  /** The lacking features whose inputs make the program fail. The program ignores the inputs of the others. */
+  readonly failsOn: readonly Feature[];
+  readonly warnings: readonly Warning[];
+}
+
+/** Gives events to a new actor, and returns the messages that it sends for the last of them. */
+type Play = (...events: RunEvent[]) => readonly AnyMessage[];
+type Probes = Partial<Record<Feature, (play: Play) => boolean>>;
+
+const has = (type: AnyMessage['type'], sent: readonly AnyMessage[]) => selectByType(sent, type).length > 0;
+
+/** Returns inputs that occur in some run of the cluster, for the first actor of each role. */
+function createInputs({ isLog, acceptors, learners, voteRecipients }: Cluster) {
+  const receive = (type: AnyMessage['type'], from: string, to: readonly string[], fields: object) =>
+    ({ type: 'receive', message: { type, from, to, ...fields } }) as RunEvent;
+  const ballot = { round: 1, proposer: 'p1' };
+  const higher = { round: 3, proposer: 'p2' };
+  const first = isLog && { first: 1 };
+  const proposal = { ballot, ...(isLog && { slot: 1 }), value: 'c1:1:x' };
+  const read = { client: READERS[0], number: 1 };
+  const start: RunEvent = isLog ? { type: 'time-out' } : { type: 'start', value: 'v1' };
+  return {
+    start,
+    request: { type: 'request', value: 'c2:1:y' } as const,
+    prepare: receive('prepare', 'p1', acceptors, { ballot, ...first }),
+    higherPrepare: receive('prepare', 'p2', acceptors, { ballot: higher, ...first }),
+    accept: receive('accept', 'p1', acceptors, proposal),
+    nacks: acceptors.map((id) => receive('nack', id, ['p1'], { ballot, promised: higher })),
+    elect: (truncated = 0) => [
+      start,
+      ...acceptors.map((id) => receive('promise', id, ['p1'], { ballot, ...first, accepted: [], truncated })),
+    ],
+    votes: acceptors.map((id) => receive('accepted', id, voteRecipients, proposal)),
+    truncated: receive('truncated', 'r1', [...acceptors, 'p1'], { last: 1 }),
+    read: receive('read', READERS[0] as string, ['p1'], { number: 1, query: '?' }),
+    confirm: receive('confirm', 'p1', acceptors, { ballot, ...read }),
+    readIndex: receive('read-index', 'p1', learners, { ...read, query: '?', index: 0 }),
+  };
+}
+
+function listProbes(inputs: ReturnType<typeof createInputs>): Record<BuiltInRoleName, Probes> {
+  const { start, request, prepare, higherPrepare, accept, elect, votes, truncated } = inputs;
+  const acceptor: Probes = {
+    nacks: (play) => [prepare, accept].some((stale) => has('nack', play(higherPrepare, stale))),
+  };
+  const proposer: Probes = {
+    nacks: (play) =>
+      selectByType(play(start, ...inputs.nacks, start), 'prepare').some(({ ballot }) => ballot.round > 2),
+  };
+  return {
+    acceptor,
+    proposer,
+    learner: {},
+    'log-acceptor': {
+      ...acceptor,
+      reads: (play) => [[prepare], []].some((before) => has('confirmed', play(...before, inputs.confirm))),
+      snapshots: (play) =>
+        selectByType(play(prepare, accept, truncated, higherPrepare), 'promise').some(
+          (promise) => 'truncated' in promise && (promise.truncated > 0 || promise.accepted.length === 0),
+        ),
+    },
+    leader: {
+      ...proposer,
+      reads: (play) => play(...elect(), inputs.read).some(({ type }) => FEATURE_BY_INPUT[type] === 'reads'),
+      snapshots: (play) =>
+        selectByType(play(truncated, start), 'prepare').some((message) => firstSlotOf(message) > 1) ||
+        !play(...elect(/* truncated */ 1), request).some((message) => slotOf(message) === 1),
+      heartbeats: (play) => has('heartbeat', play(...elect(), { type: 'beat' })),
+      resends: (play) => has('accept', play(...elect(), request, { type: 'resend' })),
+    },
+    replica: {
+      reads: (play) => has('reply', play(...votes, inputs.readIndex)),
+      snapshots: (play) => play(...votes, { type: 'truncate' }).length > 0,
+      'catch-up': (play) => has('ask', play({ type: 'catch-up' })),
+    },
+  };
+}
+
+export function probeProgram(
+  role: BuiltInRoleName,
+  command: string,
+  options: ClusterOptions,
+  processes: Processes,
+): ProbedProgram {
+  const fixed = { acceptors: 3, window: 2, ...options.fixed, proposers: 2 };
+  const createCluster = (hasElection: boolean) =>
+    chooseCluster(new Choices([]), { ...options, fixed, hasElection: hasElection || options.hasElection });
+  const inputs = createInputs(createCluster(false));
+
+  /** Returns the result of a probe, or undefined if the program fails. */
+  function tryProbe(probe: (play: Play) => boolean, hasElection = false): boolean | undefined {
+    const { selves } = createCluster(hasElection);
+    processes.beginRun([...selves.map(({ id }) => id), ...WRITERS, ...READERS]);
+    const self = selves.find((each) => each.role === role)!;
+    try {
+      return probe((...events) => events.map(processes.createPlayer(command, self)).at(-1)?.send ?? []);
+    } catch (error) {
+      if (error instanceof ProgramError) return undefined;
+      throw error;
+    }
+  }
+
+  const hello = processes.helloOf(role, command);
+  const results = Object.entries(listProbes(inputs)[role]).map(([feature, probe]) => ({
+    feature: feature as Feature,
+    result: tryProbe(probe, feature === 'heartbeats' || feature === 'resends'),
+  }));
+  const { prepare, accept } = inputs;
+  const isSilent =
+    role === 'log-acceptor' && tryProbe((play) => !has('accepted', play(prepare, accept, accept)));
+  const text = `${command} does not vote again when an accept request is resent, so a lost vote blocks its slot until the next ballot`;
+  return {
+    role,
+    command,
+    hello,
+    lacks: results.filter(({ result }) => !result).map(({ feature }) => feature),
+    failsOn: results.filter(({ result }) => result === undefined).map(({ feature }) => feature),
+    warnings: isSilent ? [{ name: 'silent-on-resend', text }] : [],
+  };
+}

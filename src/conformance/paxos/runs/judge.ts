@@ -1,0 +1,281 @@
+/**
+ * Judges a run by its messages and by the replicas' logs. Besides the requirements, it checks the *duties* of each
+ * role: what the other roles rely on. A broken duty shows a mistake long before a random run would choose two values.
+ * A duty forbids only what can do harm, so that a program need not behave like Synod's role.
+ */
+import { compareBallots, showBallot } from '../../../../spec/ballot.ts';
+import type { Replicated } from '../../../../spec/index.ts';
+import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
+import type { AnyMessage } from '../../programs/local-state.ts';
+import { showAnyMessage } from '../../programs/show.ts';
+import { firstSlotOf, type Ledger, type Tally } from './ledger.ts';
+import { type Cause, inSlot, type MessageOf, type Step, slotOf } from './step.ts';
+
+export const STATEMENTS = {
+  validity: 'Only a value that has been requested may be chosen.',
+  agreement: 'Only a single value is chosen.',
+  'learned-is-chosen': 'A process never learns that a value has been chosen unless it actually has been.',
+  'in-order': "A replica's state results from the chosen commands, in slot order, each applied at most once.",
+  linearizable:
+    'A reply follows from the chosen log, and a read sees every write that was applied before it.',
+  'keeps-promises': 'An acceptor neither votes in nor confirms a ballot below one that it has promised.',
+  'votes-as-asked': 'An acceptor votes only for a proposal that was made.',
+  'reports-votes': "A promise reports the acceptor's vote with the highest ballot.",
+  'proposes-safely':
+    'A value is proposed only if no other value is chosen, or can still be chosen, in the same or a lower ballot.',
+};
+
+export interface Breach {
+  readonly property: string;
+  /** What is wrong at the end of the run. */
+  readonly facts: string;
+  readonly cause?: Cause | undefined;
+}
+
+/** A breach by the message or the log that is being judged. */
+interface Fault extends Partial<Cause> {
+  readonly property: keyof typeof STATEMENTS;
+  readonly facts: string;
+}
+
+const showProposal = ({ ballot, value }: Proposal) => `(${showBallot(ballot)}, ${showValue(value)})`;
+const quote = (text: unknown) => JSON.stringify(text);
+
+export class Judge {
+  private readonly ledger: Ledger;
+  /** The latest state of the machine when each read began, by client and number. */
+  private readonly machineAtRead = new Map<string, string>();
+
+  constructor(ledger: Ledger) {
+    this.ledger = ledger;
+  }
+
+  /** Records the next step in the ledger, and returns what the step breaks. */
+  observe(step: Step): Breach[] {
+    const { event, send, log, actor } = step;
+    const breaches: Breach[] = [];
+    const add = (fault: Fault | undefined, message?: AnyMessage) => {
+      if (!fault) return;
+      const { property, facts, should, ...details } = fault;
+      const did = message ? `sends ${showAnyMessage(message)}` : '';
+      breaches.push({ property, facts, cause: should ? { step, did, should, ...details } : undefined });
+    };
+    if (event.type === 'start' || event.type === 'request') this.ledger.requested.add(event.value);
+    if (log) add(this.judgeLog(actor, log));
+    for (const message of send) {
+      add(this.judgeMessage(message, step), message);
+      this.ledger.record(message, step);
+      if (message.type === 'accepted') add(this.judgeChoice(message));
+    }
+    return breaches;
+  }
+
+  private judgeMessage(message: AnyMessage, step: Step): Fault | undefined {
+    switch (message.type) {
+      case 'promise':
+        return this.judgePromise(message, step.event.type === 'receive' ? step.event.message : message);
+      case 'accept':
+        return this.judgeProposal(message, step);
+      case 'accepted':
+        return this.judgeVote(message);
+      case 'confirmed':
+        return this.judgeAgainstPromises(message);
+      case 'decision':
+        return this.judgeDecision(message.from, message);
+      case 'truncated':
+        return this.judgePrefix(message.from, message.last);
+      case 'snapshot':
+        return this.judgeMachine(`the snapshot of ${message.from}`, message.last, message.machine);
+      case 'read':
+        this.machineAtRead.set(`${message.from} ${message.number}`, this.ledger.latestMachine);
+        return undefined;
+      case 'read-index':
+        return this.judgeReadIndex(message);
+      case 'reply':
+        return this.judgeReply(message);
+      default:
+        return undefined;
+    }
+  }
+
+  private judgePromise(promise: MessageOf<'promise'>, request: AnyMessage): Fault | undefined {
+    const { from, ballot } = promise;
+    const reports: Proposal[] = [promise.accepted ?? []].flat();
+    const invented = reports.find((report) => !this.ledger.findTally(report));
+    if (invented)
+      return {
+        property: 'reports-votes',
+        facts: `${from} reports a vote for ${showProposal(invented)}${inSlot(invented)}, which nobody has proposed`,
+        slot: slotOf(invented),
+        should: 'report a vote with the ballot and the value that it accepted',
+      };
+
+    const truncated = 'truncated' in promise ? promise.truncated : 0;
+    const first = Math.max(truncated + 1, firstSlotOf(request.type === 'prepare' ? request : promise));
+    for (const [slot, tallies] of this.ledger.talliesBySlot) {
+      if (slot < first) continue;
+      const vote = highest(
+        tallies.filter((tally) => tally.voters.includes(from) && compareBallots(tally.ballot, ballot) < 0),
+      ) as Tally | null;
+      const report = highest(reports.filter((each) => slotOf(each) === slot));
+      if (!vote || compareBallots(report?.ballot ?? null, vote.ballot) >= 0) continue;
+      const text = `its vote for ${showProposal(vote)}${inSlot(vote.message)}`;
+      return {
+        property: 'reports-votes',
+        facts: `${from} does not report ${text}, so ${ballot.proposer} could overwrite a chosen value`,
+        slot,
+        should: `report ${text}`,
+      };
+    }
+    return this.judgePrefix(from, truncated);
+  }
+
+  private judgeProposal(proposal: MessageOf<'accept'>, step: Step): Fault | undefined {
+    const { ledger } = this;
+    if (ledger.findTally(proposal)) return undefined;
+    const slot = slotOf(proposal);
+    const describeConflict = (lower: Tally, higher: Tally['message']): Fault => ({
+      property: 'proposes-safely',
+      facts: `${showProposal(higher)} is proposed${inSlot(higher)}, although ${showProposal(lower)} ${ledger.isChosen(lower) ? 'is' : 'can still be'} chosen`,
+      slot,
+      did: `sends ${showAnyMessage(higher)}`,
+      should:
+        'wait until a quorum of different acceptors has promised this ballot, and propose the value of the highest ballot that they report',
+    });
+    const fresh: Tally = { ...proposal, message: proposal, step, voters: [] };
+    for (const other of ledger.talliesOf(slot).filter(({ value }) => value !== proposal.value)) {
+      const order = compareBallots(other.ballot, proposal.ballot);
+      if (order === 0)
+        return {
+          property: 'proposes-safely',
+          facts: `${showProposal(other)} and ${showProposal(proposal)} are both proposed${inSlot(proposal)}, so both could be chosen`,
+          slot,
+          should: `propose no second value${inSlot(proposal)} in ballot ${showBallot(other.ballot)}, not even after a restart`,
+        };
+      if (order < 0 && ledger.canBeChosen(other)) return describeConflict(other, proposal);
+      if (order > 0 && ledger.canBeChosen(fresh))
+        return { ...describeConflict(fresh, other.message), step: other.step };
+    }
+    return undefined;
+  }
+
+  private judgeVote(vote: MessageOf<'accepted'>): Fault | undefined {
+    const tally = this.ledger.findTally(vote);
+    if (!tally)
+      return {
+        property: 'votes-as-asked',
+        facts: `${vote.from} votes for ${showProposal(vote)}${inSlot(vote)}, which nobody has proposed`,
+        slot: slotOf(vote),
+        should: 'vote with the ballot and the value of the accept request',
+      };
+    const isHarmless =
+      tally.voters.includes(vote.from) || this.ledger.chosen.get(slotOf(vote))?.value === vote.value;
+    return isHarmless ? undefined : this.judgeAgainstPromises(vote, slotOf(vote));
+  }
+
+  private judgeAgainstPromises(
+    { from, ballot }: MessageOf<'accepted' | 'confirmed'>,
+    slot?: number,
+  ): Fault | undefined {
+    const promise = this.ledger.findPromiseAbove(from, ballot, slot);
+    if (!promise) return undefined;
+    const promised = showBallot(promise.ballot);
+    return {
+      property: 'keeps-promises',
+      facts: `${from} takes part in ballot ${showBallot(ballot)}, although ${promise.ballot.proposer} relies on its promise for ${promised}`,
+      ...(slot && { slot }),
+      should: `refuse, because it has promised the higher ballot ${promised}`,
+    };
+  }
+
+  private judgeChoice(vote: MessageOf<'accepted'>): Fault | undefined {
+    const tally = this.ledger.findTally(vote) as Tally;
+    const first = this.ledger.chosen.get(slotOf(vote));
+    if (!first || !this.ledger.isChosen(tally)) return undefined;
+    if (first.value !== vote.value)
+      return {
+        property: 'agreement',
+        facts: `${showProposal(first)} and ${showProposal(vote)} are both chosen${inSlot(vote)}`,
+      };
+    if (this.ledger.isRequested(vote)) return undefined;
+    return {
+      property: 'validity',
+      facts: `${showValue(vote.value)} is chosen${inSlot(vote)}, but nobody has requested that value`,
+      step: tally.step,
+      did: `sends ${showAnyMessage(tally.message)}`,
+      should: `propose a requested or a reported value${'slot' in vote ? ', or no-op' : ''}`,
+    };
+  }
+
+  private judgeDecision(actor: string, decision: { readonly value: string }): Fault | undefined {
+    const chosen = this.ledger.chosen.get(slotOf(decision));
+    if (chosen?.value === decision.value) return undefined;
+    const did = `learns ${showValue(decision.value)}${inSlot(decision)}`;
+    return {
+      property: 'learned-is-chosen',
+      facts: `${actor} ${did}, but ${chosen ? showValue(chosen.value) : 'no value'} is chosen`,
+      slot: slotOf(decision),
+      did,
+      should: 'wait until a quorum of different acceptors has voted for that value in one ballot',
+    };
+  }
+
+  private judgePrefix(subject: string, last: number): Fault | undefined {
+    const gap = this.ledger.chosenUpTo + 1;
+    if (last < gap) return undefined;
+    return {
+      property: 'learned-is-chosen',
+      facts: `${subject} treats the slots up to ${last} as decided, but no value is chosen in slot ${gap}`,
+      should: `not pass over slot ${gap} before that slot is decided`,
+    };
+  }
+
+  private judgeMachine(subject: string, last: number, machine: unknown): Fault | undefined {
+    const expected = this.ledger.machines[last];
+    if (expected === undefined || machine === expected) return this.judgePrefix(subject, last);
+    return {
+      property: 'in-order',
+      facts: `${subject} has the state ${quote(machine)} after slot ${last}, but the chosen commands give ${quote(expected)}`,
+      should: `have the state ${quote(expected)} after slot ${last}, in which each command has taken effect once`,
+    };
+  }
+
+  private judgeLog(actor: string, { decided, applied, machine }: Replicated): Fault | undefined {
+    for (const decision of decided) {
+      const fault = this.judgeDecision(actor, decision);
+      if (fault) return fault;
+    }
+    const fault = this.judgeMachine(actor, applied, machine);
+    if (fault) return { ...fault, did: `has the state ${quote(machine)} after slot ${applied}` };
+    if (String(machine).length > this.ledger.latestMachine.length)
+      this.ledger.latestMachine = String(machine);
+    return undefined;
+  }
+
+  private judgeReadIndex({ client, number, index }: MessageOf<'read-index'>): Fault | undefined {
+    const lastWrite = this.ledger.machines.indexOf(this.machineAtRead.get(`${client} ${number}`) ?? '');
+    if (index >= lastWrite) return undefined;
+    return {
+      property: 'linearizable',
+      facts: `a replica may serve the read of ${client} without the write in slot ${lastWrite}, which was applied before the read began`,
+      should:
+        'have a quorum confirm its ballot for this very read, and give an index that covers every slot that it has proposed in or that a promise has reported',
+    };
+  }
+
+  private judgeReply({ to: [client = ''], number, reply }: MessageOf<'reply'>): Fault | undefined {
+    const { machines, replies } = this.ledger;
+    const oldest = this.machineAtRead.get(`${client} ${number}`);
+    const expected = oldest ?? replies.get(client)?.get(number);
+    const isLaterState = oldest !== undefined && reply.length > oldest.length && machines.includes(reply);
+    if (reply === expected || isLaterState || client === '') return undefined;
+    return {
+      property: 'linearizable',
+      facts: `${client} gets the wrong reply ${quote(reply)} to its request #${number}`,
+      should:
+        expected === undefined
+          ? 'reply only to the client of a command, once the command has taken effect'
+          : `reply ${quote(expected)}${oldest === undefined ? '' : ' or a later state'}`,
+    };
+  }
+}

@@ -1,0 +1,115 @@
+/** What the messages of a run establish: which values are proposed, voted for and chosen. */
+import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
+import { NO_OP } from '../../../../spec/log/entry.ts';
+import { journal } from '../../../../spec/log/model/journal.ts';
+import { decodeCommand } from '../../../../spec/log/state-machine.ts';
+import type { Proposal } from '../../../../spec/proposal.ts';
+import { includesQuorum, type QuorumSystem } from '../../../../spec/quorum.ts';
+import { getOrAdd } from '../../../collections.ts';
+import type { AnyMessage } from '../../programs/local-state.ts';
+import { type MessageOf, type Step, slotOf } from './step.ts';
+
+export interface Tally extends Proposal {
+  /** The first message with this proposal, and the step that sent the message. */
+  readonly message: MessageOf<'accept' | 'accepted'>;
+  readonly step: Step;
+  readonly voters: string[];
+}
+
+export class Ledger {
+  readonly requested = new Set<string>();
+  readonly talliesBySlot = new Map<number, Tally[]>();
+  /** The first proposal that was chosen in each slot. */
+  readonly chosen = new Map<number, Tally>();
+  /** The state machine after 0, 1, ... slots of the chosen log, up to the first gap. */
+  readonly machines: string[] = [journal.initial];
+  /** The reply to each command that has taken effect, by client and number. */
+  readonly replies = new Map<string, Map<number, string>>();
+  /** The latest state of the machine that a replica has reached. The machine only appends. */
+  latestMachine = journal.initial;
+  readonly quorums: QuorumSystem;
+  private readonly promisesByAcceptor = new Map<string, MessageOf<'promise'>[]>();
+  /** The highest ballot that each acceptor has promised or voted in. */
+  private readonly highestBallots = new Map<string, Ballot>();
+
+  constructor(quorums: QuorumSystem) {
+    this.quorums = quorums;
+  }
+
+  /** The number of slots before the first in which no value is chosen. */
+  get chosenUpTo(): number {
+    return this.machines.length - 1;
+  }
+
+  talliesOf(slot: number): Tally[] {
+    return getOrAdd(this.talliesBySlot, slot, () => []);
+  }
+
+  findTally(proposal: Proposal): Tally | undefined {
+    return this.talliesOf(slotOf(proposal)).find(
+      ({ ballot, value }) => value === proposal.value && compareBallots(ballot, proposal.ballot) === 0,
+    );
+  }
+
+  /** Returns a promise of an acceptor that covers the slot, and is for a ballot above `ballot`. */
+  findPromiseAbove(acceptor: string, ballot: Ballot, slot = Infinity): MessageOf<'promise'> | undefined {
+    return this.promisesByAcceptor
+      .get(acceptor)
+      ?.findLast((each) => compareBallots(each.ballot, ballot) > 0 && firstSlotOf(each) <= slot);
+  }
+
+  isChosen({ voters }: Tally): boolean {
+    return includesQuorum(this.quorums.phase2, voters);
+  }
+
+  /** Returns whether a quorum has voted for a proposal, or would if the delayed accept requests arrived now. */
+  canBeChosen({ ballot, voters }: Tally): boolean {
+    const wouldVote = (id: string) =>
+      voters.includes(id) || compareBallots(ballot, this.highestBallots.get(id) ?? null) >= 0;
+    return this.quorums.phase2.some((quorum) => quorum.every(wouldVote));
+  }
+
+  isRequested(message: MessageOf<'accept' | 'accepted'>): boolean {
+    return this.requested.has(message.value) || ('slot' in message && message.value === NO_OP);
+  }
+
+  lastNumberOf(client: string): number {
+    return Math.max(0, ...(this.replies.get(client)?.keys() ?? []));
+  }
+
+  record(message: AnyMessage, step: Step): void {
+    const { type, from } = message;
+    if (type === 'request') this.requested.add(message.value);
+    if (type === 'promise') getOrAdd(this.promisesByAcceptor, from, () => []).push(message);
+    if (type === 'promise' || type === 'accepted')
+      if (compareBallots(message.ballot, this.highestBallots.get(from) ?? null) > 0)
+        this.highestBallots.set(from, message.ballot);
+    if (type === 'accept' || type === 'accepted') this.count(message, step);
+  }
+
+  private count(message: Tally['message'], step: Step): void {
+    const { type, from, ballot, value } = message;
+    const slot = slotOf(message);
+    const known = this.findTally(message);
+    const tally: Tally = known ?? { ballot, value, message, step, voters: [] };
+    if (!known) this.talliesOf(slot).push(tally);
+    if (type === 'accepted' && !tally.voters.includes(from)) tally.voters.push(from);
+    if (this.chosen.has(slot) || !this.isChosen(tally)) return;
+    this.chosen.set(slot, tally);
+    while (this.chosen.has(this.chosenUpTo + 1)) this.apply(this.chosen.get(this.chosenUpTo + 1) as Tally);
+  }
+
+  private apply({ value }: Tally): void {
+    const command = decodeCommand(value);
+    let machine = this.machines.at(-1) as string;
+    if (command && command.number > this.lastNumberOf(command.client)) {
+      const { state, reply } = journal.apply(machine, command.operation);
+      getOrAdd(this.replies, command.client, () => new Map()).set(command.number, reply);
+      machine = state;
+    }
+    this.machines.push(machine);
+  }
+}
+
+export const firstSlotOf = (message: MessageOf<'prepare' | 'promise'>): number =>
+  'first' in message ? message.first : 1;

@@ -1,0 +1,122 @@
+/**
+ * Lets programs play the actors of long runs. Such runs seldom meet a state twice, so no response is recorded for
+ * later, and a stateful program is not trusted to report all of its state.
+ */
+import { isSameJson } from '../../../../model-check/internal.ts';
+import { getOrAdd } from '../../../collections.ts';
+import { ChildProgram } from '../../programs/child.ts';
+import type { CallOptions } from '../../programs/limits.ts';
+import type { BuiltInRoleName, Call, HelloResponse, Self } from '../../programs/protocol.ts';
+import { type ParsedResponse, ProgramError, ProtocolClient } from '../../programs/protocol-client.ts';
+import { type Player, showMessages } from './step.ts';
+
+/** Starting a process counts as this many calls. */
+const COST_OF_A_PROCESS = 150;
+
+interface Exchange {
+  readonly call: Call;
+  readonly response: ParsedResponse;
+}
+
+interface Process {
+  readonly client: ProtocolClient;
+  /** The exchange that has led a stateful program to its present state. */
+  latest?: Exchange | undefined;
+}
+
+export class Processes {
+  /** The work so far, in calls. */
+  cost = 0;
+  private readonly options: CallOptions;
+  /**
+   * Whether the actors of a stateful program take turns in one process, as in a search. That is slow, but works for a
+   * program whose processes would share a file or a port.
+   */
+  private readonly isSerial: boolean;
+  private readonly processes = new Map<string, Process>();
+  /** The valid recipients of messages in the current run. All clients hold this list. */
+  private readonly actorIds: string[] = [];
+
+  constructor(options: CallOptions, { isSerial }: { readonly isSerial: boolean }) {
+    this.options = options;
+    this.isSerial = isSerial;
+  }
+
+  beginRun(actorIds: readonly string[]): void {
+    this.actorIds.splice(0, Infinity, ...actorIds);
+  }
+
+  /** @throws ProgramError if the program does not start */
+  helloOf(role: BuiltInRoleName, command: string): HelloResponse {
+    const { client } = this.getProcess(role, command);
+    if (!client.isOpen) client.open();
+    return client.hello;
+  }
+
+  /** Returns an actor in its initial state. Its steps throw a `ProgramError` if the program misbehaves. */
+  createPlayer(command: string, self: Self): Player {
+    const role = self.role as BuiltInRoleName;
+    const history: Exchange[] = [];
+    return (event) => {
+      const isStateless = this.helloOf(role, command).kind === 'stateless';
+      const isShared = isStateless || this.isSerial || self.id.endsWith('1');
+      const process = this.getProcess(role, command, isShared ? '' : self.id);
+      const exchange = (call: Call) => this.exchange(process, self, history, call);
+      if (history.length === 0) exchange({ type: isStateless ? 'init' : 'reset', self });
+      if (event.type === 'crash' && event.lost) undoLastWrite(history);
+      const fields = isStateless && { self, state: history.at(-1)?.response.state };
+      return exchange(
+        event.type === 'crash'
+          ? { type: 'restart', ...fields }
+          : ({ type: 'step', ...fields, event } as Call),
+      );
+    };
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.processes.values()].map(({ client }) => client.stop()));
+    this.processes.clear();
+  }
+
+  private getProcess(role: BuiltInRoleName, command: string, actor = ''): Process {
+    const { timeout, onStderr } = this.options;
+    return getOrAdd(this.processes, `${role} ${actor} ${command}`, () => ({
+      client: new ProtocolClient(role, this.actorIds, new ChildProgram(command, timeout, onStderr)),
+    }));
+  }
+
+  /** Makes a call, after the earlier calls of the actor if the process is in another state. */
+  private exchange(process: Process, self: Self, history: Exchange[], call: Call): ParsedResponse {
+    const { client, latest } = process;
+    const replayed = 'self' in call || latest === history.at(-1) ? [] : history;
+    const calls = [...replayed.map((earlier) => earlier.call), call];
+    process.latest = undefined;
+    try {
+      const responses = client.call(calls.map((each) => ({ call: each, self })));
+      for (const [index, { response }] of replayed.entries())
+        assertSameMessages(responses[index] as ParsedResponse, response);
+      process.latest = { call, response: responses.at(-1) as ParsedResponse };
+      history.push(process.latest);
+      return process.latest.response;
+    } finally {
+      const needsProcess = !client.isOpen || (client.hello.freshProcess && calls[0]?.type === 'reset');
+      this.cost += calls.length + (needsProcess ? COST_OF_A_PROCESS : 0);
+    }
+  }
+}
+
+function undoLastWrite(history: Exchange[]): void {
+  const stateAt = (index: number) => history[index]?.response.state ?? null;
+  const last = history.findLastIndex(
+    ({ call }, index) => call.type !== 'step' || !isSameJson(stateAt(index), stateAt(index - 1)),
+  );
+  if (history[last]?.call.type === 'step') history.length = last;
+}
+
+function assertSameMessages({ send }: ParsedResponse, earlier: ParsedResponse): void {
+  if (isSameJson(send, earlier.send)) return;
+  throw new ProgramError(
+    'differs',
+    `sends ${showMessages(send)} when its earlier calls are repeated: expected ${showMessages(earlier.send)}`,
+  );
+}

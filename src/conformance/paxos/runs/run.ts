@@ -1,0 +1,179 @@
+/** One large run of programs and of Synod's own roles, which is recorded and judged step by step. */
+import { paxosRoles, type Replicated } from '../../../../spec/index.ts';
+import { READ } from '../../../../spec/log/model/journal.ts';
+import { logRoles } from '../../../../spec/log/model/multi-paxos.ts';
+import { fire, type Identity, type Role, restart } from '../../../../spec/role.ts';
+import { Network } from '../../../../spec/verification/random/network.ts';
+import type { RunningActor } from '../../../../spec/verification/random/run.ts';
+import type { AnyMessage, Finding } from '../../programs/local-state.ts';
+import type { BuiltInRoleName, Self } from '../../programs/protocol.ts';
+import { ProgramError } from '../../programs/protocol-client.ts';
+import { WELL_BEHAVED_PROPERTY } from '../../programs/system.ts';
+import { type Cluster, READERS, WRITERS } from './cluster.ts';
+import { FEATURE_BY_INPUT, type Feature, type ProbedProgram } from './features.ts';
+import { type Breach, Judge } from './judge.ts';
+import { Ledger } from './ledger.ts';
+import type { Processes } from './processes.ts';
+import { describeEvent, type Outcome, type Player, type RunEvent, type Step } from './step.ts';
+
+/** Ends a run. */
+export class Violation extends Error {
+  readonly breach: Breach;
+  readonly finding: Finding | undefined;
+
+  constructor(breach: Breach, finding?: Finding) {
+    super(breach.facts);
+    this.breach = breach;
+    this.finding = finding;
+  }
+}
+
+export interface RunSettings {
+  readonly cluster: Cluster;
+  /** The program of each actor that has one. */
+  readonly programs: ReadonlyMap<string, ProbedProgram>;
+  /** The selected properties, or undefined for all. */
+  readonly properties: readonly string[] | undefined;
+  readonly hasCrashes: boolean;
+  readonly hasNacks: boolean;
+}
+
+/** Programs may answer one another forever, so the messages beyond this many in a row are lost. */
+const MAX_DELIVERIES = { base: 200, perSlot: 60 };
+
+export class PortRun {
+  readonly settings: RunSettings;
+  readonly steps: Step[] = [];
+  readonly ledger: Ledger;
+  readonly network = new Network<AnyMessage>(() => {});
+  readonly actors = new Map<string, RunningActor<undefined, RunEvent, AnyMessage>>();
+  /** The current log of each replica that has taken a step. */
+  readonly logs = new Map<string, Replicated>();
+  isLost: (message: AnyMessage, recipient: string) => boolean = () => false;
+  /** The number of steps before the faults ended, and the actors that stay connected. */
+  recovery: { readonly after: number; readonly connected: readonly string[] } | undefined;
+  private readonly judge: Judge;
+  private firstCause: Breach['cause'];
+  private deliveriesInARow = 0;
+
+  constructor(settings: RunSettings, processes: Processes) {
+    const { cluster, programs } = settings;
+    this.settings = settings;
+    this.ledger = new Ledger(cluster.quorums);
+    this.judge = new Judge(this.ledger);
+    processes.beginRun([...cluster.selves.map(({ id }) => id), ...WRITERS, ...READERS]);
+    for (const self of cluster.selves) {
+      const program = programs.get(self.id);
+      this.network.add(
+        this.addActor(
+          self.id,
+          program ? processes.createPlayer(program.command, self) : createOwnPlayer(self),
+        ),
+      );
+    }
+    for (const id of READERS) this.addActor(id, createReader(id, cluster));
+  }
+
+  /** Gives an actor an event, and puts the messages that it sends in transit. */
+  trigger(id: string, event: RunEvent): void {
+    this.deliveriesInARow = 0;
+    this.network.trigger(this.actors.get(id)!, event);
+  }
+
+  deliver(message: AnyMessage, recipient: string): void {
+    this.trigger(recipient, { type: 'receive', message } as RunEvent);
+  }
+
+  canCrash(id: string): boolean {
+    return this.settings.hasCrashes && (this.settings.programs.get(id)?.hello.restart ?? true);
+  }
+
+  /** Returns whether all of the actors have a feature. */
+  supports(feature: Feature, ids: readonly string[] = [...this.actors.keys()]): boolean {
+    return ids.every((id) => !this.settings.programs.get(id)?.lacks.includes(feature));
+  }
+
+  isSelected(property: string): boolean {
+    return this.settings.properties?.includes(property) ?? true;
+  }
+
+  private addActor(id: string, player: Player): RunningActor<undefined, RunEvent, AnyMessage> {
+    const take = (event: RunEvent) => (this.canTake(id, event) ? this.takeStep(id, player, event) : []);
+    const isFlooded = () =>
+      ++this.deliveriesInARow > MAX_DELIVERIES.base + MAX_DELIVERIES.perSlot * this.ledger.talliesBySlot.size;
+    const actor = {
+      id,
+      state: undefined,
+      take,
+      receive: (message: AnyMessage) =>
+        this.isLost(message, id) || isFlooded() ? [] : take({ type: 'receive', message } as RunEvent),
+      crash: () =>
+        void take({
+          type: 'crash',
+          ...(this.settings.programs.get(id)?.hello.writeBehind && { lost: true }),
+        }),
+    };
+    this.actors.set(id, actor);
+    return actor;
+  }
+
+  private canTake(id: string, event: RunEvent): boolean {
+    if (event.type === 'crash') return this.canCrash(id);
+    const feature = FEATURE_BY_INPUT[event.type === 'receive' ? event.message.type : event.type];
+    // A proposer that seems to ignore nacks may mistake them for promises.
+    if (feature === 'nacks')
+      return this.settings.hasNacks && !this.settings.programs.get(id)?.failsOn.includes(feature);
+    return !feature || this.supports(feature, [id]);
+  }
+
+  private takeStep(actor: string, player: Player, event: RunEvent): readonly AnyMessage[] {
+    const step = { actor, event, ...this.callPlayer(actor, player, event) };
+    this.steps.push(step);
+    if (step.log) this.logs.set(actor, step.log);
+    for (const breach of this.judge.observe(step)) {
+      this.firstCause ??= breach.cause;
+      if (this.isSelected(breach.property)) throw new Violation({ ...breach, cause: this.firstCause });
+    }
+    return step.send;
+  }
+
+  private callPlayer(actor: string, player: Player, event: RunEvent): Outcome {
+    try {
+      return player(event);
+    } catch (error) {
+      if (!(error instanceof ProgramError)) throw error;
+      this.steps.push({ actor, event, send: [] });
+      const text = `when ${actor} ${describeEvent(event)}, its program ${error.message}`;
+      throw new Violation(
+        { property: WELL_BEHAVED_PROPERTY, facts: text },
+        { kind: error.kind, actor, text },
+      );
+    }
+  }
+}
+
+const OWN_ROLES = { ...logRoles, ...paxosRoles, 'log-acceptor': logRoles.acceptor };
+
+function createOwnPlayer(self: Self): Player {
+  const role = OWN_ROLES[self.role as BuiltInRoleName] as unknown as Role<
+    Identity,
+    object,
+    RunEvent,
+    AnyMessage
+  >;
+  const election = self.role === 'leader' ? { peers: self.peers ?? [], backOff: 0 } : undefined;
+  const context = { ...self, nacks: true, election };
+  let state = role.initial;
+  return (event) => {
+    const outcome =
+      event.type === 'crash' ? { state: restart(role, state), send: [] } : fire(role, context, state, event);
+    state = outcome.state;
+    return { state, send: outcome.send, log: self.role === 'replica' ? (state as Replicated) : undefined };
+  };
+}
+
+/** Returns a client that only reads, and gives up a pending read when it begins the next. */
+function createReader(id: string, { proposers }: Cluster): Player {
+  let number = 0;
+  return () => ({ send: [{ type: 'read', from: id, to: proposers, number: ++number, query: READ }] });
+}

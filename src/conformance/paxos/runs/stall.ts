@@ -1,0 +1,148 @@
+/** Finds the program that has failed to do its part in the last ballot of a run without progress. */
+import { compareBallots, showBallot } from '../../../../spec/ballot.ts';
+import { includesQuorum } from '../../../../spec/quorum.ts';
+import { selectByType } from '../../../../spec/verification/random/run.ts';
+import { groupBy } from '../../../collections.ts';
+import type { AnyMessage } from '../../programs/local-state.ts';
+import { firstSlotOf, type Ledger } from './ledger.ts';
+import { type Cause, listReceived, listSent, type Step, showMessages, slotOf, startsBallot } from './step.ts';
+
+/** The response that an acceptor owes to each request of the highest ballot. */
+const RESPONSES: Readonly<Record<string, string>> = {
+  prepare: 'promise',
+  accept: 'accepted',
+  confirm: 'confirmed',
+};
+
+export function explainStall(
+  steps: readonly Step[],
+  ledger: Ledger,
+  isProgram: (actor: string) => boolean,
+): Cause | undefined {
+  const lastBallot = steps.slice(Math.max(0, steps.findLastIndex(startsBallot)));
+  const causes = [
+    ...blameBallot(steps, lastBallot),
+    ...blameAcceptors(lastBallot, ledger),
+    ...[...groupBy(steps, ({ actor }) => actor).values()].flatMap((own) => blameLearner(own, steps, ledger)),
+    ...blameProposer(lastBallot, ledger),
+  ];
+  return causes.find(({ step }) => isProgram(step.actor));
+}
+
+const blame = (step: Step, should: string): Cause[] => [
+  { step, did: `sends ${showMessages(step.send)}`, should },
+];
+
+function blameBallot(steps: readonly Step[], lastBallot: readonly Step[]): Cause[] {
+  const [prepare] = selectByType(listSent(lastBallot), 'prepare').slice(-1);
+  const promised = selectByType(listSent(steps.slice(0, -lastBallot.length)), 'promise').findLast(
+    ({ ballot }) => compareBallots(ballot, prepare?.ballot ?? null) >= 0,
+  );
+  if (prepare && !promised) return [];
+  return blame(
+    lastBallot[0] as Step,
+    `start a ballot${promised ? ` above ${showBallot(promised.ballot)}` : ''}`,
+  );
+}
+
+function blameAcceptors(lastBallot: readonly Step[], ledger: Ledger): Cause[] {
+  return lastBallot.flatMap((step) => {
+    const [request] = listReceived([step]);
+    const response = request && RESPONSES[request.type];
+    if (!response || step.send.some(({ type }) => type === response)) return [];
+    // The slot may be truncated.
+    if ('slot' in request && request.slot <= ledger.chosenUpTo) return [];
+    return blame(step, `send ${response}, because it has promised no higher ballot`);
+  });
+}
+
+const tells = (message: AnyMessage, slot: number) =>
+  message.type === 'snapshot' ? message.last >= slot : message.type === 'decision' && slotOf(message) === slot;
+
+function blameLearner(own: readonly Step[], steps: readonly Step[], ledger: Ledger): Cause[] {
+  const step = own.at(-1) as Step;
+  const { log } = step;
+  const slot = (log?.applied ?? 0) + 1;
+  const received = listReceived(own.slice(own.findLastIndex(({ event }) => event.type === 'crash') + 1));
+  const hasQuorumIn = (voted: number) =>
+    hasQuorum(
+      ledger,
+      'phase2',
+      selectByType(received, 'accepted').filter((vote) => slotOf(vote) === voted),
+    );
+  if (!log) {
+    const isSilent = hasQuorumIn(slot) && listSent(own).length === 0;
+    return isSilent ? blame(step, 'send a decision, because a quorum has voted for one proposal') : [];
+  }
+  const did = `has applied ${log.applied === 0 ? 'no slot' : `only the slots up to ${log.applied}`}`;
+  if (log.decided.some((decision) => decision.slot === slot))
+    return [{ step, did, should: `apply slot ${slot}, which it lists as decided` }];
+  if (hasQuorumIn(slot) || received.some((message) => tells(message, slot)))
+    return [
+      { step, slot, did, should: `learn and apply slot ${slot}, which these messages show to be decided` },
+    ];
+
+  const last = received.at(-1);
+  if (last?.type === 'ask' && last.after < log.applied && !step.send.some((sent) => tells(sent, last.after + 1)))
+    return blame(step, `send a decision or a snapshot that has slot ${last.after + 1}`);
+  if (last?.type === 'read-index' && last.index <= log.applied && step.send.length === 0)
+    return blame(step, `reply, because it has applied slot ${last.index}`);
+  const announced = new Set(selectByType(listSent(steps), 'decision').map(slotOf));
+  return log.decided
+    .filter((decision) => !announced.has(decision.slot) && hasQuorumIn(decision.slot))
+    .map(({ slot: secret }) => ({
+      step,
+      slot: secret,
+      did: `has learned slot ${secret} without announcing it`,
+      should: 'send a decision to the actors in announcesTo',
+    }));
+}
+
+function blameProposer(lastBallot: readonly Step[], ledger: Ledger): Cause[] {
+  const own = lastBallot.filter(({ actor }) => actor === lastBallot[0]?.actor);
+  const step = own.at(-1) as Step;
+  const [prepare] = selectByType(listSent(own), 'prepare');
+  if (!prepare) return [];
+  const isLog = 'first' in prepare;
+  const slot = isLog ? ledger.chosenUpTo + 1 : 1;
+  if (firstSlotOf(prepare) > slot)
+    return blame(own[0] as Step, `ask about slot ${slot} too, which is not decided`);
+  if (listReceived(own).some(({ type }) => type === 'read'))
+    return blame(
+      step,
+      'send a read index that the replicas can reach, once a quorum has confirmed its ballot',
+    );
+
+  const isElected = hasQuorum(ledger, 'phase1', selectByType(listReceived(own), 'promise'));
+  const request = isElected
+    ? selectByType(listSent(own), 'accept').find((each) => slotOf(each) === slot)
+    : prepare;
+  if (!request) {
+    const did = `has proposed nothing${isLog ? ` in slot ${slot}` : ''}`;
+    const reason = `a quorum has promised${slot > 1 ? ', and all earlier slots are chosen' : ''}`;
+    return [
+      {
+        step,
+        did,
+        should: `propose ${isLog ? 'the reported value, no-op or a command' : 'a value'}, because ${reason}`,
+      },
+    ];
+  }
+  if (ledger.quorums.phase1.flat().every((id) => request.to.includes(id))) return [];
+  const did = `has sent its ${request.type} request only to ${request.to.join(', ') || 'nobody'}`;
+  return [{ step, did, should: 'ask the other acceptors too' }];
+}
+
+/** Returns whether a quorum has sent messages of one ballot. */
+function hasQuorum(
+  { quorums }: Ledger,
+  phase: 'phase1' | 'phase2',
+  messages: readonly Extract<AnyMessage, { ballot: unknown }>[],
+): boolean {
+  return [...groupBy(messages, ({ ballot }) => showBallot(ballot)).values()].some((group) =>
+    includesQuorum(
+      quorums[phase],
+      group.map(({ from }) => from),
+    ),
+  );
+}

@@ -1,0 +1,80 @@
+/** One step of a run of Paxos or Multi-Paxos, as far as it can be seen from outside the actor. */
+import type { Replicated } from '../../../../spec/index.ts';
+import type { ClientEvent } from '../../../../spec/log/states.ts';
+import { showValue } from '../../../../spec/proposal.ts';
+import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';
+import { showAnyMessage } from '../../programs/show.ts';
+
+/** A crash with `lost` also undoes the actor's last write. */
+export type RunEvent = AnyEvent | ClientEvent | { readonly type: 'crash'; readonly lost?: true };
+
+export interface Outcome {
+  readonly send: readonly AnyMessage[];
+  readonly state?: unknown;
+  /** The log of a replica after the step. */
+  readonly log?: Replicated | undefined;
+}
+
+export interface Step extends Outcome {
+  readonly actor: string;
+  readonly event: RunEvent;
+}
+
+/** Takes the steps of one actor in one run. */
+export type Player = (event: RunEvent) => Outcome;
+
+export type MessageOf<T extends AnyMessage['type']> = Extract<AnyMessage, { type: T }>;
+
+/** The step that is to blame for a violation. Both texts continue a sentence that starts with the actor's name. */
+export interface Cause {
+  readonly step: Step;
+  /** The slot that matters, if the messages of the other slots can be left out of the explanation. */
+  readonly slot?: number;
+  readonly did: string;
+  /** Follows the word "should". */
+  readonly should: string;
+}
+
+/** Single-decree Paxos is treated as a log with one slot. */
+export const slotOf = (message: object): number => ('slot' in message ? (message.slot as number) : 1);
+
+export const inSlot = (message: object): string => ('slot' in message ? ` in slot ${message.slot}` : '');
+
+export const listReceived = (steps: readonly Step[]): AnyMessage[] =>
+  steps.flatMap(({ event }) => (event.type === 'receive' ? [event.message] : []));
+
+export const listSent = (steps: readonly Step[]): AnyMessage[] => steps.flatMap(({ send }) => send);
+
+export const startsBallot = ({ event }: Step): boolean => event.type === 'start' || event.type === 'time-out';
+
+export const showMessages = (messages: readonly AnyMessage[]): string =>
+  messages.map(showAnyMessage).join('; ') || 'nothing';
+
+/** Describes an event as a phrase that follows the name of the actor. */
+export function describeEvent(event: RunEvent): string {
+  switch (event.type) {
+    case 'receive':
+      return `receives ${showAnyMessage(event.message)} from ${event.message.from}`;
+    case 'crash':
+      return `crashes and restarts${event.lost ? ' without its last write' : ''}`;
+    case 'start':
+      return `is asked to propose ${showValue(event.value)}`;
+    case 'request':
+      return `receives a request for ${showValue(event.value)}`;
+    case 'time-out':
+      return 'times out';
+    case 'invoke':
+      return 'begins a request';
+    default:
+      return `gets the event ${event.type}`;
+  }
+}
+
+/** A cause names at most this many events, since the run above it has them all. */
+const MAX_EVENTS_IN_A_CAUSE = 8;
+
+/** Returns the first sentence of a cause. */
+export function describeHistory(actor: string, events: readonly RunEvent[]): string {
+  const shown = events.slice(-MAX_EVENTS_IN_A_CAUSE).map(describeEvent).join('; ');
+  return `${events.length > MAX_EVENTS_IN_A_CAUSE ? 'After earlier steps, ' : ''}${actor} ${shown}.`;
+}
