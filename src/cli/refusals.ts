@@ -49,8 +49,9 @@ export function detectCheckModes(run: RunOptions, isModule: boolean, system?: un
       howToEnable: '--random-walks',
     },
     role: {
- enabledBy: externalRole && toFlagName(externalRole),
- howToEnable: '--server, or a program for a role, such as --acceptor' },
+      enabledBy: externalRole && toFlagName(externalRole),
+      howToEnable: '--server, or a program for a role, such as --acceptor',
+    },
     server: { enabledBy: flagIfSet('server'), howToEnable: '--server' },
     checkpoint: { enabledBy: flagIfSet('checkpoint') ?? flagIfSet('resume'), howToEnable: '--checkpoint' },
     deriveReceiveOnly: {

@@ -9,7 +9,13 @@ const acceptor = (kind: string, how = 'not') => `${process.execPath} ${program} 
 const small = ['check', 'paxos', '--acceptors', '1'];
 
 test('a correct program exits with 0, and the number of calls is printed', async () => {
-  const { status, stdout, stderr } = await synod(...small, '--acceptor', acceptor('stateless'), '--verbose');
+  const { status, stdout, stderr } = await synod(
+    ...small,
+    '--quick',
+    '--acceptor',
+    acceptor('stateless'),
+    '--verbose',
+  );
   expect([status, stderr]).toEqual([0, '']);
   expect(stdout).toMatch(/ stateless 'not' \(a1\): \d+ calls, each repeated\n/);
   expect(stdout).toContain('✓ well-behaved');
@@ -19,13 +25,19 @@ test('a correct program exits with 0, and the number of calls is printed', async
 });
 
 test('--workers gives the same report for an external program', async () => {
-  const args = [...small, '--acceptor', acceptor('stateless'), '--json'];
+  const args = [...small, '--quick', '--acceptor', acceptor('stateless'), '--json'];
   const [one, two] = [await synod(...args), await synod(...args, '--workers', '2')].map(reportIn);
   expect(timeless(two as Report)).toEqual(timeless(one as Report));
 });
 
 test('the verdict for a stateful program states its assumption', async () => {
-  const { status, stdout } = await synod(...small, '--acceptor', acceptor('stateful'), '--verbose');
+  const { status, stdout } = await synod(
+    ...small,
+    '--quick',
+    '--acceptor',
+    acceptor('stateful'),
+    '--verbose',
+  );
   expect(status).toBe(0);
   expect(stdout).toMatch(/each repeated; all \d+ via a different path to the same state\n/);
   expect(stdout).toContain(
@@ -34,7 +46,7 @@ test('the verdict for a stateful program states its assumption', async () => {
 });
 
 test('a program that does not report its state is incomplete and exits with 3', async () => {
-  const args = ['--acceptor', acceptor('history'), '--max-deliveries', '3', '--json'];
+  const args = ['--quick', '--acceptor', acceptor('history'), '--max-deliveries', '3', '--json'];
   const ended = await synod(...small, ...args);
   expect(ended.status).toBe(3);
   const { verdict, stopped, foreign } = reportIn(ended);
@@ -65,7 +77,7 @@ test('the counterexample of an unsafe program shows its messages and state chang
 });
 
 test('the counterexample of a malformed response ends with the output of the program', async () => {
-  const { status, stdout } = await synod(...small, '--acceptor', acceptor('stateless', 'no JSON'));
+  const { status, stdout } = await synod(...small, '--quick', '--acceptor', acceptor('stateless', 'no JSON'));
   expect(status).toBe(1);
   expect(stdout).toMatch(/well-behaved is violated in 4 steps \(the shortest run\)\./);
   expect(stdout).toMatch(
@@ -77,7 +89,13 @@ test('the counterexample of a malformed response ends with the output of the pro
 });
 
 test('replay refuses a report that involves an external program', async () => {
-  const { stdout } = await synod(...small, '--acceptor', acceptor('stateless', 'no JSON'), '--json');
+  const { stdout } = await synod(
+    ...small,
+    '--quick',
+    '--acceptor',
+    acceptor('stateless', 'no JSON'),
+    '--json',
+  );
   const line = refusal(await synod('replay', temporaryFile('found.json', stdout)));
   expect(line).toMatch(
     /found\.json: foreign: .*expected a report without external programs, which cannot be replayed/,
@@ -116,7 +134,7 @@ describe('invalid options for external programs', () => {
   });
 
   test('refuses a property that reads the internal state of the program', async () => {
-    const args = ['--acceptor', acceptor('stateless'), '--property', 'only-grow'];
+    const args = ['--quick', '--acceptor', acceptor('stateless'), '--property', 'only-grow'];
     expect(refusal(await synod(...small, ...args))).toMatch(
       /^--property: "only-grow": expected one of well-behaved/,
     );
@@ -137,7 +155,7 @@ test('the report shows the run of the selected property, even if the program als
       console.log(JSON.stringify(type === 'hello' ? { id, protocol: 1, kind: 'stateless' } : { id, state: next, ...(request && { send: [reply] }) }));
     }`,
   );
-  const args = ['--acceptor', `${process.execPath} ${file}`, '--property', 'P1a', '--json'];
+  const args = ['--quick', '--acceptor', `${process.execPath} ${file}`, '--property', 'P1a', '--json'];
   const { properties, counterexample } = reportIn(await synod(...small, ...args));
   expect(properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name)).toEqual([
     'well-behaved',

@@ -30,7 +30,7 @@ describe('a report', () => {
   test('ends a violation with the property and the cause', async () => {
     const { stdout } = await synod('check', 'paxos', '--mutant', 'promise-not-durable');
     expect(stdout).toMatch(
-      /\n✗ violated: agreement.*\n {2}Cause: a1 in step 7, after prepare 1\.p2, given restart/,
+      /\n✗ violated: agreement.*\n {2}Cause \(step 7\):\n.*\n {4}a1 has forgotten what it must keep on disk/,
     );
   });
 });
@@ -41,7 +41,7 @@ describe("a program's standard error", () => {
     const [, source = ''] =
       /```js\n(.*?)```/s.exec(readFileSync(join(root, 'docs/first-acceptor.md'), 'utf8')) ?? [];
     const file = temporaryFile('acceptor.mjs', source.replace('const ignore', `${statement}; const ignore`));
-    return synod('check', 'paxos', '--acceptor', `node ${file}`, ...SMALL, ...options);
+    return synod('check', 'paxos', '--acceptor', `node ${file}`, '--quick', ...SMALL, ...options);
   }
 
   test('is mentioned once, and printed on request', async () => {

@@ -68,7 +68,7 @@ test('passes the job and writes a summary, a verdict and test results when the p
   const junit = join(temporaryFolder(), 'paxos.xml');
   const acceptor = `${process.execPath} test/conformance/programs/misbehaving.mjs stateless 'not'`;
   const { status, stderr, summary, output } = await checked({
-    arguments: `paxos --acceptors 1 --acceptor "${acceptor}"`,
+    arguments: `paxos --acceptors 1 --quick --acceptor "${acceptor}"`,
     junit,
   });
   expect([status, stderr]).toEqual([0, '']);

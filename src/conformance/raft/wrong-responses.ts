@@ -106,18 +106,24 @@ function findWrongResponsesOfServer(
         { ...toVectorStep(input), ...violation.expected },
       ];
       const vector = { self: { role: 'server', id: actor, servers }, steps: vectorSteps };
+      const lines = [
+        `${actor} ${restartNote}${describeInput(input)}.`,
+        `${actor} then ${violation.did}.`,
+        `${actor} should ${violation.should}.`,
+      ];
       wrongResponses.push({
         actor,
         role: 'server',
         step: stepNumber,
-        text: `${violation.did} in step ${stepNumber}, when it ${describeInput(input)}. It should ${violation.should}.${restartNote}`,
+        text: lines.join(' '),
+        lines,
         // Later wrong responses reuse the test vector of the first. Their own inputs would include the first
         // wrong step, after which a correct server is in another state.
         vector: wrongResponses[0]?.vector ?? (vector as unknown as ReportedResponse['vector']),
       });
     }
 
-    if (input === 'restart') restartNote = ` It restarted in step ${stepNumber}.`;
+    if (input === 'restart') restartNote = `has restarted in step ${stepNumber}, and now `;
     earlierInputs.push(input);
     localState = result.nextState;
   }

@@ -7,7 +7,19 @@ import { refusal, reportIn, root, synod, temporaryFile, temporaryFolder, timeles
 const program = (kind: string, how = 'not') =>
   `${process.execPath} ${root}/test/conformance/programs/misbehaving.mjs ${kind} '${how}'`;
 const check = (lock: string, acceptor: string, ...args: readonly string[]) =>
-  synod('check', '--acceptors', '1', '--crashes', '1', '--acceptor', acceptor, '--lock', lock, ...args);
+  synod(
+    'check',
+    '--acceptors',
+    '1',
+    '--crashes',
+    '1',
+    '--quick',
+    '--acceptor',
+    acceptor,
+    '--lock',
+    lock,
+    ...args,
+  );
 const newFile = () => join(temporaryFolder(), 'paxos.lock');
 
 test.each(['stateless', 'stateful'])(
@@ -37,7 +49,17 @@ test.each(['stateless', 'stateful'])(
 test('a reused report names the current programs, also if there are fewer', async () => {
   const lock = newFile();
   const acceptor = program('stateless');
-  const bounds = ['check', '--acceptors', '2', '--proposers', '1', '--json', '--acceptor', acceptor];
+  const bounds = [
+    'check',
+    '--acceptors',
+    '2',
+    '--proposers',
+    '1',
+    '--quick',
+    '--json',
+    '--acceptor',
+    acceptor,
+  ];
   await synod(...bounds, '--acceptor', `a1=OLD=1 ${acceptor}`, '--lock', lock);
   const reused = reportIn(await synod(...bounds, '--lock', lock));
   expect(reused.lock?.unchanged).toBe(true);

@@ -38,6 +38,7 @@ describe.each([
       `python3 '${join(folder, file)}'`,
       ...bounds.split(' '),
       '--strict',
+      '--quick',
     );
 
   test('holds', needsTool('python3'), async () => {

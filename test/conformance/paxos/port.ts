@@ -1,4 +1,4 @@
-/** Runs test/fixtures/programs/port.py, an independent port with switchable mistakes, on test vectors. */
+/** test/fixtures/programs/port.py, an independent port with switchable mistakes. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { root } from '../../cli/run.ts';
@@ -15,3 +15,69 @@ export function runPortOnVectors(folder: string, mistakes: readonly string[]): P
   const runner = join(root, 'test/fixtures/programs/port_vectors.py');
   return JSON.parse(execFileSync('python3', ['-B', runner, folder, ...mistakes], { encoding: 'utf8' }));
 }
+
+/** The harmful mistakes, except `log-acceptor/silent-on-resend`, which gets a warning. */
+export const MISTAKES = Object.entries({
+  acceptor: [
+    'accept-saves-only-vote',
+    'ballots-as-text',
+    'compares-fieldwise',
+    'empty-value-not-on-disk',
+    'vote-overwrites-promise-on-disk',
+  ],
+  leader: [
+    'counts-duplicates',
+    'decision-skips-gap',
+    'drops-reports-beyond-window',
+    'end-from-count',
+    'last-report-wins',
+    'leaves-gaps',
+    'reads-at-known-prefix',
+    'round-not-on-disk',
+    'takes-newest-log',
+  ],
+  learner: [
+    'counts-duplicates',
+    'empty-value-is-none',
+    'half-is-majority',
+    'majority-is-two',
+    'votes-by-round',
+    'votes-by-value',
+  ],
+  'log-acceptor': ['nothing-on-disk', 'report-stops-at-gap', 'slots-as-text', 'truncation-not-on-disk'],
+  proposer: [
+    'compares-with-none',
+    'counts-duplicates',
+    'empty-value-is-none',
+    'highest-ballot-not-updated',
+    'jump-not-on-disk',
+    'keeps-old-promises',
+    'majority-is-two',
+    'majority-rounds-up',
+    'most-reported-value',
+    'nack-counts-as-promise',
+    'reports-as-text',
+    'reports-by-round-only',
+    'round-not-on-disk',
+  ],
+  replica: [
+    'applies-one-slot',
+    'counts-duplicates',
+    'half-is-majority',
+    'retry-is-applied',
+    'sessions-not-on-disk',
+    'stops-at-no-op',
+    'votes-by-slot',
+    'votes-by-value',
+  ],
+}).flatMap(([role, names]) => names.map((name) => `${role}/${name}`));
+export const HARMLESS = [
+  'leader/half-is-majority',
+  'proposer/half-is-majority',
+  'replica/installs-old-snapshot',
+];
+
+export const commandOf = (mistake: string) =>
+  `MISTAKE=${mistake} python3 '${join(root, 'test/fixtures/programs/port.py')}'`;
+export const systemOf = (role: string) =>
+  ['log-acceptor', 'leader', 'replica'].includes(role) ? 'multi-paxos' : 'paxos';

@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
 import { listMutatedRoles } from '../../../src/conformance/paxos/known-mistakes.ts';
-import { createPaxosSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { planCheck } from '../../../src/conformance/paxos/plan.ts';
 import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import { budget } from '../../budget.ts';

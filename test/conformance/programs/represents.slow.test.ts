@@ -29,7 +29,7 @@ test('reports a harmless difference under other labels without a violation', asy
 test('a lock file does not hide a response that depends on labels', async () => {
   const lock = join(temporaryFolder(), 'answers.lock');
   const check = (mistake: string) =>
-    synod('check', 'paxos', '--acceptor', mistaken(mistake), '--acceptors', '1', '--lock', lock);
+    synod('check', 'paxos', '--acceptor', mistaken(mistake), '--acceptors', '1', '--quick', '--lock', lock);
   expect((await check('none')).status).toBe(0);
   expect((await check('empty-is-none')).status).toBe(1);
 });
@@ -102,7 +102,7 @@ test.each(everyNth(plays, 4))(
     const configuration = MultiPaxosConfiguration.parse(bounds);
     const program = ours('none', 'stateless', configuration);
     const { report } = await checkPlan(
-{ main: { configuration, setup: createLogSetup(configuration) }, further: [], leftOut: [] },
+      { main: { configuration, setup: createLogSetup(configuration) }, further: [], leftOut: [] },
       {
         commands: Object.fromEntries(roles.map((role) => [role, program])),
         callOptions: { timeout: 60, maxDeliveries: 4 },

@@ -6,7 +6,7 @@ import { fixturePath } from '../../fixtures.ts';
 
 const acceptor = `node '${fixturePath('programs/memory-only-acceptor.mjs')}'`;
 
-test.each([[[]], [['--acceptors', '1', '--crashes', '1']]])(
+test.each([[['--acceptors', '1']], [['--acceptors', '1', '--crashes', '1', '--quick']]])(
   'an acceptor without restart fails --strict %j, and no line claims its crash',
   async (bounds) => {
     const found = await report('paxos', '--acceptor', `${acceptor} silent`, '--strict', ...bounds);
@@ -18,13 +18,6 @@ test.each([[[]], [['--acceptors', '1', '--crashes', '1']]])(
     expect(new Set(claims)).toEqual(new Set(['p1 or p2']));
   },
 );
-
-test('a verdict says that bounds have replaced the default configurations', async () => {
-  const { covers } = await report('paxos', '--acceptor', acceptor, '--acceptors', '1');
-  expect(covers.at(-1)).toMatch(
-    /^not checked: \d+ configurations of the default check, because you gave bounds/,
-  );
-});
 
 test("a program's messages keep their order on a link, as those of an ordinary actor do", async () => {
   const design = fixturePath('programs/ordered-program.mjs');

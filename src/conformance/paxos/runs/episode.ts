@@ -50,7 +50,10 @@ export class Episode {
     this.allowsAnyValue = options.learners === 0;
     this.actionChoices = drawMove();
     this.recoveryChoices = drawMove();
-    this.moves = Array.from({ length: random.pick(MOVE_COUNTS[options.isLog ? 'log' : 'paxos']) as number }, drawMove);
+    this.moves = Array.from(
+      { length: random.pick(MOVE_COUNTS[options.isLog ? 'log' : 'paxos']) as number },
+      drawMove,
+    );
   }
 
   play(processes: Processes, moves = this.moves): Played {

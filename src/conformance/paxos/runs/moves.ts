@@ -13,7 +13,13 @@ import { listReceived, listSent } from './step.ts';
 /** Values that a program may mistake for no value. */
 const EMPTY_VALUES = ['', '', '0', 'null'];
 /** How many acceptors the proposals of a ballot may reach. Each run has one of these lists. */
-const REACHES = [[0, 0, 0, 1], [0, 1, 1, 2], [0, 1, 1, Infinity], [1, 2, Infinity, Infinity], [0, Infinity, Infinity, Infinity]];
+const REACHES = [
+  [0, 0, 0, 1],
+  [0, 1, 1, 2],
+  [0, 1, 1, Infinity],
+  [1, 2, Infinity, Infinity],
+  [0, Infinity, Infinity, Infinity],
+];
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 
 export const BEGIN_READ = { type: 'invoke', kind: 'query', operation: READ } as const;
@@ -52,7 +58,10 @@ export class Moves {
       ...(cluster.isLog ? this.listLogActions() : []),
     ];
     const reaches = setup.pick(REACHES);
-    return [[14, (choose) => this.reign(choose, choose.pick(reaches))], ...optional.filter(() => setup.below(5) < 3)];
+    return [
+      [14, (choose) => this.reign(choose, choose.pick(reaches))],
+      ...optional.filter(() => setup.below(5) < 3),
+    ];
   }
 
   private listLogActions(): Actions {
@@ -70,7 +79,8 @@ export class Moves {
       [run.supports('reads', proposers) ? 4 : 0, (choose) => this.read(choose)],
       [run.supports('reads', proposers) ? 2 : 0, (choose) => this.readAcrossTakeover(choose)],
       // A leader without snapshots would take a truncated slot for an empty one.
-      [run.supports('snapshots', proposers) ? 4 : 0, fire(learners, 'truncate')],
+      [run.supports('snapshots', proposers) ? 3 : 0, fire(learners, 'truncate')],
+      [run.supports('snapshots', proposers) ? 4 : 0, (choose) => this.leaveReplicaBehind(choose)],
       [2, fire(learners, 'catch-up')],
       [2, fire(proposers, 'resend')],
       [1, fire(proposers, 'beat')],
@@ -81,7 +91,8 @@ export class Moves {
   private connect(choose: Choices, proposer: string, quorum?: readonly string[]): void {
     const { cluster } = this.run.settings;
     this.active = proposer;
-    this.quorum = quorum ?? (choose.oneIn(6) ? choose.some(cluster.acceptors) : chooseBareQuorum(choose, cluster));
+    this.quorum =
+      quorum ?? (choose.oneIn(6) ? choose.some(cluster.acceptors) : chooseBareQuorum(choose, cluster));
     const learners = cluster.learners.filter((_, index) => !choose.oneIn(index === 0 ? 8 : 3));
     this.run.network.partition([proposer, ...this.quorum, ...learners, ...READERS]);
   }
@@ -95,8 +106,10 @@ export class Moves {
       const count = (quorum: readonly string[]) => quorum.filter((id) => voters.includes(id)).length;
       return choose.shuffle(ledger.quorums.phase1).sort((a, b) => count(a) - count(b));
     };
-    for (let left = choose.pick([2, 3, 3]); left > 0; left--) this.reign(choose, choose.pick([1, 1, 1, 2]), sortByVotes()[0]);
-    for (let left = choose.pick([1, 3]); left > 0; left--) this.reign(choose, /* reach */ 0, sortByVotes().at(-1));
+    for (let left = choose.pick([2, 3, 3]); left > 0; left--)
+      this.reign(choose, choose.pick([1, 1, 1, 2]), sortByVotes()[0]);
+    for (let left = choose.pick([1, 3]); left > 0; left--)
+      this.reign(choose, /* reach */ 0, sortByVotes().at(-1));
   }
 
   /** Runs a ballot whose proposals get to at most `reach` acceptors. */
@@ -130,7 +143,9 @@ export class Moves {
       this.start(choose, this.active);
       run.network.flush(choose);
     }
-    const promises = selectByType(listSent(run.steps), 'promise').filter(({ to }) => to.includes(this.active));
+    const promises = selectByType(listSent(run.steps), 'promise').filter(({ to }) =>
+      to.includes(this.active),
+    );
     for (const promise of choose.shuffle(promises.slice(-8))) run.deliver(promise, this.active);
     if (isLog) this.request(choose);
   }
@@ -184,6 +199,23 @@ export class Moves {
     run.isLost = (message, recipient) => isLost(message, recipient) || choose.below(10) < tenths;
     run.network.flush(choose);
     run.isLost = isLost;
+  }
+
+  /** Lets a replica miss some commands and get a snapshot instead, after which the clients retry those commands. */
+  private leaveReplicaBehind(choose: Choices): void {
+    const { run } = this;
+    this.reign(choose, /* reach */ Infinity);
+    run.network.partition(['r2']);
+    this.serve(choose, choose.pick([1, 1, 3]), /* tenths */ 0);
+    run.trigger('r1', { type: 'truncate' });
+    if (choose.oneIn(2)) this.flushWithLoss(choose, choose.pick([0, 5]));
+    run.network.partition([]);
+    run.trigger('r2', { type: 'catch-up' });
+    run.network.flush(choose);
+    if (choose.oneIn(3)) run.actors.get('r2')?.crash();
+    for (const value of [...run.ledger.requested].slice(-2))
+      run.trigger(this.active, { type: 'request', value });
+    run.network.flush(choose);
   }
 
   /** Lets a leader go on that may have been deposed. */

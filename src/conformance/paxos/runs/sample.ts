@@ -56,6 +56,7 @@ export async function takeLargeRuns(
   programs: PaxosPrograms,
   probed: readonly ProbedProgram[],
   clusterOptions: ClusterOptions,
+  callsPerRole = CALLS_PER_ROLE,
 ): Promise<Sample> {
   const limits = createCheckLimits(programs.checkOptions);
   const hasTimers = ({ role, lacks }: ProbedProgram) =>
@@ -66,7 +67,7 @@ export async function takeLargeRuns(
     properties: programs.checkOptions.properties,
     assignPrograms: (cluster) => assignPrograms(programs, probed, cluster),
   };
-  const budget = CALLS_PER_ROLE * listCommands(programs).length;
+  const budget = callsPerRole * listCommands(programs).length;
   const sample = (isSerial: boolean) =>
     withProcesses(programs, isSerial, (processes) => playEpisodes(processes, options, budget, limits));
 

@@ -57,7 +57,9 @@ function blameAcceptors(lastBallot: readonly Step[], ledger: Ledger): Cause[] {
 }
 
 const tells = (message: AnyMessage, slot: number) =>
-  message.type === 'snapshot' ? message.last >= slot : message.type === 'decision' && slotOf(message) === slot;
+  message.type === 'snapshot'
+    ? message.last >= slot
+    : message.type === 'decision' && slotOf(message) === slot;
 
 function blameLearner(own: readonly Step[], steps: readonly Step[], ledger: Ledger): Cause[] {
   const step = own.at(-1) as Step;
@@ -83,7 +85,11 @@ function blameLearner(own: readonly Step[], steps: readonly Step[], ledger: Ledg
     ];
 
   const last = received.at(-1);
-  if (last?.type === 'ask' && last.after < log.applied && !step.send.some((sent) => tells(sent, last.after + 1)))
+  if (
+    last?.type === 'ask' &&
+    last.after < log.applied &&
+    !step.send.some((sent) => tells(sent, last.after + 1))
+  )
     return blame(step, `send a decision or a snapshot that has slot ${last.after + 1}`);
   if (last?.type === 'read-index' && last.index <= log.applied && step.send.length === 0)
     return blame(step, `reply, because it has applied slot ${last.index}`);

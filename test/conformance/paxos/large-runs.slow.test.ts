@@ -1,0 +1,113 @@
+/** The large runs of the default check, without the searches before them. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
+import { planCheck } from '../../../src/conformance/paxos/plan.ts';
+import { probePrograms, takeLargeRuns } from '../../../src/conformance/paxos/runs/sample.ts';
+import { budget } from '../../budget.ts';
+import { temporaryFile, temporaryFolder } from '../../cli/run.ts';
+import { fixturePath } from '../../fixtures.ts';
+import { needsTool } from '../../needs.ts';
+import { commandOf, MISTAKES, systemOf } from './port.ts';
+
+const python = needsTool('python3');
+const SMALL_SAMPLE = budget({ ci: 5000, night: 200_000 });
+
+async function sample(
+  role: string,
+  command: string,
+  { calls, ...checkOptions }: { calls?: number; properties?: string[] } = {},
+) {
+  const configuration =
+    systemOf(role) === 'paxos'
+      ? PaxosConfiguration.parse({})
+      : MultiPaxosConfiguration.parse({ replicas: Number(role === 'replica') });
+  const programs = {
+    commands: { [role]: command },
+    callOptions: { timeout: 60, maxDeliveries: 4 },
+    checkOptions,
+  };
+  const runs = planCheck(configuration, programs.commands).runs!;
+  const probed = await probePrograms(programs, runs);
+  const { failure, reached } = await takeLargeRuns(programs, probed, runs, calls);
+  return {
+    breach: failure?.violation.breach,
+    programs: failure?.run.settings.programs,
+    reached,
+    program: probed[0],
+  };
+}
+
+function editPort(from: string, to: string): string {
+  const source = readFileSync(fixturePath('programs/port.py'), 'utf8');
+  expect(source).toContain(from);
+  return `python3 '${temporaryFile('port.py', source.replace(from, to))}'`;
+}
+
+test.each(MISTAKES)('%s is found, and blamed on the program', python, async (mistake) => {
+  const { breach, programs } = await sample(mistake.split('/')[0]!, commandOf(mistake));
+  expect(breach).toBeDefined();
+  if (breach?.property !== 'well-behaved') expect([...programs!.keys()]).toContain(breach?.cause?.step.actor);
+});
+
+test.each([
+  ['proposer', commandOf('proposer/half-is-majority'), []],
+  ['learner', commandOf('none'), []],
+  ['log-acceptor', commandOf('none'), []],
+  ['replica', commandOf('replica/installs-old-snapshot'), []],
+  ['log-acceptor', 'python3 examples/python/log_acceptor.py', ['reads', 'snapshots']],
+  ['leader', 'python3 examples/python/leader.py', ['reads', 'snapshots', 'heartbeats', 'resends']],
+  ['replica', 'python3 examples/python/replica.py', ['reads', 'snapshots', 'catch-up']],
+])('safe program %# passes as %s', python, async (role, command, lacks) => {
+  const { breach, program, reached } = await sample(role, command, { calls: SMALL_SAMPLE });
+  expect(breach).toBeUndefined();
+  expect(program).toMatchObject({ lacks, warnings: [] });
+  expect(reached.features.filter((feature) => (lacks as string[]).includes(feature))).toEqual([]);
+});
+
+test('a proposer that fails on nacks gets none', python, async () => {
+  const command = editPort('if bug("proposer/nack-counts-as-promise"):', 'if 1 / 0:');
+  expect(await sample('proposer', command, { calls: SMALL_SAMPLE })).toMatchObject({
+    breach: undefined,
+    program: { failsOn: ['nacks'] },
+  });
+});
+
+test('processes that share a file are not blamed for it', python, async () => {
+  const file = JSON.stringify(join(temporaryFolder(), 'disk'));
+  const command = editPort(
+    'response["state"] = actor.state()',
+    [
+      `if call["type"] == "restart": actor.disk = eval(open(${file}).read()); actor.boot()`,
+      `open(${file}, "w").write(repr(actor.disk))`,
+      'response["state"] = actor.state()',
+    ].join(`\n${' '.repeat(12)}`),
+  );
+  expect((await sample('acceptor', command, { calls: SMALL_SAMPLE })).breach).toBeUndefined();
+});
+
+test('a crash undoes the last write of a program that writes behind', python, async () => {
+  const { breach } = await sample('acceptor', editPort('restart=True', 'restart=True, writeBehind=True'));
+  expect(breach?.property).toMatch(/keeps-promises|reports-votes/);
+});
+
+test('an acceptor that ignores a resent request gets a warning', python, async () => {
+  const { program } = await sample('log-acceptor', commandOf('log-acceptor/silent-on-resend'), { calls: 1 });
+  expect(program?.warnings).toMatchObject([{ name: 'silent-on-resend' }]);
+});
+
+test('a selected requirement is pursued beyond a broken duty', python, async () => {
+  const { breach } = await sample('proposer', commandOf('proposer/majority-is-two'), {
+    properties: ['agreement'],
+  });
+  expect(breach).toMatchObject({
+    property: 'agreement',
+    cause: { did: expect.stringMatching(/^sends accept/) },
+  });
+});
+
+test('the runs are the same each time', python, async () => {
+  const take = async () => (await sample('leader', commandOf('leader/last-report-wins'))).breach;
+  expect(await take()).toEqual(await take());
+});

@@ -1,0 +1,83 @@
+/** The recommended command, on an independent port with switchable mistakes. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { budget } from '../../budget.ts';
+import { report, temporaryFolder } from '../../cli/run.ts';
+import { fixturePath } from '../../fixtures.ts';
+import { needsTool } from '../../needs.ts';
+import { commandOf, HARMLESS, MISTAKES, systemOf } from './port.ts';
+
+const python = needsTool('python3');
+
+function check(mistake: string, ...options: string[]) {
+  const [role = ''] = mistake.split('/');
+  return report(systemOf(role), `--${role.replace('log-', '')}`, commandOf(mistake), '--strict', ...options);
+}
+
+// large-runs.slow.test.ts tries every mistake without the searches, which take most of the time.
+test.each(budget({ ci: ['log-acceptor/nothing-on-disk', 'leader/leaves-gaps'], night: MISTAKES }))(
+  '%s is violated, and the report names the cause',
+  python,
+  async (mistake) => {
+    const { verdict, guiltyAnswers, counterexample } = await check(mistake);
+    expect(verdict).toBe('violated');
+    if (counterexample?.property !== 'well-behaved')
+      expect(guiltyAnswers?.answers[0]).toMatchObject({ role: mistake.split('/')[0], lines: { length: 3 } });
+  },
+);
+
+const correct = ['acceptor', 'proposer', 'learner', 'log-acceptor', 'leader', 'replica'].map(
+  (role) => `${role}/none`,
+);
+
+test.each(budget({ ci: ['leader/half-is-majority'], night: [...correct, ...HARMLESS] }))(
+  '%s holds',
+  python,
+  async (variation) => {
+    const { verdict, covers } = await check(variation);
+    expect(verdict).toBe('holds');
+    expect(covers.at(-1)).toMatch(/^only sampled, in [\d,]+ large runs: 1 to 7 acceptors, rounds up to \d\d/);
+  },
+);
+
+test('a bound keeps the crashes, and the large run can be drawn and exported', python, async () => {
+  const [itf = '', diagram = '', vector = ''] = ['itf', 'diagram', 'vector'].map((name) =>
+    join(temporaryFolder(), name),
+  );
+  const outputs = ['--itf', itf, '--diagram', diagram, '--vector', vector];
+  const found = await check('acceptor/empty-value-not-on-disk', '--acceptors', '2', ...outputs);
+  expect(found).toMatchObject({
+    configuration: { acceptors: 2 },
+    counterexample: { property: 'reports-votes' },
+  });
+  expect(JSON.parse(readFileSync(itf, 'utf8')).states).toHaveLength(Number(found.counterexample?.length) + 1);
+  expect(readFileSync(diagram, 'utf8')).toContain('participant a1');
+  expect(JSON.parse(readFileSync(vector, 'utf8')).steps.at(-1).send[0].accepted.value).toBe('');
+});
+
+test('a lock file does not hide a mistake that only the large runs find', python, async () => {
+  const options = ['--acceptors', '2', '--lock', join(temporaryFolder(), 'lock')];
+  expect((await check('acceptor/none', ...options)).verdict).toBe('holds');
+  expect((await check('acceptor/empty-value-not-on-disk', ...options)).verdict).toBe('violated');
+});
+
+test('with --crashes 0, no run has a crash', async () => {
+  const acceptor = `node '${fixturePath('programs/memory-only-acceptor.mjs')}'`;
+  const { verdict, covers } = await report(
+    'paxos',
+    '--acceptor',
+    acceptor,
+    '--acceptors',
+    '1',
+    '--crashes',
+    '0',
+  );
+  expect(verdict).toBe('holds');
+  expect(covers.filter((line) => line.includes('crash'))).toEqual(['no crashes']);
+  expect(covers.slice(-3)).toEqual([
+    expect.stringMatching(/^not checked: \d+ configurations of the default check, because you gave bounds/),
+    expect.stringContaining(' large runs: 1 acceptor, '),
+    'not checked, because the acceptor does not seem to implement them: nacks',
+  ]);
+});
