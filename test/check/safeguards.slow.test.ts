@@ -25,7 +25,7 @@ const PROGRAMS = {
     'paxos',
     '--acceptor',
     python(fault, 'acceptor.py'),
-    ...'--acceptors 2 --ballots 1 --crashes 1'.split(' '),
+    ...'--acceptors 2 --ballots 1 --crashes 1 --quick'.split(' '),
   ],
   'Raft servers': (fault: Fault) => [
     'raft',

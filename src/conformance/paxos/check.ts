@@ -5,7 +5,8 @@ import { withNestedChanges } from '../programs/nested-changes.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
 import { withPrograms } from '../programs/system.ts';
-import { checkProgress, PROGRESS_PROPERTY } from './progress.ts';
+import { checkProgress } from './progress.ts';
+import { PROGRESS_PROPERTY } from './setup/progress-goal.ts';
 import type { Setup } from './setup/setup.ts';
 
 /**

@@ -25,12 +25,10 @@ import {
 } from '../programs/local-state.ts';
 import { type ExternalRole, indexRolesByActor } from '../programs/role.ts';
 import { WELL_BEHAVED_PROPERTY, withPrograms } from '../programs/system.ts';
-import type { GlobalState } from './setup/progress-goal.ts';
+import { type GlobalState, PROGRESS_PROPERTY } from './setup/progress-goal.ts';
 import type { IsLost, ProgressPlan } from './setup/progress-plans.ts';
 import type { Setup } from './setup/setup.ts';
 
-/** The name under which this check appears among the properties of a report. */
-export const PROGRESS_PROPERTY = 'makes-progress';
 const PROGRESS_STATEMENT =
   'If proposers run their ballots one after the other and no message is lost, a value is chosen, and every learner learns it.';
 

@@ -5,11 +5,11 @@ import type { OpaqueSystem } from '../programs/local-state.ts';
 import type { ConformanceResultDraft } from '../programs/result.ts';
 import { withPrograms } from '../programs/system.ts';
 import { checkPaxosPrograms } from './check.ts';
-import { withCause } from './faults/cause.ts';
 import { withWrongResponses } from './faults/versions.ts';
 import { checkUnderOtherLabels } from './other-labels.ts';
-import { PROGRESS_PROPERTY } from './progress.ts';
+import { withCause } from './runs/cause.ts';
 import type { PaxosPrograms, Scenario } from './scenario.ts';
+import { PROGRESS_PROPERTY } from './setup/progress-goal.ts';
 import { withStartedRoles } from './startup.ts';
 
 /**

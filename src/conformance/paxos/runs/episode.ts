@@ -7,7 +7,7 @@ import {
   NUMBERS_PER_MOVE,
 } from '../../../../spec/verification/random/choices.ts';
 import { playMoves } from '../../../../spec/verification/random/run.ts';
-import { PROGRESS_PROPERTY } from '../progress.ts';
+import { PROGRESS_PROPERTY } from '../setup/progress-goal.ts';
 import { type Cluster, type ClusterOptions, chooseCluster } from './cluster.ts';
 import { Moves } from './moves.ts';
 import type { Processes } from './processes.ts';

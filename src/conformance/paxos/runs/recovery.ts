@@ -5,7 +5,7 @@ import { meetsEvery } from '../../../../spec/quorum.ts';
 import type { Choices } from '../../../../spec/verification/random/choices.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { uniqueBy } from '../../../collections.ts';
-import { PROGRESS_PROPERTY } from '../progress.ts';
+import { PROGRESS_PROPERTY } from '../setup/progress-goal.ts';
 import { chooseBareQuorum, READERS, WRITERS } from './cluster.ts';
 import { firstSlotOf } from './ledger.ts';
 import { BEGIN_READ, pendingCommandOf } from './moves.ts';

@@ -9,6 +9,9 @@ import { createPaxosFacts } from '../../../../spec/single-decree/facts.ts';
 import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';
 import { buildLogPlans, buildPaxosPlans, type ProgressPlan } from './progress-plans.ts';
 
+/** The name under which the progress check appears among the properties of a report. */
+export const PROGRESS_PROPERTY = 'makes-progress';
+
 /** The local states of all actors. */
 export type GlobalState = ReferenceState<unknown, AnyMessage>;
 

@@ -7,16 +7,16 @@ import type { Self } from '../../programs/protocol.ts';
 import { type ExternalRole, indexRolesByActor } from '../../programs/role.ts';
 import type { ConformanceDraft } from '../../programs/stop-reason.ts';
 import { WELL_BEHAVED_PROPERTY, withPrograms } from '../../programs/system.ts';
-import { PROGRESS_PROPERTY } from '../progress.ts';
-import { Judge } from '../runs/judge.ts';
-import { Ledger } from '../runs/ledger.ts';
-import { explainStall } from '../runs/stall.ts';
-import { type Cause, describeHistory, type RunEvent, type Step } from '../runs/step.ts';
+import { PROGRESS_PROPERTY } from '../setup/progress-goal.ts';
 import type { Setup } from '../setup/setup.ts';
 import { startAcceptor, startLeader, startReplica } from '../vectors/log-actors.ts';
 import { computeResponse, type MealyMachine, type PaxosActor } from '../vectors/machine.ts';
 import { computeExpectedSteps } from '../vectors/suite.ts';
 import { toVectorLine } from '../vectors/write.ts';
+import { Judge } from './judge.ts';
+import { Ledger } from './ledger.ts';
+import { explainStall } from './stall.ts';
+import { type Cause, describeHistory, type RunEvent, type Step } from './step.ts';
 
 type WrongResponses = NonNullable<Report['guiltyAnswers']>;
 

@@ -1,17 +1,17 @@
 /** Takes the large runs of the default check. The work is counted in calls, so every machine gets the same result. */
-import { type StopReason, yieldToEventLoop } from '../../../../model-check/internal.ts';
-import { selectByType } from '../../../../spec/verification/random/run.ts';
-import { assignActors, commandOf } from '../../../systems/assignment.ts';
-import { type CheckLimits, createCheckLimits } from '../../programs/limits.ts';
-import type { BuiltInRoleName } from '../../programs/protocol.ts';
-import type { LargeRuns } from '../../programs/scope.ts';
-import type { PaxosPrograms } from '../scenario.ts';
-import type { Cluster, ClusterOptions } from './cluster.ts';
-import { Episode, type EpisodeOptions, type Failure } from './episode.ts';
-import { FEATURE_BY_INPUT, type ProbedProgram, probeProgram } from './features.ts';
-import { Processes } from './processes.ts';
-import type { PortRun } from './run.ts';
-import { listReceived, listSent } from './step.ts';
+import { type StopReason, yieldToEventLoop } from '../../../model-check/internal.ts';
+import { selectByType } from '../../../spec/verification/random/run.ts';
+import { assignActors, commandOf } from '../../systems/assignment.ts';
+import { type CheckLimits, createCheckLimits } from '../programs/limits.ts';
+import type { BuiltInRoleName } from '../programs/protocol.ts';
+import type { LargeRuns } from '../programs/scope.ts';
+import type { Cluster, ClusterOptions } from './runs/cluster.ts';
+import { Episode, type EpisodeOptions, type Failure } from './runs/episode.ts';
+import { FEATURE_BY_INPUT, type ProbedProgram, probeProgram } from './runs/features.ts';
+import { Processes } from './runs/processes.ts';
+import type { PortRun } from './runs/run.ts';
+import { listReceived, listSent } from './runs/step.ts';
+import type { PaxosPrograms } from './scenario.ts';
 
 /** The calls for each role that programs play. */
 const CALLS_PER_ROLE = 50_000;
