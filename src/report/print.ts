@@ -147,7 +147,10 @@ function describeShards({
   const missingText = missing && missing.length > 0 ? `; missing: ${formatShardRanges(missing)}` : '';
   return [
     ...(shardCount === 1 ? [] : [`${includedText}${missingText}`]),
-    ...stopped.map(({ shard, by }) => `${shardCount === 1 ? '' : `shard ${shard} `}stopped by ${by}`),
+    ...stopped.map(
+      ({ shard, by }) =>
+        `${shardCount === 1 ? '' : `shard ${shard} `}stopped by ${by.replace(/ was found$/, '')}`,
+    ),
   ];
 }
 

@@ -70,30 +70,13 @@ function formatLockChanges({ lock }: Report): string[] {
     : ['responses have changed since the lock file was written, but they send the same messages', ''];
 }
 
-/**
- * Lists the wrong responses behind a counterexample, followed by the responses that differ from the
- * specification but are not to blame. `alone` is true if each wrong response by itself is enough to cause the
- * violation.
- */
-function formatWrongResponses({ guiltyAnswers, counterexample }: Report): string[] {
-  if (!guiltyAnswers || !counterexample) return [];
-  const { alone, answers: wrongResponses, others: harmlessResponses } = guiltyAnswers;
-  const pluralSubject = alone ? 'each of these' : 'these together';
-  const subject = wrongResponses.length === 1 ? 'this one' : pluralSubject;
-  const verb = wrongResponses.length > 1 && !alone ? 'break' : 'breaks';
-  const harmlessLabel = 'differs, but is not needed for the violation';
+/** Lists the responses that differ from the specification, but are not among the causes below the verdict. */
+function formatHarmlessResponses({ guiltyAnswers }: Report): string[] {
   return formatTable(
-    `wrong responses: with all others corrected, ${subject} still ${verb} ${counterexample.property}`,
-    [
-      ...wrongResponses.map(({ actor, text }): ReportRow => ({ status: 'violated', name: actor, text })),
-      ...harmlessResponses.map(
-        ({ actor, text }): ReportRow => ({
-          status: 'skipped',
-          name: actor,
-          text: `${harmlessLabel}: ${text}`,
-        }),
-      ),
-    ],
+    'responses that differ, but are not needed for the violation',
+    (guiltyAnswers?.others ?? []).map(
+      ({ actor, text }): ReportRow => ({ status: 'skipped', name: actor, text }),
+    ),
   );
 }
 
@@ -103,7 +86,7 @@ export function formatAllTables(report: AnyReport): string[] {
     ...formatTable('properties', buildPropertyRows(report)),
     ...formatTable('coverage', buildCoverageRows(report)),
     ...formatTable('rules', buildRuleRows(report)),
-    ...('walked' in report ? [] : [...formatLockChanges(report), ...formatWrongResponses(report)]),
+    ...('walked' in report ? [] : [...formatLockChanges(report), ...formatHarmlessResponses(report)]),
   ];
 }
 

@@ -1,5 +1,5 @@
 /** Takes the large runs of the default check. The work is counted in calls, so every machine gets the same result. */
-import { type StopReason, yieldToEventLoop } from '../../../model-check/internal.ts';
+import { type StopReason, type Warning, yieldToEventLoop } from '../../../model-check/internal.ts';
 import { selectByType } from '../../../spec/verification/random/run.ts';
 import { assignActors, commandOf } from '../../systems/assignment.ts';
 import { type CheckLimits, createCheckLimits } from '../programs/limits.ts';
@@ -22,6 +22,7 @@ const MAX_SHORTENING_CALLS = 40_000;
 export interface Sample {
   readonly reached: LargeRuns;
   readonly failure?: Failure;
+  readonly warnings?: readonly Warning[];
   readonly stopped: StopReason | null;
 }
 
@@ -74,13 +75,18 @@ export async function takeLargeRuns(
   const fast = await sample(/* isSerial */ false);
   const { failure, episode } = fast;
   if (!failure || !episode) return fast;
-  // Processes that share a file may fail through no fault of the program's logic.
-  const { violation } = await withProcesses(programs, /* isSerial */ true, (one) =>
-    episode.replay(one, failure),
-  );
-  return violation?.breach.property === failure.violation.breach.property
-    ? fast
-    : sample(/* isSerial */ true);
+  const { property } = failure.violation.breach;
+  const recurs = (isSerial: boolean) =>
+    withProcesses(
+      programs,
+      isSerial,
+      (fresh) => episode.replay(fresh, failure).violation?.breach.property === property,
+    );
+  if (await recurs(/* isSerial */ true)) return fast;
+  // Processes that share a file may fail through no fault of the program's logic, but then they fail again.
+  const text = `a large run violated ${property}, but not when it was repeated in a new process; the program is not deterministic, or keeps something across a reset`;
+  const warnings: Warning[] = (await recurs(/* isSerial */ false)) ? [] : [{ name: 'unrepeated-walk', text }];
+  return { ...(await sample(/* isSerial */ true)), warnings };
 }
 
 function assignPrograms(programs: PaxosPrograms, probed: readonly ProbedProgram[], { selves }: Cluster) {

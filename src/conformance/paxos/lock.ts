@@ -51,7 +51,7 @@ async function confirmLock(
   const isSame = describeSample(probed, sample).every((part) =>
     lock.report.covers.includes(describeScopePart(part)),
   );
-  return isSame && !sample.failure && !sample.stopped ? confirmation : undefined;
+  return isSame && !sample.failure && !sample.stopped && !sample.warnings?.length ? confirmation : undefined;
 }
 
 /**

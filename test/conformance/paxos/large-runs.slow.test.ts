@@ -30,11 +30,12 @@ async function sample(
   };
   const runs = planCheck(configuration, programs.commands).runs!;
   const probed = await probePrograms(programs, runs);
-  const { failure, reached } = await takeLargeRuns(programs, probed, runs, calls);
+  const { failure, reached, warnings } = await takeLargeRuns(programs, probed, runs, calls);
   return {
     breach: failure?.violation.breach,
     programs: failure?.run.settings.programs,
     reached,
+    warnings,
     program: probed[0],
   };
 }
@@ -56,7 +57,7 @@ test.each([
   ['learner', commandOf('none'), []],
   ['log-acceptor', commandOf('none'), []],
   ['replica', commandOf('replica/installs-old-snapshot'), []],
-  ['log-acceptor', 'python3 examples/python/log_acceptor.py', ['reads', 'snapshots']],
+  ['log-acceptor', 'python3 examples/python/log_acceptor.py', ['nacks', 'reads', 'snapshots']],
   ['leader', 'python3 examples/python/leader.py', ['reads', 'snapshots', 'heartbeats', 'resends']],
   ['replica', 'python3 examples/python/replica.py', ['reads', 'snapshots', 'catch-up']],
 ])('safe program %# passes as %s', python, async (role, command, lacks) => {
@@ -84,7 +85,19 @@ test('processes that share a file are not blamed for it', python, async () => {
       'response["state"] = actor.state()',
     ].join(`\n${' '.repeat(12)}`),
   );
-  expect((await sample('acceptor', command, { calls: SMALL_SAMPLE })).breach).toBeUndefined();
+  expect(await sample('acceptor', command, { calls: SMALL_SAMPLE })).toMatchObject({
+    breach: undefined,
+    warnings: [],
+  });
+});
+
+test('a failure that cannot be repeated gets a warning', python, async () => {
+  const marker = JSON.stringify(join(temporaryFolder(), 'has-failed'));
+  const failOnce = `if call["id"] == 300 and not os.path.exists(${marker}): sys.exit(open(${marker}, "w"))`;
+  const command = editPort('response = {"id"', `${failOnce}\n        response = {"id"`);
+  expect((await sample('acceptor', command, { calls: SMALL_SAMPLE })).warnings).toMatchObject([
+    { name: 'unrepeated-walk' },
+  ]);
 });
 
 test('a crash undoes the last write of a program that writes behind', python, async () => {

@@ -42,16 +42,13 @@ test.each(budget({ ci: ['leader/half-is-majority'], night: [...correct, ...HARML
 );
 
 test('a bound keeps the crashes, and the large run can be drawn and exported', python, async () => {
-  const [itf = '', diagram = '', vector = ''] = ['itf', 'diagram', 'vector'].map((name) =>
-    join(temporaryFolder(), name),
-  );
-  const outputs = ['--itf', itf, '--diagram', diagram, '--vector', vector];
+  const [diagram = '', vector = ''] = ['run.mmd', 'wrong.jsonl'].map((name) => join(temporaryFolder(), name));
+  const outputs = ['--diagram', diagram, '--vector', vector];
   const found = await check('acceptor/empty-value-not-on-disk', '--acceptors', '2', ...outputs);
   expect(found).toMatchObject({
     configuration: { acceptors: 2 },
     counterexample: { property: 'reports-votes' },
   });
-  expect(JSON.parse(readFileSync(itf, 'utf8')).states).toHaveLength(Number(found.counterexample?.length) + 1);
   expect(readFileSync(diagram, 'utf8')).toContain('participant a1');
   expect(JSON.parse(readFileSync(vector, 'utf8')).steps.at(-1).send[0].accepted.value).toBe('');
 });

@@ -14,7 +14,7 @@ test('repeats the calls of a correct program under other labels, and reports tha
   const report = await reportOn('acceptor', mistaken('none'));
   expect(found(report)).toBe('holds');
   expect(report.covers.at(-1)).toMatch(
-    /^the same answers to 1\d\d calls under other labels: rounds of 1 to 4 digits, names of several lengths, rounds above 2\^32$/,
+    /^1\d\d calls gave the same responses with other rounds, values and names: rounds of 1 to 4 digits, names of several lengths, rounds above 2\^32$/,
   );
 });
 
@@ -22,7 +22,7 @@ test('reports a harmless difference under other labels without a violation', asy
   const report = await reportOn('learner', mistaken('names-by-length'));
   expect(found(report)).toBe('holds');
   expect(report.covers.at(-1)).toMatch(
-    /^a difference under other labels that violates nothing: l1, given accepted \(9\.p2, false\)/,
+    /^with other rounds, values or names, a response differs but violates nothing: l1, given accepted \(9\.p2, false\)/,
   );
 });
 
@@ -110,8 +110,8 @@ test.each(everyNth(plays, 4))(
       },
     );
     expect(report.verdict).toBe('holds');
-    expect(report.covers.filter((text) => text.includes('labels'))).toEqual([
-      expect.stringMatching(/^the same answers to \d+ calls under other labels/),
+    expect(report.covers.filter((text) => text.includes('other rounds'))).toEqual([
+      expect.stringMatching(/^[\d,]+ calls gave the same responses/),
     ]);
   },
 );

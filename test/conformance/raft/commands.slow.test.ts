@@ -46,7 +46,7 @@ describe('a Raft server', needsTool('python3'), () => {
       answers: [
         {
           actor: 's3',
-          text: expect.stringMatching(/It should refuse, because it has voted for s.* It restarted in step/),
+          text: expect.stringMatching(/has restarted in step .* should refuse, because it has voted for s/),
         },
       ],
     });

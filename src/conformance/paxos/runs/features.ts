@@ -5,6 +5,7 @@
 import type { Warning } from '../../../../model-check/internal.ts';
 import { Choices } from '../../../../spec/verification/random/choices.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
+import { InputError, previewValue } from '../../../input-error.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import type { BuiltInRoleName, HelloResponse } from '../../programs/protocol.ts';
 import { ProgramError } from '../../programs/protocol-client.ts';
@@ -115,6 +116,15 @@ function listProbes(inputs: ReturnType<typeof createInputs>): Record<BuiltInRole
   };
 }
 
+function startAgain(role: BuiltInRoleName, command: string, processes: Processes): HelloResponse {
+  try {
+    return processes.helloOf(role, command);
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    throw new InputError(`${previewValue(command)}, when started again, ${error.message}`);
+  }
+}
+
 export function probeProgram(
   role: BuiltInRoleName,
   command: string,
@@ -139,7 +149,7 @@ export function probeProgram(
     }
   }
 
-  const hello = processes.helloOf(role, command);
+  const hello = startAgain(role, command, processes);
   const results = Object.entries(listProbes(inputs)[role]).map(([feature, probe]) => ({
     feature: feature as Feature,
     result: tryProbe(probe, feature === 'heartbeats' || feature === 'resends'),

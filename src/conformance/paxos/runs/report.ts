@@ -1,12 +1,11 @@
 /** Puts the violation of a large run into the report of the searches. */
-import { type Counterexample, isSameJson, type Report } from '../../../../model-check/internal.ts';
-import { groupBy } from '../../../collections.ts';
+import type { Counterexample, Report } from '../../../../model-check/internal.ts';
 import { inferRule } from '../../programs/infer-rule.ts';
 import type { OpaqueActor, OpaqueSystem } from '../../programs/local-state.ts';
 import type { ConformanceResultDraft } from '../../programs/result.ts';
 import { PROGRESS_PROPERTY } from '../setup/progress-goal.ts';
 import { describeCause } from './cause.ts';
-import type { Cluster } from './cluster.ts';
+import { type Cluster, READERS } from './cluster.ts';
 import type { Failure } from './episode.ts';
 import { STATEMENTS } from './judge.ts';
 import { RECOVERY_STATEMENT } from './recovery.ts';
@@ -65,7 +64,7 @@ export function withFailure(searched: ConformanceResultDraft, failure: Failure):
       ...(cause &&
         programs.has(cause.step.actor) && { guiltyAnswers: describeCause(cause, steps, cluster.selves) }),
     },
-    system: toRecordedSystem(system, steps, cluster),
+    system: withActorsOf(cluster, system),
     roles,
   };
 }
@@ -102,41 +101,8 @@ function toReportedStep(step: Step, number: number, cluster: Cluster, hasFailed:
   } as unknown as Counterexample['steps'][number];
 }
 
-/** Returns a system whose actors take the recorded steps and no others, for `--diagram` and `--itf`. */
-function toRecordedSystem(
-  { name, show }: OpaqueSystem,
-  steps: readonly Step[],
-  cluster: Cluster,
-): OpaqueSystem {
-  const actors = [...groupBy(steps, ({ actor }) => actor)].map(([id, own]): OpaqueActor => {
-    const nextStep = (state: unknown) => own[Object(state).steps];
-    const advance = (state: unknown) => ({
-      steps: Object(state).steps + 1,
-      state: nextStep(state)?.state ?? null,
-    });
-    return {
-      name: id,
-      role: roleOf(id, cluster),
-      initial: { steps: 0, state: null },
-      restart: advance,
-      internal(state) {
-        const event = nextStep(state)?.event;
-        return event && event.type !== 'receive' && event.type !== 'crash' ? [event as never] : [];
-      },
-      transition(state, event) {
-        const step = nextStep(state);
-        return step && isSameJson(step.event, event)
-          ? { rule: 'step', state: advance(state), send: step.send }
-          : { rule: null, state, send: [] };
-      },
-    };
-  });
-  return {
-    name,
-    ...(show && { show }),
-    covers: [],
-    actors,
-    properties: [],
-    crashes: { budget: steps.length },
-  };
+/** A diagram takes its lanes from the system, which may have fewer actors than the run. */
+function withActorsOf({ selves }: Cluster, system: OpaqueSystem): OpaqueSystem {
+  const names = [...selves.map(({ id }) => id), ...READERS];
+  return { ...system, actors: names.map((name) => ({ ...(system.actors[0] as OpaqueActor), name })) };
 }

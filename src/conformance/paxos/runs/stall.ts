@@ -76,7 +76,7 @@ function blameLearner(own: readonly Step[], steps: readonly Step[], ledger: Ledg
     const isSilent = hasQuorumIn(slot) && listSent(own).length === 0;
     return isSilent ? blame(step, 'send a decision, because a quorum has voted for one proposal') : [];
   }
-  const did = `has applied ${log.applied === 0 ? 'no slot' : `only the slots up to ${log.applied}`}`;
+  const did = `applies ${log.applied === 0 ? 'no slot' : `only the slots up to ${log.applied}`}`;
   if (log.decided.some((decision) => decision.slot === slot))
     return [{ step, did, should: `apply slot ${slot}, which it lists as decided` }];
   if (hasQuorumIn(slot) || received.some((message) => tells(message, slot)))
@@ -99,7 +99,7 @@ function blameLearner(own: readonly Step[], steps: readonly Step[], ledger: Ledg
     .map(({ slot: secret }) => ({
       step,
       slot: secret,
-      did: `has learned slot ${secret} without announcing it`,
+      did: `learns slot ${secret} without announcing it`,
       should: 'send a decision to the actors in announcesTo',
     }));
 }
@@ -124,7 +124,7 @@ function blameProposer(lastBallot: readonly Step[], ledger: Ledger): Cause[] {
     ? selectByType(listSent(own), 'accept').find((each) => slotOf(each) === slot)
     : prepare;
   if (!request) {
-    const did = `has proposed nothing${isLog ? ` in slot ${slot}` : ''}`;
+    const did = `proposes nothing${isLog ? ` in slot ${slot}` : ''}`;
     const reason = `a quorum has promised${slot > 1 ? ', and all earlier slots are chosen' : ''}`;
     return [
       {
@@ -135,7 +135,7 @@ function blameProposer(lastBallot: readonly Step[], ledger: Ledger): Cause[] {
     ];
   }
   if (ledger.quorums.phase1.flat().every((id) => request.to.includes(id))) return [];
-  const did = `has sent its ${request.type} request only to ${request.to.join(', ') || 'nobody'}`;
+  const did = `sends its ${request.type} request only to ${request.to.join(', ') || 'nobody'}`;
   return [{ step, did, should: 'ask the other acceptors too' }];
 }
 
