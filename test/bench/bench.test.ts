@@ -15,8 +15,9 @@ import { type Row, type Run, readRun, type Timing } from './results.ts';
 import { expectCounts } from './run.ts';
 import { selectMeasurements } from './select.ts';
 import { spaces } from './spaces.ts';
-import { document, filled } from './table.ts';
-import { expectTlcCount } from './tlc.ts';
+import { document, filled, formatFigure } from './table.ts';
+import { expectTlcCount, readPaxosModel } from './tlc.ts';
+import { walkSamples } from './walks.ts';
 
 const MIB = 2 ** 20;
 const LARGE = "Lamport's level: <large> & more";
@@ -51,13 +52,13 @@ const run: Run = {
   rows: [
     row('synod', [0.1], small),
     row('spin', [0.001], small),
-    row('synod', [4.5, 4, 5]),
+    row('synod', [5, 3.5, 4]),
     row('synod', [4.4], {
       workers: 2,
       costs: [{ cpuSeconds: 4.4, wallSeconds: 2.2, peakBytes: 200 * MIB }],
     }),
     row('synod', [2], { symmetry: true, states: 800_000, transitions: 2_400_000 }),
-    row('spin', [8, 8.8], { compileSeconds: 2 }),
+    row('spin', [7, 9], { compileSeconds: 2 }),
     row('search', [1]),
     row('limit', [0.5]),
   ],
@@ -71,7 +72,7 @@ describe('the report of a benchmark run', () => {
       .filter((each) => each.startsWith(`| ${begin} `))
       .map((each) => each.replaceAll(/ +/g, ' '));
 
-  test('shows the shortest time and the highest peak memory', () => {
+  test('shows the median time and the highest peak memory', () => {
     const text = document(run);
     const cellsOf = (name: string) => line(name, text).map((each) => each.replace(`| ${name} `, ''));
     expect(cellsOf('state space')).toEqual([
@@ -81,16 +82,28 @@ describe('the report of a benchmark run', () => {
       '| 1 worker | 2 workers |',
     ]);
     expect(cellsOf(LARGE)).toEqual([
-      '| 4.00 | 8.00 | 10.0 | 1.00 | 0.500 |',
+      '| 4.0 | 8.0 | 10 | 1.0 | 0.50 |',
       '| 0.50 | 4.0 |',
       '| 300 | 200 | 100 |',
-      '| 4.40 | 2.20 |',
+      '| 4.4 | 2.2 |',
     ]);
     expect(cellsOf('states')[0]).toBe('| Synod, 1 worker | Spin | Synod, 2 workers | C++ search |');
-    expect(cellsOf('1,000')).toEqual(['| 0.100 | 0.00100 | | |', '| 100 | 100 | | |']);
+    expect(cellsOf('1,000')).toEqual(['| 0.10 | 0.0010 | | |', '| 100 | 100 | | |']);
     expect(text).toContain('with 8,000,000 states.');
-    expect(text).toContain(`Its processor time in seconds is then 2.00 on ${LARGE}.`);
-    expect(text).toContain('The slowest repetition took up to 25 % more processor time.\n');
+    expect(text).toContain(`Its processor time in seconds is then 2.0 on ${LARGE}.`);
+    expect(text).toContain('The slowest repetition took up to 25 % more processor time than the median.\n');
+  });
+
+  test('rounds to two significant digits', () => {
+    expect([0.001_88, 9.96, 99.7, 1234].map(formatFigure)).toEqual(['0.0019', '10', '100', '1,200']);
+  });
+
+  test('divides the median time of the walks by that of the bare loop', () => {
+    const seconds = { synodSeconds: [12, 5, 6], bareSeconds: [2, 3, 1] };
+    const walks = [{ run: 'one', name: 'a', file: 'a.py', walks: 9, calls: 2_000, ...seconds }];
+    const text = filled('<!-- summary -->\n<!-- end --><!-- walks -->\n<!-- end -->', { ...run, walks });
+    expect(line('`a.py`', text)).toEqual(['| `a.py` | 9 | 2,000 | 6.0 | 2.0 | 3.0 |']);
+    expect(text).toContain('take 3.0 times as long as a bare loop');
   });
 
   test('names the machine and the skipped programs, and warns of other work', () => {
@@ -180,7 +193,7 @@ describe('the time to a verdict', () => {
   });
   const timings: Timing[] = [
     timing('2', false, 8_000_000, [40]),
-    timing('2', true, 9_000, [2.5, 2]),
+    timing('2', true, 9_000, [2.5, 1.5]),
     timing('3', true, 70_000, [30]),
     { ...timing('queue', false, 21_527, [1.5]), part: 'large-records', arguments: 'queue.ts' },
   ];
@@ -190,26 +203,40 @@ describe('the time to a verdict', () => {
 
   test('is compared with the full search, and with Spin on the same arguments', () => {
     const text = squeeze(document(withTimings));
-    expect(text).toContain('| 2 | 40.0 | 2.00 | 20 |\n| 3 | | 30.0 | |');
+    expect(text).toContain('| 2 | 40 | 2.0 | 20 |\n| 3 | | 30 | |');
     expect(text).toContain('| 2 | 8,000,000 | 9,000 |\n| 3 | | 70,000 |');
     expect(text).toContain('| 2 | 100 | 200 |\n| 3 | | 100 |');
-    expect(text).toContain('| `queue.ts` | 21,527 | 1.50 | 100 |');
+    expect(text).toContain('| `queue.ts` | 21,527 | 1.5 | 100 |');
     const rows = run.rows.filter(({ compared }) => compared);
     expect(squeeze(document({ ...withTimings, rows }))).toContain(
-      'On 2, Spin takes 8.00 s (4.0 times as long as the reduced search) for its search alone, and 10.0 s (5.0 times as long as the reduced search) with compiling.',
+      'On 2, Spin takes 8.0 s (4.0 times as long as the reduced search) for its search alone, and 10 s (5.0 times as long as the reduced search) with compiling.',
     );
   });
 
   test('is compared with TLC, which must count the same states', () => {
     const queue = { ...(timings[3] as Timing), tlcCosts: row('synod', [6]).costs };
-    expect(squeeze(document({ ...run, timings: [queue] }))).toContain('| 1.50 | 100 | 6.00 | 100 | 0.25 |');
+    expect(squeeze(document({ ...run, timings: [queue] }))).toContain('| 1.5 | 100 | 6.0 | 100 | 0.25 |');
     expect(filled('<!-- summary -->\n<!-- end -->', { ...run, timings: [queue] })).toContain(
-      '0.25 to 0.25 times the processor time of TLC',
+      '(#large-records), Synod takes 0.25 times the processor time of TLC',
     );
     const counted = '9 states generated, 15 distinct states found, 0 states left on queue.';
     expect(() => expectTlcCount('M', `No error has been found.\n${counted}`, 15)).not.toThrow();
     expect(() => expectTlcCount('M', `No error has been found.\n${counted}`, 5)).toThrow('expected 5 states');
     expect(() => expectTlcCount('M', counted, 15)).toThrow('and no error');
+  });
+
+  test('of Paxos is compared with TLC separately, and both tools check only agreement', () => {
+    const paxos: Timing = {
+      ...timing('2', false, 9, [1]),
+      part: 'paxos-in-tlc',
+      tlcCosts: row('synod', [5]).costs,
+    };
+    const summary = filled('<!-- summary -->\n<!-- end -->', { ...run, timings: [paxos] });
+    expect(summary.match(/\(#.*TLC/g)).toEqual([
+      '(#paxos-in-tlc), Synod takes 0.20 times the processor time of TLC',
+    ]);
+    expect(readPaxosModel('MC21').configuration.match(/^INVARIANT.*/gm)).toEqual(['INVARIANT Agreement']);
+    expect(selectSafetyRequirements(questionNamed('paxos-agreement'))).toEqual(['agreement']);
   });
 
   test('can be reported without the other parts', () => {
@@ -264,10 +291,11 @@ describe('the time to a verdict', () => {
 
 test('--only selects parts and single systems, and --full adds the largest searches', () => {
   const select = (only: readonly string[], full = false) => {
-    const selected = selectMeasurements(spaces, questions, { full, only });
-    return [...selected.spaces, ...selected.questions].map(({ name }) => name);
+    const selected = selectMeasurements({ spaces, questions, walkSamples }, { full, only });
+    return [...selected.spaces, ...selected.questions, ...selected.walkSamples].map(({ name }) => name);
   };
   expect(select(['large-records'])).toEqual(['readers-writers', 'blocking-queue', 'large-blocking-queue']);
+  expect(select(['paxos-in-tlc', 'walks'])).toEqual(['paxos-agreement', 'node-server', 'python-server']);
   expect(select(['raft', 'raft-crash'])).toEqual(['raft', 'raft-crash']);
   expect(select(['same-space'], true)).toEqual(spaces.map(({ name }) => name));
   expect(select(['same-question'], true)).toEqual([...select(['same-question']), 'paxos-proposers']);
@@ -336,6 +364,7 @@ describe('docs/benchmark.md', () => {
   test('states the range of the speed-ups in its table', () => {
     const speedUpTable = text('md').split('speed-up |')[1]?.split('\n\n')[0] ?? '';
     const speedUps = [...speedUpTable.matchAll(/([\d.]+) \|$/gm)].map(([, cell]) => Number(cell));
-    expect(text('md')).toContain(`${Math.min(...speedUps)} to ${Math.max(...speedUps)} times as fast`);
+    const range = [Math.min(...speedUps), Math.max(...speedUps)].map(formatFigure).join(' to ');
+    expect(text('md')).toContain(`${range} times as fast`);
   });
 });

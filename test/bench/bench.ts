@@ -1,12 +1,13 @@
 /**
  * npm run bench: measures the checker in one run on one machine (docs/benchmark.md). The part `same-space` compares it
- * with Spin, a search in C++ and a bare hash table, `same-question` measures `--reduce`, and `large-records` measures
- * designs with actions, also with TLC if the variable TLC holds its class path. Exits with 1 if a count or a verdict is wrong.
+ * with Spin, a search in C++ and a bare hash table, `same-question` measures `--reduce`, `paxos-in-tlc` and `large-records`
+ * compare it with TLC if the variable TLC holds its class path, and `walks` compares walks with a bare loop of calls.
+ * Exits with 1 if a count or a verdict is wrong.
  *
  *   --full        also the largest searches, which take minutes
  *   --smallest    only see that it works, on spaces of a few thousand states
  *   --only NAME   only this part, or this system of a part; repeatable
- *   --times N     run each row N times and take the best; 3 by default
+ *   --times N     run each row N times and take the median; 3 by default
  *   --json FILE   write the run
  *   --svg FILE    draw it
  *   --docs        write it to docs/benchmark.json, .svg and .md
@@ -22,6 +23,7 @@ import { runBenchmark } from './run.ts';
 import { selectMeasurements } from './select.ts';
 import { smallestSpaces, spaces } from './spaces.ts';
 import { document, filled } from './table.ts';
+import { smallestWalkSamples, walkSamples } from './walks.ts';
 
 const DOCS = new URL('../../docs/', import.meta.url);
 
@@ -38,12 +40,13 @@ const options = {
 
 async function main(args: readonly string[]) {
   const { full, smallest, only, times, json, svg, docs, from } = parse(args);
-  const selected = smallest
-    ? selectMeasurements(smallestSpaces, smallestQuestions, { full, only })
-    : selectMeasurements(spaces, questions, { full, only });
+  const all = smallest
+    ? { spaces: smallestSpaces, questions: smallestQuestions, walkSamples: smallestWalkSamples }
+    : { spaces, questions, walkSamples };
+  const selected = selectMeasurements(all, { full, only });
   const run = from
     ? readRun(from.map((path) => ({ path, text: read(path) })))
-    : await runBenchmark(selected.spaces, selected.questions, smallest ? 1 : timesOf(times), (line) =>
+    : await runBenchmark(selected, smallest ? 1 : timesOf(times), (line) =>
         process.stderr.write(`${line}\n`),
       );
   process.stdout.write(`${document(run)}\n`);

@@ -21,6 +21,7 @@ import { readRun } from './results.ts';
 import { runBenchmark } from './run.ts';
 import { explorersOf, smallestSpaces } from './spaces.ts';
 import { document } from './table.ts';
+import { smallestWalkSamples, timeBareLoop } from './walks.ts';
 
 const missing = { cpp: await missingForCpp(), spin: await findMissingSpinTool() };
 const needsCompiler = needsTool('g++', missing.cpp === undefined);
@@ -109,9 +110,10 @@ describe('the programs in C++', needsCompiler, () => {
 const TIMES = budget({ ci: 1, night: 2 });
 const spaces = everyNth(smallestSpaces, 4);
 const questions = everyNth(smallestQuestions, 2);
+const walkSamples = smallestWalkSamples.slice(0, 1);
 
 test('the benchmark measures every available tool on the smallest spaces', needsCompiler, async () => {
-  const run = await runBenchmark(spaces, questions, TIMES, () => {});
+  const run = await runBenchmark({ spaces, questions, walkSamples }, TIMES, () => {});
   const expected = spaces.flatMap((space) =>
     explorersOf(space).filter(({ tool }) => tool !== 'spin' || !missing.spin),
   );
@@ -127,10 +129,21 @@ test('the benchmark measures every available tool on the smallest spaces', needs
     ...(tlcPath ? [] : ['TLC']),
   ]);
   expect(run.timings?.filter(({ tlcCosts }) => tlcCosts)).toHaveLength(
-    tlcPath ? budget({ ci: 1, night: 2 }) : 0,
+    tlcPath ? questions.filter((question) => 'tlc' in question).length : 0,
   );
+  expect(run.walks).toMatchObject([
+    { walks: 2, synodSeconds: { length: TIMES }, bareSeconds: { length: TIMES } },
+  ]);
+  expect(run.walks?.[0]?.calls).toBeGreaterThan(100);
   expect(readRun([{ path: 'run.json', text: JSON.stringify(run) }])).toEqual(run);
   expect(document(run)).toContain('spaces so small');
+});
+
+test('the bare loop fails unless the server responds to each call', async () => {
+  const loop = (server: string) => timeBareLoop(server, ['{"id":0}', '{"id":1}'], folder());
+  expect(await loop('cat')).toBeGreaterThan(0);
+  await expect(loop('(read a; echo "$a"; read b)')).rejects.toThrow('before it responded to call 1');
+  await expect(loop('(read a; echo "$a"; read b; echo "$a")')).rejects.toThrow('id 0: expected 1');
 });
 
 test('npm run bench prints a saved run and rejects invalid arguments', async () => {
@@ -138,7 +151,7 @@ test('npm run bench prints a saved run and rejects invalid arguments', async () 
     start([process.execPath, '--import', `${root}register.mjs`, `${root}test/bench/bench.ts`, ...args]).ended;
   const one = `${root}docs/benchmark.json`;
   const run = readRun([{ path: one, text: readFileSync(one, 'utf8') }]);
-  const two = temporaryFile('two.json', { ...run, id: 'two', rows: [], timings: [] });
+  const two = temporaryFile('two.json', { ...run, id: 'two', rows: [], timings: [], walks: [] });
   expect(await bench('--from', one)).toEqual({ status: 0, stdout: `${document(run)}\n`, stderr: '' });
   for (const [args, message] of [
     [['--from', one, '--from', two], '.*benchmark.json.*two.json: figures of 2 runs: expected .*'],

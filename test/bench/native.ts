@@ -173,9 +173,14 @@ export function countedBySpin(output: string): Size {
   };
 }
 
-async function run([file, ...options]: Command, cwd: string): Promise<string> {
+export function measuredEnvironment(): NodeJS.ProcessEnv {
   // With this variable, Node spends 0.1 s on parsing root certificates, which says nothing about the checker.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+  return env;
+}
+
+async function run([file, ...options]: Command, cwd: string): Promise<string> {
+  const env = measuredEnvironment();
   const { stdout } = await promisify(execFile)(file, options, { cwd, env, maxBuffer: 1 << 26 });
   return stdout;
 }

@@ -1,6 +1,6 @@
 /** A run of the benchmark as a picture: the growth curve, and bars for speed and memory. Light or dark as the reader's page is. */
-import { best, labelOf, peak, type Row, type Run } from './results.ts';
-import { growthLines, spacesOf } from './table.ts';
+import { labelOf, median, peak, type Row, type Run } from './results.ts';
+import { formatFigure, growthLines, spacesOf } from './table.ts';
 
 const WIDTH = 920;
 const MARGIN = 16;
@@ -27,12 +27,12 @@ export function picture(run: Run): string {
   const compared = spacesOf(run.rows.filter((row) => row.compared));
   const bars = [
     barChart(compared, MARGIN, 'Million states of the space a CPU second', (row) => ({
-      value: row.represented / best(row, 'cpuSeconds') / 1e6,
-      digits: 2,
+      value: row.represented / median(row, 'cpuSeconds') / 1e6,
+      format: formatFigure,
     })),
     barChart(compared, WIDTH / 2 + MARGIN / 2, 'Peak memory, bytes a state of the space', (row) => ({
       value: peak(row) / row.represented,
-      digits: 0,
+      format: (value) => value.toFixed(0),
     })),
   ];
   const lines = compared.reduce((sum, rows) => sum + rows.length + 2, 0);
@@ -63,7 +63,7 @@ function growth(rows: readonly Row[]): string[] {
     PLOT.left + PLOT.width,
   );
   const y = axis(
-    drawn.map((row) => best(row, 'cpuSeconds')),
+    drawn.map((row) => median(row, 'cpuSeconds')),
     PLOT.top + PLOT.height,
     PLOT.top,
   );
@@ -80,7 +80,7 @@ function growth(rows: readonly Row[]): string[] {
       tick(PLOT.left - 8, y.at(10 ** power) + 4, power, 'end'),
     ]),
     ...lines.flatMap((line) => {
-      const points = line.map((row) => [x.at(row.states), y.at(best(row, 'cpuSeconds'))] as const);
+      const points = line.map((row) => [x.at(row.states), y.at(median(row, 'cpuSeconds'))] as const);
       const [last] = points.slice(-1);
       const [row] = line;
       if (!last || !row) return [];
@@ -101,7 +101,7 @@ function legend(lines: readonly Row[][]): string[] {
   const last = (line: readonly Row[]) => line.at(-1) as Row;
   return [...lines]
     .filter((line) => line.length > 0)
-    .sort((a, b) => best(last(b), 'cpuSeconds') - best(last(a), 'cpuSeconds'))
+    .sort((a, b) => median(last(b), 'cpuSeconds') - median(last(a), 'cpuSeconds'))
     .flatMap((line, at) => {
       const y = PLOT.top + 16 + at * 22;
       const left = PLOT.left + PLOT.width + 24;
@@ -128,7 +128,7 @@ function barChart(
   spaces: readonly Row[][],
   left: number,
   title: string,
-  of: (row: Row) => { value: number; digits: number },
+  of: (row: Row) => { value: number; format: (value: number) => string },
 ): string[] {
   const most = Math.max(...spaces.flat().map((row) => of(row).value));
   let y = BARS.top;
@@ -137,13 +137,13 @@ function barChart(
     output.push(text(left, y + 6, rows[0]?.space ?? '', 'faint'));
     for (const row of rows) {
       y += BARS.line;
-      const { value, digits } = of(row);
+      const { value, format } = of(row);
       const length = Math.max(1, (value / most) * BARS.length);
       const bar = left + BARS.label;
       output.push(
         text(left, y + 6, labelOf(row)),
         `<rect class="${row.tool}" x="${bar}" y="${y - 6}" width="${round(length)}" height="14" rx="2"/>`,
-        text(bar + length + 6, y + 6, value.toFixed(digits), 'faint'),
+        text(bar + length + 6, y + 6, format(value), 'faint'),
       );
     }
     y += 2 * BARS.line;

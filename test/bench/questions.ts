@@ -5,7 +5,7 @@ import { Report } from '../../model-check/report/report.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
 import { timed } from './native.ts';
 import type { Timing } from './results.ts';
-import { measureTlc, type TlcModel } from './tlc.ts';
+import { createDesignModel, measureTlc, readPaxosModel, type TlcModel } from './tlc.ts';
 
 const MODULES = new URL('../../examples/protocols/public/', import.meta.url);
 /** A full search of more states takes minutes, and is not repeated. */
@@ -36,7 +36,14 @@ interface ModuleQuestion extends Common {
   readonly tlc: TlcModel;
 }
 
-export type Question = BuiltInQuestion | ModuleQuestion;
+/** Paxos, which is checked for agreement without `--reduce`. */
+interface PaxosQuestion extends Omit<BuiltInQuestion, 'part'> {
+  readonly part: 'paxos-in-tlc';
+  readonly invariants: readonly string[];
+  readonly tlc: TlcModel;
+}
+
+export type Question = BuiltInQuestion | PaxosQuestion | ModuleQuestion;
 
 const builtIn = (name: string, system: string, bounds: BuiltInQuestion['bounds']): BuiltInQuestion => ({
   part: 'same-question',
@@ -45,13 +52,23 @@ const builtIn = (name: string, system: string, bounds: BuiltInQuestion['bounds']
   bounds,
 });
 
+const paxosInTlc = (ballots: readonly number[], states: number): PaxosQuestion => ({
+  part: 'paxos-in-tlc',
+  name: 'paxos-agreement',
+  system: 'paxos',
+  bounds: { ballots, symmetry: 'off' },
+  states,
+  invariants: ['agreement'],
+  tlc: readPaxosModel(`MC${ballots.join('')}`),
+});
+
 const readersWriters: ModuleQuestion = {
   part: 'large-records',
   name: 'readers-writers',
   file: 'readers-writers.ts',
   options: [],
   invariants: ['only known processes wait', 'only known processes have access', 'a writer is alone'],
-  tlc: { module: 'AccessQueue', constants: 'Names = {p1, p2, p3}' },
+  tlc: createDesignModel('AccessQueue', 'Names = {p1, p2, p3}'),
 };
 
 function blockingQueue(name: string, producers: number, consumers: number, capacity: number): ModuleQuestion {
@@ -64,10 +81,10 @@ function blockingQueue(name: string, producers: number, consumers: number, capac
     file: 'blocking-queue.ts',
     options: ['--mutant', 'deadlock-ignored', ...parameters.flatMap((entry) => ['--param', entry.join('=')])],
     invariants: ['the queue is well formed'],
-    tlc: {
-      module: 'BoundedBuffer',
-      constants: `Producers = ${toSet('p', producers)} Consumers = ${toSet('c', consumers)} Capacity = ${capacity}`,
-    },
+    tlc: createDesignModel(
+      'BoundedBuffer',
+      `Producers = ${toSet('p', producers)} Consumers = ${toSet('c', consumers)} Capacity = ${capacity}`,
+    ),
   };
 }
 
@@ -77,6 +94,7 @@ export const questions: readonly Question[] = [
   { ...builtIn('raft-campaigns', 'raft', { campaigns: [2, 2, 1] }), states: 16_721_154 },
   { ...builtIn('raft-crash', 'raft', { campaigns: [2, 1, 1], crashes: 1 }), states: 2_797_406 },
   { ...builtIn('paxos-proposers', 'paxos', { proposers: 3, ballots: 2 }), large: true },
+  paxosInTlc([2, 1], 119_865),
   { ...readersWriters, states: 21_527 },
   { ...blockingQueue('blocking-queue', 4, 3, 3), states: 10_524 },
   blockingQueue('large-blocking-queue', 5, 4, 3),
@@ -89,21 +107,22 @@ export const smallestQuestions: readonly Question[] = [
   {
     ...readersWriters,
     options: ['--param', 'processes=2'],
-    tlc: { module: 'AccessQueue', constants: 'Names = {p1, p2}' },
+    tlc: createDesignModel('AccessQueue', 'Names = {p1, p2}'),
   },
   blockingQueue('blocking-queue', 4, 3, 1),
+  paxosInTlc([1, 1], 2_905),
 ];
 
 /** Returns the searches that answer a question, and how often each is run. */
 export function planSearches({ part, states = 0, large }: Question, times: number) {
   const full = { reduce: false, times: states > MAX_REPEATED_STATES ? 1 : times };
-  if (part === 'large-records') return [full];
+  if (part !== 'same-question') return [full];
   return large ? [{ reduce: true, times: 1 }] : [full, { reduce: true, times }];
 }
 
 /** Returns the names of the requirements that are invariants or properties of steps. */
 export function selectSafetyRequirements(question: Question): readonly string[] {
-  if (question.part === 'large-records') return question.invariants;
+  if (question.part !== 'same-question') return question.invariants;
   const recipe = { system: question.system, configuration: question.bounds, mutant: null };
   return buildSystem(recipe, (path) => path.join('.'))
     .system.properties.filter(
@@ -171,7 +190,7 @@ export async function measureQuestions(
       const label = labelSearch(timing.name, timing.reduce);
       say(`${round + 1}/${times}  ${label}: ${cost.cpuSeconds.toFixed(2)} s of processor`);
       const { classPath } = setup;
-      if (classPath === undefined || question.part !== 'large-records') continue;
+      if (classPath === undefined || question.part === 'same-question') continue;
       const tlcCost = await measureTlc(question.tlc, timing.states, { ...setup, classPath });
       timing.tlcCosts = [...(timing.tlcCosts ?? []), tlcCost];
       say(`${round + 1}/${times}  ${label}, TLC: ${tlcCost.cpuSeconds.toFixed(2)} s of processor`);

@@ -42,7 +42,7 @@ export type Row = z.infer<typeof Row>;
 export const Timing = z.strictObject({
   /** The id of the run that it was measured in. */
   run: z.string(),
-  part: z.enum(['same-question', 'large-records']),
+  part: z.enum(['same-question', 'paxos-in-tlc', 'large-records']),
   name: z.string(),
   /** The arguments of `synod check` that select the system. */
   arguments: z.string(),
@@ -55,6 +55,18 @@ export const Timing = z.strictObject({
   tlcCosts: z.array(Cost).min(1).optional(),
 });
 export type Timing = z.infer<typeof Timing>;
+
+/** The elapsed seconds of some walks and of a bare loop of their calls, for each repetition (see walks.ts). */
+export const WalkTiming = z.strictObject({
+  run: z.string(),
+  name: z.string(),
+  file: z.string(),
+  walks: z.int().min(1),
+  calls: z.int().min(1),
+  synodSeconds: z.array(seconds).min(1),
+  bareSeconds: z.array(seconds).min(1),
+});
+export type WalkTiming = z.infer<typeof WalkTiming>;
 
 type Measured = Pick<Row, 'costs'>;
 
@@ -78,6 +90,7 @@ export const Run = z.strictObject({
   skipped: z.array(z.string()),
   rows: z.array(Row),
   timings: z.array(Timing).optional(),
+  walks: z.array(WalkTiming).optional(),
 });
 export type Run = z.infer<typeof Run>;
 
@@ -97,7 +110,10 @@ export function readRun(files: readonly { readonly path: string; readonly text: 
   });
   const [run] = runs;
   const ids = new Set(
-    runs.flatMap(({ id, rows, timings = [] }) => [id, ...[...rows, ...timings].map((row) => row.run)]),
+    runs.flatMap(({ id, rows, timings = [], walks = [] }) => [
+      id,
+      ...[...rows, ...timings, ...walks].map((row) => row.run),
+    ]),
   );
   if (!run || ids.size !== 1) {
     const paths = files.map(({ path }) => path).join(', ');
@@ -116,9 +132,15 @@ function parseJson(path: string, text: string): unknown {
   }
 }
 
-/** The least of the processes, for times are made longer by what else runs and never shorter. */
-export function best({ costs }: Measured, measure: 'cpuSeconds' | 'wallSeconds'): number {
-  return Math.max(Math.min(...costs.map((cost) => cost[measure])), 1e-4);
+export function medianOf(values: readonly number[]): number {
+  const sorted = [...values].sort((first, second) => first - second);
+  const middle = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(middle)] as number) + (sorted[Math.ceil(middle)] as number)) / 2;
+}
+
+/** Returns the median time of the repetitions. It is never 0, so that it can be a divisor. */
+export function median({ costs }: Measured, measure: 'cpuSeconds' | 'wallSeconds'): number {
+  return Math.max(medianOf(costs.map((cost) => cost[measure])), 1e-4);
 }
 
 /** The greatest of the processes. */
@@ -126,9 +148,9 @@ export function peak({ costs }: Measured): number {
   return Math.max(...costs.map(({ peakBytes }) => peakBytes));
 }
 
-/** How much more processor time the slowest process took than the fastest, as a fraction. */
+/** How much more processor time the slowest process took than the median, as a fraction. */
 export function spread(row: Measured): number {
-  return Math.max(...row.costs.map(({ cpuSeconds }) => cpuSeconds)) / best(row, 'cpuSeconds') - 1;
+  return Math.max(...row.costs.map(({ cpuSeconds }) => cpuSeconds)) / median(row, 'cpuSeconds') - 1;
 }
 
 const NAMES: Readonly<Record<Row['tool'], string>> = {

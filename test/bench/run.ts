@@ -23,9 +23,11 @@ import {
   timed,
   versions,
 } from './native.ts';
-import { measureQuestions, type Question } from './questions.ts';
-import { type Cost, labelOf, type Row, type Run } from './results.ts';
+import { measureQuestions } from './questions.ts';
+import { type Cost, labelOf, type Row, type Run, type WalkTiming } from './results.ts';
+import type { Measurements } from './select.ts';
 import { argumentsOf, explorersOf, type Space } from './spaces.ts';
+import { measureWalks } from './walks.ts';
 
 /** One row of the benchmark, ready to be run as often as it is wanted. */
 interface Task {
@@ -35,7 +37,7 @@ interface Task {
 }
 
 /**
- * Measures the spaces, and then the questions. Every row is a process of its own. All rows are run once before any is
+ * Measures the spaces, the questions and the walks. Every row is a process of its own. All rows are run once before any is
  * run again, so that a change of load affects all rows alike.
  *
  * @param times how often each row is run; a large space once
@@ -43,8 +45,7 @@ interface Task {
  * @throws Error if anything counts something else than it must
  */
 export async function runBenchmark(
-  spaces: readonly Space[],
-  questions: readonly Question[],
+  { spaces, questions, walkSamples }: Measurements,
   times: number,
   say: (line: string) => void,
 ): Promise<Run> {
@@ -78,10 +79,22 @@ export async function runBenchmark(
       { ...setup, folder, classPath: tlcPath || undefined },
       say,
     );
+    const walks: WalkTiming[] = [];
+    for (const sample of walkSamples) walks.push(await measureWalks(sample, { ...setup, folder }, say));
     const after = load();
     const machine = { ...describeMachine(), ...(await versions()) };
     const date = new Date().toISOString().slice(0, 10);
-    return { format: 'synod-bench/2', id, date, machine, load: { before, after }, skipped, rows, timings };
+    return {
+      format: 'synod-bench/2',
+      id,
+      date,
+      machine,
+      load: { before, after },
+      skipped,
+      rows,
+      timings,
+      walks,
+    };
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -1,30 +1,47 @@
 /** A run of the benchmark as Markdown, which is read in a terminal as well. */
-import { best, labelOf, peak, type Row, type Run, spread, type Timing } from './results.ts';
+import {
+  labelOf,
+  median,
+  medianOf,
+  peak,
+  type Row,
+  type Run,
+  spread,
+  type Timing,
+  type WalkTiming,
+} from './results.ts';
 
 const whole = (value: number) => value.toLocaleString('en-US');
-/** Three digits. */
-const short = (value: number) => (value >= 100 ? value.toFixed(0) : value.toPrecision(3));
-/** A third digit of a ratio would only show the noise of the machine. */
-const formatRatio = (ratio: number) => (ratio >= 10 ? ratio.toFixed(0) : ratio.toPrecision(2));
+/** Rounds a time or a ratio to two significant digits. A third digit would only show the noise of the machine. */
+export function formatFigure(value: number): string {
+  const rounded = value.toPrecision(2);
+  return Number(rounded) >= 100 ? whole(Number(rounded)) : rounded;
+}
+const ratioToBareLoop = (timing: WalkTiming) => medianOf(timing.synodSeconds) / medianOf(timing.bareSeconds);
 const mebibytes = (row: Row | Timing) => whole(Math.round(peak(row) / 2 ** 20));
-const cpu = (measured: Row | Timing) => best(measured, 'cpuSeconds');
-const cpuSeconds = (measured: Row | Timing) => short(cpu(measured));
+const cpu = (measured: Row | Timing) => median(measured, 'cpuSeconds');
+const cpuSeconds = (measured: Row | Timing) => formatFigure(cpu(measured));
 const cpuWithCompiling = (spin: Row) => cpu(spin) + (spin.compileSeconds ?? 0);
 
 /** What the run says of itself, in lines: the machine, the load, what is missing. */
-export function preface({ date, machine, load, skipped, rows, timings = [] }: Run): string[] {
+export function preface({ date, machine, load, skipped, rows, timings = [], walks = [] }: Run): string[] {
   const { system, processors, memory, node, compiler, spin } = machine;
   const all = [...rows, ...timings];
-  const times = Math.max(...all.map(({ costs }) => costs.length));
+  const times = Math.max(
+    ...all.map(({ costs }) => costs.length),
+    ...walks.map(({ bareSeconds }) => bareSeconds.length),
+  );
   const own = Math.max(1, ...rows.map(({ workers }) => workers ?? 1));
   const most = Math.max(...[...rows.filter(({ compared }) => compared), ...timings].map(spread));
   const busy = load.before > 0.5 || load.after > own + 0.5;
   const programs = [`Node ${node}`, compiler, spin].filter((program) => program).join(', ');
   const timeNotes = [
-    times === 1 ? 'Each search ran once.' : `Each time is the shortest of ${times} repetitions.`,
+    times === 1 ? 'Each search ran once.' : `Each time is the median of ${times} repetitions.`,
     ...(all.some(({ costs }) => costs.length < times) ? ['The largest searches ran only once.'] : []),
     ...(most > 0
-      ? [`The slowest repetition took up to ${(most * 100).toFixed(0)} % more processor time.`]
+      ? [
+          `The slowest repetition took up to ${(most * 100).toFixed(0)} % more processor time than the median.`,
+        ]
       : []),
   ];
   return [
@@ -42,7 +59,17 @@ export function preface({ date, machine, load, skipped, rows, timings = [] }: Ru
 const PARTS = [
   { name: 'same-space', title: 'The same state space', format: formatSameSpace },
   { name: 'same-question', title: 'The same question', format: formatSameQuestion },
-  { name: 'large-records', title: 'Large records', format: formatLargeRecords },
+  {
+    name: 'paxos-in-tlc',
+    title: 'Paxos in TLC',
+    format: (run: Run) => formatAgainstTlc(run, 'paxos-in-tlc'),
+  },
+  {
+    name: 'large-records',
+    title: 'Large records',
+    format: (run: Run) => formatAgainstTlc(run, 'large-records'),
+  },
+  { name: 'walks', title: 'Walks', format: formatWalks },
 ] as const;
 
 /** Formats a whole run: its preface, and each part that it has measured. */
@@ -73,7 +100,7 @@ export function filled(page: string, run: Run): string {
 }
 
 /** States the range of each ratio that the run has measured. */
-function formatSummary({ rows, timings = [] }: Run): string {
+function formatSummary({ rows, timings = [], walks = [] }: Run): string {
   const againstSpin = spacesOf(rows.filter(({ compared }) => compared)).flatMap((space) =>
     space.filter(({ tool }) => tool === 'spin').map((spin) => cpu(space[0] as Row) / cpu(spin)),
   );
@@ -82,13 +109,17 @@ function formatSummary({ rows, timings = [] }: Run): string {
       .filter(({ name, reduce }) => name === full.name && reduce && !full.reduce)
       .map((reduced) => cpu(full) / cpu(reduced)),
   );
-  const againstTlc = timings.flatMap((timing) =>
-    timing.tlcCosts ? [cpu(timing) / cpu({ ...timing, costs: timing.tlcCosts })] : [],
-  );
-  const describe = (ratios: readonly number[], sentence: (range: string) => string) =>
-    ratios.length === 0
-      ? []
-      : [`- ${sentence(`${formatRatio(Math.min(...ratios))} to ${formatRatio(Math.max(...ratios))}`)}`];
+  const againstTlc = (part: Timing['part']) =>
+    timings.flatMap((timing) =>
+      timing.part === part && timing.tlcCosts
+        ? [cpu(timing) / cpu({ ...timing, costs: timing.tlcCosts })]
+        : [],
+    );
+  const describe = (ratios: readonly number[], sentence: (range: string) => string) => {
+    if (ratios.length === 0) return [];
+    const ends = new Set([Math.min(...ratios), Math.max(...ratios)].map(formatFigure));
+    return [`- ${sentence([...ends].join(' to '))}`];
+  };
   return [
     ...describe(
       againstSpin,
@@ -101,9 +132,18 @@ function formatSummary({ rows, timings = [] }: Run): string {
         `[With \`--reduce\`](#the-same-question), a verdict comes ${range} times as fast as with the full search.`,
     ),
     ...describe(
-      againstTlc,
+      againstTlc('paxos-in-tlc'),
+      (range) => `On [Paxos](#paxos-in-tlc), Synod takes ${range} times the processor time of TLC.`,
+    ),
+    ...describe(
+      againstTlc('large-records'),
       (range) =>
         `On [designs with large records](#large-records), Synod takes ${range} times the processor time of TLC.`,
+    ),
+    ...describe(
+      walks.map(ratioToBareLoop),
+      (range) =>
+        `[Walks of an external server](#walks) take ${range} times as long as a bare loop of the same calls.`,
     ),
   ].join('\n');
 }
@@ -127,13 +167,13 @@ function formatSameQuestion({ rows, timings = [] }: Run): string | undefined {
   if (searches.length === 0) return undefined;
   const compare = (figure: (timing: Timing) => string) =>
     searches.map(({ full, reduced }) => [reduced.name, full ? figure(full) : '', figure(reduced)]);
-  const speedUps = searches.map(({ full, reduced }) => (full ? formatRatio(cpu(full) / cpu(reduced)) : ''));
+  const speedUps = searches.map(({ full, reduced }) => (full ? formatFigure(cpu(full) / cpu(reduced)) : ''));
   const head = ['question', 'full search', 'with `--reduce`'];
   const spinNotes = searches.flatMap(({ reduced }) => {
     const spin = rows.find((row) => row.tool === 'spin' && row.arguments === reduced.arguments);
     if (!spin) return [];
     const describe = (seconds: number) =>
-      `${short(seconds)} s (${formatRatio(seconds / cpu(reduced))} times as long as the reduced search)`;
+      `${formatFigure(seconds)} s (${formatFigure(seconds / cpu(reduced))} times as long as the reduced search)`;
     return [
       `On ${reduced.name}, Spin takes ${describe(cpu(spin))} for its search alone, and ${describe(cpuWithCompiling(spin))} with compiling.`,
     ];
@@ -154,13 +194,26 @@ function formatSameQuestion({ rows, timings = [] }: Run): string | undefined {
   ].join('\n\n');
 }
 
-function formatLargeRecords({ timings = [] }: Run): string | undefined {
+function formatWalks({ walks = [] }: Run): string | undefined {
+  const lines = walks.map((timing) => [
+    `\`${timing.file}\``,
+    whole(timing.walks),
+    whole(timing.calls),
+    ...[medianOf(timing.synodSeconds), medianOf(timing.bareSeconds), ratioToBareLoop(timing)].map(
+      formatFigure,
+    ),
+  ]);
+  const head = ['server', 'walks', 'calls', 'Synod, s', 'bare loop, s', "Synod's time / the loop's"];
+  return lines.length === 0 ? undefined : table([head, ...lines]);
+}
+
+function formatAgainstTlc({ timings = [] }: Run, part: Timing['part']): string | undefined {
   const lines = timings
-    .filter(({ part }) => part === 'large-records')
+    .filter((timing) => timing.part === part)
     .map((timing) => {
       const tlc = timing.tlcCosts && { ...timing, costs: timing.tlcCosts };
       const ofTlc = tlc
-        ? [cpuSeconds(tlc), mebibytes(tlc), formatRatio(cpu(timing) / cpu(tlc))]
+        ? [cpuSeconds(tlc), mebibytes(tlc), formatFigure(cpu(timing) / cpu(tlc))]
         : ['', '', ''];
       return [
         `\`${timing.arguments}\``,
@@ -170,7 +223,7 @@ function formatLargeRecords({ timings = [] }: Run): string | undefined {
         ...ofTlc,
       ];
     });
-  const head = ['design', 'states', 'Synod, s', 'Synod, MiB', 'TLC, s', 'TLC, MiB', "Synod's time / TLC's"];
+  const head = ['system', 'states', 'Synod, s', 'Synod, MiB', 'TLC, s', 'TLC, MiB', "Synod's time / TLC's"];
   return lines.length === 0 ? undefined : table([head, ...lines]);
 }
 
@@ -210,8 +263,8 @@ function spaceTable(
 /** Returns the paragraphs and tables that compare the tools. Each table has a single unit. */
 function formatComparison(spaces: readonly Row[][]): string[] {
   const tableOf = (...columns: Column[]) => spaceTable('state space', ({ space }) => space, spaces, columns);
-  const wallSeconds = (row: Row) => short(best(row, 'wallSeconds'));
-  const ratio = (row: Row, synod: Row) => formatRatio(cpu(synod) / cpu(row));
+  const wallSeconds = (row: Row) => formatFigure(median(row, 'wallSeconds'));
+  const ratio = (row: Row, synod: Row) => formatFigure(cpu(synod) / cpu(row));
   const synod = 'Synod, 1 worker';
   return [
     'The state spaces are these arguments of `synod check`:',
@@ -220,7 +273,7 @@ function formatComparison(spaces: readonly Row[][]): string[] {
     tableOf(
       ['Synod', synod, cpuSeconds],
       ['Spin', 'Spin', cpuSeconds],
-      ['Spin with compiling', 'Spin', (row) => short(cpuWithCompiling(row))],
+      ['Spin with compiling', 'Spin', (row) => formatFigure(cpuWithCompiling(row))],
       ['C++ search', 'C++ search', cpuSeconds],
       ['hash table alone', 'C++ hash table alone', cpuSeconds],
     ),

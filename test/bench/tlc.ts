@@ -1,14 +1,29 @@
-/** Measures TLC on the TLA+ modules in this folder, which describe the same states as two of the example designs. */
-import { copyFileSync, mkdtempSync, writeFileSync } from 'node:fs';
+/** Measures TLC on TLA+ modules that describe the same states as one of Synod's systems. */
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildTlcArguments } from '../../scripts/cross-check-runs.ts';
+import { buildTlcArguments, CROSS_CHECKS_FOLDER } from '../../scripts/cross-check-runs.ts';
 import { timed } from './native.ts';
 import type { Cost } from './results.ts';
 
 export interface TlcModel {
+  /** The folder with the module and the modules that it extends. */
+  readonly sources: URL;
   readonly module: string;
-  /** The values of the constants, as in a configuration file of TLC. */
-  readonly constants: string;
+  /** The text of TLC's configuration file. */
+  readonly configuration: string;
+}
+
+/** Returns the model of an example design, whose module is in this folder. */
+export function createDesignModel(module: string, constants: string): TlcModel {
+  const configuration = `CONSTANTS ${constants}\nINIT Init\nNEXT Next\nINVARIANT Invariant\n`;
+  return { sources: new URL('./', import.meta.url), module, configuration };
+}
+
+/** Returns a model of the cross-checks, with agreement as its only invariant. */
+export function readPaxosModel(name: string): TlcModel {
+  const text = readFileSync(new URL(`${name}.cfg`, CROSS_CHECKS_FOLDER), 'utf8');
+  const configuration = text.replace(/^INVARIANTS .*/m, 'INVARIANT Agreement');
+  return { sources: CROSS_CHECKS_FOLDER, module: 'MCRolePaxos', configuration };
 }
 
 /**
@@ -17,7 +32,7 @@ export interface TlcModel {
  * @throws Error unless the invariant holds in exactly this many states
  */
 export async function measureTlc(
-  { module, constants }: TlcModel,
+  { sources, module, configuration }: TlcModel,
   states: number,
   {
     timer,
@@ -25,9 +40,11 @@ export async function measureTlc(
     classPath,
   }: { readonly timer: string; readonly folder: string; readonly classPath: string },
 ): Promise<Cost> {
-  const path = join(mkdtempSync(join(folder, 'tlc-')), module);
-  copyFileSync(new URL(`${module}.tla`, import.meta.url), `${path}.tla`);
-  writeFileSync(`${path}.cfg`, `CONSTANTS ${constants}\nINIT Init\nNEXT Next\nINVARIANT Invariant\n`);
+  const copy = mkdtempSync(join(folder, 'tlc-'));
+  for (const file of readdirSync(sources))
+    if (file.endsWith('.tla')) copyFileSync(new URL(file, sources), join(copy, file));
+  const path = join(copy, module);
+  writeFileSync(`${path}.cfg`, configuration);
   const args = [...buildTlcArguments(classPath, `${path}-states`), '-deadlock', path];
   const { output, cost } = await timed(timer, ['java', ...args]);
   expectTlcCount(module, output, states);
