@@ -32,12 +32,23 @@ export interface Sample {
   readonly maxShrinkingSteps: number;
 }
 
+const MAX_CODE_POINT = 0x10ffff;
+const SURROGATES = { first: 0xd800, count: 0x800 };
+
+/**
+ * Generates the same characters as fast-check's unit `binary`. That unit first builds a map of all 1.1 million
+ * characters, which takes a second in each thread, and then burdens the garbage collector.
+ */
+const anyCharacter: fc.Arbitrary<string> = fc
+  .nat(MAX_CODE_POINT - SURROGATES.count)
+  .map((index) => String.fromCodePoint(index < SURROGATES.first ? index : index + SURROGATES.count));
+
 function createScenarios({ maxMoves, acceptors }: Sample): fc.Arbitrary<Scenario> {
   const move = fc.tuple(...Array.from({ length: NUMBERS_PER_MOVE }, () => fc.nat(NUMBER_LIMIT - 1)));
   const value = fc.oneof(
     ...AWKWARD_VALUES.map((group) => fc.constantFrom(...group)),
     // A value with a colon could be a command, which the log would apply.
-    fc.string({ unit: 'binary' }).filter((text) => !text.includes(':')),
+    fc.string({ unit: anyCharacter }).filter((text) => !text.includes(':')),
   );
   return fc.record({
     moves: fc.array(move, { maxLength: maxMoves, size: 'max' }),
