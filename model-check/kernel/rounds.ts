@@ -60,6 +60,7 @@ export class Rounds {
   private readonly roundWorker: RoundWorker;
   private readonly expansion: Expansion;
   private readonly minParallelStates: number;
+  private readonly maxDeferredStates: number;
   /** Null in a search with one thread. */
   private readonly workers: KernelWorkers | null;
   private readonly control: ControlBlock;
@@ -99,6 +100,7 @@ export class Rounds {
     this.roundWorker = new RoundWorker(instance, this.blocks, this.control, /* thread */ 0);
     this.expansion = expansion;
     this.minParallelStates = tuning.minParallelStates;
+    this.maxDeferredStates = tuning.maxDeferredStates;
     this.blockSizeLimit = tuning.maxBlockStates;
     this.workers = workers;
     this.listener = listener;
@@ -177,6 +179,7 @@ export class Rounds {
    */
   private expandBlocks(blockCount: number, onDeferred: (locals: Int32Array) => void): void {
     const { blocks, control, roundWorker } = this;
+    let deferredStates = 0;
     for (let block = 0; block < blockCount; block++) {
       while (!blocks.isDone(block) && roundWorker.expandNext());
       if (!roundWorker.waitUntil((timeoutMs) => blocks.isDone(block, timeoutMs))) return;
@@ -186,7 +189,14 @@ export class Rounds {
         // The kernel leaves a block with deferred states unhashed until all its successors are in place.
         this.exports.hashBlock(blocks.regionAddress(block));
       }
-      if (blocks.get(block, 'stateCount') === expectedStates) continue;
+      deferredStates += blocks.get(block, 'deferredCount');
+      if (blocks.get(block, 'stateCount') === expectedStates) {
+        if (deferredStates <= this.maxDeferredStates) continue;
+        // The later blocks mostly lack the same entries. Expanding those blocks again with updated tables is much
+        // faster than leaving their deferred states to the main thread.
+        control.endRoundBefore(block + 1);
+        return;
+      }
 
       // The block ended early, so the round ends here. If its successors fill more than half of their space,
       // lack of space is the likely cause, so use smaller blocks from now on.

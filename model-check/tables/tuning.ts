@@ -23,6 +23,8 @@ export interface Tuning {
   readonly checkCacheEntries: number;
   readonly maxBlockStates: number;
   readonly maxBlockSuccessors: number;
+  /** A round ends with the block in which it exceeds this many deferred states. */
+  readonly maxDeferredStates: number;
   /** The worker threads start once a level has at least this many states left to expand. */
   readonly minStatesToStartWorkers: number;
   /** The worker threads take part in a round only if at least this many states are waiting. */
@@ -51,6 +53,7 @@ export const DEFAULT_TUNING: Tuning = {
   checkCacheEntries: 1 << 16,
   maxBlockStates: 1024,
   maxBlockSuccessors: 16384,
+  maxDeferredStates: 256,
   minStatesToStartWorkers: 1 << 16,
   minParallelStates: 16384,
   minCoveringStates: 1 << 14,

@@ -128,6 +128,21 @@ describe('several threads', () => {
       }
     },
   );
+
+  test.each(everyNth(familiar, 3))(
+    '%s: find the same states if deferred states end the rounds early',
+    (_name, symmetric, system) => {
+      const alone = explored(system, null, shared, symmetric);
+      const work = roundWork();
+      const countRounds = (maxDeferredStates: number) => {
+        work.rounds = 0;
+        const tuning = { ...shared, maxBlockStates: 7, maxDeferredStates };
+        expect(explored(system, started()[0] as WorkerThreads, tuning, symmetric)).toEqual(alone);
+        return work.rounds;
+      };
+      expect(countRounds(0)).toBeGreaterThan(countRounds(Infinity));
+    },
+  );
 });
 
 describe('the report', () => {
