@@ -26,8 +26,8 @@ export interface WalkSample {
 }
 
 export const walkSamples: readonly WalkSample[] = [
-  { name: 'node-server', interpreter: 'node', file: 'test/conformance/raft/servers/server.mjs', walks: 100 },
-  { name: 'python-server', interpreter: 'python3', file: 'examples/python/raft.py', walks: 100 },
+  { name: 'node-server', interpreter: 'node', file: 'test/conformance/raft/servers/server.mjs', walks: 40 },
+  { name: 'python-server', interpreter: 'python3', file: 'examples/python/raft.py', walks: 40 },
 ];
 
 export const smallestWalkSamples: readonly WalkSample[] = walkSamples.map((sample) => ({
