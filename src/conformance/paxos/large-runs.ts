@@ -117,7 +117,7 @@ async function playEpisodes(
     reached = withRun(reached, run);
     if (!violation) continue;
     const found = { run, violation };
-    const maxCost = processes.cost + MAX_SHORTENING_CALLS;
+    const maxCost = processes.cost + Math.min(budget, MAX_SHORTENING_CALLS);
     // Each repetition of a hang would take the whole timeout.
     const failure =
       violation.finding?.kind === 'hang'
