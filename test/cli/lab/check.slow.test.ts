@@ -121,7 +121,7 @@ test('two leaders in one term are not played down as only a lemma', needsRecentG
   );
   expect(ended.stdout).toContain('violated: one-leader');
   // The probe recognizes the votes, although a vote of an earlier election could elect its leader.
-  expect(ended.stdout).toContain('when it receives vote (term 1)');
+  expect(ended.stdout).toMatch(/Cause .*\n +s\d receives vote \(term 1\)/);
   expect(ended.stdout).not.toMatch(/Only a lemma|\\"/);
 });
 
