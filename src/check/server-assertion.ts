@@ -2,7 +2,12 @@
 import { z } from 'zod';
 import type { SimulationReport } from '../../model-check/internal.ts';
 import { withoutUndefined } from '../collections.ts';
-import { ClusterSize, LOG_SERVER_PROPERTIES, sampleLogServers } from '../conformance/log-servers/check.ts';
+import {
+  ClusterSize,
+  LOG_SERVER_PROPERTIES,
+  NoCrashes,
+  sampleLogServers,
+} from '../conformance/log-servers/check.ts';
 import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
 import type { WalkResult } from '../conformance/programs/walks.ts';
 import { RAFT_PROPERTY_NAMES, resolveSkippedLemmas } from '../conformance/raft/property-names.ts';
@@ -15,6 +20,7 @@ import { printToStderr, renderWithoutColors } from '../report/terminal.ts';
 const Options = z
   .strictObject({
     servers: ClusterSize,
+    crashes: NoCrashes,
     walks: z.int().min(1),
     steps: z.int().min(1),
     seed: z.int().min(0),
@@ -27,9 +33,9 @@ const Options = z
 export async function assertMultiPaxosSample(command: unknown, options: unknown): Promise<SimulationReport> {
   const place = (path: readonly PropertyKey[]) => ['assertMultiPaxosSample', ...path].join(': ');
   const commands = [parseInput(z.string().trim().min(1), command, () => place(['command']))];
-  const { servers, ...walkOptions } = parseInput(Options, options, place);
+  const { servers, crashes, ...walkOptions } = parseInput(Options, options, place);
   const result = await sampleLogServers(
-    { commands, callOptions: DEFAULT_CALL_LIMITS },
+    { commands, callOptions: DEFAULT_CALL_LIMITS, crashes },
     { ...withoutUndefined(walkOptions), acceptSampled: true },
     servers,
   );

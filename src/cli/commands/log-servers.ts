@@ -1,7 +1,12 @@
 /** `synod check multi-paxos --server ...` and `synod replay --server ...`: whole Multi-Paxos servers. */
 import { z } from 'zod';
 import { Counterexample, SimulationReport, selectPropertyToShow } from '../../../model-check/internal.ts';
-import { ClusterSize, LOG_SERVER_PROPERTIES, sampleLogServers } from '../../conformance/log-servers/check.ts';
+import {
+  ClusterSize,
+  LOG_SERVER_PROPERTIES,
+  NoCrashes,
+  sampleLogServers,
+} from '../../conformance/log-servers/check.ts';
 import { replayLogServers } from '../../conformance/log-servers/walks.ts';
 import { DEFAULT_CALL_LIMITS } from '../../conformance/programs/limits.ts';
 import { InputError, type PlaceFormatter, parseInput } from '../../input-error.ts';
@@ -15,13 +20,14 @@ import { chooseWalkThreads, withWalkOptions } from '../resources.ts';
 export async function runLogServers(initialRequest: CheckRequest): Promise<number> {
   const request = resolvePropertyNames(initialRequest, { properties: LOG_SERVER_PROPERTIES });
   const { run, recipe, place } = request;
-  const { servers, ...bounds } = recipe.configuration;
+  const { servers, crashes, ...bounds } = recipe.configuration;
   assertOnlySampleOptions({ ...bounds, ...run }, 'multi-paxos --server', place);
   const size = parseInput(ClusterSize.optional(), servers, () => place(['servers']));
   const programs = {
     commands: run.server ?? [],
     callOptions: getExternalCallLimits(run),
     walkThreads: chooseWalkThreads(request),
+    crashes: parseInput(NoCrashes.optional(), crashes, () => place(['crashes'])),
   };
   const { report, system } = await withWalkOptions({}, request, (options) =>
     sampleLogServers(programs, { ...options, acceptSampled: run.acceptSampled, strict: run.strict }, size),

@@ -17,6 +17,8 @@ const PLAN: readonly SamplePart[] = [
 
 export const ClusterSize = z.literal([3, 4, 5], { error: 'expected 3, 4 or 5' });
 
+export const NoCrashes = z.literal(0, { error: 'expected 0, since the walks choose the number of crashes' });
+
 export const LOG_SERVER_PROPERTIES: readonly { readonly name: string }[] = [
   { name: WELL_BEHAVED_PROPERTY },
   ...createSafetyProperties([]),
@@ -33,7 +35,7 @@ export function sampleLogServers(
   return sampleClusters(
     plan,
     DECIDES.name,
-    options,
+    { ...options, crashes: programs.crashes },
     (servers, walkOptions) => walkCluster(servers, programs, walkOptions),
     plan.some(({ servers }) => servers === SEARCHED_SERVERS)
       ? (searchOptions, scale) => searchLogServers(programs, searchOptions, scale)

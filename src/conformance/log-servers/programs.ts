@@ -4,7 +4,10 @@ import { type ServerPrograms, withRunningServers } from '../raft/programs.ts';
 import { createUnboundedScenario } from '../raft/scenarios.ts';
 import { ServerAdapter } from './adapter.ts';
 
-export type LogServerPrograms = Pick<ServerPrograms, 'commands' | 'callOptions' | 'walkThreads'>;
+export interface LogServerPrograms extends Pick<ServerPrograms, 'commands' | 'callOptions' | 'walkThreads'> {
+  /** Set if no server may crash, as for a library without a disk. */
+  readonly crashes?: 0 | undefined;
+}
 
 /** Starts the programs of a cluster, calls `use`, and stops the programs. */
 export function withCluster<T>(

@@ -65,8 +65,9 @@ export function searchLogServers(
     const repetitions = new Repetitions(limits, MAX_ALTERNATIVE_PATHS);
     const plan = initial.some(({ timers }) => timers.includes('election')) ? ELECTION_BOUNDS : TICK_BOUNDS;
     const covers: string[] = [];
+    const canCrash = programs.crashes !== 0 && roles.some(({ hello }) => hello.restart);
     for (const planned of plan) {
-      const bounds = roles.some(({ hello }) => hello.restart) ? planned : { ...planned, crashes: 0 };
+      const bounds = canCrash ? planned : { ...planned, crashes: 0 };
       const { report, isFinished } = await explore(roles, bounds, options, limits, scale);
       const { counterexample, distinctStates } = report;
       const violation = counterexample && (await confirm(counterexample, programs, options));
@@ -118,20 +119,25 @@ async function explore(
     reduce: true,
     maxStates: Math.ceil(scale * MAX_STATES_PER_SEARCH),
   };
-  const report = await exploreWithinLimits(createServerSystem(roles, bounds), options, limits, [stopSignal]);
+  const report = await exploreWithinLimits(
+    createServerSystem(roles, bounds.crashes, bounds),
+    options,
+    limits,
+    [stopSignal],
+  );
   return { report, isFinished: report.verdict === 'holds' && !isSpent() };
 }
 
 /** Takes the run as a walk through new processes, which trusts no state, and shortens it. */
 async function confirm(
   { steps }: Counterexample,
-  { commands, callOptions }: LogServerPrograms,
+  { commands, callOptions, crashes }: LogServerPrograms,
   options: SimulationOptions,
 ): Promise<WalkResult | undefined> {
   const steer = (run: ServerRun) => followSteps(run, steps) === undefined;
   const result = await walkCluster(
     SEARCHED_SERVERS,
-    { commands, callOptions },
+    { commands, callOptions, crashes },
     { ...options, walks: 1, episodes: true },
     { steer, ending: undefined },
   );

@@ -23,13 +23,17 @@ export interface SearchBounds {
   readonly crashes: number;
 }
 
-export function createServerSystem(roles: readonly ExternalRole[], bounds?: SearchBounds): OpaqueSystem {
+export function createServerSystem(
+  roles: readonly ExternalRole[],
+  crashes = MAX_CRASHES,
+  bounds?: SearchBounds,
+): OpaqueSystem {
   const servers = roles.flatMap(({ actors }) => actors).sort();
   const isOrdered = roles.some(({ hello }) => hello.orderedLinks);
-  const canCrash = roles.some(({ hello }) => hello.restart);
+  const canCrash = crashes > 0 && roles.some(({ hello }) => hello.restart);
   const covers = [
     isOrdered ? 'ordered links that break at any time' : 'reordered, delayed, duplicated and lost messages',
-    `commands and timers at any time, and ${canCrash ? `up to ${MAX_CRASHES} crashes in a walk` : 'no crashes'}`,
+    `commands and timers at any time, and ${canCrash ? `up to ${crashes} crashes in a walk` : 'no crashes'}`,
   ];
   const host: System<ObservedServer, Envelope, ServerEvent> = {
     name: 'multi-paxos',
@@ -42,7 +46,7 @@ export function createServerSystem(roles: readonly ExternalRole[], bounds?: Sear
       transition: (state) => ({ rule: null, state, send: [] }),
       internal: (state) => listEvents(index, state),
     })),
-    crashes: { budget: canCrash ? (bounds?.crashes ?? MAX_CRASHES) : 0 },
+    crashes: { budget: canCrash ? crashes : 0 },
     properties: createSafetyProperties(servers),
     coverageGoals: [DECIDES],
     describe: (step) => [describeEvent(step), ...listEffects(step)].join(', and '),

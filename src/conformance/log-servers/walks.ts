@@ -27,16 +27,17 @@ export function walkCluster(
     commands,
     callOptions: { onStderr: _, ...callOptions },
     walkThreads,
+    crashes,
   } = programs;
   return withCluster(size, programs, async (roles) => {
     const script = resolveWorkerScript(import.meta.url, 'log-walk-worker');
     const pool = new WalkPool(
       script,
-      { scenario: size, programs: { commands, callOptions } },
+      { scenario: size, programs: { commands, callOptions, crashes } },
       options,
       walkThreads,
     );
-    const system = createServerSystem(roles);
+    const system = createServerSystem(roles, crashes);
     const recovery = new Recovery(properties);
     const { counterexample, ...report } = await walkPrograms(
       system,

@@ -15,6 +15,8 @@ export interface SampleOptions extends SimulationOptions {
   readonly acceptSampled?: boolean | undefined;
   /** Whether a warning keeps the sample from passing. */
   readonly strict?: boolean | undefined;
+  /** Set if the user has ruled out crashes, so that a program need not support `restart`. */
+  readonly crashes?: 0 | undefined;
 }
 
 /** What searches add to the walks of a sample. */
@@ -40,7 +42,7 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((total, each)
 export async function sampleClusters(
   plan: readonly SamplePart[],
   goal: string,
-  { acceptSampled, strict, ...options }: SampleOptions,
+  { acceptSampled, strict, crashes, ...options }: SampleOptions,
   walkCluster: (servers: number, options: SimulationOptions) => Promise<WalkResult>,
   search?: (options: SimulationOptions, scale: number) => Promise<SampleSearches>,
 ): Promise<WalkResult> {
@@ -65,7 +67,7 @@ export async function sampleClusters(
   const warnings = [
     ...reports.flatMap(({ namedWarnings = [] }) => namedWarnings),
     ...(warning ? [warning] : []),
-    ...warnOfMissingRestart(results.flatMap(({ roles }) => roles)),
+    ...(crashes === 0 ? [] : warnOfMissingRestart(results.flatMap(({ roles }) => roles))),
   ];
   if (idle && isFinished)
     warnings.push({

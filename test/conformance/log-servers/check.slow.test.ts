@@ -82,7 +82,15 @@ test('a stall fails strict mode, and is a violation that replays if recovers is 
   expect([replay.status, replay.stdout]).toEqual([1, expect.stringContaining('recovers is violated')]);
 });
 
-test.each(['--slots 2', '--quick', '--reduce', '--acceptor x', '--servers 9', '--timers 0'])(
+test('with --crashes 0, no server crashes, and none needs a disk', async () => {
+  const forgetful = 'node docs/examples/multi-paxos-server.mjs forgets-votes';
+  expect((await sample(forgetful, '--servers 3 --walks 30')).status).toBe(1);
+  const { status, report } = await sample(forgetful, '--servers 3 --walks 30 --crashes 0');
+  expect([status, report.covers.join()]).toEqual([0, expect.stringContaining('no crashes')]);
+  expect((await sample(dictator(), `${SMALL} --crashes 0`)).warnings).toEqual(['no-recovery']);
+});
+
+test.each(['--slots 2', '--crashes 2', '--quick', '--reduce', '--acceptor x', '--servers 9', '--timers 0'])(
   '%s is refused',
   async (option) => {
     expect(refusal(await check(dictator(), option))).toContain(option.split(' ')[0]);
