@@ -51,7 +51,7 @@ export function formatReportLines(
   furtherLines: readonly string[] = [],
 ): string[] {
   const { counterexample } = report;
-  const scope = formatScope(report, verbose ? [] : furtherLines);
+  const scope = formatScope(report, furtherLines, verbose);
   return [
     formatReportHeading(report),
     ...describeMutantQuorums(report),
@@ -98,6 +98,8 @@ function describeMutantQuorums({ system, mutant, configuration }: AnyReport): st
  */
 function formatSearchStatistics(report: Report, system: PrintedSystem, verbose: boolean): string[] {
   const { frontier, distinctStates, transitions, diameter } = report;
+  // The counts are those of a search, and say nothing about a random run that has followed the search.
+  if (!verbose && report.foreign && report.counterexample?.isShortest === false) return [];
   const partialDepth = report.deadMessages?.unverified ? 'stopped at depth' : 'explored to depth';
   const depth = frontier > 0 ? partialDepth : 'diameter';
   return [
@@ -127,7 +129,7 @@ function formatWalkStatistics(report: SimulationReport, verbose: boolean): strin
   const finishedWalks =
     deadEnds === walked ? 'all to a final state' : `${formatInteger(deadEnds)} to a final state`;
   return [
-    `${formatWalkCount(walked)} from seed ${seed}, ${finishedWalks}; ${formatCount(stepsTaken, 'step')}, at most ${formatInteger(longest)} in a walk`,
+    `${formatWalkCount(walked)} from seed ${seed}${deadEnds > 0 ? `, ${finishedWalks}` : ''}; ${formatCount(stepsTaken, 'step')}, at most ${formatInteger(longest)} in a walk`,
     ...describeShards(report),
     ...(verbose ? [formatCost(report, stepsPerSecond, 'steps')] : []),
   ];
@@ -246,15 +248,19 @@ function formatCause({ guiltyAnswers }: Report): string[] {
 const MAX_LISTED_CONFIGURATIONS = 3;
 
 /** Lists what the check covered, such as the bounds and the faults, as bullet points. */
-function formatScope(report: AnyReport, furtherLines: readonly string[]): string[] {
+function formatScope(report: AnyReport, furtherLines: readonly string[], verbose: boolean): string[] {
   const accepted =
     'acceptedWarnings' in report ? [`accepted warnings: ${report.acceptedWarnings?.join(', ')}`] : [];
-  const counted = furtherLines.length > MAX_LISTED_CONFIGURATIONS ? furtherLines : [];
+  const counted = !verbose && furtherLines.length > MAX_LISTED_CONFIGURATIONS ? furtherLines : [];
   const covers = report.covers.flatMap((line) => {
-    if (line === counted[0]) return [`also ${counted.length} other configurations, which --verbose lists`];
+    if (line === counted[0])
+      return [`full searches of ${counted.length} other configurations, which --verbose lists`];
     return counted.includes(line) ? [] : [line];
   });
-  return [...covers, ...accepted].map((line) => `  - ${line}`);
+  const bullets = [...covers, ...accepted].map((line) => `  - ${line}`);
+  // Without a heading, "no crashes" would seem to apply to the whole check.
+  const firstFurther = report.covers.indexOf(furtherLines[0] as string);
+  return firstFurther === -1 ? bullets : bullets.toSpliced(firstFurther, 0, '  Beyond that configuration:');
 }
 
 /** Formats the verdict of a search, and what the verdict applies to. */
