@@ -8,8 +8,9 @@ import type { Replicated } from '../../../../spec/index.ts';
 import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { showAnyMessage } from '../../programs/show.ts';
+import { adviseOnMachine, adviseOnProposal, adviseOnReadIndex } from './advice.ts';
 import { firstSlotOf, type Ledger, type Tally } from './ledger.ts';
-import { type Cause, inSlot, type MessageOf, type Step, slotOf } from './step.ts';
+import { type Cause, inSlot, listReceived, type MessageOf, type Step, slotOf } from './step.ts';
 
 export const STATEMENTS = {
   validity: 'Only a value that has been requested may be chosen.',
@@ -43,6 +44,7 @@ const quote = (text: unknown) => JSON.stringify(text);
 
 export class Judge {
   private readonly ledger: Ledger;
+  private readonly steps: Step[] = [];
   /** The latest state of the machine when each read began, by client and number. */
   private readonly machineAtRead = new Map<string, string>();
 
@@ -53,6 +55,7 @@ export class Judge {
   /** Records the next step in the ledger, and returns what the step breaks. */
   observe(step: Step): Breach[] {
     const { event, send, log, actor } = step;
+    this.steps.push(step);
     const breaches: Breach[] = [];
     const add = (fault: Fault | undefined, message?: AnyMessage) => {
       if (!fault) return;
@@ -70,10 +73,15 @@ export class Judge {
     return breaches;
   }
 
+  /** Returns the steps of an actor, up to and including the given one. */
+  private listHistory(step: Step): Step[] {
+    return this.steps.slice(0, this.steps.indexOf(step) + 1).filter(({ actor }) => actor === step.actor);
+  }
+
   private judgeMessage(message: AnyMessage, step: Step): Fault | undefined {
     switch (message.type) {
       case 'promise':
-        return this.judgePromise(message, step.event.type === 'receive' ? step.event.message : message);
+        return this.judgePromise(message, step);
       case 'accept':
         return this.judgeProposal(message, step);
       case 'accepted':
@@ -90,7 +98,7 @@ export class Judge {
         this.machineAtRead.set(`${message.from} ${message.number}`, this.ledger.latestMachine);
         return undefined;
       case 'read-index':
-        return this.judgeReadIndex(message);
+        return this.judgeReadIndex(message, step);
       case 'reply':
         return this.judgeReply(message);
       default:
@@ -98,7 +106,8 @@ export class Judge {
     }
   }
 
-  private judgePromise(promise: MessageOf<'promise'>, request: AnyMessage): Fault | undefined {
+  private judgePromise(promise: MessageOf<'promise'>, step: Step): Fault | undefined {
+    const [request = promise] = listReceived([step]);
     const { from, ballot } = promise;
     const reports: Proposal[] = [promise.accepted ?? []].flat();
     const invented = reports.find((report) => !this.ledger.findTally(report));
@@ -120,11 +129,14 @@ export class Judge {
       const report = highest(reports.filter((each) => slotOf(each) === slot));
       if (!vote || compareBallots(report?.ballot ?? null, vote.ballot) >= 0) continue;
       const text = `its vote for ${showProposal(vote)}${inSlot(vote.message)}`;
+      const mayBeTruncated = listReceived(this.listHistory(step)).some(
+        (each) => each.type === 'truncated' && each.last >= slot,
+      );
       return {
         property: 'reports-votes',
         facts: `${from} does not report ${text}, so ${ballot.proposer} could overwrite a chosen value`,
         slot,
-        should: `report ${text}`,
+        should: mayBeTruncated ? `report that slot ${slot} is truncated, or else ${text}` : `report ${text}`,
       };
     }
     return this.judgePrefix(from, truncated);
@@ -134,13 +146,13 @@ export class Judge {
     const { ledger } = this;
     if (ledger.findTally(proposal)) return undefined;
     const slot = slotOf(proposal);
-    const describeConflict = (lower: Tally, higher: Tally['message']): Fault => ({
+    const describeConflict = (lower: Tally, higher: Tally): Fault => ({
       property: 'proposes-safely',
-      facts: `${showProposal(higher)} is proposed${inSlot(higher)}, although ${showProposal(lower)} ${ledger.isChosen(lower) ? 'is' : 'can still be'} chosen`,
+      facts: `${showProposal(higher)} is proposed${inSlot(proposal)}, although ${showProposal(lower)} ${ledger.isChosen(lower) ? 'is' : 'can still be'} chosen`,
       slot,
-      did: `sends ${showAnyMessage(higher)}`,
-      should:
-        'wait until a quorum of different acceptors has promised this ballot, and propose the value of the highest ballot that they report',
+      step: higher.step,
+      did: `sends ${showAnyMessage(higher.message)}`,
+      should: adviseOnProposal(higher.message, this.listHistory(higher.step), ledger),
     });
     const fresh: Tally = { ...proposal, message: proposal, step, voters: [] };
     for (const other of ledger.talliesOf(slot).filter(({ value }) => value !== proposal.value)) {
@@ -152,9 +164,8 @@ export class Judge {
           slot,
           should: `propose no second value${inSlot(proposal)} in ballot ${showBallot(other.ballot)}, not even after a restart`,
         };
-      if (order < 0 && ledger.canBeChosen(other)) return describeConflict(other, proposal);
-      if (order > 0 && ledger.canBeChosen(fresh))
-        return { ...describeConflict(fresh, other.message), step: other.step };
+      if (order < 0 && ledger.canBeChosen(other)) return describeConflict(other, fresh);
+      if (order > 0 && ledger.canBeChosen(fresh)) return describeConflict(fresh, other);
     }
     return undefined;
   }
@@ -236,7 +247,7 @@ export class Judge {
     return {
       property: 'in-order',
       facts: `${subject} has the state ${quote(machine)} after slot ${last}, but the chosen commands give ${quote(expected)}`,
-      should: `have the state ${quote(expected)} after slot ${last}, in which each command has taken effect once`,
+      should: adviseOnMachine(machine, last, this.ledger),
     };
   }
 
@@ -252,14 +263,14 @@ export class Judge {
     return undefined;
   }
 
-  private judgeReadIndex({ client, number, index }: MessageOf<'read-index'>): Fault | undefined {
+  private judgeReadIndex(message: MessageOf<'read-index'>, step: Step): Fault | undefined {
+    const { client, number, index } = message;
     const lastWrite = this.ledger.machines.indexOf(this.machineAtRead.get(`${client} ${number}`) ?? '');
     if (index >= lastWrite) return undefined;
     return {
       property: 'linearizable',
       facts: `a replica may serve the read of ${client} without the write in slot ${lastWrite}, which was applied before the read began`,
-      should:
-        'have a quorum confirm its ballot for this very read, and give an index that covers every slot that it has proposed in or that a promise has reported',
+      should: adviseOnReadIndex(message, lastWrite, this.listHistory(step), this.ledger),
     };
   }
 

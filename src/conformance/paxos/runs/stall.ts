@@ -119,18 +119,22 @@ function blameProposer(lastBallot: readonly Step[], ledger: Ledger): Cause[] {
       'send a read index that the replicas can reach, once a quorum has confirmed its ballot',
     );
 
-  const isElected = hasQuorum(ledger, 'phase1', selectByType(listReceived(own), 'promise'));
+  const promises = selectByType(listReceived(own), 'promise');
+  const isElected = hasQuorum(ledger, 'phase1', promises);
   const request = isElected
     ? selectByType(listSent(own), 'accept').find((each) => slotOf(each) === slot)
     : prepare;
   if (!request) {
     const did = `proposes nothing${isLog ? ` in slot ${slot}` : ''}`;
+    const isReported = promises.some(({ accepted }) =>
+      [accepted ?? []].flat().some((vote) => slotOf(vote) === slot),
+    );
     const reason = `a quorum has promised${slot > 1 ? ', and all earlier slots are chosen' : ''}`;
     return [
       {
         step,
         did,
-        should: `propose ${isLog ? 'the reported value, no-op or a command' : 'a value'}, because ${reason}`,
+        should: `propose ${isReported ? 'the reported value' : isLog ? 'no-op or a command' : 'a value'}, because ${reason}`,
       },
     ];
   }

@@ -1,0 +1,65 @@
+/** Says what an actor should have done, given the messages that it had received. Each text follows the word "should". */
+import { compareBallots, showBallot } from '../../../../spec/ballot.ts';
+import { decodeCommand } from '../../../../spec/log/state-machine.ts';
+import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
+import { meetsEvery } from '../../../../spec/quorum.ts';
+import { selectByType } from '../../../../spec/verification/random/run.ts';
+import type { AnyMessage } from '../../programs/local-state.ts';
+import { firstSlotOf, type Ledger } from './ledger.ts';
+import { listReceived, listSent, type MessageOf, type Step, slotOf } from './step.ts';
+
+const listSenders = (messages: readonly AnyMessage[]) =>
+  [...new Set(messages.map(({ from }) => from))].sort();
+
+function waitForQuorum(action: string, senders: readonly string[]): string {
+  const heard = senders.length === 0 ? 'none of them' : `only ${senders.join(', ')}`;
+  return `wait until a quorum of acceptors has ${action}, but it has heard that from ${heard}`;
+}
+
+/** @param history the proposer's steps, up to the unsafe proposal */
+export function adviseOnProposal(proposal: Proposal, history: readonly Step[], { quorums }: Ledger): string {
+  const slot = slotOf(proposal);
+  const promises = selectByType(listReceived(history), 'promise').filter(
+    ({ ballot }) => compareBallots(ballot, proposal.ballot) === 0,
+  );
+  if (!meetsEvery(quorums.phase2, listSenders(promises)))
+    return waitForQuorum(`promised ballot ${showBallot(proposal.ballot)}`, listSenders(promises));
+  if (promises.some((promise) => firstSlotOf(promise) > slot))
+    return `propose nothing in slot ${slot}, because its prepare request has asked only about later slots`;
+  const truncating = promises.find((promise) => 'truncated' in promise && promise.truncated >= slot);
+  if (truncating)
+    return `propose nothing in slot ${slot}, because ${truncating.from} reports that the slot is truncated, and therefore decided`;
+  const reports = promises.flatMap(({ accepted }): Proposal[] => [accepted ?? []].flat());
+  const report = highest(reports.filter((each) => slotOf(each) === slot));
+  return report
+    ? `propose ${showValue(report.value)}, because ${showBallot(report.ballot)} is the highest ballot in which the promises report a vote`
+    : 'propose the value of the highest ballot in which a quorum has a vote';
+}
+
+/** @param history the leader's steps, up to the read index that misses the slot `lastWrite` */
+export function adviseOnReadIndex(
+  { client, number }: MessageOf<'read-index'>,
+  lastWrite: number,
+  history: readonly Step[],
+  { quorums }: Ledger,
+): string {
+  const ballot = selectByType(listSent(history), 'prepare').at(-1)?.ballot ?? null;
+  const senders = listSenders(
+    selectByType(listReceived(history), 'confirmed').filter(
+      (each) => each.client === client && each.number === number && compareBallots(each.ballot, ballot) === 0,
+    ),
+  );
+  return meetsEvery(quorums.phase1, senders)
+    ? `give an index of at least ${lastWrite}, to cover the slots that promises have reported and those that it has proposed in`
+    : waitForQuorum(`confirmed its ballot for ${client}'s read #${number}`, senders);
+}
+
+/** Advises a replica whose state machine has the wrong state after the slot `last`. */
+export function adviseOnMachine(machine: unknown, last: number, { machines, chosen }: Ledger): string {
+  const expected = machines[last];
+  const value = chosen.get(last)?.value ?? '';
+  const command = decodeCommand(value);
+  return command && expected === machines[last - 1] && machine === `${expected}${command.operation}`
+    ? `skip ${value}, because the session of ${command.client} must show that this command is not new, also after a restart or a snapshot`
+    : `have the state ${JSON.stringify(expected)} after slot ${last}, in which each command has taken effect once`;
+}
