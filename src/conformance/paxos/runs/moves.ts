@@ -6,6 +6,7 @@ import { compareBallots } from '../../../../spec/ballot.ts';
 import { READ } from '../../../../spec/log/model/journal.ts';
 import type { Choices } from '../../../../spec/verification/random/choices.ts';
 import { type Actions, selectByType } from '../../../../spec/verification/random/run.ts';
+import { groupBy } from '../../../collections.ts';
 import { chooseBareQuorum, READERS, WRITERS } from './cluster.ts';
 import type { PortRun } from './run.ts';
 import { listReceived, listSent } from './step.ts';
@@ -84,6 +85,7 @@ export class Moves {
       [2, fire(learners, 'catch-up')],
       [2, fire(proposers, 'resend')],
       [1, fire(proposers, 'beat')],
+      [4, (choose) => this.deliverLate(choose)],
     ];
   }
 
@@ -206,8 +208,12 @@ export class Moves {
     const { run } = this;
     this.reign(choose, /* reach */ Infinity);
     run.network.partition(['r2']);
+    // The leader may learn of these slots only from their truncation, and have a later proposal open by then.
+    if (choose.oneIn(2)) run.isLost = ({ type }) => type === 'decision';
     this.serve(choose, choose.pick([1, 1, 3]), /* tenths */ 0);
+    run.isLost = () => false;
     run.trigger('r1', { type: 'truncate' });
+    if (choose.oneIn(2)) this.request(choose);
     if (choose.oneIn(2)) this.flushWithLoss(choose, choose.pick([0, 5]));
     run.network.partition([]);
     run.trigger('r2', { type: 'catch-up' });
@@ -279,6 +285,26 @@ export class Moves {
       if (!choose.oneIn(3)) run.actors.get(id)?.crash();
       remind(choose.below(7));
     }
+  }
+
+  /**
+   * Gives programs an old message of each type, since votes would crowd out the rare types. A leader that has lost its
+   * memory then asks about the whole log, which shows whether a message has set a program back.
+   */
+  private deliverLate(choose: Choices): void {
+    const { run } = this;
+    const sent = listSent(run.steps);
+    for (const id of choose.shuffle([...run.settings.programs.keys()]).slice(0, 3)) {
+      const byType = groupBy(
+        sent.filter(({ to }) => to.includes(id)),
+        ({ type }) => type,
+      );
+      for (const old of choose.shuffle([...byType.values()])) run.deliver(choose.pick(old), id);
+    }
+    this.serve(choose, choose.below(2), /* tenths */ 0);
+    if (choose.oneIn(2)) return;
+    for (const id of run.settings.cluster.proposers) run.actors.get(id)?.crash();
+    this.reign(choose, choose.below(2));
   }
 
   /** Starts ballots that nobody hears of, so that rounds get two digits. */
