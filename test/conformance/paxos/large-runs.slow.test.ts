@@ -46,16 +46,27 @@ function editPort(from: string, to: string): string {
   return `python3 '${temporaryFile('port.py', source.replace(from, to))}'`;
 }
 
+const ADVICE: Record<string, RegExp> = {
+  'proposer/counts-duplicates': /^wait until a quorum of acceptors has promised .* only a\d/,
+  'proposer/empty-value-is-none': /^propose "", because/,
+  'leader/last-truncation-wins':
+    /^propose nothing in slot \d+, because a\d reports that the slot is truncated/,
+  'leader/reads-at-known-prefix': /^give an index of at least \d/,
+  'log-acceptor/truncation-not-on-disk': /^report that slot \d+ is truncated/,
+  'replica/retry-is-applied': /^skip c\d/,
+};
+
 test.each(MISTAKES)('%s is found, and blamed on the program', python, async (mistake) => {
   const { breach, programs } = await sample(mistake.split('/')[0]!, commandOf(mistake));
   expect(breach).toBeDefined();
   if (breach?.property !== 'well-behaved') expect([...programs!.keys()]).toContain(breach?.cause?.step.actor);
+  if (ADVICE[mistake]) expect(breach?.cause?.should).toMatch(ADVICE[mistake]);
 });
 
 test.each([
   ['proposer', commandOf('proposer/half-is-majority'), []],
   ['learner', commandOf('none'), []],
-  ['log-acceptor', commandOf('none'), []],
+  ['log-acceptor', commandOf('log-acceptor/keeps-last-slots'), []],
   ['replica', commandOf('replica/installs-old-snapshot'), []],
   ['log-acceptor', 'python3 examples/python/log_acceptor.py', ['nacks', 'reads', 'snapshots']],
   ['leader', 'python3 examples/python/leader.py', ['reads', 'snapshots', 'heartbeats', 'resends']],
@@ -105,10 +116,14 @@ test('a crash undoes the last write of a program that writes behind', python, as
   expect(breach?.property).toMatch(/keeps-promises|reports-votes/);
 });
 
-test('an acceptor that ignores a resent request gets a warning', python, async () => {
-  const { program } = await sample('log-acceptor', commandOf('log-acceptor/silent-on-resend'), { calls: 1 });
-  expect(program?.warnings).toMatchObject([{ name: 'silent-on-resend' }]);
-});
+test.each(['log-acceptor', 'replica'])(
+  'a %s that ignores a repeated request gets a warning',
+  python,
+  async (role) => {
+    const { program } = await sample(role, commandOf(`${role}/silent-on-resend`), { calls: 1 });
+    expect(program?.warnings).toMatchObject([{ name: 'silent-on-resend' }]);
+  },
+);
 
 test('a selected requirement is pursued beyond a broken duty', python, async () => {
   const { breach } = await sample('proposer', commandOf('proposer/majority-is-two'), {

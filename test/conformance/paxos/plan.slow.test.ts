@@ -31,7 +31,7 @@ const correct = ['acceptor', 'proposer', 'learner', 'log-acceptor', 'leader', 'r
   (role) => `${role}/none`,
 );
 
-test.each(budget({ ci: ['leader/half-is-majority'], night: [...correct, ...HARMLESS] }))(
+test.each(budget({ ci: ['leader/begins-with-no-op'], night: [...correct, ...HARMLESS] }))(
   '%s holds',
   python,
   async (variation) => {

@@ -16,7 +16,7 @@ export function runPortOnVectors(folder: string, mistakes: readonly string[]): P
   return JSON.parse(execFileSync('python3', ['-B', runner, folder, ...mistakes], { encoding: 'utf8' }));
 }
 
-/** The harmful mistakes, except `log-acceptor/silent-on-resend`, which gets a warning. */
+/** The harmful mistakes, except `silent-on-resend`, which gets a warning. */
 export const MISTAKES = Object.entries({
   acceptor: [
     'accept-saves-only-vote',
@@ -31,10 +31,12 @@ export const MISTAKES = Object.entries({
     'drops-reports-beyond-window',
     'end-from-count',
     'last-report-wins',
+    'last-truncation-wins',
     'leaves-gaps',
     'reads-at-known-prefix',
     'round-not-on-disk',
     'takes-newest-log',
+    'truncation-resets-next',
   ],
   learner: [
     'counts-duplicates',
@@ -44,7 +46,13 @@ export const MISTAKES = Object.entries({
     'votes-by-round',
     'votes-by-value',
   ],
-  'log-acceptor': ['nothing-on-disk', 'report-stops-at-gap', 'slots-as-text', 'truncation-not-on-disk'],
+  'log-acceptor': [
+    'nothing-on-disk',
+    'report-stops-at-gap',
+    'slots-as-text',
+    'truncation-goes-back',
+    'truncation-not-on-disk',
+  ],
   proposer: [
     'compares-with-none',
     'counts-duplicates',
@@ -72,6 +80,8 @@ export const MISTAKES = Object.entries({
   ],
 }).flatMap(([role, names]) => names.map((name) => `${role}/${name}`));
 export const HARMLESS = [
+  'leader/begins-with-no-op',
+  'log-acceptor/keeps-last-slots',
   'leader/half-is-majority',
   'proposer/half-is-majority',
   'replica/installs-old-snapshot',

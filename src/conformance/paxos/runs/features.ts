@@ -14,7 +14,7 @@ import { firstSlotOf } from './ledger.ts';
 import type { Processes } from './processes.ts';
 import { type RunEvent, slotOf } from './step.ts';
 
-export type Feature = 'nacks' | 'reads' | 'snapshots' | 'catch-up' | 'heartbeats' | 'resends';
+export type Feature = 'nacks' | 'reads' | 'snapshots' | 'catch-up' | 'heartbeats' | 'resends' | 'replies';
 
 /** The feature that each optional type of event or message belongs to. */
 export const FEATURE_BY_INPUT: Readonly<Record<string, Feature>> = {
@@ -49,6 +49,9 @@ type Probes = Partial<Record<Feature, (play: Play) => boolean>>;
 
 const has = (type: AnyMessage['type'], sent: readonly AnyMessage[]) => selectByType(sent, type).length > 0;
 
+const repliesToAny = (play: Play, earlier: readonly RunEvent[], votes: readonly RunEvent[]) =>
+  votes.some((_, index) => has('reply', play(...earlier, ...votes.slice(0, index + 1))));
+
 /** Returns inputs that occur in some run of the cluster, for the first actor of each role. */
 function createInputs({ isLog, acceptors, learners, voteRecipients }: Cluster) {
   const receive = (type: AnyMessage['type'], from: string, to: readonly string[], fields: object) =>
@@ -71,7 +74,8 @@ function createInputs({ isLog, acceptors, learners, voteRecipients }: Cluster) {
       ...acceptors.map((id) => receive('promise', id, ['p1'], { ballot, ...first, accepted: [], truncated })),
     ],
     votes: acceptors.map((id) => receive('accepted', id, voteRecipients, proposal)),
-    truncated: receive('truncated', 'r1', [...acceptors, 'p1'], { last: 1 }),
+    votesForRetry: acceptors.map((id) => receive('accepted', id, voteRecipients, { ...proposal, slot: 2 })),
+    truncated: (last: number) => receive('truncated', 'r1', [...acceptors, 'p1'], { last }),
     read: receive('read', READERS[0] as string, ['p1'], { number: 1, query: '?' }),
     confirm: receive('confirm', 'p1', acceptors, { ballot, ...read }),
     readIndex: receive('read-index', 'p1', learners, { ...read, query: '?', index: 0 }),
@@ -94,8 +98,12 @@ function listProbes(inputs: ReturnType<typeof createInputs>): Record<BuiltInRole
     'log-acceptor': {
       ...acceptor,
       reads: (play) => [[prepare], []].some((before) => has('confirmed', play(...before, inputs.confirm))),
+      // An acceptor may keep the last few of the slots that it could discard.
       snapshots: (play) =>
-        selectByType(play(prepare, accept, truncated, higherPrepare), 'promise').some(
+        selectByType(
+          [1, 20].flatMap((last) => play(prepare, accept, truncated(last), higherPrepare)),
+          'promise',
+        ).some(
           (promise) => 'truncated' in promise && (promise.truncated > 0 || promise.accepted.length === 0),
         ),
     },
@@ -103,16 +111,32 @@ function listProbes(inputs: ReturnType<typeof createInputs>): Record<BuiltInRole
       ...proposer,
       reads: (play) => play(...elect(), inputs.read).some(({ type }) => FEATURE_BY_INPUT[type] === 'reads'),
       snapshots: (play) =>
-        selectByType(play(truncated, start), 'prepare').some((message) => firstSlotOf(message) > 1) ||
+        selectByType(play(truncated(1), start), 'prepare').some((message) => firstSlotOf(message) > 1) ||
         !play(...elect(/* truncated */ 1), request).some((message) => slotOf(message) === 1),
       heartbeats: (play) => has('heartbeat', play(...elect(), { type: 'beat' })),
       resends: (play) => has('accept', play(...elect(), request, { type: 'resend' })),
     },
     replica: {
+      replies: (play) => repliesToAny(play, [], votes),
       reads: (play) => has('reply', play(...votes, inputs.readIndex)),
       snapshots: (play) => play(...votes, { type: 'truncate' }).length > 0,
       'catch-up': (play) => has('ask', play({ type: 'catch-up' })),
     },
+  };
+}
+
+/** Returns a probe that succeeds if a role responds only once to a repeated request, and what follows from that. */
+function findSilenceProbe(role: BuiltInRoleName, inputs: ReturnType<typeof createInputs>) {
+  const { prepare, accept, votes, votesForRetry } = inputs;
+  if (role === 'log-acceptor')
+    return {
+      probe: (play: Play) => !has('accepted', play(prepare, accept, accept)),
+      text: 'does not vote again when an accept request is resent, so a lost vote blocks its slot until the next ballot',
+    };
+  if (role !== 'replica') return undefined;
+  return {
+    probe: (play: Play) => repliesToAny(play, [], votes) && !repliesToAny(play, votes, votesForRetry),
+    text: 'does not reply again when a retried command is decided in a second slot, so a client that has lost the first reply waits forever',
   };
 }
 
@@ -154,16 +178,16 @@ export function probeProgram(
     feature: feature as Feature,
     result: tryProbe(probe, feature === 'heartbeats' || feature === 'resends'),
   }));
-  const { prepare, accept } = inputs;
-  const isSilent =
-    role === 'log-acceptor' && tryProbe((play) => !has('accepted', play(prepare, accept, accept)));
-  const text = `${command} does not vote again when an accept request is resent, so a lost vote blocks its slot until the next ballot`;
+  const silence = findSilenceProbe(role, inputs);
   return {
     role,
     command,
     hello,
     lacks: results.filter(({ result }) => !result).map(({ feature }) => feature),
     failsOn: results.filter(({ result }) => result === undefined).map(({ feature }) => feature),
-    warnings: isSilent ? [{ name: 'silent-on-resend', text }] : [],
+    warnings:
+      silence && tryProbe(silence.probe)
+        ? [{ name: 'silent-on-resend', text: `${command} ${silence.text}` }]
+        : [],
   };
 }
