@@ -8,7 +8,7 @@ import { presets } from '../../docs/.vitepress/site/presets.ts';
 import { systemOf } from '../../docs/.vitepress/site/question.ts';
 import { root } from '../cli/run.ts';
 
-const run = async (name: 'own-value' | 'believes-one' | 'ballot-reused' | 'gaps') =>
+const run = async (name: 'own-value' | 'believes-one' | 'ballot-reused' | 'gaps' | 'truncated') =>
   (await answer(experiments[name].broken!)).broken!;
 const page = (name: string) => readFileSync(join(root, `docs/reading/${name}.md`), 'utf8');
 
@@ -21,6 +21,11 @@ test('the notes mark the faulty step, the first chosen value and the violation',
   ]);
   expect(notes.map(({ number }) => bars[number - 1]?.tone)).toEqual(['open', 'chosen', 'broken']);
   expect([steps[0]?.label, steps.at(-1)?.label]).toEqual(['1.p1', 'v1']);
+});
+
+test('the notes blame the faulty acceptor, and not a correct replica that sends two messages', async () => {
+  const { notes } = await run('truncated');
+  expect(notes.find(({ remark }) => remark.includes('With every rule'))?.text).toMatch(/^a1 promises/);
 });
 
 test('a stale read of Multi-Paxos is told in sentences, and its notation is explained', async () => {

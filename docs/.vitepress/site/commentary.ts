@@ -107,7 +107,9 @@ function* replayed(system: AnySystem, steps: readonly CounterexampleStep[]) {
 function deviation(correct: AnySystem, steps: readonly CounterexampleStep[]) {
   for (const { step, taken } of replayed(correct, steps)) {
     const { sent, number } = describeStep(correct, taken, step.number);
-    const shown = (messages: typeof sent) => listed(messages.map((message) => correct.show?.(message)));
+    // The search and the replay may list the messages of a step in different orders.
+    const shown = (messages: typeof sent) =>
+      listed(messages.map((message) => correct.show?.(message)).sort());
     if (shown(sent) === shown(step.sent)) continue;
     return { number, text: `with every rule in place, it would send ${shown(sent) || 'nothing'}` };
   }
