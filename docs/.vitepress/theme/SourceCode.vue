@@ -2,12 +2,11 @@
 import { onMounted, ref } from 'vue';
 
 /** Shows code as plain text until the highlighter has loaded. */
-const props = defineProps<{ code: string; language: string | undefined }>();
+const props = defineProps<{ code: string; language: string }>();
 const highlighted = ref('');
 
 onMounted(async () => {
-  if (props.language)
-    highlighted.value = await (await import('./highlight.ts')).highlight(props.code, props.language);
+  highlighted.value = await (await import('./highlight.ts')).highlight(props.code, props.language);
 });
 </script>
 
