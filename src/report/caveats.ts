@@ -2,7 +2,7 @@
  * Formats the parts of a search's report that qualify its verdict. The site shows the same lines, so this file
  * must not load anything of Node.
  */
-import { listWarnings, type Report } from '../../model-check/internal.ts';
+import { describeStopReason, listWarnings, type Report } from '../../model-check/internal.ts';
 import { formatCount, formatInteger } from '../words.ts';
 import type { PrintedSystem } from './counterexample.ts';
 import type { AnyReport } from './rows.ts';
@@ -83,3 +83,7 @@ export function formatGrowth({ growing = [] }: Report): string[] {
     ...(growing.some(isLink) ? ['  To bound a link, give it a capacity, as in links: { capacity: 3 }.'] : []),
   ];
 }
+
+/** Says what has ended a check. The published reason for a violation does not fit after "stopped by". */
+export const describeStop = (reason: string): string =>
+  `stopped by ${reason === describeStopReason({ kind: 'violation' }) ? 'a violation' : reason}`;

@@ -19,6 +19,7 @@ import { splitQuotedStderr } from '../conformance/programs/stderr.ts';
 import { formatCount, formatInteger } from '../words.ts';
 import {
   describeExtent,
+  describeStop,
   formatAssumptions,
   formatGrowth,
   formatSearchEnds,
@@ -149,10 +150,7 @@ function describeShards({
   const missingText = missing && missing.length > 0 ? `; missing: ${formatShardRanges(missing)}` : '';
   return [
     ...(shardCount === 1 ? [] : [`${includedText}${missingText}`]),
-    ...stopped.map(
-      ({ shard, by }) =>
-        `${shardCount === 1 ? '' : `shard ${shard} `}stopped by ${by.replace(/ was found$/, '')}`,
-    ),
+    ...stopped.map(({ shard, by }) => `${shardCount === 1 ? '' : `shard ${shard} `}${describeStop(by)}`),
   ];
 }
 
@@ -244,6 +242,14 @@ function formatCause({ guiltyAnswers }: Report): string[] {
   ]);
 }
 
+/** Without a counterexample, only its findings say what a program has done wrong. */
+function explainMissingRun({ foreign = [] }: Report): string[] {
+  return [
+    '  The search for a counterexample was interrupted.',
+    ...foreign.flatMap(({ findings }) => findings.slice(0, 1).map(({ text }) => `  => ${text}`)),
+  ];
+}
+
 /** A short report only counts the further configurations of a check of programs, if there are more than this. */
 const MAX_LISTED_CONFIGURATIONS = 3;
 
@@ -272,7 +278,7 @@ function formatSearchConclusion(report: Report, scope: readonly string[]): strin
       formatViolatedVerdict(report),
       ...formatCause(report),
       ...(hasUndecided ? ['  The search stopped there, so other properties are undecided.'] : []),
-      ...(report.counterexample ? [] : ['  The search for a counterexample was interrupted.']),
+      ...(report.counterexample ? [] : explainMissingRun(report)),
       ...formatLemmaOnlyNote(report),
     ];
   }
@@ -288,7 +294,7 @@ function formatSearchConclusion(report: Report, scope: readonly string[]): strin
       frontier === 0 && isExternalRaft(report.system, report.properties) ? 'so far' : describeExtent(report);
     return [
       ...formatStderrLines(stderrLines),
-      `${incompleteSymbol()} ${pc.bold('incomplete')}: stopped by ${stopReason}. No violation ${extent}` +
+      `${incompleteSymbol()} ${pc.bold('incomplete')}: ${describeStop(stopReason)}. No violation ${extent}` +
         `${frontier > 0 ? `; ${formatCount(frontier, 'state')} left in the queue` : ''}. Covered${restricted ? `: ${restricted}, for` : ''}:`,
       ...scope,
       ...formatGrowth(report),

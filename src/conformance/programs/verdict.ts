@@ -4,6 +4,7 @@
 import type { DraftReport, Report, StopReason } from '../../../model-check/internal.ts';
 import type { ExternalRole } from './role.ts';
 import type { ConformanceDraft, ConformanceStopReason } from './stop-reason.ts';
+import { WELL_BEHAVED_PROPERTY } from './system.ts';
 
 /** The result of repeating the calls of one program. */
 export interface RepetitionResult {
@@ -40,16 +41,24 @@ export function withVerdict(
     ended,
   }: { readonly selected: readonly string[] | undefined; readonly ended: StopReason | null },
 ): ConformanceDraft {
-  const stopped = findStopReason(report, roles, repetitions, ended);
-  const properties = report.properties.map((property) =>
-    stopped !== null && property.verdict === 'holds'
+  const isDeciding = ({ kind, name }: Report['properties'][number]) =>
+    kind === 'requirement' || selected?.includes(name);
+  const hasViolation = report.properties.filter(isDeciding).some(({ verdict }) => verdict === 'violated');
+  const stopped = findStopReason(report, roles, repetitions, ended, hasViolation);
+  // Two responses to one call are a violation, even if the search for a run to that call has been stopped.
+  const isRunMissing =
+    report.stopped !== null &&
+    stopped?.kind === 'misbehaving-program' &&
+    roles.some(({ findings }) => findings.some(({ kind }) => kind === 'differs'));
+  const properties = report.properties.map((property) => {
+    if (isRunMissing && property.name === WELL_BEHAVED_PROPERTY)
+      return { ...property, verdict: 'violated' as const };
+    return stopped !== null && property.verdict === 'holds'
       ? { ...property, verdict: 'incomplete' as const }
-      : property,
-  );
+      : property;
+  });
 
-  const decidingProperties = properties.filter(
-    ({ kind, name }) => kind === 'requirement' || selected?.includes(name),
-  );
+  const decidingProperties = properties.filter(isDeciding);
   const isViolated = decidingProperties.some(({ verdict }) => verdict === 'violated');
   const verdictIfNotViolated = stopped === null ? 'holds' : 'incomplete';
   const { counterexample, ...otherFields } = report;
@@ -71,13 +80,16 @@ function findStopReason(
   roles: readonly ExternalRole[],
   repetitions: ReadonlyMap<ExternalRole, RepetitionResult>,
   ended: StopReason | null,
+  hasViolation: boolean,
 ): ConformanceStopReason | null {
   const findings = roles.flatMap((role) => role.findings);
   // Growth comes before the search's own reason, because growth aborts the search like an interrupt.
   const [growth] = findings.filter(({ kind }) => kind === 'grows');
   if (growth) return { kind: 'state-growth', finding: growth.text };
+  // A limit must not hide a finding.
+  if (findings[0] && (stopped === null || !hasViolation))
+    return { kind: 'misbehaving-program', finding: findings[0].text };
   if (stopped !== null) return stopped;
-  if (findings[0]) return { kind: 'misbehaving-program', finding: findings[0].text };
 
   // A program of the kind `history` does not report its state, so it is explored only up to a fixed number of
   // deliveries.

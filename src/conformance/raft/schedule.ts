@@ -15,6 +15,7 @@ import { formatCount } from '../../words.ts';
 import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
 import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from '../programs/limits.ts';
 import { Repetitions } from '../programs/repetition.ts';
+import { countFailures } from '../programs/system.ts';
 import { createCluster } from './cluster.ts';
 import { describeBounds } from './coverage.ts';
 import type { RunningServers, ServerPrograms } from './programs.ts';
@@ -162,9 +163,9 @@ export class ServerSchedule {
     if (countFindings() === findingsBefore) return;
 
     this.searchStop = { kind: 'violation' };
-    const earlier = [...this.searches.keys()];
-    this.searches.clear();
-    for (const scenario of earlier) {
+    const affected = [...this.searches].filter(([, { roles }]) => countFailures(roles) > 0);
+    for (const [scenario] of affected) this.searches.delete(scenario);
+    for (const [scenario] of affected) {
       // The program is no longer called, so these searches stay within the recorded responses.
       this.searches.set(scenario, await this.explore(scenario, this.programs.checkOptions.timeLimit));
       if (this.isViolated) return;
