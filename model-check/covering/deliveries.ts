@@ -5,6 +5,8 @@ import type { Tabulation } from '../tables/tabulation.ts';
 
 /** One saturation may add this many words, or about 8,000 messages. No limit or signal can interrupt a saturation. */
 const MAX_NEW_WORDS = 256;
+/** The limit on the JSON of those messages, which may get longer with each retry. */
+const MAX_NEW_CHARS = 1 << 22;
 
 /** The steps that only send keep producing new messages, so the network may never be saturated. */
 export class EndlessSaturation extends Error {}
@@ -49,6 +51,7 @@ export class Deliveries<S, M extends Envelope, E> {
   private readonly sentBitOffsets = new IntArray();
   /** The messages of `network` that `saturate` has already delivered. */
   private delivered = new Int32Array(16);
+  private messageChars = 0;
 
   /** @param onlySends returns whether a transition leaves every core as it is */
   constructor(tabulation: Tabulation<S, M, E>, onlySends: (transition: number) => boolean) {
@@ -79,6 +82,7 @@ export class Deliveries<S, M extends Envelope, E> {
   saturate(locals: Int32Array, onSend?: (transition: number) => void): void {
     this.delivered.fill(0);
     const maxWords = this.wordCount + MAX_NEW_WORDS;
+    const maxChars = this.messageChars + MAX_NEW_CHARS;
     for (let hasGrown = true; hasGrown; ) {
       hasGrown = false;
       for (let actor = 0; actor < this.inboxes.length; actor++) {
@@ -89,7 +93,7 @@ export class Deliveries<S, M extends Envelope, E> {
           const word = words[index] as number;
           const fresh = (this.network[word] as number) & ~(this.delivered[word] as number);
           if (fresh === 0) continue;
-          if (this.wordCount > maxWords) throw new EndlessSaturation();
+          if (this.wordCount > maxWords || this.messageChars > maxChars) throw new EndlessSaturation();
           (this.delivered[word] as number) |= fresh;
           const unknown = fresh & ~(effects.tabulated[index] ?? 0);
           if (unknown !== 0) this.tabulate(actor, local, index, unknown);
@@ -168,7 +172,9 @@ export class Deliveries<S, M extends Envelope, E> {
   }
 
   private bitsOf(message: number): readonly number[] {
-    const { from, to } = this.tabulation.messages.values[message] as M;
+    const value = this.tabulation.messages.values[message] as M;
+    const { from, to } = value;
+    if (!this.bitsByMessage[message]) this.messageChars += JSON.stringify(value).length;
     this.bitsByMessage[message] ??= to.map((name) => {
       const { messages, words } = this.inboxes[
         this.tabulation.actorIndex(name, `a message of ${from}`)

@@ -14,13 +14,19 @@ const REDUCTION_NAMES = {
  * Says how many states the explored states stand for (`represented`) under symmetry, which has `order` renamings,
  * and with receive-only actors. If dead messages were forgotten, nobody has counted the states in total.
  */
-export function formatRepresentedStates({ symmetry, passive, deadMessages, covering }: Report): string[] {
+export function formatRepresentedStates({
+  symmetry,
+  passive,
+  deadMessages,
+  covering,
+  frontier,
+}: Report): string[] {
   const formatTotal = (represented: number) =>
     deadMessages ? '' : `; ${formatCount(represented, 'state')} in total`;
   const lines: string[] = [];
   if (covering)
     lines.push(
-      `these states cover all others, in ${formatCount(covering.combinations, 'combination')} of local states`,
+      `these states cover all others${frontier > 0 ? ' found so far' : ''}, in ${formatCount(covering.combinations, 'combination')} of local states`,
     );
   if (symmetry) {
     // The symmetry counts only the states of the explored actors.
