@@ -1,10 +1,12 @@
 /** The parts of the benchmark that measure the time to a verdict, however many states the search needs for it. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Report } from '../../model-check/report/report.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
 import { timed } from './native.ts';
 import type { Timing } from './results.ts';
+import type { Setup } from './setup.ts';
 import { createDesignModel, measureTlc, readPaxosModel, type TlcModel } from './tlc.ts';
 
 const MODULES = new URL('../../examples/protocols/public/', import.meta.url);
@@ -144,17 +146,6 @@ export function expectAnswer(
   if (verdict !== 'holds') throw new Error(`${label}: the verdict is ${verdict}: expected holds`);
   if (!reduce && states !== undefined && distinctStates !== states)
     throw new Error(`${label}: ${distinctStates} states: expected ${states}`);
-}
-
-interface Setup {
-  readonly id: string;
-  readonly times: number;
-  /** The paths of the program that measures a process, of the built package, and of its command. */
-  readonly timer: string;
-  readonly folder: string;
-  readonly main: string;
-  /** The Java class path of TLC, or undefined if TLC is not measured. */
-  readonly classPath: string | undefined;
 }
 
 /** Runs every search once before it repeats any, so that a change of load affects all searches alike. */

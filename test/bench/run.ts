@@ -1,4 +1,5 @@
 /** Runs the benchmark: compiles what is to be compiled, runs every process, and checks what each counted. */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { cpus, loadavg, arch as osArch, type as osType, tmpdir, totalmem } from 'node:os';
@@ -26,6 +27,7 @@ import {
 import { measureQuestions } from './questions.ts';
 import { type Cost, labelOf, type Row, type Run, type WalkTiming } from './results.ts';
 import type { Measurements } from './select.ts';
+import type { Setup } from './setup.ts';
 import { argumentsOf, explorersOf, type Space } from './spaces.ts';
 import { measureWalks } from './walks.ts';
 
@@ -61,10 +63,12 @@ export async function runBenchmark(
       ...(tlcPath ? [] : ['TLC: the variable TLC is not set']),
     ];
     for (const what of skipped) say(`SKIPPED: ${what}`);
-    const setup = {
+    const setup: Setup = {
       id,
       times,
       hasSpin: !noSpin,
+      folder,
+      classPath: tlcPath || undefined,
       timer: await compileCost(folder),
       main: await bundleAsPackage(folder),
     };
@@ -74,13 +78,9 @@ export async function runBenchmark(
       tasks.push(...(await prepare(join(folder, `${at}`), space, setup)));
     }
     const rows = await measureAll(tasks, say);
-    const timings = await measureQuestions(
-      questions,
-      { ...setup, folder, classPath: tlcPath || undefined },
-      say,
-    );
+    const timings = await measureQuestions(questions, setup, say);
     const walks: WalkTiming[] = [];
-    for (const sample of walkSamples) walks.push(await measureWalks(sample, { ...setup, folder }, say));
+    for (const sample of walkSamples) walks.push(await measureWalks(sample, setup, say));
     const after = load();
     const machine = { ...describeMachine(), ...(await versions()) };
     const date = new Date().toISOString().slice(0, 10);
@@ -127,15 +127,6 @@ export function expectCounts(row: Task['row'], { states, transitions }: Measurem
   throw new Error(
     `${row.space}: ${labelOf(row)} counts ${states} states and ${transitions} transitions: expected ${row.states} and ${expected}`,
   );
-}
-
-interface Setup {
-  readonly id: string;
-  readonly times: number;
-  readonly hasSpin: boolean;
-  /** The paths of the program that measures a process, and of the built command. */
-  readonly timer: string;
-  readonly main: string;
 }
 
 async function prepare(folder: string, space: Space, setup: Setup): Promise<Task[]> {
@@ -214,7 +205,7 @@ function load(): number {
 function describeMachine() {
   return {
     system: `${osType()} ${osArch()}`,
-    processors: `${cpus().length} x ${cpus()[0]?.model.trim() ?? 'unknown'}`,
+    processors: `${cpus().length} threads of ${cpus()[0]?.model.trim() ?? 'unknown'}`,
     memory: `${Math.round(totalmem() / 2 ** 30)} GiB`,
     node: process.version,
   };

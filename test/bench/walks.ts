@@ -1,4 +1,5 @@
 /** The part of the benchmark that compares walks of an external Raft server with a bare loop of the same calls. */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -15,6 +16,7 @@ import { fileURLToPath } from 'node:url';
 import { SimulationReport } from '../../model-check/walks/simulation-report.ts';
 import { measuredEnvironment, timed } from './native.ts';
 import type { WalkTiming } from './results.ts';
+import type { Setup } from './setup.ts';
 
 export interface WalkSample {
   /** The name that `--only` selects. */
@@ -34,15 +36,6 @@ export const smallestWalkSamples: readonly WalkSample[] = walkSamples.map((sampl
   ...sample,
   walks: 2,
 }));
-
-interface Setup {
-  readonly id: string;
-  readonly times: number;
-  /** The paths of the program that measures a process, of a temporary folder, and of the built command. */
-  readonly timer: string;
-  readonly folder: string;
-  readonly main: string;
-}
 
 const EXIT_INCOMPLETE = 3;
 const quoteForShell = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
