@@ -22,6 +22,7 @@ import type { Envelope, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { EpisodeWalker, type Steer, type WalkEnding } from './episode-walker.ts';
 import { type SimulationReport, selectPropertyToShow } from './simulation-report.ts';
+import type { SteeredRun } from './steered-run.ts';
 import { describeIfUndecidable, type FinishedWalk, WalkTotals } from './totals.ts';
 import { Walker } from './walk.ts';
 
@@ -89,7 +90,11 @@ export interface EpisodeHooks<S, M extends Envelope, E> {
   /** Returns a walk that another thread has taken without a violation, or undefined if this thread must take it. */
   readonly takeElsewhere?: (walk: number) => Promise<FinishedWalk | undefined>;
   /** Called after each walk of this thread, before a violation is shrunk. */
-  readonly onWalk?: (walk: FinishedWalk, isViolated: boolean) => void;
+  readonly onWalk?: (
+    walk: FinishedWalk,
+    isViolated: boolean,
+    run: Pick<SteeredRun<unknown, Envelope, unknown>, 'listSteps' | 'describeSteps'>,
+  ) => void;
   /** Called when the tables are dropped. From then on, the actors get only states that they reach anew. */
   readonly onTablesDropped?: () => void;
 }
@@ -261,7 +266,7 @@ class Simulation<S, M extends Envelope, E> {
       const { length, reachedGoals, firedRules } = taken.run;
       const matches = [...reachedGoals].map(({ name }) => ({ name, length }));
       const finished = { walk, length, isDeadEnd: taken.isDeadEnd, matches, firedRules };
-      onWalk?.(finished, taken.violated.length > 0);
+      onWalk?.(finished, taken.violated.length > 0, taken.run);
       const counterexample = await walker.findCounterexample(walk, taken, () => this.pause());
       if (counterexample) matches.push({ name: counterexample.property, length: counterexample.length });
       this.totals.add(finished);

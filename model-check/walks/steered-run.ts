@@ -1,6 +1,7 @@
 import { isSameJson } from '../json/equality.ts';
 import type { TrackedProperty } from '../properties/property-checker.ts';
-import { compareSteps, type Path, type TakenStep } from '../search/counterexample.ts';
+import type { CounterexampleStep } from '../report/report.ts';
+import { compareSteps, describeTakenStep, type Path, type TakenStep } from '../search/counterexample.ts';
 import type { SystemTables } from '../search/system-tables.ts';
 import type { Break, Envelope, LocalStep, Receive } from '../system/system.ts';
 import { listReceivable, OrderedLink } from '../tables/ordered-link.ts';
@@ -74,6 +75,17 @@ export class SteeredRun<S, M extends Envelope, E> {
   /** Whether the run has violated a property, or has left the system's constraints. */
   get isOver(): boolean {
     return this.violated.length > 0 || this.tables.globalChecks.isBeyondConstraints(this.locals);
+  }
+
+  /** Returns the first actor's part of each step. */
+  listSteps(): LocalStep<S, M, E>[] {
+    return this.steps.map(({ taken }) => this.tables.tabulation.transitionOf(taken[0] as number).step);
+  }
+
+  describeSteps(count: number): CounterexampleStep[] {
+    return this.steps
+      .slice(0, count)
+      .map(({ taken }, index) => describeTakenStep(this.tables, taken, index + 1));
   }
 
   stateOf(actor: string): S {

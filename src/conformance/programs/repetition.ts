@@ -70,7 +70,8 @@ export class Repetitions {
   replay(counterexample: Counterexample, roles: readonly ExternalRole[]): void {
     if (counterexample.property === WELL_BEHAVED_PROPERTY) return;
     for (const role of roles) {
-      const { calls, isComplete } = repeatRun(role, counterexample);
+      role.startNewProcess();
+      const { calls, isComplete } = repeatRun(role, counterexample.steps);
       const earlier = this.results.get(role);
       this.results.set(role, { ...earlier, calls: Math.max(earlier?.calls ?? 0, calls), isComplete });
     }

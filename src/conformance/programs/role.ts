@@ -280,7 +280,10 @@ export class ExternalRole {
     this.currentState = undefined;
     const pending: (CheckedCall & { readonly origin: TransitionWithPath })[] = [];
     for (const [index, origin] of transitions.entries()) {
-      const calls = this.transitionCallsFor(origin).slice(origin.continuesPrevious && index > 0 ? -1 : 0);
+      const calls =
+        origin.continuesPrevious && index > 0
+          ? this.transitionCallsFor(this.usesHistoryAsState ? origin : { ...origin, path: [] }).slice(-1)
+          : this.transitionCallsFor(origin);
       pending.push(...calls.map((call) => ({ ...call, origin })));
       if (pending.length < CALLS_PER_BATCH && index < transitions.length - 1) continue;
 

@@ -88,7 +88,8 @@ export class WalkPool {
   ): Hooks {
     return {
       ...hooks,
-      onWalk: (walk, isViolated) => hooks.onWalk?.(walk, isViolated || ending?.warning !== undefined),
+      onWalk: (walk, isViolated, run) =>
+        hooks.onWalk?.(walk, isViolated || ending?.warning !== undefined, run),
       takeElsewhere: async (walk) => {
         // A warning changes how later walks end, which the workers do not know.
         if (ending?.warning) await this.stop();

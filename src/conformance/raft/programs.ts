@@ -24,7 +24,10 @@ export interface ServerPrograms
   readonly maxFullStates?: number;
   /** The walks that follow the cheap scenarios. By default there are none. */
   readonly walks?: readonly WalkPlan[];
-  /** The command lines for walks by episodes, if a wrapper has another mode for them. */
+  /**
+   * The command lines for walks by episodes, if a wrapper has another mode for them. That mode is the last resort for
+   * code that the wrapper cannot make deterministic, so only its counterexamples are repeated.
+   */
   readonly walkCommands?: readonly string[] | undefined;
   /** The threads that take walks by episodes. By default there is one. */
   readonly walkThreads?: WalkThreads;

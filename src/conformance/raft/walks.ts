@@ -45,6 +45,7 @@ export function walkServers(
         ...(properties && { properties: properties.filter((name) => name !== RECOVERS.name) }),
       },
       { ...pool.extendHooks(hooks, recovery), ending: recovery as never },
+      /* repeatsWalks */ !programs.walkCommands,
     ).finally(() => pool.stop());
     refuseShiftedIndices(roles);
     const namedWarnings = [recovery?.warning ?? [], pool.warning ?? []].flat();
