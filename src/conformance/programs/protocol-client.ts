@@ -6,6 +6,7 @@ import type { ChildProgram, LineResponse } from './child.ts';
 import { parseExactJson } from './exact-json.ts';
 import type { AnyMessage, Finding } from './local-state.ts';
 import { normalizeForLinks, sortPromiseBySlot } from './normalize-messages.ts';
+import { OutboxWatch, UNCLEARED_OUTBOX } from './outbox-watch.ts';
 import type { OutputLine } from './output-lines.ts';
 import {
   type Call,
@@ -78,6 +79,7 @@ export class ProtocolClient {
   private readonly links: readonly Link[];
   /** Whether the transport has validated the responses, so that the role's own format does not apply. */
   private readonly isAdapted: boolean;
+  private readonly outbox = new OutboxWatch();
   private helloResponse: HelloResponse | undefined;
   private schemas: ReturnType<typeof createResponseSchemas> | undefined;
   /**
@@ -213,6 +215,8 @@ export class ProtocolClient {
       callIndex,
     );
     const { state, log, send = [] } = response as Omit<ParsedResponse, 'send'> & { send?: SentMessage[] };
+    if (this.role === 'server' && this.outbox.isPilingUp(send))
+      throw new ProgramError('malformed', UNCLEARED_OUTBOX, callIndex);
     const event = call.type === 'step' ? call.event : undefined;
     const received = event?.type === 'receive' ? event.message : undefined;
 

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import { OutboxWatch } from '../../../src/conformance/programs/outbox-watch.ts';
+
+test.each<[string, boolean, (step: number) => unknown[]]>([
+  ['ever more copies', true, (step) => Array(step).fill('ack')],
+  ['a growing list of retransmissions', false, (step) => [...Array(step).keys()]],
+  ['the same copies in every response', false, () => ['beat', 'beat']],
+  ['a few copies at a time', false, (step) => Array(step % 5).fill('ack')],
+])('a server that sends %s is suspected: %s', (_, expected, sendAt) => {
+  const watch = new OutboxWatch();
+  expect([...Array(50).keys()].some((step) => watch.isPilingUp(sendAt(step)))).toBe(expected);
+});
