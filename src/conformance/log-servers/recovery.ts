@@ -3,9 +3,11 @@ import type {
   Envelope,
   FailedEnding,
   RandomStream,
+  StopReason,
   WalkEnding,
   Warning,
 } from '../../../model-check/internal.ts';
+import type { CheckLimits } from '../programs/limits.ts';
 import type { ObservedServer, ServerEvent } from './adapter.ts';
 import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
 import { listCommands } from './properties.ts';
@@ -23,19 +25,31 @@ const MAX_TICK_ROUNDS = 200;
 const MAX_UNJUDGED_ROUNDS = 6;
 /** A report shows this many rounds. Each of them has commands, and later only every fifth round has. */
 const SHOWN_ROUNDS = 3;
+/** No further round begins after this many steps. Only servers that flood one another get there. */
+const MAX_STEPS = 20_000;
+/** The same limit while a stall is shortened, which takes the rounds many times. */
+const MAX_BRIEF_STEPS = 400;
 
 export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEvent> {
   readonly property = RECOVERS;
   warning: Warning | undefined;
+  /** Why the rounds of some walk were cut short, so that the walks do not count as finished. */
+  stopReason: StopReason | null = null;
+  private readonly limits: CheckLimits;
   private onStall: 'fail' | 'warn' | 'ignore';
 
   /** A stall is a warning by default, since the wrapper's timers may be its cause. */
-  constructor(selectedProperties: readonly string[] | undefined) {
+  constructor(selectedProperties: readonly string[] | undefined, limits: CheckLimits) {
+    this.limits = limits;
     if (!selectedProperties) this.onStall = 'warn';
     else this.onStall = selectedProperties.includes(RECOVERS.name) ? 'fail' : 'ignore';
   }
 
-  finish(run: ServerRun, random: RandomStream): FailedEnding | undefined {
+  finishBriefly(run: ServerRun, random: RandomStream): FailedEnding | undefined {
+    return this.finish(run, random, MAX_BRIEF_STEPS);
+  }
+
+  finish(run: ServerRun, random: RandomStream, maxSteps = MAX_STEPS): FailedEnding | undefined {
     const countDecisions = (server: string) => Object.keys(run.stateOf(server).decided).length;
     const order = random.shuffle(listServers(run));
     // If a server has decided too early, the servers that know least may now decide something else.
@@ -43,8 +57,13 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const members = random.nextChance(0.2) ? order : order.slice(0, majorityOf(run));
     const countsTicks = !order.some((server) => run.stateOf(server).timers.includes('election'));
     const rounds = countsTicks ? MAX_TICK_ROUNDS : MAX_ROUNDS;
-    const stall = takeRounds(run, members, this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : rounds);
-    if (!stall || this.onStall === 'ignore') return undefined;
+    const maxRounds = this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : rounds;
+    const maxLength = run.length + maxSteps;
+    const stall = takeRounds(run, members, (round) => {
+      this.stopReason ??= this.limits.getStopReason();
+      return !this.stopReason && round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength);
+    });
+    if (!stall || this.stopReason || this.onStall === 'ignore') return undefined;
     if (this.onStall === 'fail') return stall;
     this.onStall = 'ignore';
     this.warning = {
@@ -55,14 +74,18 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   }
 }
 
-function takeRounds(run: ServerRun, members: readonly string[], rounds: number): FailedEnding | undefined {
+function takeRounds(
+  run: ServerRun,
+  members: readonly string[],
+  mayBegin: (round: number) => boolean,
+): FailedEnding | undefined {
   const group = new Group(run, members);
   const newCommands = new Set<unknown>();
   const isBehind = (server: string) =>
     !listCommands(run.stateOf(server).decided).some((each) => newCommands.has(each));
   const roundStarts: number[] = [];
   run.undelivered.clear();
-  for (let round = 0; round < rounds; round++) {
+  for (let round = 0; mayBegin(round); round++) {
     roundStarts.push(run.length + 1);
     for (const server of members) {
       group.act(server, 'start');
@@ -88,6 +111,6 @@ function takeRounds(run: ServerRun, members: readonly string[], rounds: number):
       start: roundStarts[0] as number,
       repeatsFrom: roundStarts[SHOWN_ROUNDS - 1] as number,
     },
-    facts: `${connected.join(', ')} of ${run.actors.length} servers stay connected for ${rounds} rounds, but ${failure}`,
+    facts: `${connected.join(', ')} of ${run.actors.length} servers stay connected for ${roundStarts.length} rounds, but ${failure}`,
   };
 }

@@ -1,11 +1,14 @@
 import {
   type Counterexample,
+  describeStopReason,
   type Envelope,
   type EpisodeHooks,
   isSameJson,
   type SimulationOptions,
 } from '../../../model-check/internal.ts';
+import { withoutUndefined } from '../../collections.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
+import { createCheckLimits } from '../programs/limits.ts';
 import { isBreak } from '../programs/local-state.ts';
 import { WalkPool } from '../programs/walk-pool.ts';
 import { type WalkResult, walkPrograms } from '../programs/walks.ts';
@@ -22,7 +25,7 @@ export function walkCluster(
   options: SimulationOptions,
   hooks: EpisodeHooks<ObservedServer, Envelope, ServerEvent> = {},
 ): Promise<WalkResult> {
-  const { properties } = options;
+  const { properties, since, timeLimit } = options;
   const {
     commands,
     callOptions: { onStderr: _, ...callOptions },
@@ -38,7 +41,7 @@ export function walkCluster(
       walkThreads,
     );
     const system = createServerSystem(roles, crashes);
-    const recovery = new Recovery(properties);
+    const recovery = new Recovery(properties, createCheckLimits(withoutUndefined({ since, timeLimit })));
     const { counterexample, ...report } = await walkPrograms(
       system,
       roles,
@@ -61,6 +64,8 @@ export function walkCluster(
             each.first && shown ? { ...each, first: { ...each.first, length: shown.length } } : each,
           ),
         ...(namedWarnings.length > 0 && !counterexample && { namedWarnings }),
+        ...(recovery.stopReason &&
+          !counterexample && { stopped: [{ shard: 0, by: describeStopReason(recovery.stopReason) }] }),
         ...(shown && { counterexample: shown }),
       },
       system,
