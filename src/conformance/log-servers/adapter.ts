@@ -81,11 +81,15 @@ const UNSTARTED: ObservedServer = {
 
 const needsServer = ({ event }: ServerCall): boolean => event?.type !== 'start';
 
+/** Returns an event as the protocol names it. */
+export const toProtocolEvent = <Event>(event: Event): Event =>
+  Object(event).type === 'election' ? { ...event, type: 'timer' } : event;
+
 function formatCall({ state, event, ...call }: ServerCall): string {
   return JSON.stringify({
     ...call,
     state: state?.own,
-    event: event?.type === 'election' ? { ...event, type: 'timer' } : event,
+    event: toProtocolEvent(event),
   });
 }
 

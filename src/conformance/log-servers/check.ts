@@ -1,10 +1,11 @@
 /** The check behind `synod check multi-paxos --server`. */
 import { z } from 'zod';
+import { formatCount } from '../../words.ts';
 import { type SampleOptions, type SamplePart, sampleClusters } from '../programs/sample.ts';
 import { WELL_BEHAVED_PROPERTY } from '../programs/system.ts';
 import type { WalkResult } from '../programs/walks.ts';
 import type { LogServerPrograms } from './programs.ts';
-import { createSafetyProperties, DECIDES } from './properties.ts';
+import { createSafetyProperties, DECIDES, LOG_LENGTH_GOALS, LOG_LENGTHS } from './properties.ts';
 import { RECOVERS } from './recovery.ts';
 import { SEARCHED_SERVERS, searchLogServers } from './search.ts';
 import { walkCluster } from './walks.ts';
@@ -40,5 +41,16 @@ export function sampleLogServers(
     plan.some(({ servers }) => servers === SEARCHED_SERVERS)
       ? (searchOptions, scale) => searchLogServers(programs, searchOptions, scale)
       : undefined,
-  );
+  ).then(summarizeLogLengths);
+}
+
+/** Replaces the goals that count long logs by a line on what was sampled, since no server has to reach them. */
+function summarizeLogLengths({ report, ...result }: WalkResult): WalkResult {
+  const counts = LOG_LENGTH_GOALS.map((goal, index) => {
+    const walks = report.reached.find(({ name }) => name === goal.name)?.walks ?? 0;
+    return `${LOG_LENGTHS[index]} slots in ${formatCount(walks, 'walk')}`;
+  });
+  const covers = report.covers.toSpliced(1, 0, `a server decides at least ${counts.join(', ')}`);
+  const reached = report.reached.filter(({ name }) => name === DECIDES.name);
+  return { ...result, report: { ...report, covers, reached } };
 }

@@ -2,7 +2,7 @@ import { ChildProgram } from '../programs/child.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { type ServerPrograms, withRunningServers } from '../raft/programs.ts';
 import { createUnboundedScenario } from '../raft/scenarios.ts';
-import { ServerAdapter } from './adapter.ts';
+import { ServerAdapter, toProtocolEvent } from './adapter.ts';
 
 export interface LogServerPrograms extends Pick<ServerPrograms, 'commands' | 'callOptions' | 'walkThreads'> {
   /** Set if no server may crash, as for a library without a disk. */
@@ -19,7 +19,7 @@ export function withCluster<T>(
     commands,
     callOptions,
     checkOptions: {},
-    adaptedProtocol: { page: 'multi-paxos-server.md' },
+    adaptedProtocol: { page: 'multi-paxos-server.md', translateInput: toProtocolEvent },
     connect: (command) =>
       new ServerAdapter(new ChildProgram(command, callOptions.timeout, callOptions.onStderr), trustsState),
   };

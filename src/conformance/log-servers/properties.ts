@@ -26,6 +26,14 @@ export const DECIDES: CoverageGoal<ObservedServer, Envelope, ServerEvent> = {
   step: ({ after }) => listCommands(after.state.decided).length > 0,
 };
 
+export const LOG_LENGTHS = [3, 10, 30];
+/** These goals only count the walks with long logs, on any number of threads. */
+export const LOG_LENGTH_GOALS = LOG_LENGTHS.map((slots): typeof DECIDES => ({
+  name: `decides-${slots}-slots`,
+  statement: `A server decides ${slots} slots.`,
+  step: ({ after }) => Object.keys(after.state.decided).length >= slots,
+}));
+
 export function createSafetyProperties(
   servers: readonly string[],
 ): Property<ObservedServer, Envelope, ServerEvent>[] {

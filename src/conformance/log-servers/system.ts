@@ -7,7 +7,7 @@ import type { ExternalRole } from '../programs/role.ts';
 import { type ProgramLimits, withPrograms } from '../programs/system.ts';
 import { createLossyLinks } from '../raft/links.ts';
 import type { ObservedServer, ServerEvent } from './adapter.ts';
-import { createSafetyProperties, DECIDES, nameCommand } from './properties.ts';
+import { createSafetyProperties, DECIDES, LOG_LENGTH_GOALS, nameCommand } from './properties.ts';
 
 type ServerStep = LocalStep<ObservedServer, Envelope, ServerEvent>;
 
@@ -48,7 +48,7 @@ export function createServerSystem(
     })),
     crashes: { budget: canCrash ? crashes : 0 },
     properties: createSafetyProperties(servers),
-    coverageGoals: [DECIDES],
+    coverageGoals: bounds ? [DECIDES] : [DECIDES, ...LOG_LENGTH_GOALS],
     describe: (step) => [describeEvent(step), ...listEffects(step)].join(', and '),
   };
   const limits = bounds && new Map(servers.map((name, index) => [name, toLimits(bounds, index)]));

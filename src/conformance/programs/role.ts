@@ -24,7 +24,7 @@ import {
 import { Probes } from './probes.ts';
 import { type ExternalRoleName, type HelloResponse, type Self, usesBuiltInMessages } from './protocol.ts';
 import { type LineTransport, type ParsedResponse, ProgramError, ProtocolClient } from './protocol-client.ts';
-import { describeChangedResponse, showRoleInput } from './show.ts';
+import { describeChangedResponse, RESET_HINT, showRoleInput } from './show.ts';
 
 /** The command of one program, and the limits on its calls. */
 export interface ProgramOptions extends CallOptions {
@@ -33,7 +33,11 @@ export interface ProgramOptions extends CallOptions {
   /** The links of a design, on which the number and the order of a step's messages matter. */
   readonly links?: readonly Link[];
   /** Present if the transport translates another protocol, which `page` describes, and makes up the states. */
-  readonly adaptedProtocol?: { readonly page: string };
+  readonly adaptedProtocol?: {
+    readonly page: string;
+    /** Returns an input as the program gets it. */
+    readonly translateInput: (input: Input) => Input;
+  };
 }
 
 /** Maps the name of each actor that a program plays to that program. */
@@ -451,7 +455,8 @@ export class ExternalRole {
     path: readonly Input[],
     { kind, message }: ProgramError,
   ): Finding {
-    const show = (shownInput: Input) => showRoleInput(this.name, shownInput);
+    const show = (shownInput: Input) =>
+      showRoleInput(this.name, this.options.adaptedProtocol?.translateInput(shownInput) ?? shownInput);
     const inState =
       'state' in state && !this.options.adaptedProtocol ? ` in state ${previewValue(state.state)}` : '';
     // The first path of a walk is long, and need not be that of the shortened counterexample.
@@ -459,7 +464,9 @@ export class ExternalRole {
       path.length === 0 || this.client.hello.kind === 'stateless' || this.isWalked
         ? ''
         : ` after ${path.map(show).join(', ')}`;
-    const text = `${actor}, given ${show(input)}${inState}${afterPath}, ${message}`;
+    // Only these walks trust no reported state, which would be a further suspect.
+    const hint = kind === 'differs' && this.isWalked && this.options.adaptedProtocol ? `. ${RESET_HINT}` : '';
+    const text = `${actor}, given ${show(input)}${inState}${afterPath}, ${message}${hint}`;
     const finding = { kind, actor, text };
     this.findings.push(finding);
     return finding;

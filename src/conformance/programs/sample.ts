@@ -33,8 +33,16 @@ export const MAX_PLANNED_STEPS = 300;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
+/** Each part keeps at least one walk. The first part makes up for the rounding of the others. */
+function scalePlan(plan: readonly SamplePart[], scale: number): SamplePart[] {
+  const others = plan.slice(1).map(({ walks }) => Math.max(1, Math.round(walks * scale)));
+  const total = Math.round(sum(plan.map(({ walks }) => walks)) * scale);
+  const counts = [Math.max(1, total - sum(others)), ...others];
+  return plan.map(({ servers }, index) => ({ servers, walks: counts[index] as number }));
+}
+
 /**
- * Takes the walks of a plan, up to the first violation. The option `walks` scales the plan to about that total.
+ * Takes the walks of a plan, up to the first violation. The option `walks` scales the plan to that total.
  *
  * @param goal the coverage goal that each part must reach, since servers that do nothing violate nothing
  * @param search follows the walks, and gets the factor by which their plan was scaled
@@ -49,9 +57,8 @@ export async function sampleClusters(
   const planned = sum(plan.map(({ walks }) => walks));
   const shared = { steps: MAX_PLANNED_STEPS, since: performance.now(), ...options, episodes: true };
   const results: WalkResult[] = [];
-  for (const { servers, walks } of plan) {
-    const scaled = Math.max(1, Math.round((walks * (options.walks ?? planned)) / planned));
-    const result = await walkCluster(servers, { ...shared, walks: scaled });
+  for (const { servers, walks } of scalePlan(plan, (options.walks ?? planned) / planned)) {
+    const result = await walkCluster(servers, { ...shared, walks });
     if (result.report.verdict === 'violated') return result;
     results.push(result);
     if (result.report.stopped.length > 0) break;
