@@ -4,6 +4,8 @@
  */
 import { type RandomStream, takeEpisodes } from '../../../model-check/internal.ts';
 import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
+import { PlotPlayer } from './plot-player.ts';
+import { drawPlot } from './plots.ts';
 
 type Style = (run: ServerRun, random: RandomStream, maxSteps: number) => unknown;
 
@@ -71,24 +73,50 @@ const takeStragglers: Style = (run, random, maxSteps) => {
     if (random.nextChance(0.4)) deliverLate(run, random, server);
     for (const send of run.undelivered) {
       if (!members.includes(send.to)) continue;
-      if (random.nextChance(0.12)) break;
+      if (random.nextChance(0.12) || run.length >= maxSteps) break;
       run.deliver(send);
     }
     if (random.nextChance(crashChance)) new Group(run, []).act(random.pick(members) as string, 'crash');
   }
 };
 
-/** A walk by episodes is several times as long as the others. */
-const STYLES: readonly Style[] = [
-  takeEpisodes,
-  takeReigns,
-  takeReigns,
-  takeRivalries,
-  takeRivalries,
-  takeStragglers,
-  takeStragglers,
-  takeStragglers,
+/** Starts ballots that nobody hears of, so that the next rounds pass from one digit to two. */
+function wasteBallots(run: ServerRun, random: RandomStream, maxSteps: number): void {
+  for (let rounds = random.pick([7, 8, 8, 9]) as number; rounds > 0 && run.length < maxSteps; rounds--)
+    for (const server of listServers(run)) new Group(run, []).act(server, 'election');
+  run.undelivered.clear();
+}
+
+const takePlot: Style = (run, random, maxSteps) => {
+  if (random.nextChance(0.25)) wasteBallots(run, random, maxSteps);
+  const player = new PlotPlayer(run, random, maxSteps);
+  for (const turn of drawPlot(random)) player.take(turn);
+  if (random.nextChance(0.4)) player.take({ leader: 'C', reaches: ['majority'], twist: undefined });
+  else if (random.nextChance(0.3))
+    for (const send of [...run.undelivered]) if (run.length < maxSteps) run.deliver(send);
+};
+
+/** A bare majority gets far ahead, so that the others need more than one batch or window to catch up. */
+const takeLongReign: Style = (run, random, maxSteps) => {
+  const members = random.shuffle(listServers(run)).slice(0, majorityOf(run));
+  const group = new Group(run, members);
+  group.elect(members[0] as string);
+  const leader = members.find((server) => run.stateOf(server).leads) ?? (members[0] as string);
+  for (let commands = random.pick([12, 20, 36]) as number; commands > 0 && run.length < maxSteps; commands--)
+    group.act(leader, 'command');
+  if (random.nextChance(0.5)) group.act(leader, 'timer');
+};
+
+/** Each style has its share of 100 walks. Episodes and long reigns take several times as many steps as the others. */
+const SHARES: readonly (readonly [Style, number])[] = [
+  [takePlot, 55],
+  [takeStragglers, 14],
+  [takeRivalries, 12],
+  [takeReigns, 12],
+  [takeEpisodes, 6],
+  [takeLongReign, 1],
 ];
+const STYLES = SHARES.flatMap(([style, share]) => Array<Style>(share).fill(style));
 
 export function takeFaults(run: ServerRun, random: RandomStream, maxSteps: number): boolean {
   return random.pick(STYLES)?.(run, random, maxSteps) !== false;

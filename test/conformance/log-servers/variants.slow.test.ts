@@ -20,7 +20,7 @@ describe('a server in the shape of a real library', python, () => {
 
   test.each([
     ['reuses-slot Leases', 'stability is violated', {}],
-    ['endless-lease Leases', 'none of them becomes the leader', { walks: 30 }],
+    ['endless-lease Leases', 'none of them becomes the leader', { walks: 50 }],
     ['cuts-batch Batches', 'agreement is violated', {}],
     ['shifts-snapshot Snapshots', 'agreement is violated', { ...SAFETY, walks: 100 }],
     ['forgets-votes Decree', 'agreement is violated', SAFETY],

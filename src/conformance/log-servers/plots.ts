@@ -1,0 +1,79 @@
+/**
+ * A *plot* is a list of turns, in each of which one server leads. The fixed plots are the situations that the rules of
+ * Paxos exist for. They need so many particular choices in a row that independent choices almost never reach them.
+ */
+import type { RandomStream } from '../../../model-check/internal.ts';
+
+/** Who receives a proposal. A minority has the leader, and lacks one server for a majority. A peer is one follower. */
+const REACHES = ['nobody', 'leader', 'peer', 'minority', 'majority', 'everyone'] as const;
+export type Reach = (typeof REACHES)[number];
+
+const LEADERS = ['A', 'B', 'C'] as const;
+const TWISTS = [
+  /** The leader goes on with its earlier ballot, whose delayed proposals now arrive. */
+  'resumes',
+  /** The leader crashes before its election. */
+  'restarts',
+  /** The servers that have elected the leader crash before they get a proposal. */
+  'voters-restart',
+  /** All other servers crash before the leader goes on with its earlier ballot. */
+  'resumes-after-outage',
+  /** The leader receives old messages and duplicates as soon as it is a candidate. */
+  'hears-echoes-early',
+  /** The leader receives old messages and duplicates after it has proposed. */
+  'hears-echoes',
+] as const;
+
+export interface Turn {
+  /** Turns with the same letter have the same leader. */
+  readonly leader: (typeof LEADERS)[number];
+  /** The reach of each command. The proposals that the leader takes over travel with the first. */
+  readonly reaches: readonly Reach[];
+  readonly twist: (typeof TWISTS)[number] | undefined;
+}
+
+const turn = (leader: Turn['leader'], reaches: Reach[], twist?: Turn['twist']): Turn => ({
+  leader,
+  reaches,
+  twist,
+});
+
+const PLOTS: readonly (readonly Turn[])[] = [
+  // An old proposal arrives after a newer one, at a server that has missed the newer election.
+  [turn('A', ['nobody']), turn('B', ['majority']), turn('A', ['minority'], 'resumes')],
+  [turn('A', ['nobody']), turn('B', ['majority']), turn('A', ['everyone'], 'resumes')],
+  // Only the promises on disk keep the old leader from deciding.
+  [
+    turn('A', ['nobody']),
+    turn('B', ['nobody'], 'voters-restart'),
+    turn('A', ['majority'], 'resumes'),
+    turn('B', ['majority'], 'resumes'),
+  ],
+  [turn('A', ['nobody']), turn('B', ['majority']), turn('A', ['everyone'], 'resumes-after-outage')],
+  // A promise for a leader's earlier ballot would hide a decision.
+  [turn('A', ['nobody']), turn('B', ['majority']), turn('A', ['majority'], 'hears-echoes-early')],
+  // A vote of a leader's earlier ballot, or a duplicate, would complete its majority.
+  [turn('A', ['peer']), turn('B', ['leader']), turn('A', ['minority'], 'hears-echoes')],
+  [turn('A', ['peer']), turn('A', ['minority'], 'hears-echoes')],
+  // A leader may use a ballot for a second value.
+  [turn('A', ['peer']), turn('A', ['majority'], 'restarts')],
+  // A gap is filled, and then the server with the lost proposal returns.
+  [turn('A', ['leader', 'majority']), turn('B', ['majority']), turn('A', ['majority'])],
+  // A value is chosen at the second attempt, and a rival has a vote from in between, as in figure 8 of the Raft paper.
+  [turn('A', ['minority']), turn('B', ['leader']), turn('A', ['majority']), turn('B', ['majority'])],
+];
+
+function drawTurn(random: RandomStream): Turn {
+  return turn(
+    random.pick(LEADERS) as Turn['leader'],
+    Array.from({ length: 1 + random.nextIntBelow(2) }, () => random.pick(REACHES) as Reach),
+    random.nextChance(0.5) ? random.pick(TWISTS) : undefined,
+  );
+}
+
+/** Returns a random plot, or a fixed plot in which a random turn may replace another. */
+export function drawPlot(random: RandomStream): readonly Turn[] {
+  if (random.nextChance(0.15))
+    return Array.from({ length: 3 + random.nextIntBelow(4) }, () => drawTurn(random));
+  return (random.pick(PLOTS) as Turn[]).map((each) => (random.nextChance(0.05) ? drawTurn(random) : each));
+}

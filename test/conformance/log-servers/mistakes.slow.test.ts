@@ -1,0 +1,128 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { walkCluster } from '../../../src/conformance/log-servers/walks.ts';
+import { MAX_PLANNED_STEPS } from '../../../src/conformance/programs/sample.ts';
+import { root, temporaryFile } from '../../cli/run.ts';
+import { dictator, node, python, sample } from './servers.ts';
+
+const callOptions = { timeout: 60, maxDeliveries: 4 };
+
+type Edits = Readonly<Record<string, string>>;
+
+/** Returns the command of a server in whose source each key is replaced by its value. */
+function edit(edits: Edits, file = 'docs/examples/multi-paxos-server.mjs'): string {
+  let source = readFileSync(join(root, file), 'utf8');
+  for (const [before, after] of Object.entries(edits)) {
+    expect(source).toContain(before);
+    source = source.replace(before, after);
+  }
+  return `node '${temporaryFile('server.mjs', source)}'`;
+}
+
+/** Takes walks of the default plan. To save time, they begin at one that is known to fail, and are not shortened. */
+async function findViolation(command: string, servers: number, firstWalk: number) {
+  const found = new AbortController();
+  const { report } = await walkCluster(
+    servers,
+    { commands: [command], callOptions },
+    { episodes: true, walks: 400, steps: MAX_PLANNED_STEPS, signal: found.signal },
+    { firstWalk, onWalk: (_, isViolated) => isViolated && found.abort() },
+  );
+  return report.counterexample?.property;
+}
+
+const PROMISE = '\n    disk.promised = ballot;';
+const IS_HIGHER = 'vote.ballot > (reports[slot]?.ballot ?? 0)';
+
+test.each<[string, number, Edits]>([
+  [
+    'does not raise its promise when it votes',
+    60,
+    {
+      [PROMISE]: "if (type !== 'accept') disk.promised = ballot;",
+      'ballot: disk.promised': 'ballot: Math.max(ballot, disk.promised)',
+    },
+  ],
+  [
+    'restores its promise from its votes',
+    29,
+    {
+      'readDisk(server)':
+        '{ ...server.disk, promised: Math.max(server.disk.own ?? 0, ...Object.values(server.disk.votes).map((vote) => vote.ballot)) }',
+      'this.disk.promised =': 'this.disk.own = this.disk.promised =',
+    },
+  ],
+  [
+    'counts the votes of earlier ballots',
+    15,
+    {
+      'ballot < disk.promised': "ballot < disk.promised && type !== 'accepted'",
+      [PROMISE]: 'disk.promised = Math.max(ballot, disk.promised);',
+    },
+  ],
+  [
+    'prefers a command to a newer no-op',
+    73,
+    { [IS_HIGHER]: `!reports[slot] || (vote.command && ${IS_HIGHER})` },
+  ],
+  [
+    'compares ballots as text',
+    21,
+    { [IS_HIGHER]: 'String(vote.ballot) > String(reports[slot]?.ballot ?? 0)' },
+  ],
+  [
+    'reports only eight votes',
+    235,
+    { 'votes: disk.votes': 'votes: Object.fromEntries(Object.entries(disk.votes).slice(-8))' },
+  ],
+])('the default walks catch a server that %s', async (_, firstWalk, edits) => {
+  expect(await findViolation(edit(edits), 3, firstWalk)).toBe('agreement');
+});
+
+test.for([
+  ['stale-promise', 3, 4],
+  ['reuses-ballot', 3, 5],
+  ['stale-vote', 5, 114],
+  ['counts-duplicates', 5, 29],
+] as const)('the default walks catch the mistake %s', python, async ([mistake, servers, firstWalk]) => {
+  expect(await findViolation(node(mistake), servers, firstWalk)).toBe('agreement');
+});
+
+test.each<[string, Edits]>([
+  ['does not clear its outbox', { 'outbox.splice(0)': 'outbox' }],
+  ['"reset" leaves something', { 'new Server(self)': 'new Server(self, server?.disk)' }],
+  ['given {"type":"timer","name":"election"}', { 'election() {': "election() { console.log('electing');" }],
+])('the report of a wrong wrapper says: %s', async (facts, edits) => {
+  const { report } = await sample(edit(edits));
+  expect(report.counterexample).toMatchObject({
+    property: 'well-behaved',
+    facts: expect.stringContaining(facts),
+  });
+});
+
+test('an outbox that is never cleared is also noticed in a Raft server', async () => {
+  const server = edit(
+    {
+      'return { state: s, send };':
+        'return { state: s, send: send && (globalThis.outbox = [...(globalThis.outbox ?? []), ...send]) };',
+    },
+    'test/conformance/raft/servers/server.mjs',
+  );
+  const { report } = await sample(server, '--walks 8', 'raft');
+  expect(report.counterexample?.facts).toContain('does not clear its outbox');
+});
+
+test('the time limit ends the last walk of servers that flood one another', async () => {
+  const server = edit({ 'server.receive(event.message)': 'server.broadcast({})' });
+  const { report } = await walkCluster(
+    5,
+    { commands: [server], callOptions },
+    { episodes: true, walks: 1, timeLimit: 1 },
+  );
+  expect([report.walked, report.stopped.length, report.namedWarnings]).toEqual([1, 1, undefined]);
+});
+
+test('the walks of all sizes add up to --walks', async () => {
+  expect((await sample(dictator(), '--walks 6 --steps 5 --property agreement')).report.walked).toBe(6);
+});
