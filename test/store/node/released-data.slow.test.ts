@@ -14,6 +14,8 @@ import { freePorts } from './machine.ts';
 
 const WRITERS_OF_FORMAT_2 = ['50f0789', '0c6d19c', '53038f0'];
 const PATIENCE = { timeout: 120_000, interval: 100 };
+/** Three nodes share one thread here. On a busy machine, they would resend a value of 2 MB faster than they can read it. */
+const PATIENT_SETTINGS = { election: 2000, resend: 3000, retry: 3000, timeout: 30_000 };
 
 /** Keys and values are in base64; a long value is given by its hash. The oldest set has its keys as text. */
 interface Expected {
@@ -46,6 +48,7 @@ async function unpack(commit: string): Promise<{ readonly folder: string; readon
         http: address(2),
       };
     }
+    config.settings = { ...config.settings, ...PATIENT_SETTINGS };
     writeFileSync(file, JSON.stringify(config));
   }
   return { folder, files };
