@@ -27,7 +27,7 @@ const MAX_UNJUDGED_ROUNDS = 6;
 const SHOWN_ROUNDS = 3;
 /** No further round begins after this many steps. Only servers that flood one another get there. */
 const MAX_STEPS = 20_000;
-/** The same limit while a stall is shortened, which takes the rounds many times. */
+/** Replaces `MAX_STEPS` while a stall is shortened, because shortening takes the rounds many times. */
 const MAX_BRIEF_STEPS = 400;
 
 export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEvent> {

@@ -21,7 +21,7 @@ import type { ObservedServer } from './adapter.ts';
 import type { ServerRun } from './group.ts';
 import { type LogServerPrograms, withCluster } from './programs.ts';
 import { RECOVERS } from './recovery.ts';
-import { createServerSystem, type SearchBounds } from './system.ts';
+import { canCrash, createServerSystem, type SearchBounds } from './system.ts';
 import { followSteps, walkCluster } from './walks.ts';
 
 export const SEARCHED_SERVERS = 3;
@@ -65,9 +65,8 @@ export function searchLogServers(
     const repetitions = new Repetitions(limits, MAX_ALTERNATIVE_PATHS);
     const plan = initial.some(({ timers }) => timers.includes('election')) ? ELECTION_BOUNDS : TICK_BOUNDS;
     const covers: string[] = [];
-    const canCrash = programs.crashes !== 0 && roles.some(({ hello }) => hello.restart);
     for (const planned of plan) {
-      const bounds = canCrash ? planned : { ...planned, crashes: 0 };
+      const bounds = canCrash(roles, programs.crashes) ? planned : { ...planned, crashes: 0 };
       const { report, isFinished } = await explore(roles, bounds, options, limits, scale);
       const { counterexample, distinctStates } = report;
       const violation = counterexample && (await confirm(counterexample, programs, options));

@@ -23,6 +23,9 @@ export interface SearchBounds {
   readonly crashes: number;
 }
 
+export const canCrash = (roles: readonly ExternalRole[], crashes = MAX_CRASHES): boolean =>
+  crashes > 0 && roles.some(({ hello }) => hello.restart);
+
 export function createServerSystem(
   roles: readonly ExternalRole[],
   crashes = MAX_CRASHES,
@@ -30,10 +33,10 @@ export function createServerSystem(
 ): OpaqueSystem {
   const servers = roles.flatMap(({ actors }) => actors).sort();
   const isOrdered = roles.some(({ hello }) => hello.orderedLinks);
-  const canCrash = crashes > 0 && roles.some(({ hello }) => hello.restart);
+  const budget = canCrash(roles, crashes) ? crashes : 0;
   const covers = [
     isOrdered ? 'ordered links that break at any time' : 'reordered, delayed, duplicated and lost messages',
-    `commands and timers at any time, and ${canCrash ? `up to ${crashes} crashes in a walk` : 'no crashes'}`,
+    `commands and timers at any time, and ${budget > 0 ? `up to ${budget} crashes in a walk` : 'no crashes'}`,
   ];
   const host: System<ObservedServer, Envelope, ServerEvent> = {
     name: 'multi-paxos',
@@ -46,7 +49,7 @@ export function createServerSystem(
       transition: (state) => ({ rule: null, state, send: [] }),
       internal: (state) => listEvents(index, state),
     })),
-    crashes: { budget: canCrash ? crashes : 0 },
+    crashes: { budget },
     properties: createSafetyProperties(servers),
     coverageGoals: bounds ? [DECIDES] : [DECIDES, ...LOG_LENGTH_GOALS],
     describe: (step) => [describeEvent(step), ...listEffects(step)].join(', and '),

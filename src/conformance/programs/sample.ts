@@ -55,9 +55,10 @@ export async function sampleClusters(
   search?: (options: SimulationOptions, scale: number) => Promise<SampleSearches>,
 ): Promise<WalkResult> {
   const planned = sum(plan.map(({ walks }) => walks));
+  const scale = (options.walks ?? planned) / planned;
   const shared = { steps: MAX_PLANNED_STEPS, since: performance.now(), ...options, episodes: true };
   const results: WalkResult[] = [];
-  for (const { servers, walks } of scalePlan(plan, (options.walks ?? planned) / planned)) {
+  for (const { servers, walks } of scalePlan(plan, scale)) {
     const result = await walkCluster(servers, { ...shared, walks });
     if (result.report.verdict === 'violated') return result;
     results.push(result);
@@ -67,7 +68,7 @@ export async function sampleClusters(
   const reports = results.map(({ report }) => report);
   const isFinished = reports.every(({ stopped, walked, walks }) => stopped.length === 0 && walked === walks);
   const searchedFromMs = performance.now();
-  const searches = isFinished && search ? await search(shared, (options.walks ?? planned) / planned) : {};
+  const searches = isFinished && search ? await search(shared, scale) : {};
   const { violation, covers = [], warning, stoppedBy } = searches;
   if (violation) return violation;
   const idle = reports.find(({ reached }) => !reached.some(({ name, walks }) => name === goal && walks > 0));

@@ -5,7 +5,7 @@ import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts'
 import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
-import { firstSlotOf, type Ledger } from './ledger.ts';
+import { firstSlotOf, type Ledger, listReportedVotes } from './ledger.ts';
 import { listReceived, listSent, type MessageOf, type Step, slotOf } from './step.ts';
 
 const listSenders = (messages: readonly AnyMessage[]) =>
@@ -29,7 +29,7 @@ export function adviseOnProposal(proposal: Proposal, history: readonly Step[], {
   const truncating = promises.find((promise) => 'truncated' in promise && promise.truncated >= slot);
   if (truncating)
     return `propose nothing in slot ${slot}, because ${truncating.from} reports that the slot is truncated, and therefore decided`;
-  const reports = promises.flatMap(({ accepted }): Proposal[] => [accepted ?? []].flat());
+  const reports = promises.flatMap(listReportedVotes);
   const report = highest(reports.filter((each) => slotOf(each) === slot));
   return report
     ? `propose ${showValue(report.value)}, because ${showBallot(report.ballot)} is the highest ballot in which the promises report a vote`

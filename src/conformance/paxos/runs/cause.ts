@@ -91,8 +91,8 @@ export function withCause(
 
   const roleByActor = indexRolesByActor(roles);
   const ledger = new Ledger(setup.selves.find((self) => 'quorums' in self)!.quorums);
-  const judge = new Judge(ledger);
   const steps = restoreSteps(counterexample.steps, setup, roleByActor);
+  const judge = new Judge(ledger, steps);
   const isProgram = (actor: string) => roleByActor.has(actor);
   const causes = steps.flatMap((step) => judge.observe(step)).flatMap(({ cause }) => cause ?? []);
   const cause =

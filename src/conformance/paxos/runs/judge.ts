@@ -9,7 +9,7 @@ import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts'
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { showAnyMessage } from '../../programs/show.ts';
 import { adviseOnMachine, adviseOnProposal, adviseOnReadIndex } from './advice.ts';
-import { firstSlotOf, type Ledger, type Tally } from './ledger.ts';
+import { firstSlotOf, type Ledger, listReportedVotes, type Tally } from './ledger.ts';
 import { type Cause, inSlot, listReceived, type MessageOf, type Step, slotOf } from './step.ts';
 
 export const STATEMENTS = {
@@ -44,18 +44,19 @@ const quote = (text: unknown) => JSON.stringify(text);
 
 export class Judge {
   private readonly ledger: Ledger;
-  private readonly steps: Step[] = [];
+  private readonly steps: readonly Step[];
   /** The latest state of the machine when each read began, by client and number. */
   private readonly machineAtRead = new Map<string, string>();
 
-  constructor(ledger: Ledger) {
+  /** @param steps the steps of the run, which must include each step by the time that it is observed */
+  constructor(ledger: Ledger, steps: readonly Step[]) {
     this.ledger = ledger;
+    this.steps = steps;
   }
 
   /** Records the next step in the ledger, and returns what the step breaks. */
   observe(step: Step): Breach[] {
     const { event, send, log, actor } = step;
-    this.steps.push(step);
     const breaches: Breach[] = [];
     const add = (fault: Fault | undefined, message?: AnyMessage) => {
       if (!fault) return;
@@ -109,7 +110,7 @@ export class Judge {
   private judgePromise(promise: MessageOf<'promise'>, step: Step): Fault | undefined {
     const [request = promise] = listReceived([step]);
     const { from, ballot } = promise;
-    const reports: Proposal[] = [promise.accepted ?? []].flat();
+    const reports = listReportedVotes(promise);
     const invented = reports.find((report) => !this.ledger.findTally(report));
     if (invented)
       return {

@@ -113,3 +113,6 @@ export class Ledger {
 
 export const firstSlotOf = (message: MessageOf<'prepare' | 'promise'>): number =>
   'first' in message ? message.first : 1;
+
+/** A promise of single-decree Paxos reports at most one vote, and a promise of the log reports a list. */
+export const listReportedVotes = ({ accepted }: MessageOf<'promise'>): Proposal[] => [accepted ?? []].flat();

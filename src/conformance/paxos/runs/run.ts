@@ -60,7 +60,7 @@ export class PortRun {
     const { cluster, programs } = settings;
     this.settings = settings;
     this.ledger = new Ledger(cluster.quorums);
-    this.judge = new Judge(this.ledger);
+    this.judge = new Judge(this.ledger, this.steps);
     processes.beginRun([...cluster.selves.map(({ id }) => id), ...WRITERS, ...READERS]);
     for (const self of cluster.selves) {
       const program = programs.get(self.id);

@@ -4,7 +4,7 @@ import { includesQuorum } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { groupBy } from '../../../collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
-import { firstSlotOf, type Ledger } from './ledger.ts';
+import { firstSlotOf, type Ledger, listReportedVotes } from './ledger.ts';
 import { type Cause, listReceived, listSent, type Step, showMessages, slotOf, startsBallot } from './step.ts';
 
 /** The response that an acceptor owes to each request of the highest ballot. */
@@ -126,9 +126,7 @@ function blameProposer(lastBallot: readonly Step[], ledger: Ledger): Cause[] {
     : prepare;
   if (!request) {
     const did = `proposes nothing${isLog ? ` in slot ${slot}` : ''}`;
-    const isReported = promises.some(({ accepted }) =>
-      [accepted ?? []].flat().some((vote) => slotOf(vote) === slot),
-    );
+    const isReported = promises.flatMap(listReportedVotes).some((vote) => slotOf(vote) === slot);
     const reason = `a quorum has promised${slot > 1 ? ', and all earlier slots are chosen' : ''}`;
     return [
       {
