@@ -116,6 +116,7 @@ export function buildLocks(configuration: LocksConfiguration, rules: LockRules):
       `${plural(maxTimeUnits, 'unit')} of time, in each of which a clock advances by ${RATES.slow} or ${RATES.fast} ticks`,
       'any node may propose the end of a lease, at any time after it is over',
       NETWORK_COVERAGE,
+      'no crashes; the replicated log is assumed to be correct (the system multi-paxos checks it)',
     ],
     actors: [
       time([...clients, ...nodes], maxTimeUnits),
