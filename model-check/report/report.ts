@@ -96,7 +96,7 @@ const DifferingResponse = z.strictObject({
   step: z.int().min(1),
   /** A description of the actual response and the expected response. */
   text: z.string(),
-  /** The description as three sentences: what the actor had received, what it did, and what it should have done. */
+  /** The description as separate sentences: what the actor had received, what it did, and what it should have done. */
   lines: z.array(z.string()).optional(),
   /** A test vector that the actor fails, in the format that `synod vectors` writes. */
   vector: Json,

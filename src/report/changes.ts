@@ -24,6 +24,10 @@ export function formatChanges(changed: CounterexampleStep['changed'], show: Show
     if (field === EXCEPTION_FIELD) return [];
     // `field` is empty if the actor's state is not an object.
     const path = field === '' ? actor : `${actor}.${field}`;
+    // A program may report its whole state as JSON in a string.
+    const [fromFields, toFields] = [from, to].map(parseRecord);
+    if (fromFields && toFields && !isSameJson(fromFields, toFields))
+      return formatDifferences(path, fromFields, toFields);
     if (!show) return formatDifferences(path, from, to);
     if (from === undefined || to === undefined) return formatPresence(path, to, show);
     const before = formatValue(from, show);
@@ -39,6 +43,15 @@ const formatPresence = (path: string, to: unknown, show?: Show): string =>
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function parseRecord(value: unknown): Record<string, unknown> | undefined {
+  if (typeof value !== 'string' || !value.startsWith('{')) return undefined;
+  try {
+    return JSON.parse(value);
+  } catch {
+    return undefined;
+  }
+}
 
 function formatDifferences(path: string, from: unknown, to: unknown): string[] {
   if (isSameJson(from, to)) return [];

@@ -54,7 +54,7 @@ export function formatReportLines(
   const { counterexample } = report;
   const scope = formatScope(report, furtherLines, verbose);
   return [
-    formatReportHeading(report),
+    formatShortHeading(report),
     ...describeMutantQuorums(report),
     ...('walked' in report
       ? formatWalkStatistics(report, verbose)
@@ -69,6 +69,18 @@ export function formatReportLines(
     ...formatAssumptions(report),
     ...formatWarnings(report).map((warning) => `${incompleteSymbol()} ${pc.yellow(warning)}`),
   ];
+}
+
+/** These defaults mean nothing to a new user, and "reads index" seems to contradict a verdict that says "no reads". */
+const isDefaultLogMode = (name: string, value: unknown): boolean =>
+  (name === 'requests' && value === 'in-turn') || (name === 'reads' && value === 'index');
+
+/** JUnit keeps the whole heading, because CI servers match the results of different runs by the suite's name. */
+function formatShortHeading(report: AnyReport): string {
+  const options = Object.entries(report.configuration).filter(
+    ([name, value]) => report.system !== 'multi-paxos' || !isDefaultLogMode(name, value),
+  );
+  return formatReportHeading({ ...report, configuration: Object.fromEntries(options) });
 }
 
 /**
@@ -192,14 +204,21 @@ function describeProgramCalls({
 }
 
 /**
- * Formats the verdict line of a report with violations. A bug that violates a requirement also violates the
+ * Formats the verdict of a report with violations. A bug that violates a requirement also violates the
  * lemmas that lead to the requirement, which would read as further bugs, so only the table lists those lemmas.
  */
-function formatViolatedVerdict({ properties, mutant }: AnyReport): string {
+function formatViolatedVerdict({ properties, mutant, counterexample }: AnyReport): string[] {
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
   const requirements = violated.filter(({ kind }) => kind === 'requirement');
   const names = (requirements.length > 0 ? requirements : violated).map(({ name }) => name);
-  return `${violatedSymbol()} ${pc.bold('violated')}: ${names.join(', ')}${mutant ? ` (mutant ${mutant})` : ''}`;
+  return [
+    `${violatedSymbol()} ${pc.bold('violated')}: ${names.join(', ')}${mutant ? ` (mutant ${mutant})` : ''}`,
+    ...(counterexample && names.length > 1
+      ? [
+          `  The run above is for ${counterexample.property}. To see a run for another property, name it with --property.`,
+        ]
+      : []),
+  ];
 }
 
 /**
@@ -260,7 +279,8 @@ function formatScope(report: AnyReport, furtherLines: readonly string[], verbose
   const counted = !verbose && furtherLines.length > MAX_LISTED_CONFIGURATIONS ? furtherLines : [];
   const covers = report.covers.flatMap((line) => {
     if (line === counted[0])
-      return [`full searches of ${counted.length} other configurations, which --verbose lists`];
+      // Some of these searches cover only selected runs, so the line must not call them full.
+      return [`searches of ${counted.length} other configurations; --verbose lists what each one covers`];
     return counted.includes(line) ? [] : [line];
   });
   const bullets = [...covers, ...accepted].map((line) => `  - ${line}`);
@@ -275,7 +295,7 @@ function formatSearchConclusion(report: Report, scope: readonly string[]): strin
   if (verdict === 'violated') {
     const hasUndecided = report.properties.some((property) => property.verdict === 'incomplete');
     return [
-      formatViolatedVerdict(report),
+      ...formatViolatedVerdict(report),
       ...formatCause(report),
       ...(hasUndecided ? ['  The search stopped there, so other properties are undecided.'] : []),
       ...(report.counterexample ? [] : explainMissingRun(report)),
@@ -314,7 +334,7 @@ function formatWalkConclusion(report: SimulationReport, scope: readonly string[]
   const { verdict, properties, restricted, walked } = report;
   if (verdict === 'violated') {
     return [
-      formatViolatedVerdict(report),
+      ...formatViolatedVerdict(report),
       ...(properties.some(({ first }) => !first)
         ? ['  The other properties were not violated in these walks, and may be in others.']
         : []),

@@ -56,6 +56,16 @@ function createBlinker() {
 }
 
 describe('the text report', () => {
+  test('says which of several violated properties the run is for', async () => {
+    const { actors, server } = createPings(1);
+    const printViolationOf = (...names: string[]) => {
+      const properties = names.map((name) => always(name, [server], ({ count }) => count === 0));
+      return printReport(system('pings', { actors, properties }));
+    };
+    expect(await printViolationOf('a', 'b')).toContain('violated: a, b\n  The run above is for a.');
+    expect(await printViolationOf('a')).not.toContain('The run above');
+  });
+
   test('marks a delivery as a duplicate only if it exceeds the sends', async () => {
     const once = createPings(1);
     expect(
@@ -122,6 +132,9 @@ test.each([
   [long, long.slice(1), ['a.f[0]: removed 0']],
   [long, [...long, 29], ['a.f[30]: inserted 29']],
   [[], {}, ['a.f: [] -> {}']],
+  ['{"round": 1, "voters": []}', '{"round": 1, "voters": ["a1"]}', ['a.f.voters: [] -> ["a1"]']],
+  ['{"a":1}', '{ "a":1}', ['a.f: "{\\"a\\":1}" -> "{ \\"a\\":1}"']],
+  ['{a}', '{b}', ['a.f: "{a}" -> "{b}"']],
 ])('gives change %# by its path', (from, to, lines) => {
   expect(formatChanges([{ actor: 'a', field: 'f', from, to }], undefined)).toEqual(lines);
 });

@@ -27,10 +27,18 @@ describe('a report', () => {
     expect(stdout).not.toMatch(/ chosen /);
   });
 
+  test('leaves the default modes of the log out of its heading, but not out of the name in JUnit', async () => {
+    const junit = temporaryFile('report.xml', '');
+    const check = (...options: string[]) => synod('check', 'multi-paxos', '--acceptors', '1', ...options);
+    expect((await check('--junit', junit)).stdout).toMatch(/^multi-paxos .* ballots 1, crashes 0\n/);
+    expect(readFileSync(junit, 'utf8')).toContain('ballots 1, requests in-turn, reads index, crashes 0"');
+    expect((await check('--requests', 'any')).stdout).toMatch(/^multi-paxos .* requests any, crashes 0\n/);
+  });
+
   test('ends a violation with the property and the cause', async () => {
     const { stdout } = await synod('check', 'paxos', '--mutant', 'promise-not-durable');
     expect(stdout).toMatch(
-      /\n✗ violated: agreement.*\n {2}Cause \(step 7\):\n.*\n {4}a1 has forgotten what it must keep on disk/,
+      /\n✗ violated: agreement.*\n {2}Cause \(step 7\):\n.*\n.*\n {4}a1 has forgotten what it must keep on disk/,
     );
   });
 });

@@ -46,11 +46,15 @@ export function sampleLogServers(
 
 /** Replaces the goals that count long logs by a line on what was sampled, since no server has to reach them. */
 function summarizeLogLengths({ report, ...result }: WalkResult): WalkResult {
-  const counts = LOG_LENGTH_GOALS.map((goal, index) => {
-    const walks = report.reached.find(({ name }) => name === goal.name)?.walks ?? 0;
-    return `${LOG_LENGTHS[index]} slots in ${formatCount(walks, 'walk')}`;
+  const counts = LOG_LENGTH_GOALS.map(
+    (goal) => report.reached.find(({ name }) => name === goal.name)?.walks ?? 0,
+  );
+  const parts = LOG_LENGTHS.flatMap((slots, index) => {
+    const walks = counts[index] as number;
+    if (walks > 0) return `at least ${slots} slots in ${formatCount(walks, 'walk')}`;
+    return counts[index - 1] === 0 ? [] : `never as many as ${slots} slots`;
   });
-  const covers = report.covers.toSpliced(1, 0, `a server decides at least ${counts.join(', ')}`);
+  const covers = report.covers.toSpliced(1, 0, `a server decides ${parts.join(', ')}`);
   const reached = report.reached.filter(({ name }) => name === DECIDES.name);
   return { ...result, report: { ...report, covers, reached } };
 }

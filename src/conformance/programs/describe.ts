@@ -3,7 +3,7 @@ import { describeStepByDefault } from '../../../model-check/internal.ts';
 import { type ExternalState, eventToInput, type OpaqueStep, type OpaqueSystem } from './local-state.ts';
 import { usesBuiltInMessages } from './protocol.ts';
 import type { ExternalRole } from './role.ts';
-import { showAnyMessage, showInput } from './show.ts';
+import { describeRoleEvent, showAnyMessage } from './show.ts';
 
 /**
  * Returns the lines in which a report says what is covered for a program: its actors, whether they can crash,
@@ -34,13 +34,6 @@ export function describeProgramCoverage(
   return lines;
 }
 
-/** Describes an event as a phrase that follows the name of the actor. */
-function describeEvent(event: OpaqueStep['event']): string {
-  const input = showInput(eventToInput(event));
-  if (event.type === 'receive') return `receives ${input} from ${event.message.from}`;
-  return event.type === 'request' ? `receives a request for ${event.value}` : `takes the event ${input}`;
-}
-
 /**
  * Describes a step of a counterexample. A program in a Paxos role is described by its input and new messages.
  */
@@ -58,7 +51,7 @@ export function describeProgramStep(
   const result = externalRole.getResult(actor, before.state as ExternalState, eventToInput(event));
   const alreadySent = new Set(before.sent.map((message) => JSON.stringify(message)));
   const newMessages = after.sent.filter((message) => !alreadySent.has(JSON.stringify(message)));
-  const cause = `${role} ${actor} ${describeEvent(event)}`;
+  const cause = `${role} ${actor} ${describeRoleEvent(event)}`;
   if (result.kind === 'finding') return `${cause}, and gives no valid response`;
   if (newMessages.length === 0) return `${cause}, and sends nothing new`;
   return `${cause}, and sends ${newMessages.map(showAnyMessage).join(', ')}`;

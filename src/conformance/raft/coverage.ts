@@ -61,7 +61,7 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
     `${describeLinks(scenario, cluster)}; election timeouts at any time${timers.length > 0 ? '' : ', and no other timers'}`,
     ...(lostKinds.length === 0
       ? []
-      : [`only runs that lose all of these messages: ${lostKinds.map(({ name }) => name).join('; ')}`]),
+      : [`except that these messages are never delivered: ${lostKinds.map(({ name }) => name).join('; ')}`]),
     ...(scenario.configuration.entries > 0 && !scenario.sameCommands
       ? ['no two servers get the same command']
       : []),

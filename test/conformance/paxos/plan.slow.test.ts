@@ -23,7 +23,10 @@ test.each(budget({ ci: ['log-acceptor/nothing-on-disk', 'leader/leaves-gaps'], n
     const { verdict, guiltyAnswers, counterexample } = await check(mistake);
     expect(verdict).toBe('violated');
     if (counterexample?.property !== 'well-behaved')
-      expect(guiltyAnswers?.answers[0]).toMatchObject({ role: mistake.split('/')[0], lines: { length: 3 } });
+      expect(guiltyAnswers?.answers[0]).toMatchObject({
+        role: mistake.split('/')[0],
+        lines: expect.arrayContaining([expect.stringMatching(/^\w+ should /)]),
+      });
   },
 );
 

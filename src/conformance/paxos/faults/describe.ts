@@ -64,7 +64,7 @@ function showBoth(sent: readonly Message[], expected: readonly Message[]): strin
     : short;
 }
 
-/** Returns the three sentences of a cause. If only the next state is wrong, they go on to the inputs that reveal it. */
+/** Returns the sentences of a cause. If only the next state is wrong, they go on to the inputs that reveal it. */
 function describeMistake(
   { actor, pathToState, input, losesLastWrite, sent, revealingInputs }: DifferingResponse,
   expectedMessages: readonly Message[],
@@ -74,11 +74,11 @@ function describeMistake(
   const history = describeHistory(actor, [...pathToState.map(toEvent), call]);
   const [actual, expected] = showBoth(sent, expectedMessages);
   if (revealingInputs.length === 0)
-    return [history, `${actor} then sends ${actual}.`, `${actor} should send ${expected}.`];
+    return [...history, `${actor} then sends ${actual}.`, `${actor} should send ${expected}.`];
   const fault = input === 'restart' ? 'has forgotten what it must keep on disk' : 'is now in a wrong state';
-  const next = revealingInputs.map(toEvent).map(describeEvent).join('; ');
+  const next = revealingInputs.map(toEvent).map(describeEvent).join(' and then ');
   return [
-    history,
+    ...history,
     `${actor} ${fault}: if it ${next}, it sends ${actual}.`,
     `${actor} should send ${expected} instead.`,
   ];

@@ -1,4 +1,4 @@
-/** Explains a wrong step in three sentences: what the program had received, what it did, and what it should do. */
+/** Explains a wrong step: what the program had received, what it did, and what it should do. */
 import { isSameJson, type Report } from '../../../../model-check/internal.ts';
 import { paxosRoles, type Replicated } from '../../../../spec/index.ts';
 import { actorOf } from '../../../../spec/role.ts';
@@ -7,6 +7,7 @@ import type { Self } from '../../programs/protocol.ts';
 import { type ExternalRole, indexRolesByActor } from '../../programs/role.ts';
 import type { ConformanceDraft } from '../../programs/stop-reason.ts';
 import { WELL_BEHAVED_PROPERTY, withPrograms } from '../../programs/system.ts';
+import type { Labels } from '../setup/labels.ts';
 import { PROGRESS_PROPERTY } from '../setup/progress-goal.ts';
 import type { Setup } from '../setup/setup.ts';
 import { startAcceptor, startLeader, startReplica } from '../vectors/log-actors.ts';
@@ -20,10 +21,14 @@ import { type Cause, describeHistory, type RunEvent, type Step } from './step.ts
 
 type WrongResponses = NonNullable<Report['guiltyAnswers']>;
 
+const UNUSUAL_LABELS_NOTE =
+  'This run has unusual rounds, values and names, because they change how the program responds. Check how the program compares and stores them.';
+
 export function describeCause(
   { step, slot, did, should }: Cause,
   steps: readonly Step[],
   selves: readonly Self[],
+  labels?: Labels,
 ): WrongResponses {
   const { actor } = step;
   const self = selves.find(({ id }) => id === actor) as Self;
@@ -35,9 +40,10 @@ export function describeCause(
     !('slot' in event.message) ||
     event.message.slot === slot;
   const lines = [
-    describeHistory(actor, events.filter(isRelevant)),
+    ...describeHistory(actor, events.filter(isRelevant)),
     `${actor} then ${did}.`,
     `${actor} should ${should}.`,
+    ...(labels ? [UNUSUAL_LABELS_NOTE] : []),
   ];
   const vector = buildVector(self, events) as WrongResponses['answers'][number]['vector'];
   return {
@@ -72,7 +78,10 @@ function buildVector(self: Self, events: readonly RunEvent[]): unknown {
   return toVectorLine({ reached: steps.length, steps });
 }
 
-/** Adds the first step of a search's counterexample in which a program breaks a duty, unless the report has a cause. */
+/**
+ * Adds the first step of a search's counterexample in which a program breaks a duty. If the report already has wrong
+ * responses, the duty only rewords the one in that step, because a duty also says why the response is wrong.
+ */
 export function withCause(
   report: ConformanceDraft,
   setup: Setup,
@@ -81,13 +90,7 @@ export function withCause(
   const { counterexample, configuration } = report;
   // The judge knows only one set of acceptors, whose quorums intersect.
   const isJudgeable = !configuration['reconfigure'] && !configuration['allowDisjointQuorums'];
-  if (
-    report.guiltyAnswers ||
-    !counterexample ||
-    !isJudgeable ||
-    counterexample.property === WELL_BEHAVED_PROPERTY
-  )
-    return report;
+  if (!counterexample || !isJudgeable || counterexample.property === WELL_BEHAVED_PROPERTY) return report;
 
   const roleByActor = indexRolesByActor(roles);
   const ledger = new Ledger(setup.selves.find((self) => 'quorums' in self)!.quorums);
@@ -98,7 +101,17 @@ export function withCause(
   const cause =
     causes.find(({ step }) => isProgram(step.actor)) ??
     (counterexample.property === PROGRESS_PROPERTY ? explainStall(steps, ledger, isProgram) : undefined);
-  return cause ? { ...report, guiltyAnswers: describeCause(cause, steps, setup.selves) } : report;
+  if (!cause) return report;
+  const judged = describeCause(cause, steps, setup.selves, setup.labels);
+  return { ...report, guiltyAnswers: report.guiltyAnswers ? reword(report.guiltyAnswers, judged) : judged };
+}
+
+function reword(compared: WrongResponses, judged: WrongResponses): WrongResponses {
+  const answers = compared.answers.map((answer) => {
+    const twin = judged.answers.find(({ step }) => step === answer.step);
+    return twin ? { ...twin, vector: answer.vector } : answer;
+  });
+  return { ...compared, answers };
 }
 
 /** A report has neither the replicas' logs nor repeated messages, so the actors take the steps again. */

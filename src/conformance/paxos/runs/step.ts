@@ -1,9 +1,8 @@
 /** One step of a run of Paxos or Multi-Paxos, as far as it can be seen from outside the actor. */
 import type { Replicated } from '../../../../spec/index.ts';
 import type { ClientEvent } from '../../../../spec/log/states.ts';
-import { showValue } from '../../../../spec/proposal.ts';
 import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';
-import { showAnyMessage } from '../../programs/show.ts';
+import { describeRoleEvent, showAnyMessage } from '../../programs/show.ts';
 
 /** A crash with `lost` also undoes the actor's last write. */
 export type RunEvent = AnyEvent | ClientEvent | { readonly type: 'crash'; readonly lost?: true };
@@ -52,29 +51,17 @@ export const showMessages = (messages: readonly AnyMessage[]): string =>
 
 /** Describes an event as a phrase that follows the name of the actor. */
 export function describeEvent(event: RunEvent): string {
-  switch (event.type) {
-    case 'receive':
-      return `receives ${showAnyMessage(event.message)} from ${event.message.from}`;
-    case 'crash':
-      return `crashes and restarts${event.lost ? ' without its last write' : ''}`;
-    case 'start':
-      return `is asked to propose ${showValue(event.value)}`;
-    case 'request':
-      return `receives a request for ${showValue(event.value)}`;
-    case 'time-out':
-      return 'times out';
-    case 'invoke':
-      return 'begins a request';
-    default:
-      return `gets the event ${event.type}`;
-  }
+  if (event.type === 'crash') return `crashes and restarts${event.lost ? ' without its last write' : ''}`;
+  return event.type === 'invoke' ? 'begins a request' : describeRoleEvent(event);
 }
 
 /** A cause names at most this many events, since the run above it has them all. */
 const MAX_EVENTS_IN_A_CAUSE = 8;
 
-/** Returns the first sentence of a cause. */
-export function describeHistory(actor: string, events: readonly RunEvent[]): string {
-  const shown = events.slice(-MAX_EVENTS_IN_A_CAUSE).map(describeEvent).join('; ');
-  return `${events.length > MAX_EVENTS_IN_A_CAUSE ? 'After earlier steps, ' : ''}${actor} ${shown}.`;
+/** Returns the first sentences of a cause, one for each event. */
+export function describeHistory(actor: string, events: readonly RunEvent[]): string[] {
+  const opening = events.length > MAX_EVENTS_IN_A_CAUSE ? 'After earlier steps, ' : '';
+  return events
+    .slice(-MAX_EVENTS_IN_A_CAUSE)
+    .map((event, index) => `${index === 0 ? opening : ''}${actor} ${describeEvent(event)}.`);
 }
