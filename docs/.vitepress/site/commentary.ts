@@ -27,7 +27,7 @@ interface Note {
   readonly remark: string;
 }
 
-const MOST_NOTES = 3;
+const MIN_NOTES = 3;
 
 /** Returns the text of a step without the actor's role and the name of the phase. */
 export function shortenStep({ actor, text }: { readonly actor: string; readonly text: string }): string {
@@ -70,9 +70,10 @@ export function commentaryOn(
     moments.find(({ rule }) => rule === '2a' || rule === 'propose'),
     moments[0],
   ]);
-  const notes = [...byImportance]
+  const mostImportant = [...byImportance].filter((moment) => moment !== undefined).slice(0, MIN_NOTES);
+  // If only the last step were marked, a reader would think that nothing is chosen before that step.
+  const notes = [...new Set([...mostImportant, choice])]
     .filter((moment) => moment !== undefined)
-    .slice(0, MOST_NOTES)
     .map((moment) => {
       const { number, bar } = moment;
       const step = shortenStep(moment).replace(/receives the promise of \w+, which makes a quorum, and /, '');
