@@ -6,7 +6,7 @@ import type { ActionEvent, Break, Envelope, LocalStep, System } from '../system/
 import type { CounterexampleStep } from './report.ts';
 
 /** The description of the violation in a counterexample to an `alwaysReachable` property. */
-export const OUT_OF_REACH = 'from here no such state can be reached any more';
+export const OUT_OF_REACH = 'from here, no run reaches the goal any more';
 
 /**
  * Describes the step at position `stepNumber` of a run. `steps` has several local steps if several actors

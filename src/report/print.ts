@@ -15,6 +15,7 @@ import type { Report, SimulationReport } from '../../model-check/internal.ts';
 import { findMutant } from '../../spec/mutants/index.ts';
 import { numberedNames } from '../../spec/single-decree/configuration.ts';
 import { describeQuorumCoverage } from '../../spec/single-decree/coverage.ts';
+import type { FurtherLine } from '../conformance/programs/result.ts';
 import { splitQuotedStderr } from '../conformance/programs/stderr.ts';
 import { formatCount, formatInteger } from '../words.ts';
 import {
@@ -49,7 +50,7 @@ export function formatReportLines(
   report: AnyReport,
   system: PrintedSystem,
   verbose = false,
-  furtherLines: readonly string[] = [],
+  furtherLines: readonly FurtherLine[] = [],
 ): string[] {
   const { counterexample } = report;
   const scope = formatScope(report, furtherLines, verbose);
@@ -272,20 +273,25 @@ function explainMissingRun({ foreign = [] }: Report): string[] {
 /** A short report only counts the further configurations of a check of programs, if there are more than this. */
 const MAX_LISTED_CONFIGURATIONS = 3;
 
+function summarizeFurtherSearches(lines: readonly FurtherLine[]): string {
+  const restrictedCount = lines.filter(({ isRestricted }) => isRestricted).length;
+  const caveat =
+    restrictedCount > 0 ? `; in ${restrictedCount} of them, only selected runs were searched` : '';
+  return `searches of ${lines.length} other configurations, which --verbose lists${caveat}`;
+}
+
 /** Lists what the check covered, such as the bounds and the faults, as bullet points. */
-function formatScope(report: AnyReport, furtherLines: readonly string[], verbose: boolean): string[] {
+function formatScope(report: AnyReport, furtherLines: readonly FurtherLine[], verbose: boolean): string[] {
   const accepted =
     'acceptedWarnings' in report ? [`accepted warnings: ${report.acceptedWarnings?.join(', ')}`] : [];
   const counted = !verbose && furtherLines.length > MAX_LISTED_CONFIGURATIONS ? furtherLines : [];
   const covers = report.covers.flatMap((line) => {
-    if (line === counted[0])
-      // Some of these searches cover only selected runs, so the line must not call them full.
-      return [`searches of ${counted.length} other configurations; --verbose lists what each one covers`];
-    return counted.includes(line) ? [] : [line];
+    if (line === counted[0]?.text) return [summarizeFurtherSearches(counted)];
+    return counted.some(({ text }) => text === line) ? [] : [line];
   });
   const bullets = [...covers, ...accepted].map((line) => `  - ${line}`);
   // Without a heading, "no crashes" would seem to apply to the whole check.
-  const firstFurther = report.covers.indexOf(furtherLines[0] as string);
+  const firstFurther = report.covers.indexOf(furtherLines[0]?.text as string);
   return firstFurther === -1 ? bullets : bullets.toSpliced(firstFurther, 0, '  Beyond that configuration:');
 }
 

@@ -71,7 +71,7 @@ test('the counterexample of an unsafe program shows its messages and state chang
   expect(stdout).toMatch(
     /acceptor a1 receives prepare 1\.p2 from p2, and sends promise 1\.p2, nothing accepted\n/,
   );
-  expect(stdout).toMatch(/acceptor a1 receives prepare 1\.p1 from p1, and sends nothing new\n/);
+  expect(stdout).toMatch(/acceptor a1 receives prepare 1\.p1 from p1, and sends nothing\n/);
   expect(stdout).toContain('a1.state.promised: 1.p2 -> 1.p1');
   expect(stdout).toMatch(/✗ violated: agreement/);
 });

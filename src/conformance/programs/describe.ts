@@ -1,5 +1,5 @@
 /** Describes the programs of a system, and their steps, for a report. */
-import { describeStepByDefault } from '../../../model-check/internal.ts';
+import { canonical, describeStepByDefault } from '../../../model-check/internal.ts';
 import { type ExternalState, eventToInput, type OpaqueStep, type OpaqueSystem } from './local-state.ts';
 import { usesBuiltInMessages } from './protocol.ts';
 import type { ExternalRole } from './role.ts';
@@ -35,24 +35,26 @@ export function describeProgramCoverage(
 }
 
 /**
- * Describes a step of a counterexample. A program in a Paxos role is described by its input and new messages.
+ * Describes a step of a counterexample. A program in a Paxos role is described by its input and its messages.
  */
 export function describeProgramStep(
   roleByActor: ReadonlyMap<string, ExternalRole>,
   step: OpaqueStep,
   hostSystem: OpaqueSystem,
 ): string {
-  const { actor, role, event, before, after } = step;
+  const { actor, role, event, before } = step;
   const externalRole = roleByActor.get(actor);
   // The host describes its own actors, crashes, and messages whose format only the host knows.
   if (!externalRole || !usesBuiltInMessages(externalRole.name) || event.type === 'crash')
     return hostSystem.describe?.(step) ?? describeStepByDefault(step);
 
   const result = externalRole.getResult(actor, before.state as ExternalState, eventToInput(event));
-  const alreadySent = new Set(before.sent.map((message) => JSON.stringify(message)));
-  const newMessages = after.sent.filter((message) => !alreadySent.has(JSON.stringify(message)));
   const cause = `${role} ${actor} ${describeRoleEvent(event)}`;
+  if (result.kind === 'unexplored') return cause;
   if (result.kind === 'finding') return `${cause}, and gives no valid response`;
-  if (newMessages.length === 0) return `${cause}, and sends nothing new`;
-  return `${cause}, and sends ${newMessages.map(showAnyMessage).join(', ')}`;
+  const alreadySent = new Set(before.sent.map(canonical));
+  const sends = result.response.send.map(
+    (message) => `${showAnyMessage(message)}${alreadySent.has(canonical(message)) ? ' again' : ''}`,
+  );
+  return `${cause}, and sends ${sends.join(', ') || 'nothing'}`;
 }

@@ -4,11 +4,18 @@ import type { ExternalRole } from './role.ts';
 import type { ScopePart } from './scope.ts';
 import type { ConformanceDraft } from './stop-reason.ts';
 
+/** A line of a report's `covers` that describes a further configuration. */
+export interface FurtherLine {
+  readonly text: string;
+  /** Whether only selected runs of that configuration were searched. */
+  readonly isRestricted: boolean;
+}
+
 /** The result of a check of external programs. */
 export interface ConformanceResult {
   readonly report: Report;
-  /** The lines of the report's `covers` that describe further configurations. A short report only counts them. */
-  readonly furtherLines: readonly string[];
+  /** A short report only counts these lines. */
+  readonly furtherLines: readonly FurtherLine[];
   /** The system that the report describes. */
   readonly system: OpaqueSystem;
   /**

@@ -37,7 +37,11 @@ function conclude(draft: ConformanceResultDraft, limits: CheckLimits): Conforman
         : addWarnings(report, [...listUncheckedCrashes(draft), ...warnings]),
     system,
     roles,
-    furtherLines: scope.filter(({ kind }) => kind === 'configuration').map(describeScopePart),
+    furtherLines: scope.flatMap((part) =>
+      part.kind === 'configuration'
+        ? { text: describeScopePart(part), isRestricted: part.isRestricted ?? false }
+        : [],
+    ),
   };
 }
 

@@ -21,7 +21,12 @@ export type ScopePart =
     }
   | { readonly kind: 'quick' }
   /** A further configuration that holds. */
-  | { readonly kind: 'configuration'; readonly size: string; readonly bounds: string }
+  | {
+      readonly kind: 'configuration';
+      readonly size: string;
+      readonly bounds: string;
+      readonly isRestricted?: boolean;
+    }
   | { readonly kind: 'unfinished'; readonly count: number; readonly total: number }
   /** Default configurations that the user's options rule out. */
   | { readonly kind: 'left-out'; readonly count: number; readonly cause: 'own-bounds' | 'single-actors' }

@@ -29,6 +29,12 @@ test('a cause has a line for each event, and says why the response is wrong', py
   expect(report).toContain('  l1.state.votes.v1: added, with the value ["a2"]\n');
 });
 
+test('a step shows a message that the program has sent before', python, async () => {
+  expect(await printViolation('proposer/round-not-on-disk', '--crashes', '1', '--quick')).toMatch(
+    /proposer p\d is asked to propose v\d, and sends prepare 1\.p\d again\n/,
+  );
+});
+
 test('a cause says why its run has unusual rounds and names', python, async () => {
   const report = await printViolation('acceptor/ballots-as-text', '--acceptors', '1', '--quick');
   expect(report).toMatch(/ should .*\n {4}This run has unusual rounds, values and names, because /);

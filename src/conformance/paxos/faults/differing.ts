@@ -75,10 +75,15 @@ export function findDifferingResponses(
       ),
     ]),
   );
-  const responses = steps.flatMap(
-    ({ actor, event, number: stepNumber }) =>
-      comparators.get(actor)?.compareNextStep(event as unknown as RunEvent, stepNumber) ?? [],
-  );
+  const responses = steps.flatMap(({ actor, event, number: stepNumber }, index) => {
+    const laterSteps = steps.slice(index + 1).filter((later) => later.actor === actor);
+    const laterInputs = laterSteps.map(
+      (later) => eventToInput(later.event as unknown as RunEvent) as PaxosInput,
+    );
+    return (
+      comparators.get(actor)?.compareNextStep(event as unknown as RunEvent, stepNumber, laterInputs) ?? []
+    );
+  });
   return uniqueBy(responses, (response) =>
     response.losesLastWrite
       ? `${response.role}, lost`
@@ -147,8 +152,16 @@ class ActorComparator {
     this.statesBeforeLastChange = this.currentStates;
   }
 
-  /** Feeds the next event to both actors. Returns their response if it differs from ours. */
-  compareNextStep(event: RunEvent, step: number): DifferingResponse | undefined {
+  /**
+   * Feeds the next event to both actors. Returns their response if it differs from ours.
+   *
+   * @param laterInputs the inputs of the actor in the rest of the run
+   */
+  compareNextStep(
+    event: RunEvent,
+    step: number,
+    laterInputs: readonly PaxosInput[],
+  ): DifferingResponse | undefined {
     // In a crash with `lost`, the actor's last change of state had not reached the disk.
     const losesLastWrite = event.type === 'crash' && event.lost === true;
     const input = eventToInput(event) as PaxosInput;
@@ -162,7 +175,7 @@ class ActorComparator {
       losesLastWrite ? this.statesBeforeLastChange.theirs : statesBefore.theirs,
       input,
     );
-    const divergence = this.findDivergence(ourResponse.state, theirResponse.state);
+    const divergence = this.findDivergence(ourResponse.state, theirResponse.state, laterInputs);
     // Our actor follows theirs into a wrong state, so that later responses are not blamed for the same
     // mistake.
     const ourNextState = divergence?.state ?? ourResponse.state;
@@ -201,7 +214,7 @@ class ActorComparator {
    * Returns undefined if no path to `theirState` is found, if no inputs distinguish `ourState` from the
    * corresponding state, or if none distinguish `ourState` from `theirState`.
    */
-  private findDivergence(ourState: unknown, theirState: unknown) {
+  private findDivergence(ourState: unknown, theirState: unknown, laterInputs: readonly PaxosInput[]) {
     const path = this.findShortestPath(theirState);
     if (!path) return undefined;
     const correspondingState = path.reduce<unknown>(
@@ -213,10 +226,12 @@ class ActorComparator {
     const correctState: TaggedState = { version: 'ours', state: ourState };
     if (!this.findDistinguishingInputs(correctState, { version: 'ours', state: correspondingState }))
       return undefined;
-    const revealingInputs = this.findDistinguishingInputs(correctState, {
-      version: 'theirs',
-      state: theirState,
-    });
+    // The later inputs are tried first, so that the cause describes a step that the reader can find in the run.
+    const revealingInputs = this.findDistinguishingInputs(
+      correctState,
+      { version: 'theirs', state: theirState },
+      uniqueBy([...laterInputs, ...this.alphabet], canonical),
+    );
     return revealingInputs && { state: correspondingState, revealingInputs };
   }
 
@@ -226,8 +241,9 @@ class ActorComparator {
   private findDistinguishingInputs(
     stateA: TaggedState,
     stateB: TaggedState,
+    alphabet = this.alphabet,
   ): readonly PaxosInput[] | undefined {
-    return findDistinguishingSequence([stateA, stateB], this.alphabet, (taggedState, input) => {
+    return findDistinguishingSequence([stateA, stateB], alphabet, (taggedState, input) => {
       const { version, state } = taggedState as TaggedState;
       const response = computeResponse(this[version], state, input);
       return { state: { version, state: response.state }, send: response.send };

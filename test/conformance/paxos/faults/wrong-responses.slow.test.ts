@@ -49,7 +49,7 @@ test('reports the wrong response of a program as text, as JSON and as a test vec
   const program = 'python3 examples/python/acceptor_forgets.py';
   const args = ['check', '--acceptor', program, '--acceptors', '1', '--crashes', '1', '--vector', file];
   const words =
-    'a1 receives prepare 1.p2 from p2. a1 crashes and restarts. a1 has forgotten what it must keep on disk: if it receives prepare 1.p1 from p1, it sends promise 1.p1, nothing accepted. a1 should send nothing instead.';
+    'a1 receives prepare 1.p2 from p2. a1 crashes and restarts. a1 has forgotten what it must keep on disk: if it receives accept (1.p1, v1) from p1, it sends accepted (1.p1, v1). a1 should send nothing instead.';
   const { stdout } = await synod(...args, '--verbose');
   expect(stdout.replace(/\s+/g, ' ')).toContain(`Cause (step 7): ${words}`);
   const { guiltyAnswers: reported } = reportIn(await synod(...args, '--json'));
