@@ -1,27 +1,23 @@
 /** The bundled command line on real Spark, in local mode. It needs spark-submit on the PATH. */
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ClusterPosition } from '../../model-check/distributed/index.ts';
 import { openAnyCheckpoint } from '../../src/cli/checkpoint.ts';
 import { correctEntries } from '../../src/systems/suite/entries.ts';
 import { needsTool } from '../needs.ts';
 import {
-  built,
-  folderForAll,
+  command,
   refusal,
   report,
   reportIn,
-  root,
   start,
   synod,
   temporaryFile,
   temporaryFolder,
   timeless,
 } from './run.ts';
-
-const installed = folderForAll();
 
 /** A Spark with its own settings and warehouse. A setting that is `undefined` keeps Spark's default. */
 function spark(overrides: Readonly<Record<string, string | undefined>> = {}, cwd = temporaryFolder()) {
@@ -41,34 +37,33 @@ function spark(overrides: Readonly<Record<string, string | undefined>> = {}, cwd
     .map(([name, value]) => `spark.${name} ${value}\n`);
   writeFileSync(join(cwd, 'spark-defaults.conf'), lines.join(''));
   const env = [`SPARK_CONF_DIR=${cwd}`, 'SPARK_LOCAL_IP=127.0.0.1'];
-  const main = join(installed, 'dist/cli/main.js');
   const check = (...args: string[]) =>
-    start(['env', ...env, process.execPath, main, 'check', ...args, '--json'], { cwd });
+    start(['env', ...env, ...command, 'check', ...args, '--json'], { cwd });
   return { warehouse, check };
 }
 
-const expected = async (...args: string[]) => ({ ...timeless(await report(...args)), engine: 'spark' });
+/** Returns the report of the built-in engine, less the count of dead ends, which a distributed search does not have. */
+async function expected(...args: string[]) {
+  const { deadEnds: _, ...rest } = timeless(await report(...args));
+  return { ...rest, engine: 'spark' };
+}
 
 describe('--engine spark', needsTool('spark-submit'), () => {
-  beforeAll(() => {
-    cpSync(built, installed, { recursive: true });
-    cpSync(join(root, 'src/spark'), join(installed, 'src/spark'), { recursive: true });
-  });
-
   test.each([
-    ['consensus', {}],
-    ['lamport-paxos', { ballots: 2 }],
-    ['paxos', { crashes: 1 }],
-    ['multi-paxos', { leaders: 1 }],
-    ['raft', { snapshots: true }],
-  ])('%s of the suite has the report of the built-in engine', async (system, bounds) => {
+    ['consensus', {}, []],
+    ['lamport-paxos', { ballots: 2 }, []],
+    ['paxos', { crashes: 1 }, []],
+    // With all properties, the verdict would be incomplete: Spark does not check `applied-in-reach`.
+    ['multi-paxos', { leaders: 1 }, ['--property', 'agreement', '--property', 'prefix']],
+    ['raft', { snapshots: true }, []],
+  ])('%s of the suite has the report of the built-in engine', async (system, bounds, flags) => {
     const entry = correctEntries.find(
       (each) =>
         each.system === system &&
         Object.entries(bounds).every(([name, value]) => each.configuration[name] === value),
     );
     expect(entry).toBeDefined();
-    const args = ['--config', temporaryFile('options.json', { system, ...entry?.configuration })];
+    const args = ['--config', temporaryFile('options.json', { system, ...entry?.configuration }), ...flags];
     const { check, warehouse } = spark();
     const run = await check(...args, '--engine', 'spark').ended;
     expect(run).toMatchObject({ status: 0, stderr: '' });
