@@ -29,6 +29,16 @@ function formatDeadEnds({ deadEnds, frontier, reductions }: Report): string[] {
   return [`${count} without a successor${frontier > 0 ? ' so far' : ''}${nearest}`];
 }
 
+/**
+ * Returns the properties that a verdict of `violated` names. A bug that violates a requirement also violates the
+ * lemmas that lead to the requirement, which would read as further bugs, so only the table lists those lemmas.
+ */
+export function nameViolations({ properties }: AnyReport): string[] {
+  const violated = properties.filter(({ verdict }) => verdict === 'violated');
+  const requirements = violated.filter(({ kind }) => kind === 'requirement');
+  return (requirements.length > 0 ? requirements : violated).map(({ name }) => name);
+}
+
 /** Says in which states an incomplete search has found no violation. */
 export function describeExtent({ deadMessages, covering, diameter }: Report): string {
   return deadMessages?.unverified || covering ? 'in the states explored' : `up to depth ${diameter}`;

@@ -25,6 +25,7 @@ import {
   formatGrowth,
   formatSearchEnds,
   formatWarnings,
+  nameViolations,
 } from './caveats.ts';
 import { colors as pc } from './colors.ts';
 import { formatCounterexampleLines, isExternalRaft, type PrintedSystem } from './counterexample.ts';
@@ -204,14 +205,9 @@ function describeProgramCalls({
   return `${command} (${actors.join(', ')}): ${formatCount(callCount, 'call')}, ${repeatedText} repeated${otherPathsText}`;
 }
 
-/**
- * Formats the verdict of a report with violations. A bug that violates a requirement also violates the
- * lemmas that lead to the requirement, which would read as further bugs, so only the table lists those lemmas.
- */
-function formatViolatedVerdict({ properties, mutant, counterexample }: AnyReport): string[] {
-  const violated = properties.filter(({ verdict }) => verdict === 'violated');
-  const requirements = violated.filter(({ kind }) => kind === 'requirement');
-  const names = (requirements.length > 0 ? requirements : violated).map(({ name }) => name);
+function formatViolatedVerdict(report: AnyReport): string[] {
+  const { mutant, counterexample } = report;
+  const names = nameViolations(report);
   return [
     `${violatedSymbol()} ${pc.bold('violated')}: ${names.join(', ')}${mutant ? ` (mutant ${mutant})` : ''}`,
     ...(counterexample && names.length > 1

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
+import { nameViolations } from '../../../src/report/caveats.ts';
 import type { Answer } from '../site/answer.ts';
 import { digits, steps } from '../site/words.ts';
 import RunStory from './RunStory.vue';
@@ -9,9 +10,6 @@ import VerdictCaveats from './VerdictCaveats.vue';
 const { found } = defineProps<{ found: Answer }>();
 
 const report = computed(() => found.report);
-const broken = computed(() =>
-  report.value.properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name),
-);
 const marks = { holds: '✓', violated: '✗', incomplete: '?' } as const;
 const words = { holds: 'holds', violated: 'violated', incomplete: 'not decided' } as const;
 </script>
@@ -20,7 +18,7 @@ const words = { holds: 'holds', violated: 'violated', incomplete: 'not decided' 
   <div class="report">
     <p :class="['verdict', report.verdict]">
       <template v-if="report.verdict === 'holds'"><strong>✓ Holds</strong> in every reachable state</template>
-      <template v-else-if="report.verdict === 'violated'"><strong>✗ Violated:</strong> {{ broken.join(', ') }}</template>
+      <template v-else-if="report.verdict === 'violated'"><strong>✗ Violated:</strong> {{ nameViolations(report).join(', ') }}</template>
       <template v-else><strong>? Incomplete:</strong> stopped by {{ report.stopped }}. No violation
         {{ found.caveats.extent }}.</template>
     </p>

@@ -23,6 +23,7 @@ export function testChecks(open: OpenSite): void {
     const steps = report.counterexample?.steps ?? [];
     const receipts = steps.filter(({ message }) => message !== null).length;
     await box.locator('[data-state="done"]').waitFor();
+    expect(await box.locator('.report .verdict').innerText()).toBe('✗ Violated: agreement');
     expect(await box.locator('.run-diagram .message').count()).toBe(receipts);
     expect(await box.locator('.run-diagram .step').count()).toBe(steps.length);
     const caption = box.locator('.live .caption');
