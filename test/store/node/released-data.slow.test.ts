@@ -123,13 +123,16 @@ describe('data written by a released version', () => {
     }
   });
 
-  test.each(['53038f0', '1d98376', '0bf596a'])('is fully restored from the backup of %s', async (commit) => {
-    const { folder, files } = await unpack(commit);
-    const configs = files.map((file) => readConfig(file));
-    for (const { data } of configs) rmSync(data, { recursive: true });
-    await startNodes(configs, true);
-    const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
-    expect(restored.status, restored.stdout).toBe(0);
-    for (const config of configs) await expectWholeStore(config, commit);
-  });
+  test.each(['53038f0', '1d98376', '0bf596a', '03144a9'])(
+    'is fully restored from the backup of %s',
+    async (commit) => {
+      const { folder, files } = await unpack(commit);
+      const configs = files.map((file) => readConfig(file));
+      for (const { data } of configs) rmSync(data, { recursive: true });
+      await startNodes(configs, true);
+      const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
+      expect(restored.status, restored.stdout).toBe(0);
+      for (const config of configs) await expectWholeStore(config, commit);
+    },
+  );
 });
