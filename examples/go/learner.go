@@ -26,6 +26,10 @@ func (l *Learner) Receive(m Message) []any {
 // count learns a value from a quorum of votes for proposals that are alike.
 func (l *Learner) count(m Message, alike func(one, other Proposal) bool) []any {
 	if l.Learned != nil {
+		// The first announcement may have been lost, so a distinguished learner repeats it after each vote.
+		if m.Type == "accepted" && len(l.self.AnnouncesTo) > 0 {
+			return l.learn(*l.Learned)
+		}
 		return nil
 	}
 	if m.Type == "decision" {

@@ -2,8 +2,9 @@ package main
 
 // Self is what an actor knows about itself and the others.
 type Self struct {
-	ID      string `json:"id"`
-	Quorums struct {
+	ID          string   `json:"id"`
+	AnnouncesTo []string `json:"announcesTo"`
+	Quorums     struct {
 		Phase1 [][]string `json:"phase1"`
 		Phase2 [][]string `json:"phase2"`
 	} `json:"quorums"`

@@ -6,6 +6,7 @@ from synod import key, quorum, stateful
 class Learner:
     def __init__(self, actor):
         self.quorums = actor["quorums"]["phase2"]
+        self.announces = bool(actor["announcesTo"])
         self.learned = None
         self.votes = set()
 
@@ -14,7 +15,8 @@ class Learner:
 
     def receive(self, message):
         if self.learned is not None:
-            return []
+            # The first announcement may have been lost, so a distinguished learner repeats it after each vote.
+            return self.learn(self.learned) if message["type"] == "accepted" and self.announces else []
         if message["type"] == "decision":
             return self.learn(message["value"])
         self.votes.add((key(message["ballot"]), message["value"], message["from"]))

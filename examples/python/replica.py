@@ -1,6 +1,6 @@
 """A replica of plain Multi-Paxos: synod check multi-paxos --replica "python3 examples/python/replica.py" --replicas 1
 
-The comments name the rules of spec/log/replica.ts. There are no reads, snapshots, catch-up or reconfigurations."""
+The comments name the rules of spec/multi-paxos/replica.ts."""
 
 from synod import key, log_role, quorum
 
@@ -18,21 +18,31 @@ class Replica:
 
     def handle(self, message):
         match message["type"]:
-            case "accepted" if message["slot"] not in self.disk["decided"]:
-                return self.count(message)
+            case "accepted" if message["slot"] in self.disk["decided"]:
+                # Rule remind. Without it, a leader that has missed or forgotten this decision waits forever.
+                return self.announce(message["slot"], self.disk["decided"][message["slot"]])
+            case "accepted":
+                return self.learn(message)
             case "decision" if message["slot"] not in self.disk["decided"]:  # Rule learn-decision.
                 return self.decide(message["slot"], message["value"])
+            case "catch-up":  # Rule ask.
+                return [{"type": "ask", "after": self.disk["applied"]}]
+            case "ask":  # Rule supply.
+                missed = [entry for entry in self.log()["decided"] if entry["slot"] > message["after"]]
+                return [{"type": "decision", "to": [message["from"]], **entry} for entry in missed]
         return []
 
-    def count(self, vote):
-        """Rules count and learn. Votes of different ballots do not add up, even if they are for the same value."""
+    def learn(self, vote):
+        """Rule learn. Votes of different ballots do not add up, even if they are for the same value."""
         slot, value = vote["slot"], vote["value"]
         self.votes.setdefault(slot, set()).add((key(vote["ballot"]), vote["from"]))
         voters = {acceptor for ballot, acceptor in self.votes[slot] if ballot == key(vote["ballot"])}
         if not quorum(self.me["quorums"]["phase2"], voters):
             return []
-        announcements = [{"type": "decision", "slot": slot, "value": value}] if self.me["announcesTo"] else []
-        return announcements + self.decide(slot, value)
+        return self.announce(slot, value) + self.decide(slot, value)
+
+    def announce(self, slot, value):
+        return [{"type": "decision", "slot": slot, "value": value}] if self.me["announcesTo"] else []
 
     def decide(self, slot, value):
         """Applies slots in order. A decision that closes a gap can make several slots ready."""

@@ -92,8 +92,8 @@ const LogRead = z.strictObject({
 const changes = { changes: z.array(Change).readonly().optional() };
 
 /**
- * A replica has applied and truncated the slots up to `last`. Acceptors may truncate these slots too, and
- * leaders need not propose in them.
+ * A replica has applied the slots up to `last`, so leaders need not propose in them. An acceptor gets this message only
+ * from a replica that has truncated these slots, and truncates them too.
  */
 export const LogTruncated = z.strictObject({
   type: z.literal('truncated'),

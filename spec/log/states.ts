@@ -1,16 +1,19 @@
 /**
- * The state, the events and the context of each role of Multi-Paxos. A context is the constant input of a
- * role's rules, such as the actor's name and its peers. These types have their own file because the rules of
- * one feature, such as reads, span several roles.
+ * The state, the events and the context of each full role, which extend those of the plain roles in
+ * ../multi-paxos/. A context is the constant input of a role's rules, such as the actor's name and its peers.
+ * These types have their own file because the rules of one feature, such as reads, span several roles.
  */
 import { z } from 'zod';
 import { ActorId, Ballot } from '../ballot.ts';
-import { Value } from '../proposal.ts';
+import type { PlainAcceptorContext } from '../multi-paxos/acceptor.ts';
+import { type PlainLeaderContext, Request, TimeOut } from '../multi-paxos/leader.ts';
+import { CatchUp, type PlainReplicaContext, ReplicaState } from '../multi-paxos/replica.ts';
 import type { Rule } from '../role.ts';
 import { Decided, Slot, SlotProposal } from './entry.ts';
 import { type LogMessage, LogReceive } from './message.ts';
 import { Change, type Membership } from './reconfiguration.ts';
-import { Replicated } from './state-machine.ts';
+
+export { CatchUp, ReplicaState, Request, TimeOut };
 
 /**
  * What an acceptor remembers: a single promise for all slots, and the highest-numbered accepted proposal of
@@ -24,13 +27,7 @@ export const LogAcceptorState = z.strictObject({
 });
 export type LogAcceptorState = z.infer<typeof LogAcceptorState>;
 
-export interface LogAcceptorContext {
-  readonly id: ActorId;
-  /** The recipients of each vote: all replicas, or the distinguished ones. */
-  readonly tells: readonly ActorId[];
-  /** Whether refused requests get a nack. */
-  readonly nacks: boolean;
-}
+export type LogAcceptorContext = PlainAcceptorContext;
 
 export type LogAcceptorRule = Rule<LogAcceptorContext, LogAcceptorState, LogReceive, LogMessage>;
 
@@ -106,14 +103,6 @@ export const LeaderState = z.strictObject({
 });
 export type LeaderState = z.infer<typeof LeaderState>;
 
-/** The election time-out: no heartbeat has arrived for a while, so the server starts its own ballot. */
-export const TimeOut = z.strictObject({ type: z.literal('time-out') });
-export type TimeOut = z.infer<typeof TimeOut>;
-
-/** A command from outside the system. The leader handles it like a client's `request` message. */
-export const Request = z.strictObject({ type: z.literal('request'), value: Value });
-export type Request = z.infer<typeof Request>;
-
 /** The heartbeat timer. */
 export const Beat = z.strictObject({ type: z.literal('beat') });
 export type Beat = z.infer<typeof Beat>;
@@ -133,8 +122,7 @@ export interface Election {
   readonly backOff: number;
 }
 
-export interface LeaderContext extends Membership {
-  readonly id: ActorId;
+export interface LeaderContext extends PlainLeaderContext, Membership {
   /** The replicas that serve reads; empty if all reads go through the log. */
   readonly replicas: readonly ActorId[];
   /**
@@ -142,38 +130,16 @@ export interface LeaderContext extends Membership {
    * ballot.
    */
   readonly election?: Election | undefined;
-  /**
-   * The paper's alpha: the leader proposes in slot i only if it knows that all slots up to i - window are
-   * decided.
-   */
-  readonly window: number;
 }
 
 export type LeaderRule = Rule<LeaderContext, LeaderState, LeaderEvent, LogMessage>;
 
-/** A vote that a replica has received. */
-const Vote = z.strictObject({ acceptor: ActorId, proposal: SlotProposal });
-export type Vote = z.infer<typeof Vote>;
+/** A vote that a replica has received. The full replica keeps its votes sorted. */
+export type Vote = ReplicaState['votes'][number];
 
-/**
- * The state of a replica: the votes for undecided slots, in a fixed order, and its log. The log is durable.
- * It must be written atomically with the state machine and the sessions, since all three reflect the same
- * applied slot.
- */
-export const ReplicaState = z.strictObject({ votes: z.array(Vote).readonly(), ...Replicated.shape });
-export type ReplicaState = z.infer<typeof ReplicaState>;
-
-export interface ReplicaContext extends Pick<Membership, 'quorums' | 'changesAfter'> {
-  readonly id: ActorId;
-  /**
-   * The recipients of this replica's decisions. A distinguished replica informs the other replicas and the
-   * leaders. With reconfiguration, any replica that counts votes may inform a leader. Otherwise empty.
-   */
-  readonly announcesTo: readonly ActorId[];
-  /** Whether this replica replies to clients. */
-  readonly replies: boolean;
-  /** The other replicas, which receive this replica's snapshots and catch-up requests. */
-  readonly peers: readonly ActorId[];
+export interface ReplicaContext extends PlainReplicaContext, Pick<Membership, 'changesAfter'> {
+  /** Whether any replica of the cluster truncates its log. By default, this is true once this replica has done so. */
+  readonly snapshots?: boolean;
   /** The acceptors that this replica tells when it truncates its log, so that they can do the same. */
   readonly acceptors: readonly ActorId[];
 }
@@ -181,10 +147,6 @@ export interface ReplicaContext extends Pick<Membership, 'quorums' | 'changesAft
 /** The truncation timer. */
 export const Truncate = z.strictObject({ type: z.literal('truncate') });
 export type Truncate = z.infer<typeof Truncate>;
-
-/** The catch-up timer: other replicas may know more of the log. */
-export const CatchUp = z.strictObject({ type: z.literal('catch-up') });
-export type CatchUp = z.infer<typeof CatchUp>;
 
 export const ReplicaEvent = z.discriminatedUnion('type', [Truncate, CatchUp, LogReceive]);
 export type ReplicaEvent = z.infer<typeof ReplicaEvent>;

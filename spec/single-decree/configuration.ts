@@ -60,6 +60,12 @@ export const PaxosConfiguration = z
       .describe(
         'p1 starts a ballot only when it has none in progress; also checks that a value is chosen eventually',
       ),
+    recovery: z
+      .boolean()
+      .optional()
+      .describe(
+        'also check that timers alone restore progress from every state, if all earlier messages are lost',
+      ),
   })
   .check(({ value, issues }) => {
     // Intersection cannot be checked on malformed quorums.
@@ -75,6 +81,9 @@ export const PaxosConfiguration = z
     }
     if (value.learning === 'all' && value.distinguished !== undefined) {
       addIssue(['distinguished'], value.distinguished, '--distinguished requires --learning distinguished');
+    }
+    if (value.recovery && value.learners === 0) {
+      addIssue(['learners'], 0, 'expected at least 1 learner, because a recovery ends when learners learn');
     }
     const distinguished = value.distinguished ?? 1;
     if (value.learning === 'distinguished' && distinguished > value.learners) {

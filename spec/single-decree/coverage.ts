@@ -62,6 +62,7 @@ export function findIdlePaxosRules(topology: Topology): Record<string, string> {
     count:
       (voteRecipientCount === 0 && 'no learners') ||
       (hasSingletonQuorums(quorums.phase2) && 'every acceptor alone is a phase 2 quorum'),
+    remind: learners.length === voteRecipientCount && 'no learner is informed by a distinguished one',
     'learn-decision':
       learners.length === voteRecipientCount && 'no learner is informed by a distinguished one',
     nack: (!nacks && 'nacks are off') || (ballots.length < 2 && 'only one ballot'),

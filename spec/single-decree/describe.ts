@@ -34,6 +34,8 @@ export function describePaxosStep(step: PaxosStep): string {
       return `learner ${actor} is notified that ${message.from} accepted ${describeMessage(message)}`;
     case 'learn':
       return `learner ${actor} is notified that ${message.from} accepted ${describeMessage(message)}, and learns ${showLearnedValue(after)}`;
+    case 'remind':
+      return `learner ${actor} is notified that ${message.from} accepted ${describeMessage(message)}, and announces ${showLearnedValue(after)} again`;
     case 'learn-decision':
       return `learner ${actor} is notified by ${message.from} that ${showLearnedValue(after)} is chosen`;
     default:

@@ -23,6 +23,7 @@ import { withDistinguishedProposer } from './distinguished-proposer.ts';
 import { createPaxosFacts, type RoleState } from './facts.ts';
 import { progressProperties } from './progress-properties.ts';
 import { createPaxosProperties, type PaxosEvent } from './properties.ts';
+import { paxosRecovery } from './recovery.ts';
 import { show } from './show.ts';
 
 export type PaxosSystem = System<RoleState, Message, PaxosEvent>;
@@ -68,7 +69,11 @@ export function paxos(
     ],
     crashes: { budget: configuration.crashes },
     symmetry: createRenamingSymmetries(symmetryGenerators(topology), sortLearnerVotes),
-    properties: [...createPaxosProperties(topology, facts), ...progressProperties(topology)],
+    properties: [
+      ...createPaxosProperties(topology, facts),
+      ...progressProperties(topology),
+      ...(configuration.recovery ? [paxosRecovery(topology, roles)] : []),
+    ],
     coverageGoals: createPaxosCoverageGoals(topology, facts),
     rules: [...Object.values(paxosRoles).flatMap((role) => Object.keys(role.rules)), 'crash'],
     idleRules: findIdlePaxosRules(topology),

@@ -86,7 +86,7 @@ function formatOverviewLine(
 ): string {
   const symbolIfNoFailure = unfinishedCount > 0 ? incompleteSymbol : holdsSymbol;
   const symbol = failedCount > 0 ? violatedSymbol : symbolIfNoFailure;
-  return `${symbol()} ${name.padEnd(15)} ${text}${formatShortfall(failedCount, unfinishedCount)}`;
+  return `${symbol()} ${name.padEnd(17)} ${text}${formatShortfall(failedCount, unfinishedCount)}`;
 }
 
 const formatShortfall = (failedCount: number, unfinishedCount: number) =>

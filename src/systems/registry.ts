@@ -14,7 +14,9 @@ import {
   MultiPaxosConfiguration,
   multiPaxos,
   PaxosConfiguration,
+  PlainMultiPaxosConfiguration,
   paxos,
+  plainMultiPaxos,
   RaftConfiguration,
   ReplicatedLogConfiguration,
   raft,
@@ -111,6 +113,12 @@ export const systems: readonly NamedSystem[] = [
     MultiPaxosConfiguration,
     multiPaxos,
     toNamedMutants(logMutants, logMutated),
+  ),
+  toNamedSystem(
+    'plain-multi-paxos',
+    'the plain roles of Multi-Paxos, without reads, snapshots, elections or reconfiguration',
+    PlainMultiPaxosConfiguration,
+    plainMultiPaxos,
   ),
   toNamedSystem(
     'replicated-log',
@@ -271,7 +279,7 @@ function createMixtureMutant(system: NamedSystem, partTexts: readonly string[]):
   );
 
   const build = (configuration: unknown) => {
-    rejectUnmixable(versions);
+    rejectUnmixable(versions, configuration);
     const correctSystem = system.build(configuration);
     const actorsByMutant = assignActors(
       '--mutant',
@@ -319,7 +327,7 @@ function createUpgradeMutant(system: NamedSystem, names: readonly string[]): Nam
 
   const older = versions.length === 2 ? (versions[0] as NamedMutant) : undefined;
   const build = (configuration: unknown) => {
-    if (older !== newer) rejectUnmixable([older, newer]);
+    if (older !== newer) rejectUnmixable([older, newer], configuration);
     return withRollingUpgrades((older ?? system).build(configuration), newer.build(configuration));
   };
   return {
@@ -334,7 +342,11 @@ function createUpgradeMutant(system: NamedSystem, names: readonly string[]): Nam
 }
 
 /** Throws an InputError for a version whose mistake would be lost in a cluster with other versions. */
-function rejectUnmixable(versions: readonly (NamedMutant | undefined)[]): void {
+function rejectUnmixable(versions: readonly (NamedMutant | undefined)[], configuration: unknown): void {
+  if ((configuration as { readonly recovery?: boolean }).recovery)
+    throw new InputError(
+      '--recovery cannot be checked in a cluster with several versions: a recovery runs one version in all actors',
+    );
   const unmixable = versions.find((version) => version?.changesProperties);
   if (!unmixable) return;
   throw new InputError(

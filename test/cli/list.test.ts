@@ -49,6 +49,7 @@ describe('synod list', () => {
     expect(names(found.systems)).toEqual([
       'paxos',
       'multi-paxos',
+      'plain-multi-paxos',
       'replicated-log',
       'locks',
       'raft',

@@ -24,5 +24,5 @@ export async function refused(args: readonly string[], words: Words): Promise<vo
 /** Words of the error about an unknown system. */
 export const modules = [
   'module',
-  'paxos, multi-paxos, replicated-log, locks, raft, lamport-paxos, voting, consensus',
+  'paxos, multi-paxos, plain-multi-paxos, replicated-log, locks, raft, lamport-paxos, voting, consensus',
 ];

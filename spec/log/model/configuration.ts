@@ -85,7 +85,7 @@ export const MultiPaxosConfiguration = z
     ),
     allowDisjointQuorums: PaxosConfiguration.shape.allowDisjointQuorums,
     /**
-     * With reconfiguration, leaders must learn the decisions even if learning is "all". Each replica that
+     * With reconfiguration or recovery, leaders must learn the decisions even if learning is "all". Each replica that
      * counts votes then informs the leader on its own node.
      */
     learning: z
@@ -95,6 +95,7 @@ export const MultiPaxosConfiguration = z
         'which replicas receive the votes: all, or only the first (distinguished), which informs the other replicas and the leaders',
       ),
     nacks: z.boolean().default(false).describe('acceptors send a nack when they reject a request'),
+    recovery: PaxosConfiguration.shape.recovery,
   })
   .check(({ value, issues }) => {
     if (issues.length > 0) return;
@@ -107,6 +108,12 @@ export const MultiPaxosConfiguration = z
         ['replicas'],
         replicas,
         'expected at least 1 replica, because leaders learn of a reconfiguration from replicas',
+      );
+    if (value.recovery && replicas === 0)
+      addIssue(
+        ['replicas'],
+        replicas,
+        'expected at least 1 replica, because a recovery ends when replicas apply a command',
       );
     if (value.catchUp && replicas < 2)
       addIssue(
@@ -218,7 +225,7 @@ export function logTopologyOf(options: z.input<typeof MultiPaxosConfiguration>):
   // Each leader starts at a different command, so that leaders compete for a slot with different values.
   const commandInTurn = (leader: ActorId, slot: Slot) =>
     commands[(slot - 1 + leaders.indexOf(leader)) % commands.length] as string;
-  const informedIfAllLearn = changed ? leaders : [];
+  const informedIfAllLearn = changed || configuration.recovery ? leaders : [];
 
   return {
     acceptors,

@@ -44,6 +44,7 @@ export function logIdleRules(
         'every acceptor alone is a phase 2 quorum'),
     'learn-decision':
       (learning === 'all' || replicas < 2) && 'no replica receives decisions from a distinguished replica',
+    remind: topology.decisionRecipients.length === 0 && 'no replica announces its decisions',
     decided: topology.decisionRecipients.length === 0 && 'no leader receives decisions from a replica',
     nack: (!nacks && 'nacks are off') || (topology.ballots.length < 2 && 'only one ballot'),
     preempted: (!nacks && 'nacks are off') || (leaders < 2 && 'only one leader'),
@@ -88,7 +89,7 @@ export function logCoverage(
   );
   const recipients =
     learning === 'all'
-      ? `every replica receives every vote${topology.changed ? ', and informs the leader of its node of decisions' : ''}`
+      ? `every replica receives every vote${topology.decisionRecipients.length > 0 ? ', and informs the leader of its node of decisions' : ''}`
       : 'votes go to r1, decisions from there to the others and the leaders';
   return [
     `${plural(acceptors, 'acceptor')}; ${leaders.join(', ')}; ${replicas === 0 ? 'no replicas' : `${plural(replicas, 'replica')}; ${recipients}`}`,

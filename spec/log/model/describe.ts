@@ -105,6 +105,8 @@ function describeReceive({ actor, role, rule, before, after }: LogStep, message:
       return `replica ${actor} receives ${describeVote(message)}`;
     case 'learn':
       return `replica ${actor} receives ${describeVote(message)} and learns that the value is chosen${describeApplying(before, after)}`;
+    case 'remind':
+      return `replica ${actor} receives ${describeVote(message)} and announces again that the slot is decided`;
     case 'learn-decision':
       return `replica ${actor} learns from ${from} that ${describeNews(message)}${describeApplying(before, after)}`;
     default:

@@ -51,6 +51,7 @@ import { describeLogStep } from './describe.ts';
 import { type LogEvent, type LogRoleState, logFactsOf } from './facts.ts';
 import { journal } from './journal.ts';
 import { logPropertiesOf } from './properties.ts';
+import { logRecovery } from './recovery.ts';
 import { showLog } from './show.ts';
 
 export type MultiPaxosSystem = System<LogRoleState, LogMessage, LogEvent>;
@@ -111,7 +112,10 @@ export function multiPaxos(
       ],
       sortReplicaVotes,
     ),
-    properties: logPropertiesOf(topology, facts),
+    properties: [
+      ...logPropertiesOf(topology, facts),
+      ...(configuration.recovery ? [logRecovery(topology, roles)] : []),
+    ],
     coverageGoals: logCoverageGoalsOf(topology, facts),
     rules: [...Object.values(logRoles).flatMap((role) => Object.keys(role.rules)), 'crash'],
     idleRules: logIdleRules(configuration, topology),

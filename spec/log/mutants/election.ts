@@ -68,6 +68,14 @@ const suppliesAllButLast = withAssumedState(logRoles.replica.rules['supply'], ({
   truncated: Math.max(0, truncated - 1),
 }));
 
+/** Does nothing, as if the role did not have the rule. */
+const noRule: ReplicaRule = () => undefined;
+
+/** Asks the other replicas for decisions, but tells the leader nothing. */
+const onlyAsks: ReplicaRule = (context, state, event) =>
+  logRoles.replica.rules['ask']?.({ ...context, snapshots: false }, state, event);
+
+const recoveryBounds = { acceptors: 1, leaders: 1, replicas: 1, slots: 1, recovery: true };
 const catchUpBounds = { leaders: 1, replicas: 2, catchUp: true };
 
 /** Bugs in leader election, retransmission and catch-up. */
@@ -107,6 +115,22 @@ export const electionMutants: readonly LogMutant[] = [
         resend: resendsAll,
       }),
     smallest: { acceptors: 1, leaders: 2, slots: 1, ballots: [2, 1], election: 'asynchronous' },
+  },
+  {
+    name: 'decision-announced-once',
+    breaks:
+      'A replica ignores the votes in a decided slot, so a leader that has missed or forgotten the decision never moves its window.',
+    who: 'Synod up to 0.3.0, whose log stopped after one restart of the leader, and ports of those rules.',
+    roles: (roles) => withReplica(roles, { remind: noRule }),
+    smallest: recoveryBounds,
+  },
+  {
+    name: 'truncation-announced-once',
+    breaks:
+      'A replica does not repeat how far the log is decided, so a leader can wait forever for votes in a truncated slot.',
+    who: 'Implementations that add snapshots to a log in which only votes lead to announcements.',
+    roles: (roles) => withReplica(roles, { ask: onlyAsks }),
+    smallest: { ...recoveryBounds, snapshots: true, nacks: true, election: 'asynchronous' },
   },
   {
     name: 'catch-up-with-votes',

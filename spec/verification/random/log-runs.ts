@@ -78,6 +78,7 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
         replies: true,
         peers,
         acceptors: acceptorIds,
+        snapshots: true,
       };
       return network.add(run.start(roles.replica, context));
     });
@@ -99,7 +100,7 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
     const requestCommand = () =>
       request(createCommandEntry({ client: 'batch', number: ++commandCount, operation: 'x' }));
 
-    /** Lets a node catch up, and tell its leader what is decided, as a leader needs after a change. */
+    /** Lets a node catch up, and truncate its log. */
     function catchUp({ replica }: Node): void {
       network.trigger(replica, { type: 'catch-up' });
       network.flush();
@@ -203,7 +204,9 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
       campaign(new Choices([]), active);
       request(lastCommand);
       network.flush();
-      if (!isApplied()) nodes.forEach(catchUp);
+      // A truncation would also tell a leader what is decided, but no timer guarantees one.
+      for (const replica of replicas) network.trigger(replica, { type: 'catch-up' });
+      network.flush();
     }
     if (!isApplied())
       run.fail('eventually-applied', 'all messages arrive, but a replica does not apply the command');

@@ -20,7 +20,7 @@ export const REPLICA_LEMMAS = {
   'tells-the-truth':
     'A decision that a replica sends has the chosen value. A truncation or a snapshot covers only applied slots, and has all changes in them. A snapshot also has their whole result.',
   'replica-announces':
-    'A replica announces each slot that it learns from votes, each snapshot that it installs, and each truncation.',
+    'A replica announces each slot that it learns from votes, each snapshot that it installs, and each truncation. It announces a decided slot again after each vote there, and its last applied slot when it catches up with a truncated log.',
   'catches-up':
     'A replica asks for the slots after its last applied one. If it is asked, and has learned the first missing slot, it sends that slot or a snapshot.',
 };
@@ -54,6 +54,7 @@ export class ReplicaJudge {
     const input = event.type === 'receive' ? event.message : event;
     const installs = input.type === 'snapshot' && input.last > known.prefix;
     const firstApplied = (installs ? input.last : known.prefix) + 1;
+    const isLateVote = input.type === 'accepted' && known.has(input.slot);
     if (event.type === 'receive') this.recordReceived(event.message);
     const learnedFromVotes = this.learnFromVotes();
     this.judgeState(state);
@@ -67,6 +68,9 @@ export class ReplicaJudge {
       if (missed) this.run.fail('replica-announces', `${missed} gets no ${type} message for slot ${slot}`);
     };
     for (const slot of learnedFromVotes) expectTold(announcesTo, 'decision', slot);
+    if (isLateVote && input.slot > state.truncated) expectTold(announcesTo, 'decision', input.slot);
+    else if (isLateVote) expectTold(announcesTo, 'truncated', state.truncated);
+    if (input.type === 'catch-up' && state.truncated > 0) expectTold(announcesTo, 'truncated', known.prefix);
     if (installs) expectTold(announcesTo, 'truncated', input.last);
     if (input.type === 'truncate' && known.prefix > 0) {
       expectTold([...announcesTo, ...acceptors], 'truncated', known.prefix);
@@ -154,7 +158,7 @@ export class ReplicaJudge {
   private judgeCatchUp(input: LogMessage | ReplicaEvent, sent: readonly LogMessage[]): void {
     const { run, known, context } = this;
     if (input.type === 'catch-up')
-      run.expectEqual('catches-up', 'sent', sent, [
+      run.expectEqual('catches-up', 'sent', selectByType(sent, 'ask'), [
         { type: 'ask', from: context.id, to: context.peers, after: known.prefix },
       ]);
     if (input.type !== 'ask' || !known.has(input.after + 1)) return;

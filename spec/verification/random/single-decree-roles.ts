@@ -188,7 +188,8 @@ export const proposerCheck: RandomCheck<keyof typeof PROPOSER_LEMMAS> = {
 const LEARNER_LEMMAS = {
   'learns-what-is-chosen':
     'A learner learns a value as soon as a quorum has voted for it in one ballot, or another learner announces it, and not before. It never changes or forgets the value.',
-  'learner-announces': 'A distinguished learner announces the value when it learns the value from votes.',
+  'learner-announces':
+    'A distinguished learner announces the value when it learns the value from votes, and again after each later vote.',
 };
 
 export const learnerCheck: RandomCheck<keyof typeof LEARNER_LEMMAS> = {
@@ -225,7 +226,7 @@ export const learnerCheck: RandomCheck<keyof typeof LEARNER_LEMMAS> = {
         const sent = learner.receive({ type: 'accepted', from, to: [id], ballot, value });
         const learns = learned === null && isQuorum(electorate, 'phase2', voters.add(from));
         if (learns) learned = value;
-        expectLearned(sent, learns && announcesTo.length > 0);
+        expectLearned(sent, learned !== null && announcesTo.length > 0);
         run.reach('a value is learned after twenty votes', learns && run.steps.length > 20);
       }
     }
@@ -249,7 +250,10 @@ export const learnerCheck: RandomCheck<keyof typeof LEARNER_LEMMAS> = {
       for (let count = choose.count(200); count > 0; count--) {
         const proposal = { ballot: { round: ++round, proposer: 'p1' }, value: choose.pick(values) };
         proposals.push({ ...proposal, voters: new Set([from]) });
-        expectLearned(learner.receive({ type: 'accepted', from, to: [id], ...proposal }), false);
+        expectLearned(
+          learner.receive({ type: 'accepted', from, to: [id], ...proposal }),
+          learned !== null && announcesTo.length > 0,
+        );
       }
     }
 

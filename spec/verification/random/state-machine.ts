@@ -74,7 +74,7 @@ export const stateMachineCheck: RandomCheck<keyof typeof LEMMAS> = {
     const context = {
       quorums: listQuorums(createMajorityElectorate(acceptors)),
       acceptors,
-      announcesTo: [],
+      announcesTo: ['p1'],
       replies: true,
     };
     const replicas = REPLICAS.map((id) =>
@@ -107,7 +107,8 @@ export const stateMachineCheck: RandomCheck<keyof typeof LEMMAS> = {
       const { value } = createCommandEntry({ client: 'c1', number, operation: `${number}` });
       const vote = { to: [replica.id], ballot: { round: 1, proposer: 'p1' }, slot, value };
       expectReplies(
-        acceptors.flatMap((from) => replica.receive({ type: 'accepted', from, ...vote })),
+        // The last vote is a duplicate, which must not repeat the reply.
+        [...acceptors, 'a1'].flatMap((from) => replica.receive({ type: 'accepted', from, ...vote })),
         [reply],
       );
     }

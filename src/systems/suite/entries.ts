@@ -246,6 +246,42 @@ export const correctEntries: readonly SuiteEntry[] = [
     crashes: 1,
   }),
 
+  // Timers alone restore progress if all earlier messages are lost: for single-decree Paxos, and for the log with
+  // three acceptors, reads, elections, snapshots and a reconfiguration.
+  expectHolds('paxos', { proposers: 1, learners: 2, learning: 'distinguished', crashes: 1, recovery: true }),
+  expectHolds('paxos', { acceptors: 2, learners: 1, nacks: true, crashes: 1, recovery: true }),
+  ...[
+    { acceptors: 3, replicas: 1, slots: 1 },
+    { replicas: 2, slots: 1, learning: 'distinguished', clients: 'w,r' },
+    { leaders: 2, replicas: 1, slots: 1, nacks: true, election: 'asynchronous' },
+    { replicas: 2, nacks: true, election: 'asynchronous', snapshots: true },
+    { replicas: 2, window: 1, commands: 1, reconfigure: 'a2', snapshots: true },
+  ].map((bounds) =>
+    expectSafe('multi-paxos', { acceptors: 1, leaders: 1, crashes: 1, recovery: true, ...bounds }),
+  ),
+
+  // The plain roles, whose checks always include that recovery.
+  { ...expectHolds('plain-multi-paxos', {}), symmetry: true },
+  expectHolds('plain-multi-paxos', { leaders: 1, crashes: 1 }),
+  expectHolds('plain-multi-paxos', { acceptors: 1, slots: 2, ballots: [2, 1] }),
+  expectHolds('plain-multi-paxos', {
+    acceptors: 1,
+    replicas: 2,
+    slots: 2,
+    window: 1,
+    crashes: 1,
+    nacks: true,
+  }),
+  expectHolds('plain-multi-paxos', {
+    acceptors: 1,
+    leaders: 1,
+    replicas: 2,
+    slots: 2,
+    catchUp: true,
+    crashes: 1,
+    learning: 'distinguished',
+  }),
+
   // Locks that expire. Clocks run at different rates, and a client renews its lease or requests the lock
   // again.
   expectHolds('locks', {}),

@@ -180,7 +180,10 @@ describe('a replica', () => {
     });
     expect(r1.state).toMatchObject({ applied: 1, machine: 'x' });
     expect(r1.state.votes.map(({ proposal }) => proposal.slot)).toEqual([2]);
-    r1.ignores(receive(accepted('a2', '1.p1 1 c1:1:x')));
+    expect(r1.takes(receive(accepted('a2', '1.p1 1 c1:1:x')))).toEqual({
+      rule: 'remind',
+      send: [decision('r1', ['p1', 'r2'], 1, 'c1:1:x')],
+    });
   });
 
   test('waits at a gap, then applies all that waited, in order, and answers each client', () => {

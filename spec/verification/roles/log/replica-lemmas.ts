@@ -261,7 +261,7 @@ export function replicaLemmas(
     {
       name: 'replica-announces',
       statement:
-        'A replica announces the slots that it learns from votes or from a snapshot, and the slots that it truncates, to the actors that learn from it.',
+        'A replica announces the slots that it learns from votes or from a snapshot, and the slots that it truncates, to the actors that learn from it. A vote in a decided slot makes it announce that slot again.',
       wrong({ event, sent, before, after }) {
         if (announcesTo.length === 0) return undefined;
         const reachesAll = (message: LogMessage) =>
@@ -273,6 +273,10 @@ export function replicaLemmas(
               ((message.type === 'decision' && message.slot === slot) ||
                 (message.type === 'truncated' && message.last >= slot)),
           );
+        const vote =
+          event.type === 'receive' && event.message.type === 'accepted' ? event.message : undefined;
+        if (vote && before.history.known.includes(vote.slot) && !isAnnounced(vote.slot))
+          return `${id} receives a vote in the decided slot ${vote.slot}, but does not announce that slot again`;
         // A decision that the replica has itself received need not be passed on.
         const receivedSlot =
           event.type === 'receive' && event.message.type === 'decision' ? event.message.slot : 0;

@@ -27,6 +27,7 @@ const FEATURES = {
   reads: { runs: 10, roles: ['acceptor', 'leader', 'replica'] },
   snapshots: { runs: 10, roles: ['acceptor', 'leader', 'replica'] },
   election: { runs: 10, roles: ['leader'] },
+  // Catch-up is part of plain Multi-Paxos, but released runners know these files by name.
   'catch-up': { runs: 10, roles: ['replica'] },
 } as const;
 type Feature = keyof typeof FEATURES;
@@ -109,7 +110,6 @@ class Cluster {
       snapshots: (choose) => network.trigger(choose.pick(replicas), { type: 'truncate' }),
       election: (choose) =>
         network.trigger(this.pickLeader(choose), { type: choose.pick(['beat', 'resend'] as const) }),
-      'catch-up': (choose) => network.trigger(choose.pick(replicas), { type: 'catch-up' }),
     };
     const useFeature = featureActions[feature];
     return [
@@ -117,6 +117,10 @@ class Cluster {
       [5, (choose) => this.failOver(choose)],
       [2, (choose) => this.duel(choose)],
       [3, (choose) => this.repeatDecisions(choose)],
+      [
+        feature === 'catch-up' ? 6 : 2,
+        (choose) => network.trigger(choose.pick(replicas), { type: 'catch-up' }),
+      ],
       ...(useFeature ? [[6, useFeature] as const] : []),
       ...network.listFaults([...acceptors, ...leaders, ...replicas]),
     ];
@@ -171,7 +175,7 @@ class Cluster {
     return command;
   }
 
-  /** Delivers the earlier decisions again. A leader that has missed one could otherwise not move its window. */
+  /** Delivers the earlier decisions again. A leader that has missed one then moves its window without a new ballot. */
   private repeatDecisions(choose: Choices): void {
     const { active } = this;
     const sent = this.replicas.flatMap(({ vector }) => vector.steps.flatMap(({ send }) => send));
