@@ -3,15 +3,15 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-/** Debian has no Go 1.25, so a machine that has only apt cannot get it. */
-const canGetRecentGo = process.env.GITHUB_ACTIONS || !spawnSync('micromamba', ['--version']).error;
+/** Debian has neither Go 1.25 nor actionlint, so a machine that has only apt cannot get them. */
+const hasOnlyApt = !process.env.GITHUB_ACTIONS && spawnSync('micromamba', ['--version']).error;
 
 /** A test that is skipped for any other reason counts as failed. test/needs.ts records the reasons. */
 const ALLOWED_SKIPS = [
   'SYNOD_SHARED does not name the public data',
   'this user cannot mount a file system',
   'a tool is missing (spark-submit)',
-  ...(canGetRecentGo ? [] : ['a tool is missing (go 1.25)']),
+  ...(hasOnlyApt ? ['a tool is missing (go 1.25)', 'a tool is missing (actionlint)'] : []),
 ];
 
 const { testResults } = JSON.parse(readFileSync(process.argv[2], 'utf8'));

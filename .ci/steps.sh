@@ -1,9 +1,13 @@
-# Runs and counts the steps of .ci/run, which sets `root` and `work`.
+# Runs and counts the steps of .ci/run, which sets `root` and `work`. Steps may run in the background, so they
+# record their results in files.
 
-passed=0 failed=0 skipped=0
+# Each line has the numbers of passed, failed and skipped tests.
+counts="$work/counts"
 # The failures and the reasons of skips, which are repeated at the end.
 notes="$work/notes"
+: >"$counts"
 : >"$notes"
+mkdir "$work/reports"
 
 # step NAME COMMAND...: counts as one test.
 step() {
@@ -11,26 +15,23 @@ step() {
   shift
   printf '\n=== %s\n' "$name"
   if "$@"; then
-    passed=$((passed + 1))
+    echo 1 0 0 >>"$counts"
     echo "--- $name: passed, $((SECONDS - started)) s"
   else
-    failed=$((failed + 1))
+    echo 0 1 0 >>"$counts"
     echo "--- $name: FAILED, $((SECONDS - started)) s" | tee -a "$notes"
   fi
 }
 
 # suite NAME COMMAND...: a step that runs vitest, whose tests are counted too.
 suite() {
-  step "$1" run_vitest "${@:2}"
+  step "$1" run_vitest "$work/reports/$1.json" "${@:2}"
 }
 
 run_vitest() {
-  local report="$work/report.json" status=0 counts p f s
-  rm -f "$report"
-  "$@" --reporter=default --reporter=json --outputFile.json="$report" || status=1
-  counts="$(node "$root/.ci/count-tests.mjs" "$report" 2>>"$notes")" || status=1
-  read -r p f s <<<"$counts"
-  passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+  local report="$1" status=0
+  "${@:2}" --reporter=default --reporter=json --outputFile.json="$report" || status=1
+  node "$root/.ci/count-tests.mjs" "$report" >>"$counts" 2>>"$notes" || status=1
   return "$status"
 }
 
@@ -42,7 +43,13 @@ with_node() {
 }
 
 summarize() {
+  local passed=0 failed=0 skipped=0 p f s
+  while read -r p f s; do
+    passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+  done <"$counts"
   echo
+  node "$root/.ci/longest-files.mjs" "$work"/reports/{fast,slow}' tests.json'
+  echo "CI took $SECONDS s."
   cat "$notes"
   echo "$passed passed, $failed failed, $skipped skipped"
   ((failed == 0))

@@ -16,6 +16,20 @@ jobs:
       # Tests wait until the processes that they have killed are gone.
       options: --init
     timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        # The parts of .ci/parts.sh. The longer ones are split into shards.
+        part:
+          - specification
+          - engine
+          - commands 1/2
+          - commands 2/2
+          - programs 1/2
+          - programs 2/2
+          - node
+          - manual
+          - package
     steps:
       - uses: actions/checkout@v6
         with:
@@ -25,4 +39,6 @@ jobs:
         with:
           go-version: '1.25'
           cache: false
-      - run: bash .ci/run
+      - run: GOBIN=/usr/local/bin go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+        if: matrix.part == 'package'
+      - run: bash .ci/run ${{ matrix.part }}

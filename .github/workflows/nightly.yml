@@ -25,6 +25,7 @@ jobs:
         with:
           go-version: '1.25'
           cache: false
+      - run: GOBIN=/usr/local/bin go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/install-tools "$RUNNER_TEMP/tools"
       - name: Spark

@@ -36,11 +36,11 @@ function problemsOf(row: ClaimRow): string[] {
   return row.testFiles.filter((file) => !filesOfCi.has(file)).map((file) => `CI does not run ${file}`);
 }
 
-test('the page has its claims, and .ci/run runs both commands in full', () => {
+test('the page has its claims, and .ci/run runs both commands', () => {
   expect(claimRows.length).toBeGreaterThan(30);
   const script = readFileSync(join(root, '.ci/run'), 'utf8');
   for (const command of Object.keys(SCRIPTS_OF_CI))
-    expect(script).toMatch(new RegExp(`^suite .* ${command} --$`, 'm'));
+    expect(script).toMatch(new RegExp(`^suite .* ${command} -- "\\$\\{selection\\[@]}"$`, 'm'));
 });
 
 test.each(claimRows)('CI runs the tests of the row: $claim', (row) => {

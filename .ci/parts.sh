@@ -1,0 +1,20 @@
+# The parts of CI. Each test file belongs to one part, so a new folder of tests cannot be left out.
+
+parts=(specification engine commands programs node manual package)
+
+# tests_of PART: lists the test files of a part, relative to the current checkout.
+tests_of() {
+  local file owner
+  find test -name '*.test.ts' -not -path 'test/fixtures/*' | sort | while read -r file; do
+    case "${file#test/}" in
+      spec/* | proof/* | assurance/* | mutation/* | cross-checks/*) owner=specification ;;
+      model-check/* | runs/* | bench/* | examples/*) owner=engine ;;
+      cli/* | check/*) owner=commands ;;
+      conformance/*) owner=programs ;;
+      node/* | store/*) owner=node ;;
+      docs/*) owner=manual ;;
+      *) owner=package ;;
+    esac
+    if [[ "$owner" == "$1" ]]; then echo "$file"; fi
+  done
+}
