@@ -22,7 +22,7 @@ export async function compareCounterexamples<S, M extends Envelope, E>(system: S
     expect(counterexample.property).toBe(property.name);
     expect(counterexample.length).toBe(expected.length);
     expect(flaw(system, counterexample)).toBeUndefined();
-    expect(pathOf(system, counterexample)).toEqual(expected);
+    expect(pathOf(system, counterexample), 'not the first shortest run').toEqual(expected);
     expect(counterexample.initial).toEqual(system.initials && least && statesOf(least.initial));
     // The same one, wherever the run ends, and if the states have to be found again.
     const whole = await checkDraft(system, {

@@ -86,18 +86,18 @@ test('a search that starts again does not use the message ids of the one before'
 });
 
 describe('the comparison notices', () => {
-  const expectDisagreement = () => expect(compareAll()).rejects.toThrow();
+  const expectDisagreement = (message: RegExp) => expect(compareAll()).rejects.toThrow(message);
 
   test('a property that reads sent messages, which the cores leave out', async () => {
     vi.spyOn(prototypeOf(SentHistory), 'noteRead').mockImplementation(() => {});
-    await expectDisagreement();
+    await expectDisagreement(/^forgetful system \d+: states: expected false/);
   });
 
   test('a state that is dropped although it has more messages', async () => {
     vi.spyOn(MaximalNetworks.prototype, 'covers').mockImplementation(function (this: MaximalNetworks, core) {
       return this.hasCore(core);
     });
-    await expectDisagreement();
+    await expectDisagreement(/^forgetful system \d+: expected \[ .* to deeply equal \[]/);
   });
 
   test('a message that is sent but not recorded', async () => {
@@ -105,7 +105,7 @@ describe('the comparison notices', () => {
     vi.spyOn(Deliveries.prototype, 'send').mockImplementation(function (this: unknown, transition) {
       return Object(this).onlySends(transition) ? false : send.call(this, transition);
     });
-    await expectDisagreement();
+    await expectDisagreement(/^forgetful system \d+: steps: expected false/);
   });
 });
 

@@ -41,7 +41,8 @@ test('the comparison detects a state that is skipped while tracing back', async 
       if (depth === 0 || at > 1) visit(locals);
     });
   });
-  await expect(compareCounterexamples(system)).rejects.toThrow();
+  // The run is still a shortest one, but not the first of them.
+  await expect(compareCounterexamples(system)).rejects.toThrow('not the first shortest run');
   spy.mockRestore();
 });
 

@@ -159,15 +159,33 @@ test('every reduction refuses a false symmetry, or gives the verdict of the full
 });
 
 test.each([
-  ['the sends of a step are not compared', SymmetricSteps, 'sendsRenamedMessages', () => true],
-  ['the sends of an action are not compared', Tabulation, 'messagesSentBy', () => []],
-  ['steps are not compared', SymmetricSteps, 'verifyStep', () => {}],
-])('planted fault is detected: %s', async (_, owner, method, fault) => {
+  [
+    'the sends of a step are not compared',
+    SymmetricSteps,
+    'sendsRenamedMessages',
+    () => true,
+    /^send \d+: expected \[ 'holds'/,
+  ],
+  [
+    'the sends of an action are not compared',
+    Tabulation,
+    'messagesSentBy',
+    () => [],
+    /^send of an action \d+: expected \[ 'holds'/,
+  ],
+  [
+    'steps are not compared',
+    SymmetricSteps,
+    'verifyStep',
+    () => {},
+    /^state \d+: expected \[ (false, undefined|'holds')/,
+  ],
+])('planted fault is detected: %s', async (_, owner, method, fault, disagreement) => {
   vi.spyOn(prototypeOf(owner), method).mockImplementation(fault);
-  await expect(expectSameVerdicts()).rejects.toThrow();
+  await expect(expectSameVerdicts()).rejects.toThrow(disagreement);
 });
 
 test('planted fault is detected: the ways to crash are not compared', async () => {
   vi.spyOn(SymmetricOffers.prototype, 'findAsymmetry').mockReturnValue(undefined);
-  await expect(expectSameVerdicts()).rejects.toThrow();
+  await expect(expectSameVerdicts()).rejects.toThrow(/^crash \d+: expected \[ 'holds'/);
 });
