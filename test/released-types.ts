@@ -166,3 +166,11 @@ export type {
   Warning as WarningOfSynod,
   WarningName as WarningNameOfSynod,
 } from '../src/index.ts';
+export type {
+  Machine,
+  NodeOptions,
+  NodeStatus,
+  ReplicatedNode,
+  RequestFailureReason,
+  StateMachine as StateMachineOfNode,
+} from '../src/node/index.ts';

@@ -1,0 +1,51 @@
+/**
+ * The counterexamples and lock files of 0.3.0 stay usable. `programs-03144a9.tar.gz` has them, with their programs.
+ * The archive's `cases.json` has the arguments with which each file was written.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { fixturePath } from '../fixtures.ts';
+import type { Any } from '../model-check/untyped.ts';
+import { needsTool } from '../needs.ts';
+import { built, folderForAll, reportIn, spawnSynod } from './run.ts';
+
+const cwd = folderForAll();
+const read = (name: string): Any => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
+const synod = (...args: string[]) => spawnSynod(args, { cwd });
+
+beforeAll(() => {
+  execFileSync('tar', ['-xzf', fixturePath('released', 'programs-03144a9.tar.gz'), '-C', cwd]);
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+});
+
+describe('0.3.0', needsTool('python3'), () => {
+  test.each(['multi-paxos-server'])('saved a counterexample that still replays: %s', async (name) => {
+    const { property, length } = read(`${name}.json`).counterexample;
+    const replayed = await synod(
+      'replay',
+      `${name}.json`,
+      ...read('cases.json').counterexamples[name].program,
+    );
+    expect(replayed.status, replayed.stderr).toBe(1);
+    expect(replayed.stdout).toContain(`${property} is violated in ${length} steps`);
+  });
+
+  test.each(['paxos-role', 'log-role', 'raft-server'])(
+    'wrote a lock file that is read and renewed: %s',
+    async (name) => {
+      const check = () =>
+        synod('check', ...read('cases.json').locks[name], '--lock', `${name}.lock`, '--json');
+      const first = await check();
+      expect(first.status, first.stderr).toBe(0);
+      // A lock file is valid for one build of Synod, so this check searches again.
+      expect(reportIn(first).lock).toMatchObject({
+        unchanged: false,
+        reason: expect.stringMatching(/Synod/),
+      });
+      expect(reportIn(await check()).lock).toMatchObject({ unchanged: true });
+    },
+  );
+});
