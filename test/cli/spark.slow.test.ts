@@ -1,4 +1,4 @@
-/** The bundled command line on real Spark, in local mode. It needs spark-submit on the PATH. */
+/** The bundled command line on real Spark, on one machine. It needs spark-submit on the PATH. */
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -69,6 +69,13 @@ describe('--engine spark', needsTool('spark-submit'), () => {
     expect(run).toMatchObject({ status: 0, stderr: '' });
     expect(timeless(reportIn(run))).toEqual(await expected(...args));
     expect(readdirSync(warehouse)).toEqual([]);
+  });
+
+  test('executors in separate processes find all states', async () => {
+    const { check } = spark({ master: 'local-cluster[2,1,1024]' });
+    const run = await check('lamport-paxos', '--ballots', '2', '--engine', 'spark').ended;
+    expect(run.status, run.stderr).toBe(0);
+    expect(reportIn(run)).toMatchObject({ engine: 'spark', verdict: 'holds', distinctStates: 3921 });
   });
 
   test("a run touches neither the user's default catalog nor anything outside its folder", async () => {
