@@ -47,12 +47,10 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     'spec/log/snapshots.ts changesUpTo: changes.length === 0 ? {} : { changes } -> { changes }',
     'spec/log/snapshots.ts install: slot > last -> slot >= last',
     'spec/log/snapshots.ts install: proposal.slot > last -> proposal.slot >= last',
-    'spec/log/snapshots.ts install: changes.length > 0 ? { changes } : {} -> { changes }',
-    'spec/log/snapshots.ts install: changes.length > 0 -> changes.length >= 0',
     'spec/log/snapshots.ts forget: slot > truncated -> slot >= truncated',
     'spec/log/catch-up.ts supply: Math.min(state.truncated, state.applied) -> state.truncated',
     'spec/log/catch-up.ts supply: needsSnapshot ? state.applied : after -> after',
-    'spec/log/catch-up.ts supply: state.decided .filter(({ slot }) => slot > first) .slice(0, MAX_DECISIONS_PER_RESPONSE) -> state.decided .filter(({ slot }) => slot > first)',
+    'spec/log/catch-up.ts supply: state.decided.filter(({ slot }) => slot > first).slice(0, MAX_DECISIONS_PER_RESPONSE) -> state.decided.filter(({ slot }) => slot > first)',
     'spec/log/catch-up.ts supply: slot > first -> slot >= first',
   ],
   'A client that gets no reply retries, and the command still takes effect only once.': [
@@ -158,9 +156,6 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   ],
   'A message without recipients changes nothing, and neither does a rule that fires without an effect.': [
     "spec/learner.ts learns: announcesTo.length === 0 ? [] : [{ type: 'decision' as const, from: id, to: announcesTo, value }] -> [{ type: 'decision' as const, from: id, to: announcesTo, value }]",
-    "spec/log/replica.ts announcement: announcesTo.length === 0 ? [] : [{ type: 'decision', from: id, to: announcesTo, ...entry }] -> [{ type: 'decision', from: id, to: announcesTo, ...entry }]",
-    "spec/log/snapshots.ts install: announcesTo.length === 0 ? [] : [ { type: 'truncated', from: id, to: announcesTo, last, ...(changes.length > 0 ? { changes } : {}), }, ] -> [ { type: 'truncated', from: id, to: announcesTo, last, ...(changes.length > 0 ? { changes } : {}), }, ]",
-    'spec/log/snapshots.ts install: announcesTo.length === 0 -> announcesTo.length !== 0',
     'spec/log/catch-up.ts supply: send.length === 0 ? undefined : { state, send } -> { state, send }',
   ],
   'The list is sorted only so that equal sets are equal lists, and any order will do.': [

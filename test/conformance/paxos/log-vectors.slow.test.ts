@@ -23,6 +23,8 @@ const readVectors = (pattern: RegExp) =>
 const PLAIN_INPUTS = [
   'accept',
   'accepted',
+  'ask',
+  'catch-up',
   'decision',
   'prepare',
   'promise',
@@ -37,7 +39,7 @@ test.each([
   ['reads', ['confirm', 'confirmed', 'read', 'read-index']],
   ['snapshots', ['snapshot', 'truncate', 'truncated']],
   ['election', ['beat', 'heartbeat', 'resend']],
-  ['catch-up', ['ask', 'catch-up']],
+  ['catch-up', []],
 ])('the %s vectors match the schema, and add the inputs %j', (feature, added) => {
   const inputs = readVectors(new RegExp(`^${feature}-`))
     .flatMap(({ steps }) => steps.map((step) => (step.type === 'step' ? step.event : step)))
@@ -67,11 +69,11 @@ test('the Python examples pass only the vectors of their features', needsTool('p
     spawnSync('python3', ['-B', join(root, 'examples/python/run_log_vectors.py'), ...listFiles(pattern)], {
       encoding: 'utf8',
     });
-  const { status, stdout, stderr } = run(/^(plain|nacks)-/);
+  const { status, stdout, stderr } = run(/^(plain|nacks|catch-up)-/);
   expect([status, stderr, stdout.match(/\d+(?= vectors passed)/g)]).toEqual([
     0,
     '',
-    ['10', '40', '40', '40'],
+    ['10', '10', '40', '40', '40'],
   ]);
   expect(run(/^reads-leader/)).toMatchObject({
     status: 1,
