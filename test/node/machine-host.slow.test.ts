@@ -1,20 +1,33 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { Draft } from '../../src/node/embedded/draft.ts';
 import { MachineHost } from '../../src/node/embedded/machine-host.ts';
+import { Warnings } from '../../src/node/embedded/warnings.ts';
+import { StepInterrupted } from '../../src/node/runtime/user-machine.ts';
 import type { Any } from '../model-check/untyped.ts';
 
 /** Runs a machine as a replica does, with its rows on a disk that holds UTF-8. */
-function hostOf(machine: Any) {
+function hostOf(machine: Any, isTurnOver = () => false) {
   const rows = new Map<string, string>();
-  let host = new MachineHost(machine, () => {});
+  let host = new MachineHost(machine, new Warnings(() => {}));
   let saved = host.initial;
+  const inTurns = <T>(step: () => T): T => {
+    for (let isRepeated = false; ; isRepeated = true) {
+      host.beginStep(isTurnOver, isRepeated);
+      try {
+        return step();
+      } catch (error) {
+        if (!(error instanceof StepInterrupted)) throw error;
+      }
+    }
+  };
   return {
     rows,
     writtenChars: 0,
-    warnings: () => [...host.warnings.values()],
-    read: (query = '') => JSON.parse(host.query(saved, JSON.stringify([query])))[0],
+    warnings: () => host.warnings.list(),
+    read: (query = '') => JSON.parse(inTurns(() => host.query(saved, JSON.stringify([query]))))[0],
     submit(...commands: string[]) {
-      const { state, reply } = host.apply(saved, JSON.stringify(commands));
+      const { state, reply } = inTurns(() => host.apply(saved, JSON.stringify(commands)));
       for (const [key, value] of host.changes(saved, state)) {
         if (value === null) rows.delete(key);
         else rows.set(key, Buffer.from(value).toString());
@@ -24,7 +37,7 @@ function hostOf(machine: Any) {
       return JSON.parse(reply);
     },
     restart(next = machine) {
-      host = new MachineHost(next, () => {});
+      host = new MachineHost(next, new Warnings(() => {}));
       saved = host.withChanges(host.initial, [...rows].sort());
       host.load(saved);
     },
@@ -48,15 +61,15 @@ const list = {
 const FAILING = ['throw', 'async', 'no state', 'number'];
 const LONG = 'x'.repeat(5000);
 
-test('across restarts, the state has exactly the commands that did not fail', () => {
+test('across restarts and interruptions, the state has exactly the commands that did not fail', () => {
   const command = fc.oneof(
     fc.string({ unit: 'binary' }),
     fc.constantFrom(...FAILING, 'map', '\ud800', LONG, '😀'.repeat(40_000)),
   );
   const steps = fc.array(fc.option(fc.array(command, { maxLength: 4 })));
   fc.assert(
-    fc.property(steps, (batches) => {
-      const host = hostOf(list);
+    fc.property(steps, fc.boolean(), (batches, isTurnOver) => {
+      const host = hostOf(list, () => isTurnOver);
       const expected: string[] = [];
       const replyTo = (text: string) =>
         FAILING.includes(text)
@@ -81,6 +94,119 @@ test.each([
   const host = hostOf({ initial: {}, apply: () => ({ state: { items: [value] }, reply: '' }) });
   host.submit('');
   expect(host.warnings()).toEqual([expect.stringContaining(`state.items.0: ${kind}: expected a JSON value`)]);
+});
+
+const shared = { sold: false };
+test.each(
+  [
+    [[shared, shared], '.1: an object that is in two places'],
+    [Array(2).fill(Object.freeze({ shared })), '.1.shared: an object that is in two places'],
+    [-0, ': -0 becomes 0'],
+    [{ gone: undefined }, '.gone: a field that is undefined'],
+    [Object.create(null), ': an object without the usual prototype'],
+    [{ [Symbol.iterator]: 1 }, ': a field whose key is a symbol'],
+    [Object.defineProperty({}, 'hidden', { value: 1 }), ': a field that is not enumerable'],
+    [Object.defineProperty({}, 'total', { get: () => 1, enumerable: true }), ': the getter or setter total'],
+    [new (class Stack extends Array {})(), ': a subclass of Array'],
+  ].map(([value, text]) => ({ value, text })),
+)('JSON changes state.part$text, and the node warns', ({ value, text }) => {
+  const host = hostOf({ initial: {}, apply: () => ({ state: { part: value }, reply: '' }) });
+  host.submit('');
+  expect(host.warnings()).toEqual([expect.stringContaining(`state.part${text}`)]);
+  expect(hostOf({ initial: { part: value } }).warnings()).toEqual([
+    expect.stringContaining(`initial.part${text}`),
+  ]);
+});
+
+test('a frozen object may be in two places', () => {
+  const host = hostOf({
+    initial: Array(2).fill(Object.freeze({})),
+    apply: (state: Any) => ({ state, reply: '' }),
+  });
+  host.submit(LONG);
+  expect(host.warnings()).toEqual([]);
+});
+
+test('a node warns while its state is beyond the practical limit', () => {
+  const host = hostOf({
+    initial: '',
+    apply: (_: string, text: string) => ({ state: text.repeat(10_001), reply: '' }),
+  });
+  host.submit('x'.repeat(1000));
+  expect(host.warnings()).toEqual([expect.stringContaining('practical limit of 10 MB')]);
+});
+
+test.each(['before it reads', 'after it reads', 'after it writes'])(
+  'commands that fail %s do not repeat the log each',
+  (when) => {
+    let calls = 0;
+    const host = hostOf({
+      initial: { jobs: [], padding: 'x'.repeat(1e6) },
+      apply(state: Any, command: string) {
+        calls++;
+        if (command === 'before it reads' || (state.jobs && command === 'after it reads'))
+          throw new Error(command);
+        state.jobs.push(command);
+        if (command === 'after it writes') throw new Error(command);
+        return { state, reply: `${state.jobs.length}` };
+      },
+    });
+    host.submit(...Array(1000).fill('good'));
+    calls = 0;
+    for (let count = 1; count <= 50; count++)
+      expect([...host.submit(when), ...host.submit('good')]).toMatchObject([
+        { reason: 'machine-failed' },
+        `${1000 + count}`,
+      ]);
+    // A pause of this process ends the rehearsals early, which costs one more repetition.
+    expect(calls).toBeLessThan(when === 'before it reads' ? 200 : 10_000);
+  },
+);
+
+test('a draft behaves like the state, and leaves the state as it was', () => {
+  const edits: ((state: Any) => unknown)[] = [
+    ({ list }) => list.push({ id: list.length }),
+    ({ list }) => list.shift(),
+    ({ list }) => list.reverse().length,
+    ({ list }) => list.splice(1, 1, { id: 9 }),
+    ({ list }) => list.sort((a: Any, b: Any) => a.id - b.id),
+    ({ list }) => (list.length = 1),
+    ({ list }) => list[0].id++,
+    ({ list, byName }) => (byName.first = list[0]),
+    ({ list, byName }) => list.indexOf(byName.first),
+    ({ list }, added = { id: 7 }) => list.push(added) && list.includes(added),
+    ({ byName }) => delete byName.a,
+    ({ byName }) => (byName.a = { id: 5 }),
+    ({ byName }) => [Object.keys(byName), 'a' in byName, { ...byName }],
+    ({ frozen }) => [Array.isArray(frozen), Object.entries(frozen), frozen[0].id++],
+  ];
+  const create = () => ({
+    list: [{ id: 2 }, { id: 1 }],
+    byName: { a: { id: 3 }, b: null },
+    frozen: Object.freeze([{ id: 4 }]),
+  });
+  const attempt = (edit: (typeof edits)[number], state: unknown) => {
+    try {
+      return JSON.stringify([edit(state), state]);
+    } catch (error) {
+      return String(error);
+    }
+  };
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...edits)), (sequence) => {
+      const [original, plain] = [create(), create()];
+      const draft = new Draft(original, 'writable');
+      for (const edit of sequence) expect(attempt(edit, draft.state)).toBe(attempt(edit, plain));
+      expect(original).toEqual(create());
+    }),
+  );
+});
+
+test('a query can clone a part of the state, and still cannot change the state', () => {
+  const query = ({ items }: Any, text: string) =>
+    structuredClone(items).sort().join() + (text && items.pop());
+  const host = hostOf({ initial: { items: [[2], [1]] }, query });
+  expect([host.read('pop').reason, host.read()]).toEqual(['machine-failed', '1,2']);
 });
 
 test('a query cannot change the state, even inside a frozen object', () => {

@@ -1,7 +1,8 @@
 /** The simulated hosts and network of `synod simulate`, with a machine that is not the store. */
 import { expect, test } from 'vitest';
 import { MachineHost } from '../../src/node/embedded/machine-host.ts';
-import { startMachineRuntime } from '../../src/node/embedded/requests.ts';
+import { startMachineRuntime } from '../../src/node/embedded/runtime.ts';
+import { Warnings } from '../../src/node/embedded/warnings.ts';
 import { Settings } from '../../src/node/runtime/settings.ts';
 import { Scheduler } from '../../src/store/node/scheduler.ts';
 import { Chance } from '../../src/store/simulation/chance.ts';
@@ -43,7 +44,7 @@ async function simulate(seed: number, syncMode: SyncMode) {
     (id) =>
       new Host(id, environment, (...args) =>
         startMachineRuntime(
-          new MachineHost(journal, (warning) => expect(warning).toContain('a bad command')),
+          new MachineHost(journal, new Warnings((warning) => expect(warning).toContain('a bad command'))),
           ...args,
         ),
       ),

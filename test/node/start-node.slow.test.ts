@@ -1,33 +1,12 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { copyFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { startNode } from '../../src/node/index.ts';
 import { built, root, temporaryFolder } from '../cli/run.ts';
 import { needsPosix, needsTool } from '../needs.ts';
 import { has } from '../programs.ts';
-import { freePorts } from '../store/node/machine.ts';
+import { clusterOf, key, start } from './cluster.ts';
 import { journal } from './journal.ts';
-
-const key = 'a key of the tests';
-const settings = { timeout: 60_000, keptSlots: 5 };
-
-async function start(options: { folder: string } & Record<string, unknown>) {
-  const logged: string[] = [];
-  const onWarning = (...line: unknown[]) => logged.push(JSON.stringify(line));
-  const node = await startNode({ machine: journal, settings, onWarning, ...options });
-  onTestFinished(node.stop);
-  return { ...node, logged };
-}
-
-async function clusterOf(size: number) {
-  const parent = temporaryFolder();
-  const [spare = '', ...addresses] = (await freePorts(size + 1)).map((port) => `127.0.0.1:${port}`);
-  const peers = Object.fromEntries(addresses.map((address, index) => [`n${index + 1}`, address]));
-  const startPeer = (id: string, more = {}) =>
-    start({ id, folder: join(parent, id), peers, key, firstStart: true, ...more });
-  return { peers, spare, startPeer };
-}
 
 test('a single node survives a bad command and a restart, and refuses another machine', async () => {
   const folder = temporaryFolder();
@@ -54,6 +33,23 @@ test('a single node survives a bad command and a restart, and refuses another ma
   const restarted = await start({ folder });
   expect(await restarted.submit('a')).toBe('2');
   expect(await restarted.read('')).toBe('a,b,a');
+});
+
+test('a node starts after the keys of its initial state were reordered', async () => {
+  const folder = temporaryFolder();
+  const startWith = (initial: object) => start({ folder, machine: { ...journal, initial } });
+  await (await startWith({ lines: [], a: 1 })).stop();
+  await expect(startWith({ a: 2, lines: [] })).rejects.toThrow('initial-state.json');
+  expect(await (await startWith({ a: 1, lines: [] })).submit('a')).toBe('0');
+});
+
+test('a listener for warnings that throws does not end the node', async () => {
+  const printed = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => printed.mockRestore());
+  const node = await start({ folder: temporaryFolder(), onWarning: expect.unreachable });
+  await Promise.allSettled([node.submit('bad')]);
+  expect(await node.submit('a')).toBe('0');
+  expect(printed.mock.calls.join()).toContain('has skipped a command');
 });
 
 test('new code that throws for the last acknowledged command does not lose it', async () => {
@@ -106,6 +102,8 @@ test('a lost node is replaced, after which another node may fail', async () => {
   await expect(n1.replace('n2', { id: 'n3', address: spare })).rejects.toThrow('a name that no node has had');
   for (const _ of [1, 2]) await n1.replace('n2', { id: 'n4', address: spare });
   expect(n1.status().voters).toEqual(['n1', 'n3', 'n4']);
+  const returned = await startPeer('n2', { firstStart: false });
+  await expect.poll(() => returned.status().warnings.join()).toMatch(/refuses this node|has been replaced/);
   await n1.stop();
   await n4.submit('last');
   expect(await n4.read('')).toBe([...lines, 'last'].join());
@@ -127,7 +125,7 @@ test('a new node and a restarted node are told that they need the option first',
 });
 
 test(
-  'an open folder is refused under any path, and stays locked for other processes',
+  'an open folder is refused under any path, and stays locked for other processes after a copy',
   needsPosix,
   async () => {
     const [folder, link] = [temporaryFolder(), join(temporaryFolder(), 'link')];
@@ -136,6 +134,7 @@ test(
     for (const path of [folder, link])
       await expect(start({ folder: path })).rejects.toThrow('this process already has it open');
 
+    cpSync(folder, temporaryFolder(), { recursive: true });
     const script = `import { startNode } from 'synod/node';
     const machine = { ...${JSON.stringify(journal)}, apply() {} };
     await (await startNode({ machine, folder: process.argv[1] })).stop();`;

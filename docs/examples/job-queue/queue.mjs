@@ -1,15 +1,16 @@
 export const queue = {
   name: 'job queue',
-  initial: { nextId: 1, jobs: [] },
+  initial: { nextId: 1, firstId: 1, jobs: {} },
   apply(state, command) {
-    const { nextId, jobs } = state;
     if (command.startsWith('add ')) {
-      const job = { id: nextId, body: command.slice(4) };
-      return { state: { nextId: nextId + 1, jobs: [...jobs, job] }, reply: String(job.id) };
+      const id = state.nextId++;
+      state.jobs[id] = { id, body: command.slice(4) };
+      return { state, reply: String(id) };
     }
-    if (command === 'take')
-      return { state: { nextId, jobs: jobs.slice(1) }, reply: JSON.stringify(jobs[0] ?? null) };
-    return { state, reply: 'unknown command' };
+    if (command !== 'take') return { state, reply: 'unknown command' };
+    const job = state.jobs[state.firstId] ?? null;
+    if (job) delete state.jobs[state.firstId++];
+    return { state, reply: JSON.stringify(job) };
   },
-  query: ({ jobs }) => JSON.stringify(jobs),
+  query: ({ jobs }) => JSON.stringify(Object.values(jobs)),
 };

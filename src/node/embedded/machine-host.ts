@@ -7,12 +7,11 @@ import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import { describeThrownValue } from '../../input-error.ts';
 import { UnsupportedVersion } from '../../node-protocol.ts';
 import type { StoredMachine } from '../../stored-machine.ts';
+import { StepInterrupted, type UserMachine } from '../runtime/user-machine.ts';
+import { callApply, callQuery, type MachineReply, rehearseApply } from './machine-calls.ts';
 import { diffRows, type SavedState, withBase, withCommand, withRows } from './saved-state.ts';
-import { createReadOnlyView, findNonJson } from './state-guards.ts';
-
-export type MachineReply =
-  | string
-  | { readonly reason: 'machine-failed' | 'reply-too-long'; readonly text: string };
+import { findJsonProblems } from './state-guards.ts';
+import type { Warnings } from './warnings.ts';
 
 /**
  * A new base is written when the commands weigh as much as the old base, so each command pays for a bounded part of
@@ -22,72 +21,90 @@ export type MachineReply =
 const COMMAND_WEIGHT_CHARS = 256;
 /** Replicas keep the replies to a batch, and send them in one frame as a part of a snapshot. */
 const MAX_BATCH_REPLY_CHARS = 2 ** 23;
-const MAX_ERROR_CHARS = 1000;
-
-type WarningKind = 'not-json' | 'not-deterministic' | 'skipped-command';
+/** Beyond this size, renewing the base pauses a node for longer than an election timeout. */
+const PRACTICAL_STATE_CHARS = 10_000_000;
 
 /** The user's state that a `SavedState` stands for. */
 interface Live<State> {
   saved: SavedState;
   state: State;
+  /** How many of the commands since the base `state` reflects. */
+  count: number;
   /** The weight of the commands since the base, and the weight at which the next base is due. */
   weight: number;
   dueWeight: number;
+  /** The time that computing `state` has taken, and that computing it again would take. */
+  costMs: number;
 }
 
-export class MachineHost<State> implements StoredMachine<SavedState> {
+/** A batch that the current step of the replica has applied, entirely or in part. */
+interface BatchProgress {
+  readonly before: SavedState;
+  readonly batch: string;
+  readonly commands: readonly string[];
+  readonly replies: MachineReply[];
+  saved: SavedState;
+  roomChars: number;
+}
+
+export class MachineHost<State> implements StoredMachine<SavedState>, UserMachine {
   readonly initial = withBase('');
   readonly changes = diffRows;
   readonly withChanges = withRows;
-  readonly warnings = new Map<WarningKind, string>();
+  readonly warnings: Warnings;
   private readonly machine: StateMachine<State>;
   private readonly initialJson: string;
-  private readonly onWarning: (warning: string) => void;
   private live: Live<State> | undefined;
+  private batches: BatchProgress[] = [];
+  private isTurnOver = () => false;
+  private hasWorkedInStep = false;
+  /**
+   * A failed command may have changed the state in part, so the state must be computed again. To avoid that for the next
+   * failures, commands are first tried on a draft, until good commands have spent as much time on drafts as that costs.
+   */
+  private rehearsalBudgetMs = 0;
 
-  constructor(machine: StateMachine<State>, onWarning: (warning: string) => void) {
+  constructor(
+    machine: StateMachine<State>,
+    warnings: Warnings,
+    initialJson = JSON.stringify(machine.initial),
+  ) {
     this.machine = machine;
-    this.initialJson = JSON.stringify(machine.initial);
-    this.onWarning = onWarning;
+    this.initialJson = initialJson;
+    this.warnings = warnings;
+    this.warnOfChange(findJsonProblems(machine.initial, 'machine.initial').changed);
+  }
+
+  beginStep(isTurnOver: () => boolean, isRepeated: boolean): void {
+    this.isTurnOver = isTurnOver;
+    this.hasWorkedInStep = false;
+    if (!isRepeated && this.batches.length > 0) this.batches = [];
   }
 
   apply(before: SavedState, batch: string): { state: SavedState; reply: string } {
-    let saved = before;
-    let roomChars = MAX_BATCH_REPLY_CHARS;
-    const replies = (JSON.parse(batch) as string[]).map((command): MachineReply => {
-      const live = this.load(saved);
-      const reply = this.applyOne(live, command);
-      if (typeof reply !== 'string') {
-        this.warn(
-          'skipped-command',
-          `the node has skipped a command, so it now differs from any node whose code accepts that command: ${reply.text}`,
-        );
-        return reply;
-      }
-      const row = JSON.stringify([command, digestOf(reply)]);
-      live.saved = withCommand(saved, row);
-      saved = addWeight(live, row) ? this.renewBase(live) : live.saved;
-      if (reply.length > roomChars)
-        return {
-          reason: 'reply-too-long',
-          text: `the replies of its batch exceed ${MAX_BATCH_REPLY_CHARS} characters`,
-        };
-      roomChars -= reply.length;
-      return reply;
-    });
-    return { state: saved, reply: JSON.stringify(replies) };
+    let progress = this.batches.find((each) => each.before === before && each.batch === batch);
+    if (!progress) {
+      const commands = JSON.parse(batch);
+      progress = { before, batch, commands, replies: [], saved: before, roomChars: MAX_BATCH_REPLY_CHARS };
+      this.batches.push(progress);
+    }
+    for (const command of progress.commands.slice(progress.replies.length))
+      progress.replies.push(this.applyInBatch(progress, command));
+    return { state: progress.saved, reply: JSON.stringify(progress.replies) };
   }
 
-  /** The batcher sends the queries again that get no reply here. */
+  /**
+   * The batcher sends the queries again that get no reply here. The query null only shows that the state is up to date.
+   */
   query(saved: SavedState, batch: string): string {
-    const view = createReadOnlyView(this.load(saved).state);
+    const { state } = this.load(saved);
     const replies: string[] = [];
     let chars = 0;
-    for (const query of JSON.parse(batch) as string[]) {
-      if (chars > MAX_BATCH_REPLY_CHARS) break;
-      const json = JSON.stringify(this.queryOne(view, query));
+    for (const query of JSON.parse(batch) as (string | null)[]) {
+      const json = JSON.stringify(query === null ? '' : callQuery(this.machine, state, query));
       replies.push(json);
       chars += json.length;
+      if (chars > MAX_BATCH_REPLY_CHARS || this.isTurnOver()) break;
     }
     return `[${replies.join()}]`;
   }
@@ -98,63 +115,114 @@ export class MachineHost<State> implements StoredMachine<SavedState> {
    * @throws UnsupportedVersion if an acknowledged command fails, since skipping the command would lose it
    */
   load(saved: SavedState): Live<State> {
-    if (this.live?.saved === saved) return this.live;
-    const json = saved.base.join('') || this.initialJson;
-    const live = { saved, state: JSON.parse(json), weight: 0, dueWeight: json.length };
-    for (const row of saved.commands.slice(0, saved.count)) {
+    const live = this.live?.saved === saved ? this.live : this.parseBase(saved);
+    this.live = live;
+    while (live.count < saved.count) {
+      this.interruptIfDue();
+      const row = saved.commands[live.count] as string;
       const [command, digest] = JSON.parse(row);
-      const reply = this.applyOne(live, command);
-      if (typeof reply !== 'string')
+      const reply = this.applyToLive(live, command);
+      if (typeof reply !== 'string') {
+        this.live = undefined;
         throw new UnsupportedVersion(
           `a command that was applied before now fails (${reply.text}): the data is intact, so start the node with a machine that accepts the command`,
         );
+      }
       if (digestOf(reply) !== digest)
-        this.warn(
+        this.warnings.add(
           'not-deterministic',
           'a command got another reply when it was repeated: the machine has changed or is not deterministic, so the nodes may have different states',
         );
       addWeight(live, row);
     }
-    this.live = live;
     return live;
   }
 
-  private applyOne(live: Live<State>, command: string): MachineReply {
-    try {
-      const { state, reply } = Object(refusePromise(this.machine.apply(live.state, command)));
-      if (state === undefined || typeof reply !== 'string')
-        throw new TypeError('expected it to return { state, reply }, with a string as the reply');
-      live.state = state;
-      return reply;
-    } catch (error) {
-      // The machine may have changed its input before it failed.
-      this.live = undefined;
-      return toFailure('apply', error);
-    }
+  private parseBase(saved: SavedState): Live<State> {
+    const startedAt = performance.now();
+    const json = saved.base.join('') || this.initialJson;
+    this.checkSize(json.length);
+    const state = JSON.parse(json);
+    return {
+      saved,
+      state,
+      count: 0,
+      weight: 0,
+      dueWeight: json.length,
+      costMs: performance.now() - startedAt,
+    };
   }
 
-  private queryOne(view: State, query: string): MachineReply {
-    try {
-      if (!this.machine.query) throw new TypeError('the machine has no such method; add one, or use submit');
-      const reply = refusePromise(this.machine.query(view, query));
-      if (typeof reply !== 'string') throw new TypeError('expected it to return a string');
+  /** Each step gets one command further at least. */
+  private interruptIfDue(): void {
+    if (this.hasWorkedInStep && this.isTurnOver()) throw new StepInterrupted();
+    this.hasWorkedInStep = true;
+  }
+
+  private applyInBatch(progress: BatchProgress, command: string): MachineReply {
+    const live = this.load(progress.saved);
+    this.interruptIfDue();
+    const reply = this.applyOrUndo(live, command);
+    if (typeof reply !== 'string') {
+      this.warnings.add(
+        'skipped-command',
+        `the node has skipped a command, so it now differs from any node whose code accepts that command: ${reply.text}`,
+      );
       return reply;
-    } catch (error) {
-      return toFailure('query', error);
     }
+    const row = JSON.stringify([command, digestOf(reply)]);
+    live.saved = withCommand(live.saved, row);
+    progress.saved = addWeight(live, row) ? this.renewBase(live) : live.saved;
+    if (reply.length > progress.roomChars)
+      return {
+        reason: 'reply-too-long',
+        text: `the replies of its batch exceed ${MAX_BATCH_REPLY_CHARS} characters`,
+      };
+    progress.roomChars -= reply.length;
+    return reply;
+  }
+
+  private applyOrUndo(live: Live<State>, command: string): MachineReply {
+    if (this.rehearsalBudgetMs > 0) {
+      const startedAt = performance.now();
+      const { failure } = rehearseApply(this.machine, live.state, command) ?? {};
+      this.rehearsalBudgetMs = failure
+        ? Math.max(this.rehearsalBudgetMs, live.costMs)
+        : this.rehearsalBudgetMs - (performance.now() - startedAt);
+      if (failure) return failure;
+    }
+    const reply = this.applyToLive(live, command);
+    // A command that fails before it looks at the state, as malformed input does, has changed nothing.
+    if (typeof reply !== 'string' && rehearseApply(this.machine, live.state, command)?.usesState !== false) {
+      this.rehearsalBudgetMs = live.costMs;
+      this.live = undefined;
+    }
+    return reply;
+  }
+
+  private applyToLive(live: Live<State>, command: string): MachineReply {
+    const startedAt = performance.now();
+    const result = callApply(this.machine, live.state, command);
+    if ('reason' in result) return { reason: result.reason, text: result.text };
+    live.state = result.state;
+    live.count++;
+    live.costMs += performance.now() - startedAt;
+    return result.reply;
   }
 
   /** A state that JSON cannot hold gets no new base. Its commands are kept instead, so nothing is lost. */
   private renewBase({ state, saved }: Live<State>): SavedState {
     try {
-      const problem = findNonJson(state, 'state');
-      if (problem) throw new TypeError(problem);
-      const renewed = withBase(JSON.stringify(state));
+      const { notJson, changed } = findJsonProblems(state, 'state');
+      if (notJson) throw new TypeError(notJson);
+      const json = JSON.stringify(state);
       this.warnings.delete('not-json');
+      this.warnOfChange(changed);
+      this.checkSize(json.length);
       // The next command parses the base, so that a running node has the same state as a restarted one.
-      return renewed;
+      return withBase(json);
     } catch (error) {
-      this.warn(
+      this.warnings.add(
         'not-json',
         `the node keeps every command, because it cannot store the state: ${describeThrownValue(error)}`,
       );
@@ -162,10 +230,21 @@ export class MachineHost<State> implements StoredMachine<SavedState> {
     }
   }
 
-  private warn(kind: WarningKind, text: string): void {
-    // The user's listener must not throw inside a step of the replica.
-    if (!this.warnings.has(kind)) queueMicrotask(() => this.onWarning(text));
-    this.warnings.set(kind, text);
+  private warnOfChange(change: string | undefined): void {
+    if (change)
+      this.warnings.add(
+        'changed-by-json',
+        `the machine may behave differently than in its own tests, because the node converts the state to JSON and back: ${change}`,
+      );
+  }
+
+  private checkSize(chars: number): void {
+    if (chars <= PRACTICAL_STATE_CHARS) this.warnings.delete('large-state');
+    else
+      this.warnings.add(
+        'large-state',
+        `the state is larger than the practical limit of ${PRACTICAL_STATE_CHARS / 1e6} MB as JSON: the node pauses whenever it stores the state, and needs many times that much memory`,
+      );
   }
 }
 
@@ -178,15 +257,3 @@ function addWeight(live: Live<unknown>, row: string): boolean {
 }
 
 const digestOf = (reply: string): string => hash('sha256', reply, 'base64').slice(0, 6);
-
-const toFailure = (method: string, error: unknown): MachineReply => ({
-  reason: 'machine-failed',
-  text: `${method} failed: ${describeThrownValue(error).slice(0, MAX_ERROR_CHARS)}`,
-});
-
-function refusePromise(result: unknown): unknown {
-  if (!(result instanceof Promise)) return result;
-  // An unhandled rejection would end every node, at every start.
-  result.catch(() => {});
-  throw new TypeError('expected a function that is not async');
-}

@@ -1,5 +1,5 @@
-import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { mapValues } from '../../collections.ts';
@@ -13,6 +13,8 @@ export interface Renewable {
   readonly latest?: () => Pem;
 }
 
+/** The identifiers of the extended key usages serverAuth and clientAuth. A node both accepts and dials. */
+const PEER_PURPOSES = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 const READ_INTERVAL_MS = 1000;
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
@@ -22,11 +24,14 @@ export class CertificateFiles<T extends Pem> {
   private contents: T;
   private readAtMs = performance.now();
   private problem: string | undefined;
+  /** Parsing a long file of authorities is too slow to repeat for each status. */
+  private expiries: { readonly cert: number; readonly ca: number };
 
   /** @throws InputError if the files are invalid */
   constructor(files: T) {
     this.files = files;
     this.contents = readCertificates(files);
+    this.expiries = findExpiries(this.contents);
   }
 
   get credentials(): T & Renewable {
@@ -34,10 +39,9 @@ export class CertificateFiles<T extends Pem> {
   }
 
   listWarnings(now: number = Date.now()): string[] {
-    const contents = this.refresh();
+    this.refresh();
     const expiring = (['cert', 'ca'] as const).flatMap((name) => {
-      const text = contents[name];
-      const expiry = text === undefined ? Infinity : Date.parse(new X509Certificate(text).validTo);
+      const expiry = this.expiries[name];
       if (expiry - now > EXPIRY_WARNING_MS) return [];
       return `the certificate ${this.files[name]} ${expiry < now ? 'expired' : 'expires'} at ${new Date(expiry).toISOString()}: replace the file`;
     });
@@ -48,8 +52,14 @@ export class CertificateFiles<T extends Pem> {
     if (performance.now() - this.readAtMs < READ_INTERVAL_MS) return this.contents;
     this.readAtMs = performance.now();
     try {
-      if (!isDeepStrictEqual(mapValues<string, string>(this.files, readText), this.contents))
-        this.contents = readCertificates(this.files);
+      if (!isDeepStrictEqual(mapValues<string, string>(this.files, readText), this.contents)) {
+        const renewed = readCertificates(this.files);
+        // Files that work are not given up for files that the peers would refuse.
+        const problem = findTrustProblem(this.files, renewed);
+        if (problem && !findTrustProblem(this.files, this.contents)) throw new InputError(problem);
+        this.contents = renewed;
+        this.expiries = findExpiries(renewed);
+      }
       this.problem = undefined;
     } catch (error) {
       // A renewal may have replaced the certificate, but not yet its key.
@@ -64,19 +74,65 @@ export class CertificateFiles<T extends Pem> {
  * connections between nodes, the certificate of the authority.
  *
  * @returns an object like `files`, with the contents of each file in place of its path
- * @throws InputError if a file cannot be read or is malformed, or if the key does not match the certificate
+ * @throws InputError if a file cannot be read or is malformed, if the key does not match the certificate, or if
+ *   a certificate for peers has expired
  */
 export function readCertificates<T extends Pem>(files: T): T {
   const contents = mapValues<string, string>(files, readText) as T;
   const { cert, key, ca } = contents;
-  validatePem(`${files.cert}: expected a certificate`, () => createSecureContext({ cert }));
-  validatePem(`${files.key}: expected the key of ${files.cert}`, () => createSecureContext({ cert, key }));
-  if (ca !== undefined) validatePem(`${files.ca}: expected a certificate`, () => new X509Certificate(ca));
+  // OpenSSL takes an empty text for an absent option, and accepts a key of another type than the certificate's.
+  const own = validatePem(`${files.cert}: expected a certificate`, () => {
+    createSecureContext({ cert });
+    return parseCertificates(cert)[0] as X509Certificate;
+  });
+  validatePem(`${files.key}: expected the key of ${files.cert}`, () => {
+    createSecureContext({ cert, key });
+    if (!own.checkPrivateKey(createPrivateKey(key))) throw new Error('key values mismatch');
+  });
+  if (ca === undefined) return contents;
+  const authorities = validatePem(`${files.ca}: expected a certificate`, () => parseCertificates(ca));
+  if (hasExpired(own)) throw new InputError(`${files.cert}: the certificate expired at ${own.validTo}`);
+  if (authorities.every(hasExpired)) throw new InputError(`${files.ca}: every certificate has expired`);
   return contents;
+}
+
+/** Returns the certificates of a file. Throws if the file has none, or if one is damaged or cut off. */
+function parseCertificates(text: string | undefined): X509Certificate[] {
+  if (text === undefined) return [];
+  const blocks = text
+    .split(/(?=-----BEGIN )/)
+    .filter((block) => /^-----BEGIN (?![A-Z ]*(KEY|PARAMETERS|CRL)-)/.test(block));
+  if (blocks.length === 0) throw new Error('no start line');
+  return blocks.map((block) => new X509Certificate(block));
+}
+
+/** Returns the time at which any certificate of each file first expires. */
+function findExpiries({ cert, ca }: Pem) {
+  const findEarliest = (text: string | undefined) =>
+    Math.min(...parseCertificates(text).map(({ validTo }) => Date.parse(validTo)));
+  return { cert: findEarliest(cert), ca: findEarliest(ca) };
+}
+
+const hasExpired = ({ validTo }: X509Certificate): boolean => Date.parse(validTo) < Date.now();
+
+/** Returns why a node with the same authorities would refuse a well-formed certificate now. */
+function findTrustProblem(files: Pem, { cert, ca }: Pem): string | undefined {
+  const chain = parseCertificates(cert);
+  const { validFrom, validTo, keyUsage: purposes } = chain[0] as X509Certificate;
+  if (Date.now() < Date.parse(validFrom) || Date.now() > Date.parse(validTo))
+    return `${files.cert}: the certificate is valid only from ${validFrom} to ${validTo}`;
+  if (ca === undefined) return undefined;
+  if (purposes && !PEER_PURPOSES.every((purpose) => purposes.includes(purpose)))
+    return `${files.cert}: the certificate must allow both serverAuth and clientAuth`;
+  const authorities = parseCertificates(ca).filter((authority) => !hasExpired(authority));
+  const isSigned = chain.some((link) => authorities.some(({ publicKey }) => link.verify(publicKey)));
+  return isSigned ? undefined : `${files.cert}: the certificate is not signed by an authority in ${files.ca}`;
 }
 
 function readText(path: string): string {
   try {
+    // Reading a pipe would block the node.
+    if (statSync(path, { throwIfNoEntry: false })?.isFIFO()) throw new Error('expected a file, not a pipe');
     return readFileSync(path, 'utf8');
   } catch (error) {
     throw new InputError(`${path}: ${(error as Error).message}`);
@@ -84,9 +140,9 @@ function readText(path: string): string {
 }
 
 /** Calls `parse`, and turns an error of OpenSSL into an InputError that starts with `expected`. */
-function validatePem(expected: string, parse: () => unknown): void {
+function validatePem<T>(expected: string, parse: () => T): T {
   try {
-    parse();
+    return parse();
   } catch (error) {
     const { reason, message } = error as Error & { readonly reason?: string };
     throw new InputError(`${expected} in PEM format (${reason ?? message})`);

@@ -34,6 +34,11 @@ export class FrameReader {
     this.maxFrameBytes = maxFrameBytes;
   }
 
+  /** Whether a part of a frame is buffered. */
+  get hasPartialFrame(): boolean {
+    return this.bufferedBytes > 0;
+  }
+
   push(chunk: Buffer): void {
     this.chunks.push(chunk);
     this.bufferedBytes += chunk.length;

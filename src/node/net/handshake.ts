@@ -60,6 +60,9 @@ export function parseUnsupportedProtocol(refusal: string): number | null {
   return match ? Number(match[1]) : null;
 }
 
+/** The refusal of a node that cannot judge its callers yet. */
+export const STARTING_REFUSAL = 'this node is starting';
+
 /** The last frame of the handshake, which the caller sends. */
 export const Proof = z.strictObject({ proof: Hex32Bytes });
 

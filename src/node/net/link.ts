@@ -23,13 +23,14 @@ import {
   isSameProof,
   PROTOCOL,
   parseUnsupportedProtocol,
+  STARTING_REFUSAL,
   Welcome,
 } from './handshake.ts';
 import { encodeMessages } from './messages.ts';
 
 /**
  * The limit of the bytes that are queued for one peer. Further messages are dropped, since they would arrive
- * too late to be useful. A single frame may exceed the limit if nothing else is queued.
+ * too late to be useful. The last frame may exceed the limit.
  */
 const MAX_QUEUED_BYTES = 16 * 1024 * 1024;
 /** The bounds of the delay before a reconnection. The delay doubles after each failed attempt. */
@@ -59,6 +60,8 @@ export class Link {
   isOpen = false;
   /** The protocol version in use: the latest version, unless the peer has asked for an older one. */
   protocol = PROTOCOL;
+  /** Why the peer has refused the latest attempt to connect, unless the next attempt is likely to succeed. */
+  refusal: string | undefined;
   private readonly options: TransportOptions;
   private readonly peer: NodeId;
   private readonly address: Address;
@@ -131,14 +134,15 @@ export class Link {
         warn?.('cannot connect to a peer', { peer: this.peer, reason: message || `${host}:${port}` });
     });
 
-    let deadline = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS);
-    const resetKeepAliveDeadline = () => {
-      clearTimeout(deadline);
-      deadline = setTimeout(() => socket.destroy(), KEEP_ALIVE.timeoutMs);
-    };
+    const handshakeTimer = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS);
+    let missedKeepAlives = 0;
+    const keepAliveTimer = setInterval(() => {
+      if (this.isOpen && ++missedKeepAlives > KEEP_ALIVE.maxMissed) socket.destroy();
+    }, KEEP_ALIVE.intervalMs);
 
     socket.on('close', () => {
-      clearTimeout(deadline);
+      clearTimeout(handshakeTimer);
+      clearInterval(keepAliveTimer);
       const wasOpen = this.isOpen;
       this.isOpen = false;
       this.authenticator = null;
@@ -160,11 +164,12 @@ export class Link {
         if (this.isOpen && frame.length > 0)
           throw new Error('the peer sent an unexpected frame after the handshake');
         if (this.isOpen) {
-          resetKeepAliveDeadline();
+          missedKeepAlives = 0;
           return;
         }
 
         const welcome = Welcome.parse(JSON.parse(frame.toString()));
+        this.refusal = undefined;
         if ('refused' in welcome) {
           // If the peer refuses this version, the refusal names the latest version that the peer speaks.
           const peerProtocol = parseUnsupportedProtocol(welcome.refused);
@@ -173,6 +178,7 @@ export class Link {
             fallbackProtocol = peerProtocol;
             this.reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
           }
+          if (!fallbackProtocol && welcome.refused !== STARTING_REFUSAL) this.refusal = welcome.refused;
           // A valid proof marks the refusal as permanent, and shows that it comes from a node of the cluster.
           if (isSameProof(welcome.proof ?? '', computeRefusalProof(key, hello, welcome.refused)))
             this.options.onRefused?.(this.peer, welcome.refused);
@@ -186,7 +192,7 @@ export class Link {
         const folder = getFolderIdFromNonce(welcome.nonce, this.protocol);
         // Saves the peer's protocol and folder id, and throws if the peer had another data folder before.
         records.record(this.peer, this.protocol, folder);
-        resetKeepAliveDeadline();
+        clearTimeout(handshakeTimer);
 
         socket.write(encodeJsonFrame({ proof: computeKeyProof(key, 'caller', transcript) }));
         this.authenticator = new FrameAuthenticator(key, transcript);
@@ -216,8 +222,8 @@ export class Link {
     // old, end the connection: the messages may include a snapshot with data that the peer would misread.
     if (this.isOpen && getProtocolRefusal(this.options, this.peer, this.protocol)) socket?.destroy();
 
-    const canSend = this.isOpen && !socket?.destroyed;
-    const body = canSend && socket && authenticator ? encodeMessages(this.protocol, messages) : null;
+    const canSend = this.isOpen && socket && !socket.destroyed && socket.writableLength < MAX_QUEUED_BYTES;
+    const body = canSend && authenticator ? encodeMessages(this.protocol, messages) : null;
     if (body && body.length + FRAME_OVERHEAD_BYTES > MAX_FRAME_BYTES && messages.length > 1) {
       const half = messages.length >> 1;
       this.send(messages.slice(0, half));
@@ -225,12 +231,7 @@ export class Link {
       return;
     }
 
-    const queuedBytes = socket?.writableLength ?? 0;
-    if (
-      !body ||
-      body.length + FRAME_OVERHEAD_BYTES > MAX_FRAME_BYTES ||
-      (queuedBytes > 0 && queuedBytes + body.length > MAX_QUEUED_BYTES)
-    ) {
+    if (!body || body.length + FRAME_OVERHEAD_BYTES > MAX_FRAME_BYTES) {
       this.counts.lost += messages.length;
       return;
     }

@@ -9,6 +9,8 @@
 import { z } from 'zod';
 import { LogMessage, LogSnapshot } from '../../../spec/log/message.ts';
 import type { PeerMessage } from '../ports/interfaces.ts';
+import { getPayloadStrings } from '../ports/payload.ts';
+import { Pulse } from '../ports/pulse.ts';
 import { SnapshotFetch, SnapshotOffer, SnapshotPiece } from '../ports/snapshot-messages.ts';
 import { FIRST_PROTOCOL } from './handshake.ts';
 import { isLatin1, packEscapes, unpackEscapes } from './texts.ts';
@@ -31,7 +33,7 @@ export function createMessageDecoder(
   wholeState: z.ZodType = z.never(),
 ): MessageDecoder {
   const firstProtocolFrame = createFrameSchema(LogSnapshot.extend({ machine: wholeState }));
-  const frame = createFrameSchema(SnapshotOffer, SnapshotFetch, SnapshotPiece, ...serviceMessages);
+  const frame = createFrameSchema(SnapshotOffer, SnapshotFetch, SnapshotPiece, Pulse, ...serviceMessages);
   return (protocol, bytes) =>
     protocol === FIRST_PROTOCOL
       ? firstProtocolFrame.parse(JSON.parse(bytes.toString()))
@@ -40,22 +42,6 @@ export function createMessageDecoder(
 
 /** A string of up to this many characters stays inside the JSON. */
 const MAX_INLINE_STRING_LENGTH = 256;
-
-/** Returns the strings of a message that may be long, because they hold client data. */
-function getPayloadStrings(message: PeerMessage): readonly string[] {
-  switch (message.type) {
-    case 'promise':
-      return message.accepted.map(({ value }) => value);
-    case 'snapshot-piece':
-      return [
-        ...message.rows.map(([, value]) => value ?? ''),
-        ...Object.values(message.sessions).map(({ reply }) => reply),
-      ];
-    default:
-      if ('value' in message) return [message.value];
-      return 'query' in message ? [message.query] : [];
-  }
-}
 
 /** Encodes messages as the body of a frame, in the format of the given protocol version. */
 export function encodeMessages(protocol: number, messages: readonly PeerMessage[]): Buffer {

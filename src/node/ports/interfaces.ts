@@ -5,6 +5,7 @@
  */
 import { z } from 'zod';
 import type { LogMessage } from '../../../spec/log/message.ts';
+import type { Pulse } from './pulse.ts';
 import type { TransferMessage } from './snapshot-messages.ts';
 
 /** The name of a node: n1, n2, ... Node n1 hosts the acceptor a1, the leader p1 and the replica r1. */
@@ -72,8 +73,8 @@ export class StorageUnavailable extends StorageError {
 export interface ServiceMessages {}
 export type ServiceMessage = ServiceMessages[keyof ServiceMessages];
 
-/** A message between nodes: for a role of the replicated log, for the transfer of a snapshot, or for the service. */
-export type PeerMessage = LogMessage | TransferMessage | ServiceMessage;
+/** A message between nodes: for a role of the replicated log, for the transfer of a snapshot, for flow control, or for the service. */
+export type PeerMessage = LogMessage | TransferMessage | Pulse | ServiceMessage;
 
 /**
  * The network between nodes. It may lose, delay, duplicate and reorder messages without notice. Received
@@ -82,11 +83,13 @@ export type PeerMessage = LogMessage | TransferMessage | ServiceMessage;
 export interface Transport {
   /**
    * Starts to deliver messages to `receive`. A transport may also call `onDisconnect` when it has no
-   * connection to a peer, as a hint that the peer may have failed.
+   * connection to a peer, as a hint that the peer may have failed, and `onPartial` when a part of a
+   * message has arrived.
    */
   start(
     receive: (from: NodeId, messages: readonly PeerMessage[]) => void,
     onDisconnect: (peer: NodeId) => void,
+    onPartial: (peer: NodeId) => void,
   ): void;
   /** Sends messages without ever blocking. Messages to a peer that is too slow are lost. */
   send(to: NodeId, messages: readonly PeerMessage[]): void;
@@ -95,6 +98,8 @@ export interface Transport {
    * peer accepts only whole snapshots.
    */
   pieceSize(peer: NodeId): number | null;
+  /** Returns the version of the protocol in which messages are sent to a peer. */
+  protocolOf(peer: NodeId): number;
   /** Sets the nodes to communicate with. A node's addresses are null if the replicated log lacks them. */
   setNodes(nodes: ReadonlyMap<NodeId, Addresses | null>): void;
 }

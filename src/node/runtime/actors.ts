@@ -23,6 +23,8 @@ export function clientOf(node: NodeId, name: string): ActorId {
   return `c${node.slice(1)}-${name}`;
 }
 
+export const isReadingClient = (client: ActorId): boolean => /-r\d+$/.test(client);
+
 /** Returns the node that hosts an actor, or null if the id does not follow the naming scheme above. */
 export function nodeOf(actor: ActorId): NodeId | null {
   // The first group captures the node's digits in the id of a role, and the second in the id of a client.

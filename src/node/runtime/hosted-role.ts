@@ -31,6 +31,8 @@ export class HostedRole<
   private syncedCount = 0;
   /** The messages that wait for the next write. */
   private held: LogMessage[] = [];
+  /** The messages that wait for the write in progress. */
+  private heldInWrite: readonly LogMessage[] = [];
 
   /**
    * @param needsSync returns whether the recipient may rely on a message even after a crash of this node.
@@ -98,6 +100,11 @@ export class HostedRole<
     return this.held.length > 0;
   }
 
+  /** Returns whether a message to an actor is waiting for the disk. */
+  holdsMessageTo(actor: ActorId): boolean {
+    return [...this.held, ...this.heldInWrite].some(({ to }) => to.includes(actor));
+  }
+
   /**
    * Marks the start of a write of the current state. Returns a function to call when the write is on disk,
    * which returns the messages that were waiting for the write.
@@ -106,7 +113,9 @@ export class HostedRole<
     const changesInWrite = this.changeCount;
     const { held } = this;
     this.held = [];
+    this.heldInWrite = held;
     return () => {
+      this.heldInWrite = [];
       this.syncedCount = changesInWrite;
       return held;
     };

@@ -25,6 +25,11 @@ export class MessageRouter {
   actors: ClusterActors;
   /** The node that this node believes to be the leader, or null if no leader is known. */
   leader: NodeId | null = null;
+  /**
+   * Whether the leader delays nothing. A slow command blocks the leader, and the followers would start an election
+   * unless they are applying the same command meanwhile.
+   */
+  isLeaderEager = false;
   private readonly send: Send;
   private readonly random: Random;
   private readonly thriftyQuorum: ThriftyQuorum;
@@ -112,7 +117,9 @@ export class MessageRouter {
     if (!this.actors.nodes.includes(node)) return;
     const pending = this.outbox.get(node) ?? { messages: [], urgent: false };
     pending.messages.push(message);
-    pending.urgent ||= this.isUrgent(message, node) && !this.canDelayProposal(message, node);
+    pending.urgent ||=
+      (this.isLeaderEager && this.leader === this.actors.self) ||
+      (this.isUrgent(message, node) && !this.canDelayProposal(message, node));
     this.outbox.set(node, pending);
   }
 

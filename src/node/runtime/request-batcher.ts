@@ -5,9 +5,10 @@ import { fire, restart } from '../../../spec/role.ts';
 import { MAX_JSON_CHARS_PER_BYTE } from '../../json.ts';
 import type { Clock } from '../ports/interfaces.ts';
 import { type ClusterActors, clientOf } from './actors.ts';
+import type { Liveness } from './liveness.ts';
 import type { RoleTransitionListener } from './observe.ts';
 import type { BatchFormat, BatchResult } from './request.ts';
-import type { Settings } from './settings.ts';
+import { backOff, type Settings } from './settings.ts';
 
 type Kind = 'command' | 'query';
 
@@ -34,10 +35,11 @@ interface Session<C, R, F> {
   sent: readonly LogMessage[];
   /** The memory that the batch in progress and its replies may take as JSON. */
   inFlightBytes: number;
-  /** The time at which the batch is sent again. */
-  retryAt: number;
-  /** The time after which the session gives up on the batch. */
-  deadline: number;
+  /** The time at which the batch was last sent, and how often it has been sent again. */
+  sentAt: number;
+  retryCount: number;
+  /** The time since the batch was first sent, in which a millisecond counts less while the cluster is slow. */
+  waitedMs: number;
 }
 
 /**
@@ -49,12 +51,17 @@ const LONG_REPLY_CHARS = 2 ** 20;
 /** The size of the range of sequence numbers that each start of a node reserves for a session's batches. */
 const SEQUENCE_NUMBERS_PER_START = 2 ** 32;
 
+/** While the cluster is slow for a known reason, a batch may take this many times `settings.timeout`. */
+const SLOW_TIMEOUT_FACTOR = 12;
+
 /** Keeps the batches within the node's memory. */
 export interface BatchLimits<C, F> {
   /** The size of the batches of one kind in progress at which further batches wait. */
   readonly inFlightBytes: number;
   /** Returns the reason to refuse a request whose turn has come, or undefined if there is no reason. */
   readonly findRefusal: (commands: readonly C[]) => F | undefined;
+  /** Called with the approximate size of a batch and its replies, before the batch is encoded. */
+  readonly onBatch?: (bytes: number) => void;
 }
 
 /**
@@ -81,6 +88,7 @@ export class RequestBatcher<C, R, F> {
   private unfinished = { commands: 0, bytes: 0 };
   /** The time of the last reply of each kind. Queued requests do not time out while replies keep coming. */
   private readonly lastReplyAt = { command: Number.NEGATIVE_INFINITY, query: Number.NEGATIVE_INFINITY };
+  private lastTickAt = Number.POSITIVE_INFINITY;
 
   /** @param starts how often the node has started, including this start; keeps sequence numbers unique */
   constructor(
@@ -109,8 +117,9 @@ export class RequestBatcher<C, R, F> {
       batch: [],
       sent: [],
       inFlightBytes: 0,
-      retryAt: 0,
-      deadline: 0,
+      sentAt: 0,
+      retryCount: 0,
+      waitedMs: 0,
     });
     this.sessions = [
       ...indexes.map((index) => createSession('command', `w${index}`)),
@@ -131,7 +140,11 @@ export class RequestBatcher<C, R, F> {
   execute(commands: readonly C[], done: (result: BatchResult<R, F>) => void, keptReplyBytes = 0): void {
     const bytes = this.format.estimateCommandBytes(commands);
     const { queueCommands, queueBytes, timeout } = this.settings;
+    const queue = this.queues[commands.every(this.format.isQuery) ? 'query' : 'command'];
+    const now = this.clock.now();
     if (
+      // A queue whose first request is overdue grows faster than the cluster works.
+      (queue[0]?.deadline ?? now) < now ||
       this.unfinished.commands + commands.length > queueCommands ||
       (this.unfinished.bytes > 0 && this.unfinished.bytes + bytes > queueBytes)
     ) {
@@ -142,14 +155,7 @@ export class RequestBatcher<C, R, F> {
       commands: this.unfinished.commands + commands.length,
       bytes: this.unfinished.bytes + bytes,
     };
-    const deadline = this.clock.now() + timeout;
-    this.queues[commands.every(this.format.isQuery) ? 'query' : 'command'].push({
-      commands,
-      bytes,
-      keptReplyBytes,
-      deadline,
-      done,
-    });
+    queue.push({ commands, bytes, keptReplyBytes, deadline: now + timeout, done });
   }
 
   /**
@@ -218,16 +224,32 @@ export class RequestBatcher<C, R, F> {
   }
 
   /** Refuses queued requests that have timed out, and resends or gives up batches that have no reply. */
-  tick(now: number): void {
+  tick(now: number, liveness: Pick<Liveness, 'isClusterSlow' | 'mayBeLost'>): void {
+    const { timeout, retry, heartbeat } = this.settings;
+    const elapsedMs = Math.max(0, now - this.lastTickAt);
+    this.lastTickAt = now;
+    const { isClusterSlow } = liveness;
+    // After a long gap, the reply may be waiting in a socket or for a write to disk.
+    const countedMs = isClusterSlow
+      ? elapsedMs / SLOW_TIMEOUT_FACTOR
+      : Math.min(elapsedMs, Math.max(2 * heartbeat, elapsedMs / SLOW_TIMEOUT_FACTOR));
     for (const kind of ['command', 'query'] as const) {
-      if (this.lastReplyAt[kind] + this.settings.timeout >= now) continue;
+      if (isClusterSlow || this.lastReplyAt[kind] + timeout >= now) continue;
       while ((this.queues[kind][0]?.deadline ?? now) < now)
         this.release(this.queues[kind].shift() as Request<C, R, F>).done({ refused: { kind: 'no-leader' } });
     }
     for (const session of this.sessions) {
       if (session.state.pending === null) continue;
-      if (session.deadline < now) this.giveUp(session);
-      else if (session.retryAt <= now) this.resend(session);
+      const { sent, sentAt, retryCount } = session;
+      session.waitedMs += countedMs;
+      if (session.waitedMs > timeout) this.giveUp(session);
+      else if (
+        now >= sentAt + backOff(retry, retryCount) &&
+        sent.some((message) => liveness.mayBeLost(message, sentAt))
+      ) {
+        session.retryCount++;
+        this.resend(session);
+      }
     }
   }
 
@@ -265,7 +287,7 @@ export class RequestBatcher<C, R, F> {
       if (refused) this.release(request).done({ refused });
       return !refused;
     });
-    session.deadline = this.clock.now() + this.settings.timeout;
+    this.limits.onBatch?.(bytes);
     if (session.batch.length > 0) this.invoke(session);
   }
 
@@ -277,7 +299,7 @@ export class RequestBatcher<C, R, F> {
       (sum, { bytes, keptReplyBytes }) => sum + bytes + MAX_JSON_CHARS_PER_BYTE * keptReplyBytes,
       operation.length,
     );
-    session.retryAt = this.clock.now() + this.settings.retry;
+    session.sentAt = this.clock.now();
     this.send(session.sent);
   }
 
@@ -288,7 +310,7 @@ export class RequestBatcher<C, R, F> {
       session.state = restart(client, session.state);
       this.invoke(session);
     } else {
-      session.retryAt = this.clock.now() + this.settings.retry;
+      session.sentAt = this.clock.now();
       this.send(session.sent);
     }
   }
@@ -308,6 +330,8 @@ export class RequestBatcher<C, R, F> {
     session.batch = [];
     session.sent = [];
     session.inFlightBytes = 0;
+    session.retryCount = 0;
+    session.waitedMs = 0;
     return batch;
   }
 

@@ -19,20 +19,18 @@ import type {
 import type { StoredMachine } from '../../stored-machine.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 import type { DurableState } from '../storage/rows.ts';
-import { actorOf, type ClusterActors, clusterActors } from './actors.ts';
+import { actorOf, type ClusterActors, clusterActors, isReadingClient } from './actors.ts';
 import { HostedRole } from './hosted-role.ts';
 import type { RoleTransitionListener } from './observe.ts';
 import { MAX_ELECTION_BACKOFFS, type Settings } from './settings.ts';
+import type { UserMachine } from './user-machine.ts';
 
 /** The roles that a node runs. A mutant replaces some of them. */
 export interface NodeRoles extends Omit<LogRoles, 'client'> {
   /** The replicated state machine. */
   readonly machine: StoredMachine;
-  /**
-   * Whether a reply waits until the replica's state is on disk. A user's code may change between two starts, and the
-   * node can notice a different outcome of a command only if it has stored the first outcome.
-   */
-  readonly savesBeforeReply?: boolean;
+  /** Set if the state machine runs a user's code. */
+  readonly userMachine?: UserMachine;
 }
 
 /** Returns the roles of the specification for a state machine. */
@@ -85,7 +83,9 @@ export class HostedRoles {
       contexts.replica,
       replicaState,
       observe,
-      (message) => needsSync(message) || (message.type === 'reply' && roles.savesBeforeReply === true),
+      // A user's code may change between two starts, and the node can notice a different outcome of a command only if
+      // it has stored the first outcome.
+      (message) => needsSync(message) || (roles.userMachine !== undefined && isReplyToCommand(message)),
     );
   }
 
@@ -134,6 +134,9 @@ function needsSync({ type }: LogMessage): boolean {
   // `truncated` tells an acceptor that it may drop its votes up to a slot.
   return type === 'truncated' || type === 'snapshot';
 }
+
+const isReplyToCommand = ({ type, to }: LogMessage): boolean =>
+  type === 'reply' && !to.every(isReadingClient);
 
 /**
  * Builds the contexts of a node's roles. The contexts list the current leaders and replicas, but the initial

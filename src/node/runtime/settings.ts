@@ -10,6 +10,10 @@ const bytes = z
 /** The election timeout grows after each failed election, but at most this many times. */
 export const MAX_ELECTION_BACKOFFS = 4;
 
+/** Returns the wait before a message is sent again. The wait doubles after each of the first two repetitions. */
+export const backOff = (firstWaitMs: number, repetitions: number): number =>
+  firstWaitMs * 2 ** Math.min(repetitions, 2);
+
 /** The default number of slots after which a membership change is in force. */
 export const DEFAULT_CHANGES_AFTER = 64;
 

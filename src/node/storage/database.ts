@@ -1,35 +1,24 @@
 /** A node's LevelDB database: how it is opened, the keys of its rows, their checksums, and the head row. */
 import { hash } from 'node:crypto';
-import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { z } from 'zod';
 import { toStorageError } from '../ports/disk-error.ts';
-import { StorageError, StorageUnavailable } from '../ports/interfaces.ts';
+import { StorageError } from '../ports/interfaces.ts';
+import { lockFolder } from './folder-lock.ts';
 import { Identity } from './identity.ts';
 
 export type Level = ClassicLevel<string, string>;
 
-/**
- * The real paths of the folders that are open. LevelDB must not see a second attempt from the same process: it
- * accepts another path to the same folder, and its refusal closes the lock file, which releases the first lock.
- */
-const openFolders = new Set<string>();
-
 /** @throws StorageError if the database in an existing data folder is in use or cannot be opened */
 export async function openDatabase(folder: string, createIfMissing: boolean): Promise<Level> {
-  const realPath = realpathSync.native(folder);
-  if (openFolders.has(realPath))
-    throw new StorageUnavailable(
-      `${folder}: this process already has it open; wait until the other node has stopped, or give each node its own data folder`,
-    );
+  const unlock = await lockFolder(folder);
   const db: Level = new ClassicLevel(join(folder, 'db'), { createIfMissing });
-  openFolders.add(realPath);
   await db.open().catch((error: Error & { cause?: Error }) => {
-    openFolders.delete(realPath);
+    unlock();
     throw toStorageError(folder, error.cause ?? error);
   });
-  db.once('closed', () => openFolders.delete(realPath));
+  db.once('closed', unlock);
   return db;
 }
 

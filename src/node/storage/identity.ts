@@ -31,12 +31,12 @@ const identityPath = (folder: string): string => join(folder, 'identity.json');
  *
  * @throws StorageError if the file is damaged, or names another owner or an unknown format
  */
-export function readIdentity(folder: string, owner: Owner): Identity | null {
+export function readIdentity(folder: string, owner?: Owner): Identity | null {
   const path = identityPath(folder);
   // Unlike existsSync, statSync throws if the folder is unreadable, so that it is not mistaken for a new one.
   if (!statSync(path, { throwIfNoEntry: false })) return null;
   const identity = parseIdentity(readFileSync(path, 'utf8'), path);
-  checkIdentity(identity, owner, path);
+  checkIdentity(identity, owner ?? identity, path);
   return identity;
 }
 

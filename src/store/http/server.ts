@@ -3,7 +3,8 @@
  * `/store` require the cluster's key.
  */
 
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
+import type { Socket } from 'node:net';
 import { describeThrownValue } from '../../input-error.ts';
 import { getConnectionLimits } from '../../node/net/descriptors.ts';
 import { listen } from '../../node/net/listen.ts';
@@ -59,7 +60,7 @@ export async function serveHttp(address: Address, parts: NodeParts, warn?: Log) 
       registry.metrics().then((text) => send(200, text, registry.contentType), failWith(500));
     else send(404, '/health, /status or /metrics\n');
   });
-  server.maxConnections = getConnectionLimits().http;
+  limitConnections(server, getConnectionLimits().http);
   await listen(server, address, warn);
   return {
     close: () =>
@@ -68,4 +69,29 @@ export async function serveHttp(address: Address, parts: NodeParts, warn?: Log) 
         server.closeAllConnections();
       }),
   };
+}
+
+/** At the limit, closes the connection that has been idle for longest, so that idle connections cannot block `/health`. */
+function limitConnections(server: Server, maxConnections: number): void {
+  const idle = new Set<Socket>();
+  const open = new Set<Socket>();
+  const forget = (socket: Socket) => {
+    idle.delete(socket);
+    open.delete(socket);
+  };
+  server.on('connection', (socket: Socket) => {
+    idle.add(socket);
+    open.add(socket.on('close', () => forget(socket)));
+    const [oldest = socket] = idle;
+    if (open.size > maxConnections) forget(oldest.destroy());
+  });
+  server.on('request', (request, response) => {
+    const { socket } = request;
+    // Only a backup or a restore takes long. Any other request is answered at once, unless its client stalls.
+    if (request.url === STORE_PATH) idle.delete(socket);
+    response.on('close', () => {
+      idle.delete(socket);
+      if (open.has(socket)) idle.add(socket);
+    });
+  });
 }

@@ -1,7 +1,7 @@
 /**
  * Decides which commands a cluster of mixed versions can execute, and which versions may still take part.
  * "Protocol n" means version n of the protocol between nodes. A version may add commands, which older nodes
- * cannot execute. `PROTOCOL` is the latest version, currently 4.
+ * cannot execute. `COMMAND_PROTOCOL` is the latest version that has done so.
  *
  * Until the replicated log records a protocol version, the cluster's version is derived from the version that
  * each member spoke last. When every member speaks protocol 4 and a client uses a command of protocol 3 or
@@ -11,7 +11,7 @@
 
 import type { NodeId } from '../../node/ports/interfaces.ts';
 import type { Membership } from '../../node/runtime/membership.ts';
-import { FIRST_PROTOCOL, PROTOCOL } from '../../node-protocol.ts';
+import { COMMAND_PROTOCOL, FIRST_PROTOCOL } from '../../node-protocol.ts';
 import { getRequiredProtocol, type StoreCommand } from '../../systems/store/commands.ts';
 import { recordedProtocolOf, requiredProtocolOf, type StoreState } from '../../systems/store/state.ts';
 import type { StoreBatcher } from './request-failure.ts';
@@ -80,7 +80,7 @@ export class ClusterVersion {
     return [...membership.known.keys()]
       .filter((id) => id !== self && !hasLeft(id))
       .map((id) => ({ id, protocol: protocolOf(id) ?? null }))
-      .filter(({ id, protocol }) => (protocol === null ? voters.includes(id) : protocol < PROTOCOL));
+      .filter(({ id, protocol }) => (protocol === null ? voters.includes(id) : protocol < COMMAND_PROTOCOL));
   }
 
   /** Remembers whether any of a client's commands needs protocol 3 or later. */
@@ -98,11 +98,11 @@ export class ClusterVersion {
   tick(isLeader: boolean): void {
     this.level = this.computeLevel();
     const state = this.parts.state();
-    if (this.isProposing || recordedProtocolOf(state) === PROTOCOL) return;
+    if (this.isProposing || recordedProtocolOf(state) === COMMAND_PROTOCOL) return;
     const isInUse = this.hasUsedNewCommand || (isLeader && requiredProtocolOf(state) > FIRST_PROTOCOL);
-    if (!isInUse || this.level < PROTOCOL) return;
+    if (!isInUse || this.level < COMMAND_PROTOCOL) return;
     this.isProposing = true;
-    this.parts.batcher.executeUrgently({ op: 'require-protocol', protocol: PROTOCOL }, () => {
+    this.parts.batcher.executeUrgently({ op: 'require-protocol', protocol: COMMAND_PROTOCOL }, () => {
       this.isProposing = false;
     });
   }
@@ -110,8 +110,8 @@ export class ClusterVersion {
   private computeLevel(): number {
     // The level never falls below the oldest protocol whose nodes understand the store's current state.
     const required = requiredProtocolOf(this.parts.state());
-    if (required === PROTOCOL) return required;
+    if (required === COMMAND_PROTOCOL) return required;
     const protocols = this.outdatedMembers.map(({ protocol }) => protocol ?? FIRST_PROTOCOL);
-    return Math.max(required, Math.min(PROTOCOL, ...protocols));
+    return Math.max(required, Math.min(COMMAND_PROTOCOL, ...protocols));
   }
 }

@@ -73,6 +73,9 @@ export class FaultInjector {
         setDuringFault(network, 'delay', maxExtraDelayMs, 0);
         break;
       }
+      case 'slow-links':
+        setDuringFault(network, 'charsPerMs', fault.charsPerMs, Number.POSITIVE_INFINITY);
+        break;
       case 'disk-full': {
         const { fits: storedFraction } = fault;
         setDuringFault(host!.disk, 'full', storedFraction, null);

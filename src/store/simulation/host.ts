@@ -4,6 +4,7 @@ import {
   type PeerMessage,
   StorageError,
 } from '../../node/ports/interfaces.ts';
+import { PROTOCOL } from '../../node-protocol.ts';
 import type { NodeOptions, Runtime } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';
@@ -24,6 +25,10 @@ export interface HostEnvironment {
   readonly syncMode: SyncMode;
   /** The duration of a sync, in milliseconds, on a disk that is not slow. */
   readonly syncMs: number;
+  /** The size of a snapshot's pieces. By default, a snapshot is sent in many pieces of a few rows each. */
+  readonly pieceBytes?: number;
+  /** The protocol between the nodes. The default is the latest. */
+  readonly protocol?: number;
   /** Returns the options with which a node starts. Called again for each restart. */
   getNodeOptions(node: NodeId): Omit<NodeOptions, 'id' | 'failed'>;
   send(from: NodeId, to: NodeId, messages: readonly PeerMessage[]): void;
@@ -66,6 +71,7 @@ export class Host<Node = Runtime> {
   private pendingCrash: { io: number; readonly crash: () => void } | null = null;
   private onReceive: ((from: NodeId, messages: readonly PeerMessage[]) => void) | null = null;
   private onPeerLost: ((peer: NodeId) => void) | null = null;
+  private onPartial: ((peer: NodeId) => void) | null = null;
 
   constructor(id: NodeId, environment: HostEnvironment, startNode: Host<Node>['startNode']) {
     this.startNode = startNode;
@@ -141,9 +147,9 @@ export class Host<Node = Runtime> {
     this.runInNode(this.incarnation, action);
   }
 
-  /** Delivers messages from a peer, given as JSON. */
-  deliver(from: NodeId, text: string): void {
-    this.callNode(() => this.onReceive?.(from, JSON.parse(text)));
+  /** Delivers messages from a peer, given as JSON. Null stands for a part of a message. */
+  deliver(from: NodeId, text: string | null): void {
+    this.callNode(() => (text === null ? this.onPartial?.(from) : this.onReceive?.(from, JSON.parse(text))));
   }
 
   /** Notifies the node that its connections to a peer have closed. */
@@ -196,6 +202,7 @@ export class Host<Node = Runtime> {
     this.runtime = null;
     this.onReceive = null;
     this.onPeerLost = null;
+    this.onPartial = null;
     this.environment.onNodeDied(this.id);
   }
 
@@ -247,16 +254,20 @@ export class Host<Node = Runtime> {
         },
       },
       transport: {
-        start: (receive, lost) => {
+        start: (receive, lost, partial) => {
+          this.onPartial = partial;
           this.onReceive = receive;
           this.onPeerLost = lost;
         },
         // The simulated network needs no addresses.
         setNodes: () => {},
-        // A small size in bytes, so that a snapshot is sent in many pieces of a few rows each.
-        pieceSize: () => 300,
+        pieceSize: () => this.environment.pieceBytes ?? 300,
+        protocolOf: () => this.environment.protocol ?? PROTOCOL,
         send: (to, messages) => {
-          if (this.survivesIo(incarnation)) this.environment.send(this.id, to, messages);
+          // Pulses are so frequent that most crashes would hit them instead of a write.
+          const isAlive =
+            messages[0]?.type === 'pulse' ? this.isAlive(incarnation) : this.survivesIo(incarnation);
+          if (isAlive) this.environment.send(this.id, to, messages);
         },
       },
       storage: {

@@ -3,15 +3,19 @@ import type { Scheduler } from '../node/scheduler.ts';
 import type { Chance } from './chance.ts';
 import type { CountEffect } from './effects.ts';
 
+/** A long message arrives in parts of this size. */
+const PART_CHARS = 16 * 1024;
+
 /**
  * The simulated network. It delivers messages after a random delay, so they may arrive in any order. During
- * faults it also loses, duplicates and further delays messages, or drops them at a partition. A *direction*
+ * faults it also loses, duplicates and further delays messages, limits their bandwidth, or drops them at a partition. A *direction*
  * is an ordered pair of nodes, and a partition *cuts* some directions.
  */
 export class Network {
   private readonly scheduler: Scheduler;
   private readonly chance: Chance;
-  private readonly deliver: (from: NodeId, to: NodeId, text: string) => void;
+  /** The text is null for a part of a message. */
+  private readonly deliver: (from: NodeId, to: NodeId, text: string | null) => void;
   /** Counts, for the report, what has happened to a message (effects.ts). */
   private readonly count: CountEffect;
   /** The number of active partitions that cut each direction, keyed by "from to". Partitions may overlap. */
@@ -24,13 +28,17 @@ export class Network {
   duplication = 0;
   /** The maximum extra delay of a message, in milliseconds. faults.ts sets it during a fault. */
   delay = 0;
+  /** The bandwidth of each direction. faults.ts lowers it during a fault. */
+  charsPerMs = Number.POSITIVE_INFINITY;
+  /** The time at which each direction has carried everything that is queued for it. */
+  private readonly idleAt = new Map<string, number>();
   /** The number of messages sent so far. */
   sentCount = 0;
 
   constructor(
     scheduler: Scheduler,
     chance: Chance,
-    deliver: (from: NodeId, to: NodeId, text: string) => void,
+    deliver: (from: NodeId, to: NodeId, text: string | null) => void,
     count: CountEffect = () => {},
   ) {
     this.scheduler = scheduler;
@@ -41,11 +49,12 @@ export class Network {
 
   send(from: NodeId, to: NodeId, text: string): void {
     const sequenceNumber = this.sentCount++;
+    const transmissionMs = this.transmit(from, to, text);
     const copies = this.chance.happens(this.duplication) ? 2 : 1;
     if (copies > 1) this.count('duplicated');
     for (let copy = 0; copy < copies; copy++) {
-      const latencyMs = this.chance.between(0.2, 1.2) + this.chance.fraction() * this.delay;
-      if (this.delay > 0) this.count('delayed');
+      const latencyMs = transmissionMs + this.chance.between(0.2, 1.2) + this.chance.fraction() * this.delay;
+      if (this.delay > 0 || transmissionMs > 0) this.count('delayed');
       if (this.chance.happens(this.loss)) this.count('lost');
       else this.scheduler.scheduleAfter(latencyMs, () => this.arrive(from, to, text, sequenceNumber));
     }
@@ -61,6 +70,22 @@ export class Network {
   heal(): void {
     this.cutCounts.clear();
     this.loss = this.duplication = this.delay = 0;
+    this.charsPerMs = Number.POSITIVE_INFINITY;
+  }
+
+  /** Queues a text behind the earlier texts of its direction, and returns the time until its end has left. */
+  private transmit(from: NodeId, to: NodeId, { length }: string): number {
+    const { scheduler, charsPerMs } = this;
+    if (charsPerMs === Number.POSITIVE_INFINITY) return 0;
+    const direction = `${from} ${to}`;
+    const startsAt = Math.max(scheduler.now, this.idleAt.get(direction) ?? 0);
+    for (let sent = PART_CHARS; sent < length; sent += PART_CHARS)
+      scheduler.scheduleAt(
+        startsAt + sent / charsPerMs,
+        () => this.isCut(from, to) || this.deliver(from, to, null),
+      );
+    this.idleAt.set(direction, startsAt + length / charsPerMs);
+    return startsAt + length / charsPerMs - scheduler.now;
   }
 
   private isCut(from: NodeId, to: NodeId): boolean {

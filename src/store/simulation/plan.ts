@@ -58,6 +58,8 @@ type FaultKind =
   | { readonly type: 'loss' | 'duplication'; readonly rate: number }
   /** Each message takes up to `most` milliseconds longer. */
   | { readonly type: 'delay'; readonly most: number }
+  /** Each direction of each link has a limited bandwidth, and its messages wait in a queue. */
+  | { readonly type: 'slow-links'; readonly charsPerMs: number }
   /**
    * Writes fail after storing the fraction `fits` of their record. With 1, the whole record is stored, but
    * the write still fails.
@@ -106,11 +108,11 @@ const SPARE_NODE_COUNT = 2;
 const MAX_RECONFIGURATIONS = 5;
 
 /**
- * Generates the plan for a seed. Odd seeds have membership changes, every third seed has lock clients, and by
- * default every fourth seed has five nodes instead of three. `operations` is the number of requests of all
+ * Generates the plan for a seed. Odd seeds have membership changes, every third seed has lock clients, every fifth
+ * seed has slow links for a while, and by default every fourth seed has five nodes instead of three. `operations` is the number of requests of all
  * clients together.
  *
- * Random streams 1, 2 and 4 are used here, for requests, faults and membership changes. simulate.ts uses
+ * Random streams 1, 2, 4 and 6 are used here, for requests, faults, membership changes and slow links. simulate.ts uses
  * stream 3 for the network and stream 5 for the lock clients.
  */
 export function generatePlan(
@@ -154,8 +156,13 @@ export function generatePlan(
     syncMs: syncDurationMs,
     hasLockClients: withLocks,
     requests,
-    faults,
+    faults: seed % 5 === 0 ? [...faults, drawSlowLinks(new Chance(seed, /* stream */ 6))] : faults,
   };
+}
+
+function drawSlowLinks(chance: Chance): Fault {
+  const at = chance.between(0, FAULT_PERIOD_MS / 2);
+  return { type: 'slow-links', at, lasts: FAULT_PERIOD_MS, charsPerMs: chance.between(5, 50) };
 }
 
 /**
@@ -243,8 +250,10 @@ function drawWrite(chance: Chance, value: string, withExpiry: boolean): StoreCom
   };
 }
 
+type WeightedFaultType = Exclude<Fault['type'], 'slow-links'>;
+
 /** The types of faults. A type is repeated to make it more likely. */
-const WEIGHTED_FAULT_TYPES: readonly Fault['type'][] = [
+const WEIGHTED_FAULT_TYPES: readonly WeightedFaultType[] = [
   'crash',
   'crash',
   'crash',
@@ -304,5 +313,5 @@ function createDetailGenerators(chance: Chance, nodes: readonly NodeId[]) {
     'disk-full': () => ({ node: drawTarget(), fits: chance.oneOf([0, 1, chance.fraction()]) }),
     'slow-disk': () => ({ node: drawTarget(), sync: chance.between(5, 150) }),
     drift: () => ({ node: drawTarget(), rate: chance.between(0.2, 4) }),
-  } satisfies { [Type in Fault['type']]: () => Omit<FaultKind & { type: Type }, 'type'> };
+  } satisfies { [Type in WeightedFaultType]: () => Omit<FaultKind & { type: Type }, 'type'> };
 }

@@ -157,8 +157,8 @@ class Simulation {
       new Chance(plan.seed, /* stream */ 5),
       reportTwoHolders,
     );
-    const deliver = (from: NodeId, to: NodeId, text: string) => {
-      hashEvent('receive', from, to, text);
+    const deliver = (from: NodeId, to: NodeId, text: string | null) => {
+      hashEvent('receive', from, to, text ?? '');
       this.hosts.get(to)?.deliver(from, text);
     };
     this.network = new Network(scheduler, new Chance(plan.seed, /* stream */ 3), deliver, count);

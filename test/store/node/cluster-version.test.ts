@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { describeRefusalsAndUpgrades } from '../../../src/cli/commands/status.ts';
 import type { NodeId } from '../../../src/node/ports/interfaces.ts';
-import { PROTOCOL, UnsupportedVersion } from '../../../src/node-protocol.ts';
+import { COMMAND_PROTOCOL, PROTOCOL, UnsupportedVersion } from '../../../src/node-protocol.ts';
 import { healthResponse } from '../../../src/store/http/server.ts';
 import type { NodeStatus } from '../../../src/store/http/status.ts';
 import type { Refusal } from '../../../src/store/node/refusals.ts';
@@ -42,13 +42,13 @@ function changeMembers(cluster: Cluster, voters: NodeId[], ids: NodeId[]): void 
   cluster.until(() => cluster.node('n1').members.since > since && cluster.node('n1').members.inForce);
 }
 
-const RECORDED = { level: PROTOCOL, minProtocol: PROTOCOL, recorded: PROTOCOL };
+const RECORDED = { level: COMMAND_PROTOCOL, minProtocol: COMMAND_PROTOCOL, recorded: COMMAND_PROTOCOL };
 
 describe('the protocol of a cluster', () => {
   test('is not recorded, so a rollback to protocol 3 stays possible, while clients use older commands', async () => {
     const cluster = await startCluster();
     cluster.ask('n2', set('k', '1'), { op: 'add', key: 'k', by: '2' }, { op: 'size' });
-    expect(versionAt(cluster)).toEqual({ level: PROTOCOL, minProtocol: 3, recorded: 1 });
+    expect(versionAt(cluster)).toEqual({ level: COMMAND_PROTOCOL, minProtocol: 3, recorded: 1 });
   });
 
   test.each([LOCK, WATCH, SCAN])(
@@ -102,7 +102,7 @@ describe('the protocol of a cluster', () => {
     // The leases in the store keep the level at 3, whatever a peer speaks.
     cluster.protocols.set('n3', 2);
     expect(versionAt(cluster)).toEqual({ level: 3, minProtocol: 3, recorded: 1 });
-    cluster.protocols.set('n3', PROTOCOL);
+    cluster.protocols.set('n3', COMMAND_PROTOCOL);
     expect(versionAt(cluster)).toEqual(RECORDED);
   });
 
@@ -125,7 +125,7 @@ describe('the protocol of a cluster', () => {
     ]);
     cluster.protocols.delete('n3');
     changeMembers(cluster, ['n1', 'n2', 'n3'], ['n1', 'n2', 'n3', 'n4']);
-    expect(versionAt(cluster)).toEqual({ level: PROTOCOL, minProtocol: 3, recorded: 1 });
+    expect(versionAt(cluster)).toEqual({ level: COMMAND_PROTOCOL, minProtocol: 3, recorded: 1 });
     cluster.ask('n1', LOCK);
     cluster.advance(SETTLE_MS);
     changeMembers(cluster, ['n1', 'n2', 'n3', 'n4'], ['n1', 'n2', 'n3', 'n4']);
@@ -136,7 +136,7 @@ describe('the protocol of a cluster', () => {
     const cluster = await startCluster({ n3: 2 });
     expect(versionAt(cluster)).toEqual({ level: 2, minProtocol: 2, recorded: 1 });
     changeMembers(cluster, ['n1', 'n2'], ['n1', 'n2']);
-    expect(versionAt(cluster).level).toBe(PROTOCOL);
+    expect(versionAt(cluster).level).toBe(COMMAND_PROTOCOL);
   });
 });
 

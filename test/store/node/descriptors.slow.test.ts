@@ -38,6 +38,7 @@ test('idle connections to every port leave the node descriptors for its files', 
     ),
   );
   await expect.poll(() => idle.filter(({ closed }) => closed).length).toBeGreaterThan(500);
+  expect((await fetch(`http://${http}/health`)).status).toBe(200);
   // These writes fill the journal several times, so LevelDB opens new files.
   for (let count = 0; count < 200; count++)
     expect(await writer.send('SET', `k${count}`, 'x'.repeat(200_000))).toBe('+OK');

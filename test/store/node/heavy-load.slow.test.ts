@@ -1,7 +1,6 @@
 /** No permitted command ends a node: random heavy requests against processes with a limited heap. */
 import { expect, onTestFinished, test } from 'vitest';
 import { budget } from '../../budget.ts';
-import type { Reply } from '../resp/client.ts';
 import { connectTo, HeavyLoad } from './heavy-load.ts';
 import { place } from './machine.ts';
 import { askUntilAnswered, Processes, until } from './processes.ts';
@@ -42,11 +41,7 @@ test.each(budget({ ci: [256], night: [256, 512, 1024] }))(
       `blob${index}`,
       '\0'.repeat(2 ** 20),
     ]);
-    // On overloaded cores, a request of this size can block the nodes for so long that they change their leader.
-    let reply: Reply;
-    do reply = await client.send('MSET', ...zeros.flat());
-    while (/^-(TRYAGAIN|UNKNOWN) /.test(String(reply)));
-    expect(reply).toBe('+OK');
+    expect(await client.send('MSET', ...zeros.flat())).toBe('+OK');
     client.close();
     await load.readZeroBytes(addresses[0] as string);
     await load.run(addresses, CLIENTS, PIPELINES);

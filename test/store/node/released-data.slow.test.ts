@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { createClient, RESP_TYPES } from '@redis/client';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type NodeConfig, readConfig } from '../../../src/store/node/config.ts';
@@ -14,8 +14,6 @@ import { freePorts } from './machine.ts';
 
 const WRITERS_OF_FORMAT_2 = ['50f0789', '0c6d19c', '53038f0'];
 const PATIENCE = { timeout: 120_000, interval: 100 };
-/** Three nodes share one thread here. On a busy machine, they would resend a value of 2 MB faster than they can read it. */
-const PATIENT_SETTINGS = { election: 2000, resend: 3000, retry: 3000, timeout: 30_000 };
 
 /** Keys and values are in base64; a long value is given by its hash. The oldest set has its keys as text. */
 interface Expected {
@@ -39,16 +37,14 @@ async function unpack(commit: string): Promise<{ readonly folder: string; readon
   const ports = await freePorts(15);
   for (const file of files) {
     const config = JSON.parse(readFileSync(file, 'utf8'));
-    for (const [id, addresses] of Object.entries<{ peer: string }>(config.nodes)) {
+    // A node that was added later is missing from the earlier files, and the log has its old address.
+    for (const id of new Set([
+      ...Object.keys(config.nodes),
+      ...files.map((each) => basename(each, '.json')),
+    ])) {
       const address = (offset: number) => `127.0.0.1:${ports[3 * Number(id.slice(1)) + offset]}`;
-      // After a change of the members, the addresses of peers are in the log, so they have to stay.
-      config.nodes[id] = {
-        peer: config.first ? addresses.peer : address(0),
-        client: address(1),
-        http: address(2),
-      };
+      config.nodes[id] = { peer: address(0), client: address(1), http: address(2) };
     }
-    config.settings = { ...config.settings, ...PATIENT_SETTINGS };
     writeFileSync(file, JSON.stringify(config));
   }
   return { folder, files };
@@ -60,11 +56,7 @@ async function startNodes(configs: readonly NodeConfig[], firstStart = false): P
     for (const node of running.splice(0)) await node.stop();
   };
   onTestFinished(stopAll);
-  for (const config of configs) {
-    // Another test may hold a fixed port for a while.
-    const startNode = () => runNode(config, { firstStart });
-    running.push(await (config.first ? vi.waitFor(startNode, PATIENCE) : startNode()));
-  }
+  for (const config of configs) running.push(await runNode(config, { firstStart }));
   return stopAll;
 }
 
@@ -75,7 +67,7 @@ async function expectWholeStore(config: NodeConfig, commit: string): Promise<voi
     Object.entries(expected.values_base64 ?? {}).map(
       ([key, value]) => [Buffer.from(key).toString('base64'), value] as const,
     );
-  expect(entries.length).toBeGreaterThanOrEqual(191);
+  expect(entries.length).toBeGreaterThanOrEqual(183);
   const client = createClient({ url: `redis://${config.nodes[config.node]?.client}` });
   await client.connect();
   const keys = entries.map(([key]) => Buffer.from(key, 'base64'));

@@ -4,8 +4,13 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../cli/run.ts';
 
-/** The released commits, by the node protocol that they speak. */
-export const RELEASES = { protocol2: '0c6d19c', protocol3: '53038f0', protocol4: '0bf596a' } as const;
+/** The released commits, by the node protocol that they speak. `embedded` is the first with `startNode`. */
+export const RELEASES = {
+  protocol2: '0c6d19c',
+  protocol3: '53038f0',
+  protocol4: '0bf596a',
+  embedded: '03144a9',
+} as const;
 
 /** False in a shallow clone or an unpacked archive. */
 export const hasHistory: boolean = Object.values(RELEASES).every(
@@ -23,7 +28,7 @@ export function buildRelease(commit: string, parent: string): string {
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
   const script = "await (await import('./scripts/bundle.ts')).bundle(process.argv[1])";
   // The earlier releases bundle only the command line.
-  const output = commit === RELEASES.protocol4 ? 'dist' : 'dist/cli';
+  const output = commit === RELEASES.protocol2 || commit === RELEASES.protocol3 ? 'dist/cli' : 'dist';
   execFileSync(
     process.execPath,
     ['--import', './register.mjs', '--input-type=module', '--eval', script, output],

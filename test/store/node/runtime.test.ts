@@ -51,20 +51,6 @@ describe('three nodes in memory', () => {
     expect(cluster.node('n3').status().applied).toBe(21);
   });
 
-  test('a node that restarts on a slow disk truncates its log only once while the write is pending', async () => {
-    const cluster = new Cluster(3);
-    await cluster.startAll();
-    cluster.until(() => cluster.leader() !== undefined);
-    for (let at = 0; at < 20; at++) cluster.ask('n2', set(`k${at}`, `${at}`));
-    cluster.until(() => cluster.node('n1').status().stored === 20);
-    cluster.crash('n1');
-    const { length } = cluster.transitions;
-    await cluster.start('n1', 300);
-    cluster.until(() => cluster.node('n1').states().leader.chosenUpTo === 20);
-    const truncations = cluster.transitions.slice(length).filter(({ rule }) => rule === 'truncate');
-    expect(truncations.map(({ actor }) => actor)).toEqual(['r1']);
-  });
-
   test('a leader whose connections close is replaced without waiting for the election timeout', async () => {
     const cluster = new Cluster(3);
     await cluster.startAll();

@@ -5,13 +5,14 @@ import { nodeRoles } from '../../../src/store/node/runtime.ts';
 
 const settings = Settings.parse({});
 const [leader, replica] = [nodeRoles.leader.initial, nodeRoles.replica.initial];
+const prompt = { isLeaderCutOff: false, isElectionPremature: false, isResponseOverdue: () => true };
 const timers = () => new Timers(settings, 32 * 2 ** 20, () => 0, 0, leader);
 
 describe('a node', () => {
   test('starts a ballot after the election timeout, not counting the time that it was suspended', () => {
     const due = (times: readonly number[]) => {
       const own = timers();
-      return times.filter((now) => own.poll(now, leader, replica).includes('time-out'));
+      return times.filter((now) => own.poll(now, leader, replica, prompt).includes('time-out'));
     };
     const steps = Array.from({ length: 40 }, (_, at) => 25 * at);
     expect(due(steps)[0]).toBe(settings.election);
@@ -24,7 +25,7 @@ describe('a node', () => {
       const decided = Array.from({ length: slots }, (_, at) => ({ slot: at + 1, value }));
       const state = { ...replica, decided, applied: slots, truncated };
       return timers()
-        .poll(0, { ...leader, chosenUpTo: slots }, state)
+        .poll(0, { ...leader, chosenUpTo: slots }, state, prompt)
         .includes('truncate');
     };
     expect([due(10), due(31), due(32), due(32, 32)]).toEqual([false, false, true, false]);

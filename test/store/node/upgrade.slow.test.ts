@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { budget } from '../../budget.ts';
 import { command, folderForAll, start, synod } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
 import { connectTo } from './heavy-load.ts';
@@ -100,43 +101,48 @@ describe('with released versions', skipUnless(hasHistory, 'the git history is mi
     }
   });
 
-  test('a rolling upgrade from the last release under load loses nothing, and the replicas agree', async () => {
-    const program = [buildRelease(RELEASES.protocol4, folder)];
-    const { world, writers, ask } = await startUnderLoad(program);
-    const { processes, recording, where } = world;
-    // Each release executes the watches, leases and escaped bytes that the other one has proposed.
-    const ESCAPED = '\0"\xff'.repeat(100);
-    const transact = async (index: number) => {
-      const client = connectTo(clientAddress(where, index));
-      const requests = [
-        ['WATCH', 'binary'],
-        ['MULTI'],
-        ['SET', 'binary', ESCAPED, 'PX', `${LOCK_MS}`],
-        ['GET', 'binary'],
-        ['EXEC'],
-      ];
-      const replies = await client.pipeline(requests).finally(() => client.close());
-      return replies.at(-1);
-    };
-    for (const index of world.all) {
-      await world.restart(index, 'SIGTERM', 0, current);
-      await processes.agreed();
-      await Promise.all(writers.map((writer) => writer.progress(20)));
-      for (const each of world.all) await expect.poll(() => transact(each)).toEqual(['+OK', `$${ESCAPED}`]);
-      expect(await ask(index, RENEW)).toBe(OK);
-    }
+  const lastReleases = budget({ ci: [RELEASES.embedded], night: [RELEASES.protocol4, RELEASES.embedded] });
+  test.each(lastReleases)(
+    'a rolling upgrade from %s under load loses nothing, and the replicas agree',
+    async (commit) => {
+      const program = [buildRelease(commit, folder)];
+      const { world, writers, ask } = await startUnderLoad(program);
+      const { processes, recording, where } = world;
+      // Each release executes the watches, leases and escaped bytes that the other one has proposed.
+      const ESCAPED = '\0"\xff'.repeat(100);
+      const transact = async (index: number) => {
+        const client = connectTo(clientAddress(where, index));
+        const requests = [
+          ['WATCH', 'binary'],
+          ['MULTI'],
+          ['SET', 'binary', ESCAPED, 'PX', `${LOCK_MS}`],
+          ['GET', 'binary'],
+          ['EXEC'],
+        ];
+        const replies = await client.pipeline(requests).finally(() => client.close());
+        return replies.at(-1);
+      };
+      for (const index of world.all) {
+        await world.restart(index, 'SIGTERM', 0, current);
+        await processes.agreed();
+        await Promise.all(writers.map((writer) => writer.progress(20)));
+        for (const each of world.all) await expect.poll(() => transact(each)).toEqual(['+OK', `$${ESCAPED}`]);
+        expect(await ask(index, RENEW)).toBe(OK);
+      }
 
-    for (const writer of writers) writer.stop();
-    await Promise.all([recording.end(), ...writers.map(({ done }) => done)]);
-    await recording.readAll();
-    expect(world.judgeHistory()).toEqual({ verdict: 'holds', violation: null });
-    for (const index of world.all) expect(await lostWrites(clientAddress(where, index), writers)).toEqual([]);
-    const countSizes = async () =>
-      new Set(
-        await Promise.all(world.all.map(async (index) => (await processes.status(index))?.bytes ?? index)),
-      ).size;
-    await expect.poll(countSizes).toBe(1);
-  });
+      for (const writer of writers) writer.stop();
+      await Promise.all([recording.end(), ...writers.map(({ done }) => done)]);
+      await recording.readAll();
+      expect(world.judgeHistory()).toEqual({ verdict: 'holds', violation: null });
+      for (const index of world.all)
+        expect(await lostWrites(clientAddress(where, index), writers)).toEqual([]);
+      const countSizes = async () =>
+        new Set(
+          await Promise.all(world.all.map(async (index) => (await processes.status(index))?.bytes ?? index)),
+        ).size;
+      await expect.poll(countSizes).toBe(1);
+    },
+  );
 
   test('a node that is rolled back after the first lock is refused, and the others keep all commands', async () => {
     const { where, processes, ask, stop } = await startCluster(3, current);

@@ -1,7 +1,7 @@
 /** Every command of the server's table, alone, in a pipeline and in a transaction, in every condition of a node. */
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import type { Settings } from '../../../src/node/runtime/settings.ts';
+import { COMMAND_PROTOCOL } from '../../../src/node-protocol.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { Cluster, get, set } from '../node/cluster.ts';
 import { type Client, isErrorReply, type Reply, type Request } from './client.ts';
@@ -91,7 +91,7 @@ const createCluster = (size: number, settings: Partial<Settings> = {}) =>
 
 const ROOM_BYTES = 20_000;
 
-async function startWithKey(isFull: boolean, level = PROTOCOL) {
+async function startWithKey(isFull: boolean, level = COMMAND_PROTOCOL) {
   const cluster = createCluster(1);
   cluster.room = ROOM_BYTES;
   await cluster.startAll();
@@ -125,7 +125,7 @@ const CONDITIONS: Readonly<Record<string, Condition>> = {
     errorFor: unlessLocal(/^-(TRYAGAIN|UNKNOWN) /),
   },
   ...Object.fromEntries(
-    Array.from({ length: PROTOCOL - 1 }, (_, index) => [
+    Array.from({ length: COMMAND_PROTOCOL - 1 }, (_, index) => [
       `upgrading from version ${index + 1}`,
       upgrading(index + 1),
     ]),

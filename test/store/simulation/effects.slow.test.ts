@@ -15,6 +15,7 @@ const FAULTS: readonly (readonly [what: string, fault: Fault, effects: readonly 
   ['a message lost', { type: 'loss', ...during, rate: 0.3 }, ['lost']],
   ['a message that comes twice', { type: 'duplication', ...during, rate: 0.5 }, ['duplicated']],
   ['a message delayed, and overtaken', { type: 'delay', ...during, most: 100 }, ['delayed']],
+  ['a slow link', { type: 'slow-links', ...during, charsPerMs: 10 }, ['delayed']],
   ['a partition both ways', { ...cut, ways: 'both' }, ['cutOff']],
   ['a partition of one way, out', { ...cut, ways: 'out' }, ['cutOffOneWay']],
   ['a partition of one way, in', { ...cut, ways: 'in' }, ['cutOffOneWay']],

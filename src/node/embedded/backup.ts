@@ -1,0 +1,84 @@
+/** Saves the state of a user's machine as a JSON file, which can be the initial state of a new cluster. */
+import { realpathSync } from 'node:fs';
+import { dirname, resolve, sep } from 'node:path';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { InputError } from '../../input-error.ts';
+import { StorageError } from '../ports/interfaces.ts';
+import { StepInterrupted } from '../runtime/user-machine.ts';
+import { readIdentity } from '../storage/identity.ts';
+import { openStorage } from '../storage/open.ts';
+import { replaceFile } from '../storage/replace-file.ts';
+import { parseDurableState } from '../storage/rows.ts';
+import { serializeInitialState } from './initial-state.ts';
+import { MachineHost } from './machine-host.ts';
+import { describeMachine, type Machine } from './options.ts';
+import type { SavedState } from './saved-state.ts';
+import { findJsonProblems } from './state-guards.ts';
+import { Warnings } from './warnings.ts';
+
+const TURN_MS = 10;
+
+/** The state of a replica after a slot. */
+export interface BackupSource {
+  readonly machine: Machine<unknown>;
+  readonly folder: string;
+  readonly saved: SavedState;
+  readonly slot: number;
+  /** Called before work on so many characters blocks the process. */
+  readonly announceWork?: (chars: number) => void;
+}
+
+/** @throws StorageError if the folder is in use, is damaged, or belongs to another machine */
+export async function readStoppedNode(machine: Machine<unknown>, folder: string): Promise<BackupSource> {
+  const identity = readIdentity(folder);
+  if (!identity) throw new StorageError(`${folder} has no data of a node`);
+  const initialJson = serializeInitialState(folder, machine.initial);
+  const name = describeMachine(machine, initialJson);
+  if (!identity.cluster.startsWith(name))
+    throw new StorageError(`${folder}: data of cluster ${identity.cluster}; expected ${name}`);
+  const storage = await openStorage({
+    folder,
+    cluster: identity.cluster,
+    node: identity.node,
+    firstStart: false,
+  });
+  try {
+    const host = new MachineHost(machine, new Warnings(() => {}), initialJson);
+    const stored = parseDurableState(host as never, await storage.load());
+    const saved = (stored?.replica.machine as unknown as SavedState | undefined) ?? host.initial;
+    return { machine, folder, saved, slot: stored?.replica.applied ?? 0 };
+  } finally {
+    await storage.close();
+  }
+}
+
+/** Computes the state anew from what the replica has saved, so a running node can go on changing its own state. */
+export async function writeBackup(
+  { machine, folder, saved, announceWork }: BackupSource,
+  file: string,
+): Promise<void> {
+  if (`${realpathSync(dirname(resolve(file)))}${sep}`.startsWith(`${realpathSync(folder)}${sep}`))
+    throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
+  const initialJson = serializeInitialState(folder, machine.initial);
+  const host = new MachineHost(machine, new Warnings(() => {}), initialJson);
+  const chars = saved.base.reduce((sum, { length }) => sum + length, 0) || initialJson.length;
+
+  announceWork?.(chars);
+  const state = await loadInTurns(host, saved);
+  announceWork?.(chars);
+  const { notJson } = findJsonProblems(state, 'state');
+  if (notJson) throw new InputError(`backup: ${notJson}`);
+  replaceFile(file, `${JSON.stringify(state)}\n`);
+}
+
+async function loadInTurns(host: MachineHost<unknown>, saved: SavedState): Promise<unknown> {
+  for (; ; await yieldToEventLoop()) {
+    const turnEndsAt = performance.now() + TURN_MS;
+    host.beginStep(() => performance.now() > turnEndsAt, /* isRepeated */ true);
+    try {
+      return host.load(saved).state;
+    } catch (error) {
+      if (!(error instanceof StepInterrupted)) throw error;
+    }
+  }
+}

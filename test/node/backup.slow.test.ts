@@ -1,0 +1,55 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { backup, StorageError } from '../../src/node/index.ts';
+import { temporaryFolder } from '../cli/run.ts';
+import { clusterOf, start } from './cluster.ts';
+import { journal } from './journal.ts';
+
+const readState = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
+
+test('a single node grows into a cluster, whose last survivor starts another cluster', async () => {
+  const file = join(temporaryFolder(), 'state.json');
+  const lines = ['é'.repeat(5000), 'after the base', '\ud800'];
+  const single = await start({ folder: temporaryFolder() });
+  for (const line of lines) await single.submit(line);
+  expect(await backup(single, file)).toEqual({ slot: 3 });
+  expect(await single.submit('too late')).toBe('3');
+
+  const machine = { ...journal, initial: readState(file) };
+  const { startPeer } = await clusterOf(3);
+  const options = { machine, settings: { timeout: 60_000 } };
+  const [n1, n2, n3] = await Promise.all([
+    startPeer('n1', options),
+    startPeer('n2', options),
+    startPeer('n3', options),
+  ]);
+  expect(await n2.submit('in the cluster')).toBe('3');
+  await backup(n3, file);
+  expect(readState(file)).toEqual({ lines: [...lines, 'in the cluster'] });
+
+  await n1.submit('last');
+  await expect(backup({ machine, folder: n1.folder }, file)).rejects.toThrow('already has it open');
+  await Promise.all([n1.stop(), n2.stop(), n3.stop()]);
+  await backup({ machine, folder: n1.folder }, file);
+  const recovered = await start({
+    folder: temporaryFolder(),
+    machine: { ...journal, initial: readState(file) },
+  });
+  expect(await recovered.read('')).toBe([...lines, 'in the cluster', 'last'].join());
+});
+
+test('a backup that would be wrong or harmful is refused, and writes nothing', async () => {
+  const [folder, file] = [temporaryFolder(), join(temporaryFolder(), 'state.json')];
+  await expect(backup({ machine: journal, folder }, file)).rejects.toThrow('has no data of a node');
+  const machine = { initial: {}, apply: () => ({ state: { seen: new Set() }, reply: '' }) };
+  const node = await start({ folder, machine });
+  await expect(backup(node, join(folder, 'identity.json'))).rejects.toThrow("outside the node's folder");
+  await node.submit('');
+  await expect(backup(node, file)).rejects.toThrow('state.seen: an instance of Set');
+  await node.stop();
+  await expect(backup(node, file)).rejects.toMatchObject({ reason: 'stopping' });
+  await expect(backup({ machine: journal, folder }, file)).rejects.toThrow(StorageError);
+  await expect(backup({ folder } as never, file)).rejects.toThrow('backup: machine');
+  expect(existsSync(file)).toBe(false);
+});

@@ -1,0 +1,157 @@
+/** Three simulated nodes with the default settings, behind links of limited bandwidth. */
+import { expect, test } from 'vitest';
+import { MachineHost } from '../../src/node/embedded/machine-host.ts';
+import { type MachineRuntime, startMachineRuntime } from '../../src/node/embedded/runtime.ts';
+import { Warnings } from '../../src/node/embedded/warnings.ts';
+import { Settings } from '../../src/node/runtime/settings.ts';
+import { Scheduler } from '../../src/store/node/scheduler.ts';
+import { Chance } from '../../src/store/simulation/chance.ts';
+import { Host, type HostEnvironment } from '../../src/store/simulation/host.ts';
+import { Network } from '../../src/store/simulation/network.ts';
+import { journal } from './journal.ts';
+
+const LARGE = 'x'.repeat(200_000);
+
+async function startCluster({ size = 3, protocol = undefined as number | undefined, settings = {} } = {}) {
+  const nodes = Array.from({ length: size }, (_, index) => `n${index + 1}`);
+  const scheduler = new Scheduler();
+  const network: Network = new Network(scheduler, new Chance(1, 1), (from, to, text) =>
+    hosts[nodes.indexOf(to)]?.deliver(from, text),
+  );
+  let sentChars = 0;
+  const environment: HostEnvironment = {
+    scheduler,
+    seed: 1,
+    syncMode: 'right',
+    syncMs: 3,
+    pieceBytes: 256 * 1024,
+    ...(protocol && { protocol }),
+    getNodeOptions: () => ({ nodes, settings: Settings.parse(settings) }),
+    send(from, to, messages) {
+      const text = JSON.stringify(messages);
+      sentChars += text.length;
+      network.send(from, to, text);
+    },
+    recordEvent() {},
+    countEffect() {},
+    onNodeDied(id) {
+      for (const host of hosts) host.notifyPeerLostSoon(id);
+    },
+    onDefect(_, error) {
+      throw error;
+    },
+  };
+  const createMachine = () => new MachineHost(journal, new Warnings(expect.unreachable));
+  const hosts = nodes.map(
+    (id) => new Host(id, environment, (...args) => startMachineRuntime(createMachine(), ...args)),
+  );
+  type Node = Host<MachineRuntime>;
+  const advance = (milliseconds: number) => scheduler.runUntil(scheduler.now + milliseconds);
+  const start = async (host: Node) => {
+    for (host.start(); host.isStarting; advance(1)) await new Promise(setImmediate);
+  };
+  const send = (host: Node, text: string, kind: 'command' | 'query' = 'command') =>
+    new Promise<string>((resolve) =>
+      host.runtime?.execute([{ kind, text }], (result) =>
+        resolve(Object(result).refused?.kind ?? Object(result).unknown?.kind ?? 'ok'),
+      ),
+    );
+  /** Advances the time until the requests have their outcomes. */
+  const settle = async (...requests: Promise<string>[]) => {
+    let outcomes: string[] | undefined;
+    void Promise.all(requests).then((all) => (outcomes = all));
+    for (; !outcomes; advance(100)) await new Promise(setImmediate);
+    return outcomes;
+  };
+
+  for (const host of hosts) await start(host);
+  advance(2000);
+  const statuses = () => hosts.map(({ runtime }) => runtime?.status());
+  const leader = hosts.find(({ runtime }) => runtime?.status().leads) as Node;
+  const followers = hosts.filter((host) => host !== leader) as [Node, Node];
+  const countBallots = () => statuses().reduce((sum, status) => sum + (status?.ballots ?? 0), 0);
+  const countCopies = () => sentChars / LARGE.length;
+  return {
+    scheduler,
+    network,
+    leader,
+    followers,
+    advance,
+    start,
+    send,
+    settle,
+    statuses,
+    countBallots,
+    countCopies,
+  };
+}
+
+// The leader sends a proposal to each follower, and each node sends its vote to every other node.
+test.each([
+  { size: 3, through: 'leader', charsPerMs: 200, copies: 8 },
+  { size: 3, through: 'follower', charsPerMs: 200, copies: 9 },
+  { size: 3, through: 'follower', charsPerMs: 40, copies: 9 },
+  { size: 5, through: 'leader', charsPerMs: 200, copies: 24 },
+])('a large command crosses no link more often than it must, and the leader stays: %j', async (given) => {
+  const { network, leader, followers, send, settle, advance, countBallots, countCopies } =
+    await startCluster(given);
+  const ballots = countBallots();
+  network.charsPerMs = given.charsPerMs;
+  const client = given.through === 'leader' ? leader : followers[0];
+  const outcomes = await settle(send(client, LARGE), send(followers[1], 'small'), send(client, '', 'query'));
+  expect(outcomes).toEqual(['ok', 'ok', 'ok']);
+  advance(5000);
+  expect(countCopies()).toBeGreaterThan(given.copies);
+  expect(countCopies()).toBeLessThan(given.copies + 1.5);
+  expect(countBallots()).toBe(ballots);
+});
+
+test('without pulses, the same command is sent again while it is on its way', async () => {
+  const { network, leader, send, settle, advance, countCopies } = await startCluster({ protocol: 4 });
+  network.charsPerMs = 200;
+  await settle(send(leader, LARGE));
+  advance(5000);
+  expect(countCopies()).toBeGreaterThan(16);
+});
+
+test('a new leader is elected although the promises are large', async () => {
+  const { network, leader, followers, send, settle, advance, countBallots } = await startCluster();
+  network.charsPerMs = 100;
+  void send(leader, LARGE);
+  advance(2100);
+  leader.crash(0);
+  const ballots = countBallots();
+  expect(await settle(...followers.map((host) => send(host, 'small')))).toEqual(['ok', 'ok']);
+  expect(countBallots() - ballots).toBeLessThanOrEqual(2);
+});
+
+test('a snapshot arrives once, although a piece takes longer than all attempts to fetch it', async () => {
+  const cluster = await startCluster({ settings: { keptSlots: 2 } });
+  const { network, leader, followers, send, settle, advance, statuses, countCopies } = cluster;
+  followers[0].crash(0);
+  for (let count = 0; count < 4; count++) await settle(send(leader, LARGE));
+  advance(1000);
+  const before = countCopies();
+  network.charsPerMs = 100;
+  await cluster.start(followers[0]);
+  advance(12_000);
+  expect(statuses().map((status) => status?.applied)).toEqual([4, 4, 4]);
+  expect(countCopies() - before).toBeLessThan(5.5);
+});
+
+test('an overloaded node refuses new commands, and finishes those that it has taken', async () => {
+  const { network, leader, send, settle, advance } = await startCluster();
+  network.charsPerMs = 500;
+  const taken = Array.from({ length: 12 }, () => send(leader, LARGE));
+  advance(5100);
+  expect(await settle(send(leader, 'late'), ...taken)).toEqual(['queue-full', ...taken.map(() => 'ok')]);
+});
+
+test('a leader that hears nobody stops calling itself the leader, and lets the others elect one', async () => {
+  const { network, leader, followers, send, settle, advance } = await startCluster();
+  for (const { id } of followers) network.changeCutCount(id, leader.id, 1);
+  advance(2100);
+  expect(leader.runtime?.status()).toMatchObject({ leader: null, leads: false });
+  advance(2000);
+  expect(await settle(send(followers[0], 'small'))).toEqual(['ok']);
+});

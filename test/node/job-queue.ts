@@ -1,0 +1,84 @@
+/** The job queue of docs/your-own-server.md, as three processes under load in a project that has installed the package. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { expect, onTestFinished, vi } from 'vitest';
+import { root, temporaryFolder } from '../cli/run.ts';
+import { freePorts } from '../store/node/machine.ts';
+
+export const readExample = (name: string) =>
+  readFileSync(join(root, 'docs/examples/job-queue', name), 'utf8');
+
+/** @param firstRelease the folder of the package with which the nodes start */
+export async function startJobQueue(firstRelease: string) {
+  const projects = [0, 1, 2].map(() => temporaryFolder());
+  const ports = await freePorts(3);
+  for (const project of projects) {
+    mkdirSync(join(project, 'node_modules'));
+    for (const name of ['queue.mjs', 'cluster.mjs'])
+      writeFileSync(
+        join(project, name),
+        readExample(name).replace(/710(\d)/g, (_, digit) => `${ports[digit - 1]}`),
+      );
+  }
+
+  const acknowledged: { id: number; body: string }[] = [];
+  let sent = 0;
+  let isLoaded = true;
+  let warnings = '';
+  function startProcess(index: number, release: string, ...flags: string[]) {
+    const cwd = projects[index] as string;
+    rmSync(join(cwd, 'node_modules/synod'), { force: true });
+    symlinkSync(release, join(cwd, 'node_modules/synod'));
+    const env = { QUEUE_KEY: 'a key of the tests' };
+    const child = spawn(process.execPath, ['cluster.mjs', `n${index + 1}`, ...flags], { cwd, env });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    child.stdin.on('error', () => {});
+    child.stderr.on('data', (text) => (warnings += text));
+    const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    const ask = async (line: string): Promise<string | undefined> => {
+      child.stdin.write(`${line}\n`);
+      return (await lines.next()).value;
+    };
+    let count = 0;
+    const load = async () => {
+      for (let reply: string | undefined = ''; isLoaded && reply !== undefined; ) {
+        const body = `job ${sent++}`;
+        reply = await ask(`add ${body}`);
+        if (Number(reply) > 0) count = acknowledged.push({ id: Number(reply), body });
+      }
+    };
+    const makesProgress = () => expect.poll(() => count).toBeGreaterThan(acknowledged.length + 5);
+    return { child, ask, makesProgress, loaded: load() };
+  }
+
+  const processes = [0, 1, 2].map((index) => startProcess(index, firstRelease, '--first-start'));
+  return {
+    processes,
+    async makesProgress() {
+      for (const { makesProgress } of processes) await makesProgress();
+    },
+    async killAndRestart(index: number, release = firstRelease) {
+      const { child } = processes[index]!;
+      child.kill('SIGKILL');
+      await once(child, 'exit');
+      processes[index] = startProcess(index, release);
+    },
+    /** Ends the load, and checks that every node has each acknowledged job once. */
+    async expectAllJobs() {
+      isLoaded = false;
+      await Promise.all(processes.map(({ loaded }) => loaded));
+      for (const { ask } of processes) {
+        const jobs: typeof acknowledged = await vi.waitFor(
+          async () => JSON.parse((await ask('list')) ?? ''),
+          60_000,
+        );
+        expect(acknowledged.filter(({ id, body }) => jobs[id - 1]?.body !== body)).toEqual([]);
+        expect(new Set(jobs.map(({ body }) => body)).size).toBe(jobs.length);
+      }
+      expect(warnings).not.toMatch(/differ|deterministic/);
+    },
+  };
+}
