@@ -1,39 +1,54 @@
-/** `npm run bench:embedding`: the CPU time that a node spends on a command outside `apply`, by the size of the state. */
+/**
+ * `npm run bench:embedding`: what the job queue of docs/your-own-server.md costs on a single node, by the size of its
+ * state. Each size runs in a process of its own, because of the peak memory.
+ */
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Machine, startNode } from '../../src/node/index.ts';
+import { startNode } from '../../src/node/index.ts';
 
-const SIZES = [1000, 10_000, 100_000];
+const SIZES = [1000, 20_000, 200_000];
 const CLIENTS = 50;
 /** Enough for the largest state to be stored several times. */
-const COMMANDS_PER_CLIENT = 1000;
+const COMMANDS = 150_000;
+const ADD = 'add send the invoice';
 
-async function measureMicroseconds(size: number): Promise<number> {
-  // This machine takes constant time, so any growth is the node's.
-  const machine: Machine<{ id: number; body: string }[]> = {
-    initial: Array.from({ length: size }, (_, id) => ({ id, body: 'send the invoice' })),
-    apply(jobs, id) {
-      jobs[Number(id)] = { id: Number(id), body: 'send the receipt' };
-      return { state: jobs, reply: 'ok' };
-    },
-  };
+const cpuMicroseconds = () => process.cpuUsage().user + process.cpuUsage().system;
+
+async function measure(size: number): Promise<string> {
+  const { queue } = await import(new URL('../../docs/examples/job-queue/queue.mjs', import.meta.url).href);
   const folder = mkdtempSync(join(tmpdir(), 'synod-bench-'));
-  const node = await startNode({ machine, folder, settings: { timeout: 60_000 } });
-  await node.submit('0');
-  const before = process.cpuUsage();
-  const runClient = async () => {
-    for (let count = 0; count < COMMANDS_PER_CLIENT; count++) await node.submit(`${count % size}`);
+  const machine = { ...queue, query: (state: object) => `${JSON.stringify(state).length}` };
+  const node = await startNode({ machine, folder, settings: { timeout: 60_000 }, onWarning() {} });
+  const submitAll = (count: number, commands: readonly string[]) => {
+    const runClient = async () => {
+      for (let sent = 0; sent < count / CLIENTS; sent++)
+        await node.submit(commands[sent % commands.length] as string);
+    };
+    return Promise.all(Array.from({ length: CLIENTS }, runClient));
   };
-  await Promise.all(Array.from({ length: CLIENTS }, runClient));
-  const { user, system } = process.cpuUsage(before);
+  await submitAll(size, [ADD]);
+
+  const startedAt = cpuMicroseconds();
+  let [lastTickAt, longestPause] = [startedAt, 0];
+  const timer = setInterval(() => {
+    longestPause = Math.max(longestPause, cpuMicroseconds() - lastTickAt);
+    lastTickAt = cpuMicroseconds();
+  }, 5);
+  await submitAll(COMMANDS, [ADD, 'take']);
+  clearInterval(timer);
+  const cost = (cpuMicroseconds() - startedAt) / COMMANDS;
+  const peakMb = process.resourceUsage().maxRSS / 1000;
+  const stateMb = Number(await node.read('')) / 1e6;
   await node.stop();
   rmSync(folder, { recursive: true });
-  return (user + system) / (CLIENTS * COMMANDS_PER_CLIENT);
+  const round = (value: number) => Number(value.toPrecision(2));
+  return `${size} jobs, ${round(stateMb)} MB: ${round(cost)} CPU µs for a command, longest pause ${round(longestPause / 1e6)} CPU s, peak memory ${round(peakMb)} MB`;
 }
 
-const samples = new Map(SIZES.map((size) => [size, [] as number[]]));
-for (let run = 0; run < 3; run++)
-  for (const [size, times] of samples) times.push(await measureMicroseconds(size));
-for (const [size, times] of samples)
-  console.log(`${size} jobs: ${Number(times.sort((a, b) => a - b)[1]?.toPrecision(2))} CPU µs for a command`);
+const [, script = '', size] = process.argv;
+if (size) console.log(await measure(Number(size)));
+else
+  for (const each of SIZES)
+    execFileSync(process.execPath, [...process.execArgv, script, `${each}`], { stdio: 'inherit' });
