@@ -1,9 +1,10 @@
 /**
- * npm run prove: uses Z3 to prove that Paxos is safe for any number of acceptors, ballots and values, and
- * checks that the proof fails for deliberately broken variants (the negative controls). `npm run prove --
- * multi-paxos` does the same for the replicated log, and `-- raft` for Raft. Exits with 1 on an unexpected result.
+ * npm run prove: uses Z3 to prove a model of Paxos safe for any number of acceptors, ballots and values, checks
+ * that the proof fails for deliberately broken models (the negative controls), and proves that the code of the
+ * roles refines the model. `npm run prove -- multi-paxos` does the same for the replicated log, and `-- raft`
+ * proves only a model of Raft. Exits with 1 on an unexpected result.
  */
-
+import { readFileSync } from 'node:fs';
 import type { Control } from '../spec/verification/proofs/control.ts';
 import { multiPaxosControls } from '../spec/verification/proofs/multi-paxos-controls.ts';
 import { multiPaxos } from '../spec/verification/proofs/multi-paxos-reads.ts';
@@ -13,14 +14,25 @@ import { buildProofQueries, limitToSmallExamples, type Query } from '../spec/ver
 import { raft } from '../spec/verification/proofs/raft.ts';
 import { raftControls } from '../spec/verification/proofs/raft-controls.ts';
 import { formatCount } from '../src/words.ts';
+import { multiPaxosProtocol } from './proof/multi-paxos.ts';
+import { paxosProtocol } from './proof/paxos.ts';
+import type { Protocol } from './proof/protocol.ts';
+import { proveRole } from './proof/prover.ts';
 import { startSolver } from './solver.ts';
 
 const proofs = [
-  { name: 'paxos', theory: paxos, controls: paxosControls, unbounded: 'acceptors, ballots and values' },
+  {
+    name: 'paxos',
+    theory: paxos,
+    controls: paxosControls,
+    protocol: paxosProtocol,
+    unbounded: 'acceptors, ballots and values',
+  },
   {
     name: 'multi-paxos',
     theory: multiPaxos,
     controls: multiPaxosControls,
+    protocol: multiPaxosProtocol,
     unbounded: 'acceptors, replicas, ballots, slots, reads and membership changes',
   },
   { name: 'raft', theory: raft, controls: raftControls, unbounded: 'servers, terms and entries' },
@@ -39,7 +51,7 @@ let failureCount = 0;
 /** Solves a query and returns whether the result is the expected one. Prints and counts any other result. */
 async function checkQuery({ from, claim, text }: Query, expected: Query['expected']): Promise<boolean> {
   const isLimited = expected === 'sat' && proof?.theory.hasSmallExamples;
-  const result = await solve(isLimited ? limitToSmallExamples(text) : text);
+  const { result } = await solve(isLimited ? limitToSmallExamples(text) : text, 'model');
   if (result === expected) return true;
   failureCount += 1;
   print(`✗ ${from}: ${claim}: expected ${expected}, got ${result}`);
@@ -68,15 +80,30 @@ async function refute({ broken, theory, from, claim }: Control) {
     print(`${broken}\n  The proof fails in "${from}", at the claim "${claim}".`);
 }
 
-print(`Any number of ${proof.unbounded}; any quorums that intersect\n`);
+async function proveCode(protocol: Protocol) {
+  const read = (file: string) => readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
+  for (const role of protocol.roles) {
+    const { claims, possiblePaths, deadPaths, failure } = await proveRole(protocol, role, read, solve);
+    const paths = `${formatCount(possiblePaths, 'path')} possible, ${deadPaths} dead`;
+    print(failure ? `✗ ${failure}` : `✓ ${role.file}: ${formatCount(claims, 'claim')} proved; ${paths}`);
+    if (failure) failureCount += 1;
+  }
+}
+
+const joinWithAnd = (items: readonly string[]) => `${items.slice(0, -1).join(', ')}, and ${items.at(-1)}`;
+
+print(`The model, for any number of ${proof.unbounded}, and any quorums that intersect:\n`);
 await prove(buildProofQueries(proof.theory));
 print('\nThe proof must fail with each of these deliberate mistakes:\n');
 for (const control of proof.controls) await refute(control);
-const requirements = Object.keys(proof.theory.requirements);
-const theorem = `${requirements.slice(0, -1).join(', ')}, and ${requirements.at(-1)}`;
-print(
-  failureCount === 0
-    ? `\n✓ proved: ${theorem}`
-    : `\n✗ not proved: ${failureCount} results are not as expected`,
-);
-process.exit(failureCount === 0 ? 0 : 1);
+if (proof.protocol) {
+  print('\nThe code takes only steps of the model, from any state and for any event:\n');
+  await proveCode(proof.protocol);
+}
+if (failureCount > 0) {
+  print(`\n✗ not proved: ${formatCount(failureCount, 'failure')}`);
+  process.exit(1);
+}
+print(`\n✓ proved of the model: ${joinWithAnd(Object.keys(proof.theory.requirements))}`);
+if (proof.protocol) print(`✓ proved of the code: ${joinWithAnd(proof.protocol.theorem)}`);
+process.exit(0);

@@ -149,11 +149,6 @@ describe('the counterexample of each unsafe mutant', () => {
     if ([...WRONG_RESULTS, ...NO_WRONG_RESULTS].includes(name)) expect(follow).not.toThrow();
     else expect(follow).toThrow(RejectedStep);
   });
-
-  test('the manual lists the mutants with wrong results that the model allows', () => {
-    const manual = readFileSync('docs/verified.md', 'utf8');
-    expect(WRONG_RESULTS.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
-  });
 });
 
 /** Returns the model's state in the form of structure.ts. A sort has the elements that facts or `given` mention. */

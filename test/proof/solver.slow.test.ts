@@ -1,17 +1,29 @@
-/** Z3 proves each model, and finds a counterexample for each broken rule and each missing conjunct. */
+/** Z3 proves each model and the code of its roles, and finds a counterexample for each control of a model. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { root } from '../cli/run.ts';
 
 test.each([
-  ['paxos', 'only a value that has been proposed is chosen, and only a single value is chosen'],
+  [
+    'paxos',
+    'only a value that has been proposed is chosen, and only a single value is chosen',
+    ['spec/acceptor.ts', 'spec/proposer.ts', 'spec/learner.ts'],
+  ],
   [
     'multi-paxos',
     'only a submitted value or the no-op is chosen, a slot has one chosen value, only chosen values are learned, only chosen slots are truncated, a read index covers every slot that its membership had chosen, and the slot after a read index was not chosen when the read arrived',
+    [
+      'spec/multi-paxos/acceptor.ts',
+      'spec/multi-paxos/leader.ts',
+      'spec/multi-paxos/replica.ts',
+      'spec/log/acceptor.ts',
+    ],
   ],
-  ['raft', 'election safety, log matching, leader completeness, and state machine safety'],
-])('the model of %s is proved, and each control fails', async (model, theorem) => {
+  ['raft', 'election safety, log matching, leader completeness, and state machine safety', []],
+])('%s is proved, and each control of its model fails', async (model, theorem, files) => {
   const { stdout } = await promisify(execFile)('npm', ['run', '-s', 'prove', '--', model], { cwd: root });
-  expect(stdout).toContain(`✓ proved: ${theorem}`);
+  expect(stdout).toContain(`✓ proved of the model: ${theorem}`);
+  expect([...stdout.matchAll(/^✓ (\S+): \d+ claims proved/gm)].map(([, file]) => file)).toEqual(files);
+  expect(stdout.includes('✓ proved of the code')).toBe(files.length > 0);
 });

@@ -64,6 +64,7 @@ const background: Section = {
   Evidence: [...inDocs('verified', 'raft'), 'spec/cross-checks/README.md', ...inDocs('benchmark')],
   Internals: [
     'spec/README.md',
+    'spec/verification/proofs/README.md',
     'model-check/README.md',
     ...inDocs('architecture', 'reductions', 'store-design'),
     'CONTRIBUTING.md',

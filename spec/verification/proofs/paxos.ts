@@ -58,16 +58,12 @@ const initially: Formula = `(and
 
 /**
  * Phase 1b, as in `acceptor.ts`: acceptor A promises ballot N and reports (M, V). The action does not require
- * that a prepare request was sent, so the proof covers more runs than can occur.
+ * that a prepare request was sent, or that N is new, so the proof covers more runs than can occur.
  */
 const phase1b: Action = {
   name: 'Phase 1b',
   parameters: '(A Acceptor) (N Ballot) (M Ballot) (V Value)',
-  guard: [
-    '(not (refuses A N))',
-    '(forall ((m Ballot) (v Value)) (not (promise A N m v)))',
-    '(remembers A M V)',
-  ],
+  guard: ['(not (refuses A N))', '(remembers A M V)'],
   next: {
     refuses: '(or (refuses a n) (and (= a A) (below n N)))',
     promise: '(or (promise a n m v) (and (= a A) (= n N) (= m M) (= v V)))',
@@ -75,8 +71,9 @@ const phase1b: Action = {
 };
 
 /**
- * Phase 2a, as in `proposer.ts`: the proposal (N, V) is issued. M is the highest ballot that the quorum S
- * reports.
+ * Phase 2a, as in `proposer.ts`: the proposal (N, V) is issued. Each member of the quorum S has promised N, and
+ * has reported no ballot above M. A proposer may hold more promises than those of S, so the report (M, V) may
+ * come from any acceptor.
  */
 const phase2a: Action = {
   name: 'Phase 2a',
@@ -84,12 +81,10 @@ const phase2a: Action = {
   guard: [
     '(not (= N none))',
     '(forall ((v Value)) (not (accept N v)))',
-    '(or (and (= M none) (input V)) (and (not (= M none)) (exists ((a Acceptor)) (and (in1 a S) (promise a N M V)))))',
+    '(or (and (= M none) (input V)) (and (not (= M none)) (exists ((a Acceptor)) (promise a N M V))))',
   ],
   quorum: {
-    reports: `(and
-      (exists ((m Ballot) (v Value)) (promise a N m v))
-      (forall ((m Ballot) (v Value)) (=> (promise a N m v) (not (below M m)))))`,
+    reports: '(exists ((m Ballot) (v Value)) (and (promise a N m v) (not (below M m))))',
     therefore: `(forall ((m Ballot) (v Value)) (=> (below m N) (and
       (refuses a m)
       (=> (accepted a m v) (not (below M m))))))`,

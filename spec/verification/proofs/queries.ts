@@ -68,7 +68,7 @@ export const limitToSmallExamples = (text: string): string =>
 const QUORUM_LEMMA_CLAIM = 'what the quorum has reported is true';
 
 /** Parses a parameter list such as `(a Acceptor) (n Ballot)`. */
-const parseParameters = (text: string) =>
+export const parseParameters = (text: string) =>
   [...text.matchAll(/\((\S+) (\S+)\)/g)].map(([, name = '', sort = '']) => ({ name, sort }));
 const assertAll = (formulas: readonly Formula[]) => formulas.map((formula) => `(assert ${formula})`);
 const assertNegation = (formula: Formula) => `(assert (not ${formula}))`;
@@ -92,7 +92,7 @@ function declareTheory({ constants, fixed, state }: Theory): string[] {
 }
 
 /** Primes a formula, so that it refers to the state after a step. The primed relation `r` is named `r+`. */
-function prime({ state }: Theory, formula: Formula): Formula {
+export function prime({ state }: Pick<Theory, 'state'>, formula: Formula): Formula {
   return formula.replace(new RegExp(`\\((${Object.keys(state).join('|')}) `, 'g'), '($1+ ');
 }
 

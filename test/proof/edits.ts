@@ -1,0 +1,168 @@
+/** Edits of the proved files. Each replaces a text that occurs once. */
+import { readFileSync } from 'node:fs';
+
+export type Edit = readonly [file: string, before: string, after: string];
+
+export const readEdited =
+  (...edits: Edit[]) =>
+  (file: string) =>
+    edits
+      .filter(([edited]) => edited === file)
+      .reduce(
+        (source, [, before, after]) => {
+          const pieces = source.split(before);
+          if (pieces.length !== 2) throw new Error(`${file}: ${before}: expected a text that occurs once`);
+          return pieces.join(after);
+        },
+        readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'),
+      );
+
+const inFile = (file: string) => (before: string, after: string) => [file, before, after] as const;
+export const inAcceptor = inFile('spec/acceptor.ts');
+export const inProposer = inFile('spec/proposer.ts');
+export const inLearner = inFile('spec/learner.ts');
+export const inBallot = inFile('spec/ballot.ts');
+export const inProposal = inFile('spec/proposal.ts');
+export const inRole = inFile('spec/role.ts');
+export const inPlainAcceptor = inFile('spec/multi-paxos/acceptor.ts');
+export const inLeader = inFile('spec/multi-paxos/leader.ts');
+export const inReplica = inFile('spec/multi-paxos/replica.ts');
+export const inFullAcceptor = inFile('spec/log/acceptor.ts');
+
+const IS_TOO_LOW = 'compareBallots(message.ballot, state.promised) < 0)';
+const acceptsAlso = (test: string) => [IS_TOO_LOW, `(!(${test}) && ${IS_TOO_LOW})`] as const;
+const IS_OTHER_BALLOT = 'compareBallots(ballot, state.ballot) !== 0';
+const IS_HIGHER_BALLOT = 'compareBallots(ballot, state.ballot) > 0';
+
+/** By the role to prove: what a harmful edit does, the edit, and the claim that then fails. */
+// biome-ignore format: one edit on each line
+export const HARMFUL_EDITS: Record<string, [name: string, edit: Edit, claim: string][]> = {
+  acceptor: [
+    ['round 1000 is always accepted', inAcceptor(...acceptsAlso('message.ballot.round === 1000')), 'rule 2b, given accept: the model allows "Phase 2b"'],
+    ['round 4242 is always accepted', inAcceptor(...acceptsAlso('message.ballot.round === 4242')), 'rule 2b, given accept: the model allows "Phase 2b"'],
+    ['a vote over 64 KiB is not reported', inAcceptor('accepted: state.accepted,', 'accepted: (state.accepted?.value.length ?? 0) > 65536 ? null : state.accepted,'), 'rule 1b, given prepare: the model allows "Phase 1b"'],
+    ['a vote does not promise', inAcceptor('{ promised: ballot, accepted: {', '{ promised: state.promised, accepted: {'), 'rule 2b, given accept: the acceptor refuses the ballots below its promise'],
+    ['the promise is not durable', inAcceptor('promised: true, ', ''), 'a crash: the acceptor refuses the ballots below its promise'],
+    ['ballots are compared by round only', inBallot('a.proposer < b.proposer ? -1 : a.proposer > b.proposer ? 1 : 0', '0'), "the model's axioms: ballots are ordered"],
+    ['a round loses its last bit in a sum beyond 2^53', inAcceptor('{ promised: ballot, accepted: {', '{ promised: { ...ballot, round: ballot.round + 9007199254740991 - 9007199254740991 }, accepted: {'), 'rule 2b, given accept: the acceptor refuses the ballots below its promise'],
+    ['a vote names another acceptor', inAcceptor('from: id, to: tells', "from: 'a1', to: tells"), 'rule 2b, given accept: the accepted message is genuine'],
+    ['a promise is not stored, because of `fire`', inRole('state: effect.state', "state: rule === '1b' ? state : effect.state"), 'rule 1b, given prepare: the acceptor refuses the ballots below its promise'],
+    ['the state gets a field that its schema lacks', inAcceptor('{ ...state, promised: ballot }', '{ ...state, promised: ballot, isLenient: true }'), 'rule 1b, given prepare: the new state and the messages match their schemas'],
+  ],
+  proposer: [
+    ['the value "abort" is not adopted', inProposal('(next !== null && compare', "(next !== null && next.value !== 'abort' && compare"), 'the loop of `highest`: the highest proposal so far is kept'],
+    ['ten promises suffice', inProposer('!includesQuorum(quorums.phase1, Object.keys(promises)))', '!(includesQuorum(quorums.phase1, Object.keys(promises)) || Object.keys(promises).length >= 10))'), 'rule 2a, given promise: the model allows "Phase 2a"'],
+    ['the ballot is not durable', inProposer('pick({ ballot: true })', 'pick({})'), 'a crash: the proposer has used no higher ballot, nor the one that it prepares'],
+    ['the empty value is not adopted', inProposer('?.value ?? state.value', '?.value || state.value'), 'rule 2a, given promise: the model allows "Phase 2a"'],
+    ['old promises count', inProposer(IS_OTHER_BALLOT, IS_HIGHER_BALLOT), 'rule collect, given promise: the proposer counts only promises for its ballot'],
+    ['a ballot proposes twice', inProposer("phase: 'accept', value, promises: {}", 'value, promises: {}'), 'rule 2a, given promise: the proposer has used no higher ballot, nor the one that it prepares'],
+    ['phase 1 uses the quorums of phase 2', inProposer('quorums.phase1', 'quorums.phase2'), 'rule 2a, given promise: the model allows "Phase 2a"'],
+    ['the last report wins', inProposal('best?.ballot ?? null) > 0', 'null) > 0'), 'the loop of `highest`: the highest proposal so far is kept'],
+    ['the proposer starts with a value of its own', inProposer("ballot: null, phase: 'idle', value: null", "ballot: { round: 1, proposer: 'p1' }, phase: 'prepare', value: 'x'"), "the initial state: the proposer's ballot is its own"],
+  ],
+  learner: [
+    ['ten votes suffice', inLearner('includesQuorum(context.quorums.phase2, voters) ?', 'includesQuorum(context.quorums.phase2, voters) || voters.length >= 10 ?'), 'rule learn, given accepted: only a chosen value is learned'],
+    ['votes of different ballots add up', inLearner('compareBallots(a.ballot, b.ballot) === 0 && ', ''), 'rule learn, given accepted: only a chosen value is learned'],
+    ['one member is a quorum', ['spec/quorum.ts', 'quorum.every((member) => members.includes', 'quorum.some((member) => members.includes'], 'rule learn, given accepted: only a chosen value is learned'],
+    ['the learner sends a proposal', inLearner('{ ...state, votes }, send: []', "{ ...state, votes }, send: [{ type: 'accept', from: 'p1', to: [], ballot: { round: 1, proposer: 'p1' }, value: 'x' }]"), 'rule count, given accepted: the accept message is genuine'],
+  ],
+  plainAcceptor: [
+    ['votes over 64 KiB are not reported', inPlainAcceptor('({ slot }) => slot >= first', '({ slot, value }) => slot >= first && value.length <= 65536'), 'rule 1b, given prepare: the promise message is genuine'],
+    ['the vote in the first slot is not reported', inPlainAcceptor('slot >= first', 'slot > first'), 'rule 1b, given prepare: the promise message is genuine'],
+    ['at most 1000 slots are reported', inPlainAcceptor('slot >= first', 'slot >= first && slot < first + 1000'), 'rule 1b, given prepare: the promise message is genuine'],
+    ['a low ballot is accepted in slot 4242', inPlainAcceptor(...acceptsAlso('message.slot === 4242')), 'rule 2b, given accept: the model allows "Phase 2b"'],
+    ['a vote does not promise', inPlainAcceptor('state: { promised: ballot, accepted', 'state: { promised: state.promised, accepted'), 'rule 2b, given accept: the acceptor refuses the ballots below its promise'],
+    ['a slot keeps its first vote', inPlainAcceptor('[slot]: { slot, ballot, value }', '[slot]: state.accepted[slot] ?? { slot, ballot, value }'), 'rule 2b, given accept: the acceptor stores its last vote in each slot'],
+    ['votes are not durable', inPlainAcceptor('promised: true, accepted: true', 'promised: true'), 'a crash: the acceptor stores its last vote in each slot'],
+  ],
+  plainLeader: [
+    ['old promises count', inLeader(IS_OTHER_BALLOT, IS_HIGHER_BALLOT), 'rule collect, given promise: the leader counts only promises whose reports it holds'],
+    ['promises survive a time-out', inLeader('next: first, promisedBy: [],', 'next: first,'), 'rule 1a, given time-out: the leader counts only promises whose reports it holds'],
+    ['a slot is used twice', inLeader('next: next + 1 }', 'next }'), 'rule propose, given request: the leader has used no higher ballot, and no slot from `next` on in this one'],
+    ['slot 65536 is used twice', inLeader('next: next + 1 }', 'next: next === 65536 ? next : next + 1 }'), 'rule propose, given request: the leader has used no higher ballot, and no slot from `next` on in this one'],
+    ['reports beyond the window are dropped', inLeader('reported: reported.filter(({ slot }) => slot >= next)', 'reported: []'), 'rule decided, given decision: the leader leads only while it holds the reports of a quorum'],
+    ['a nack drops the reports, and the leader keeps leading', inLeader('...state, ...IDLE, seenRound', '...state, reported: [], seenRound'), 'rule preempted, given nack: the leader leads only while it holds the reports of a quorum'],
+    ['a reported slot gets a no-op', inLeader('vote?.value ?? NO_OP', 'slot < lastReported ? NO_OP : (vote?.value ?? NO_OP)'), 'rule 2a, given promise: the model allows "Phase 2a"'],
+    ['the leader prefers its own earlier proposal', inLeader('report.slot === slot))', 'report.slot === slot && report.ballot.proposer === context.id)) ?? highest(reported.filter((report) => report.slot === slot))'), 'rule 2a, given promise: the model allows "Phase 2a"'],
+    ['a hole gets an invented command', inLeader('?? NO_OP', "?? 'c:1:reset'"), 'rule 2a, given promise: the model allows "Phase 2a"'],
+    ['only the last promise is read', inLeader('[...state.reported, ...accepted]', 'accepted'), 'rule collect, given promise: the leader counts only promises whose reports it holds'],
+    ['a command is proposed during phase 1', inLeader("request.type !== 'request' || state.phase !== 'lead'", "request.type !== 'request' || state.phase === 'idle'"), 'rule propose, given request: the model allows "Phase 2a"'],
+    ['ten promises suffice', inLeader('!includesQuorum(context.quorums.phase1, after.promisedBy)', '!(includesQuorum(context.quorums.phase1, after.promisedBy) || after.promisedBy.length >= 10)'), 'rule 2a, given promise: the leader leads only while it holds the reports of a quorum'],
+    ['phase 1 uses the quorums of phase 2', inLeader('quorums.phase1', 'quorums.phase2'), 'rule 2a, given promise: the leader leads only while it holds the reports of a quorum'],
+    ['truncated slots are taken for empty', inLeader(' || truncated >= state.next', ''), 'rule collect, given promise: the leader counts only promises whose reports it holds'],
+    ['the ballot is not durable', inLeader('.pick({ ballot: true })', '.pick({})'), 'a crash: the leader has used no higher ballot, and no slot from `next` on in this one'],
+  ],
+  plainReplicaOf: [
+    ['votes of different ballots add up', inReplica(' && compareBallots(proposal.ballot, ballot) === 0', ''), 'rule learn, given accepted: only chosen values are learned'],
+    ['votes of different slots add up', inReplica('proposal.slot === slot && ', ''), 'rule learn, given accepted: only chosen values are learned'],
+    ['a reminder announces the value of the vote', inReplica('decisions(id, announcesTo, [entry])', 'decisions(id, announcesTo, [{ slot, value: event.message.value }])'), 'rule remind, given accepted: the decision message is genuine'],
+    ['a decision is recorded in the next slot', inReplica('slot: event.message.slot,', 'slot: event.message.slot + 1,'), 'rule learn-decision, given decision: only chosen values are learned'],
+    ['the replica skips a slot', inReplica('{ ...after, votes }', '{ ...after, applied: after.applied + 1, votes }'), 'rule learn, given accepted: only `decide` changes the log and the machine'],
+  ],
+  logAcceptor: [
+    ['votes over 64 KiB are not reported', inFullAcceptor('({ slot }) => slot >= first', '({ slot, value }) => slot >= first && value.length <= 65_536'), 'rule 1b, given prepare: the promise message is genuine'],
+    ['a promise hides the truncation', inFullAcceptor('accepted, truncated }]', 'accepted, truncated: 0 }]'), 'rule 1b, given prepare: the promise message is genuine'],
+    ['the truncation is not durable', inFullAcceptor(', truncated: true', ''), 'a crash: the acceptor knows what it has truncated'],
+    ['one slot too many is discarded', ['spec/log/snapshots.ts', 'state.accepted.filter(({ slot }) => slot > truncated)', 'state.accepted.filter(({ slot }) => slot > truncated + 1)'], 'rule forget, given truncated: the acceptor stores its last vote in each slot'],
+  ],
+};
+
+const atTheTop = (code: string) =>
+  inAcceptor('export type AcceptorRule', `${code}\nexport type AcceptorRule`);
+const inPhase1b = (code: string) =>
+  inAcceptor('const { ballot } = message;', `const { ballot } = message; ${code}`);
+const afterPhase1b = (code: string) => inAcceptor('send: [promise] };', `send: [promise] }; ${code}`);
+
+/** Edits that use a corner of JavaScript or of Zod: the role to prove, the edit, and the reason for the refusal. */
+// biome-ignore format: one edit on each line
+export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: string][] = [
+  ['rounds in 32 bits', 'acceptor', inBallot('return a.round - b.round;', 'return (a.round - b.round) | 0;'), 'the operator |'],
+  ['a loose comparison', 'learner', inLearner('a.value === b.value', 'a.value == b.value'), 'the operator =='],
+  ['a comparison of identities', 'learner', inLearner('compareBallots(a.ballot, b.ballot) === 0', 'a.ballot === b.ballot'), 'a comparison of objects'],
+  ['a statement at the top level', 'acceptor', atTheTop('Math.max = Math.min;'), 'a statement that is not'],
+  ['an unused constant with an effect', 'acceptor', atTheTop('const unused = Object.assign(Math, { max: Math.min });'), 'the unknown field assign'],
+  ['an unused constant in a module that only `fire` imports', 'acceptor', ['spec/issues.ts', 'const isWrongType', 'const unused = (Math.max = Math.min);\nconst isWrongType'], 'AssignmentExpression'],
+  ['an import for its effect', 'acceptor', atTheTop("import './index.ts';"), 'spec/index.ts, top level'],
+  ['an import of only types, which still loads the module', 'acceptor', atTheTop("import { type Mutant } from './index.ts';"), 'spec/index.ts, top level'],
+  ['an import of a package', 'acceptor', atTheTop("import 'node:fs';"), 'an import of node:fs'],
+  ['an export of another function under the name', 'acceptor', inBallot('export function compareBallots', 'export { showBallot as compareBallots };\nfunction compareBallots'), 'an export that renames'],
+  ['a function after the return, which hides a helper', 'acceptor', afterPhase1b('function compareBallots() { return 1; }'), 'a nested function declaration'],
+  ['a `var` in dead code', 'acceptor', afterPhase1b('if (false) { var tells; }'), 'a declaration with var'],
+  ['a constant after its use', 'acceptor', afterPhase1b('const compareBallots = 1;'), 'before its declaration'],
+  ['a `Math` of its own', 'proposer', inProposer('export type ProposerRule', 'const Math = { max: Array.of };\nexport type ProposerRule'), 'the unknown field of'],
+  ['a default for a parameter', 'acceptor', inAcceptor('({ id }, state, { message })', '({ id }, state, { message }, extra = 1)'), 'AssignmentPattern'],
+  ['a getter', 'acceptor', inAcceptor('accepted: state.accepted,', 'get accepted() { return null; },'), 'FunctionExpression'],
+  ['an async rule, whose promise is truthy', 'acceptor', inAcceptor('= ({ id, nacks }', '= async ({ id, nacks }'), 'an async function'],
+  ['a hidden field of the context', 'acceptor', inAcceptor('({ id, tells }', '({ id, tells, isLenient }'), 'the unknown field isLenient'],
+  ['an inherited field', 'acceptor', inPhase1b('if (!state.constructor) return undefined;'), 'the field constructor'],
+  ['a promise that is looked up by name', 'proposer', inProposer('const { from, ballot, accepted } = event.message;', 'const { from, ballot, accepted } = event.message; if (state.promises[from]) return undefined;'), 'not a number'],
+  ['recursion', 'acceptor', inPhase1b('const loop = () => loop(); const unused = loop();'), 'recursion'],
+  ['rules that are inherited', 'acceptor', inAcceptor("rules: { '1b'", "rules: { __proto__: { nack }, '1b'"), 'this key'],
+  ['a rule whose name is a number, which is tried first', 'acceptor', inAcceptor('phase2b, nack }', "phase2b, '0': nack }"), 'this key'],
+  ['a schema that trims', 'acceptor', inProposal('Value = z.string()', 'Value = z.string().trim()'), 'the method trim'],
+  ['a schema that hides errors', 'acceptor', inAcceptor('promised: Ballot.nullable()', 'promised: Ballot.nullable().catch(null)'), 'the method catch'],
+  ['a schema that drops fields', 'acceptor', inBallot('z.strictObject', 'z.object'), 'the unknown field object'],
+  ['a schema of fractions', 'acceptor', inBallot('z.int()', 'z.number()'), 'the unknown field number'],
+  ['a durable schema that forgets', 'acceptor', inAcceptor('accepted: true })', 'accepted: true }).overwrite((disk) => ({ ...disk, accepted: null }))'), 'the method overwrite'],
+  ['a durable field that is false', 'acceptor', inAcceptor('accepted: true', 'accepted: false'), 'not true'],
+  ['a `restart` that forgets', 'acceptor', inRole('{ ...role.initial, ...durable }', '{ ...durable, ...role.initial }'), 'has changed'],
+  ['a `step` that forgets', 'acceptor', inRole('parse(role.state, after)', 'role.initial'), 'has changed'],
+  ['a `parse` that changes values', 'acceptor', ['spec/parse.ts', 'entry.compiled.parse(value) as T', 'value as T'], 'has changed'],
+  ['a helper of `decide` that records another slot', 'plainReplicaOf', ['spec/log/reconfiguration.ts', 'withEntry(decided, entry);', 'withEntry(decided, { ...entry, slot: 1 });'], 'has changed'],
+  ['another machine for `decide`', 'plainReplicaOf', inReplica('decide(machine, state', 'decide({ initial: 0, apply: () => state.votes.pop() }, state'), 'these arguments of decide'],
+  ['an unused callback that empties the reports', 'plainLeader', inLeader('  const lastReported =', '  const unused = reported.map(() => reported.splice(0));\n  const lastReported ='), 'the method splice'],
+  ['a callback that depends on the order', 'plainAcceptor', inPlainAcceptor('({ slot }) => slot >= first', '({ slot }, index) => slot >= first && index < 1000'), 'a parameter without an argument'],
+  ['a sort in place', 'plainLeader', inLeader('[...state.chosen, event.message.slot].sort', 'state.chosen.sort'), 'sort changes an existing array'],
+  ['a loop that can reach Infinity', 'plainLeader', inLeader('Math.max(last, slot)', 'last + last + slot'), 'a loop that does more'],
+];
+
+/** Edits that keep the roles safe, and that are proved. */
+// biome-ignore format: one edit on each line
+export const SAFE_EDITS: [name: string, role: string, edit: Edit][] = [
+  ['a repeated prepare request is answered again', 'acceptor', inAcceptor('state.promised) <= 0', 'state.promised) < 0')],
+  ['names are ordered in reverse', 'acceptor', inBallot('? -1 : a.proposer > b.proposer ? 1 : 0', '? 1 : a.proposer > b.proposer ? -1 : 0')],
+  ['rounds grow by ten', 'proposer', inProposer('state.seenRound) + 1', 'state.seenRound) + 10')],
+  ['the learned value is not durable', 'learner', inLearner('pick({ learned: true })', 'pick({})')],
+  ['a comment and a type in trusted code change', 'learner', inRole('  state: unknown,\n): S {', '  state: object, // any\n): S {')],
+  ['every ballot starts at slot 1', 'plainLeader', inLeader('const first = state.chosenUpTo + 1;', 'const first = 1;')],
+];
