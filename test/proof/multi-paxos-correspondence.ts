@@ -41,6 +41,9 @@ function demand(isMet: boolean, subject: string): void {
 const nameRead = (ballot: Ballot | null, { client, number }: { client: string; number: number }) =>
   `${showBallot(ballot)} ${client} ${number}`;
 
+const sortAcceptors = (value: string) =>
+  value.replace(/(?<=^acceptors=)[^:\s]+/, (names) => [...new Set(names.split(','))].sort().join());
+
 function listSubsets(items: readonly string[], size: number): string[][] {
   if (size === 0) return [[]];
   return items.flatMap((item, index) =>
@@ -185,6 +188,9 @@ export class LogCorrespondence {
       this.take('Install a snapshot', { R, P: input.from, T: input.last });
     for (const { slot: S, value: V } of decided) {
       if (model.has('learned', R, S, V)) continue;
+      // A snapshot has the meaning of a change, and the replica spells the change anew.
+      const isRespelled = ([learned]: readonly Term[]) => sortAcceptors(`${learned}`) === V;
+      if (S <= truncated && model.list('learned', R, S).some(isRespelled)) continue;
       if (input.type === 'decision' && input.slot === S)
         this.take('Learn from a decision', { R, P: input.from, S, V });
       else this.take('Learn from votes', { R, S, V });

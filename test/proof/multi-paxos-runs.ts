@@ -7,7 +7,7 @@ import { reconfigurationDelayOf } from '../../spec/log/model/contexts.ts';
 import type { LogRoleState } from '../../spec/log/model/facts.ts';
 import type { MultiPaxosSystem } from '../../spec/log/model/multi-paxos.ts';
 import type { LeaderContext } from '../../spec/log/states.ts';
-import type { Run } from '../../spec/verification/random/run.ts';
+import { LemmaError, type Run } from '../../spec/verification/random/run.ts';
 import { LogCorrespondence, type RoleStep } from './multi-paxos-correspondence.ts';
 
 export type Bounds = z.input<typeof MultiPaxosConfiguration>;
@@ -118,7 +118,14 @@ export function followRandomRun(run: Run, play: () => void): LogCorrespondence {
     };
     return actor;
   };
-  play();
+  let violation: unknown;
+  try {
+    play();
+  } catch (error) {
+    // The model must judge the steps too, so that a violated requirement cannot take the credit.
+    if (!(error instanceof LemmaError)) throw error;
+    violation = error;
+  }
   if (steps.length !== run.steps.length) throw new Error('some steps were not recorded');
 
   const messages = steps.flatMap(({ sent }) => sent);
@@ -128,5 +135,6 @@ export function followRandomRun(run: Run, play: () => void): LogCorrespondence {
     lastSlot: messages.reduce((last, message) => Math.max(last, 'slot' in message ? message.slot : 0), 0),
   });
   for (const step of steps) tie.follow(step);
+  if (violation) throw violation;
   return tie;
 }

@@ -28,7 +28,7 @@ const oneReplica = { acceptors: 1, replicas: 1, learning: 'distinguished' } as c
 
 describe('all runs of small configurations', () => {
   const configurations: Bounds[] = [
-    { acceptors: 3, leaders: 2, slots: 1 },
+    { acceptors: 3, leaders: 2, replicas: 1, slots: 1, crashes: 1 },
     { acceptors: 1, leaders: 2, slots: 2, crashes: 1 },
     { acceptors: 1, leaders: 2, slots: 1, election: 'asynchronous', nacks: true },
     { acceptors: 1, leaders: 2, replicas: 1, slots: 2, snapshots: true },
@@ -94,6 +94,21 @@ describe('the large random runs', () => {
     expect(sample?.steps).toBeGreaterThan(50_000);
   });
 
+  test('show a leader that takes its window for α', () => {
+    const { rules } = logRoles.leader;
+    const leader: typeof logRoles.leader = {
+      ...logRoles.leader,
+      rules: Object.fromEntries(
+        Object.entries(rules).map(([name, rule]) => [
+          name,
+          (context, state, event) =>
+            rule({ ...context, changesAfter: context.changesAfter && context.window }, state, event),
+        ]),
+      ),
+    };
+    expect(followSample({ ...logRoles, leader }).wrong).toContain('the model does not allow "Phase 2a"');
+  });
+
   test('show a wrong step that violates no requirement', () => {
     const keepsTruncatedVotes = withAcceptor(logRoles, {
       forget: (context, state, event) => {
@@ -136,6 +151,8 @@ describe('the counterexample of each unsafe mutant', () => {
     'last-truncated-slot-not-supplied',
     'removed-member-deposes',
     'votes-left-uncounted',
+    'decision-announced-once',
+    'truncation-announced-once',
   ];
   const gallery: { name: string; harmless: boolean; smallest: { story: { property: string } } }[] =
     JSON.parse(readFileSync('spec/log/mutants/gallery.json', 'utf8')).mutants;
@@ -202,4 +219,25 @@ test('the interpreter starts in the initial state, and agrees with the brute-for
   for (let count = 0; count < 5; count++) tie.model.tentatively(walk);
   expect(taken).toEqual(ALL_ACTIONS);
   expect(toStructure(tie, sorts)).toEqual(start);
+});
+
+test('a replica may spell a change anew when it installs a snapshot, but may not alter the change', () => {
+  const follow = (installed: string) => {
+    const tie = createCorrespondence({ ...oneReplica, replicas: 2, leaders: 1, slots: 1, reconfigure: 'a2' });
+    tie.model.add('learned', 'r1', 1, 'acceptors=a3,a2');
+    tie.model.add('snapshot', 'r1', 1);
+    const log = { applied: 1, truncated: 1, machine: '', sessions: {} };
+    tie.follow({
+      actor: 'r2',
+      role: 'replica',
+      event: {
+        type: 'receive',
+        message: { type: 'snapshot', from: 'r1', to: ['r2'], last: 1, machine: '', sessions: {} },
+      },
+      state: { ...log, votes: [], decided: [{ slot: 1, value: installed }] },
+      sent: [],
+    });
+  };
+  expect(() => follow('acceptors=a2,a3')).not.toThrow();
+  expect(() => follow('acceptors=a2')).toThrow(RejectedStep);
 });

@@ -5,11 +5,13 @@ import { leaseClockMutants } from '../../spec/log/lease-clock/mutants.ts';
 import { logMutants } from '../../spec/log/mutants/index.ts';
 import type { StateMachine } from '../../spec/log/state-machine.ts';
 import { mutants } from '../../spec/mutants/index.ts';
+import type { ServerRule } from '../../spec/raft/states.ts';
 import { LemmaError, type Subjects, shippedSubjects } from '../../spec/verification/random/run.ts';
 import { checkRandomRuns } from '../../src/systems/suite/random-runs.ts';
 import { randomStatements } from '../../src/systems/suite/random-statements.ts';
 import { formatViolation } from '../../src/systems/suite/statement.ts';
 import { budget } from '../budget.ts';
+import type { Any } from '../model-check/untyped.ts';
 
 type CheckName = keyof typeof randomStatements;
 const { paxos, log } = shippedSubjects;
@@ -32,6 +34,23 @@ const withResult = (change: (result: Result, before: Result['state']) => Result)
     }),
 });
 
+const { executeLockCommand, keyValue, raftServer } = shippedSubjects;
+
+const withLockCommand = (change: (command: Any) => object): Partial<Subjects> => ({
+  executeLockCommand: (lock, command) => executeLockCommand(lock, { ...command, ...change(command) }),
+});
+
+const withKeyValueCommand = (change: (command: Any) => object): Partial<Subjects> => ({
+  keyValue: {
+    ...keyValue,
+    apply: (state, text) => keyValue.apply(state, JSON.stringify(change(JSON.parse(text)))),
+  },
+});
+
+const withRaftRule = (planted: ServerRule): Partial<Subjects> => ({
+  raftServer: { ...raftServer, rules: { planted, ...raftServer.rules } },
+});
+
 /** The faults by name: the mutants that replace a rule, and a fault for each lemma that no mutant violates. */
 const faults: Record<string, Partial<Subjects>> = Object.fromEntries([
   ...mutants.map(({ name, roles, smallest }) => [
@@ -46,6 +65,27 @@ const faults: Record<string, Partial<Subjects>> = Object.fromEntries([
     ),
     'null-state-ignored': withResult(({ state, reply }, before) => ({ state: state ?? before, reply })),
     'reply-trimmed': withResult(({ state, reply }) => ({ state, reply: reply.trim() })),
+    'lease-ends-early': withLockCommand(({ passed }) => (passed > 10_000 ? { passed: passed + 1 } : {})),
+    'holder-compared-by-prefix': withLockCommand(({ by }) => (by ? { by: by.slice(0, 65_536) } : {})),
+    'increment-in-32-bits': withKeyValueCommand((command) =>
+      command.by ? { ...command, by: command.by | 0 } : command,
+    ),
+    'conditions-dropped-in-transactions': withKeyValueCommand((command) =>
+      command.op === 'all'
+        ? { ...command, operations: command.operations.map(({ if: _, ...rest }: Any) => rest) }
+        : command,
+    ),
+    'large-entries-dropped': withRaftRule((context, state, event: Any) => {
+      if (!event.message?.entries?.some(({ command }: Any) => command.length > 65_536)) return undefined;
+      return raftServer.rules['append']?.(context, state, {
+        ...event,
+        message: { ...event.message, entries: [] },
+      });
+    }),
+    'leader-commits-alone': withRaftRule((context, state, event) => {
+      const effect = raftServer.rules['command']?.(context, state, event);
+      return effect && { ...effect, state: { ...effect.state, commit: effect.state.log.length } };
+    }),
     'deaf-learner': withFirstRule('paxos', 'learner', (_context, state) => ({ state, send: [] })),
     'client-counts-to-one': withFirstRule('log', 'client', (context, state: never, event) =>
       log.client.rules['invoke']?.(context, { ...(state as object), number: 0 } as never, event),
@@ -106,6 +146,12 @@ const faultsByLemma: Record<CheckName, Record<string, string>> = {
     'lease-starts-by-the-horizon': 'starts-at-the-checkpoint',
     'only-the-timekeeper-counts': 'trusts-a-stale-report',
   },
+  lock: { 'lease-lasts': 'lease-ends-early', 'only-the-holder-acts': 'holder-compared-by-prefix' },
+  keyValue: {
+    'acts-as-a-map': 'increment-in-32-bits',
+    'all-or-nothing': 'conditions-dropped-in-transactions',
+  },
+  raftRuns: { 'size-is-irrelevant': 'large-entries-dropped', 'state-machine-safety': 'leader-commits-alone' },
   paxosRuns: {
     validity: 'default-value',
     agreement: 'lowest-reported',

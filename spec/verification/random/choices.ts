@@ -25,6 +25,10 @@ export interface Scenario {
   readonly moves: readonly Move[];
 }
 
+/** The size at which a node's batch is full by default. A batch is one value of the log. */
+export const BATCH_CHARACTERS = 256 * 1024;
+const LARGE_VALUE = 'x'.repeat(BATCH_CHARACTERS + 1100);
+
 /** Values that code may mistake for no value, for a number, for a property, or for one another. */
 export const AWKWARD_VALUES: readonly (readonly Value[])[] = [
   ['v1', 'v2', 'V1', 'v10'],
@@ -34,7 +38,7 @@ export const AWKWARD_VALUES: readonly (readonly Value[])[] = [
   ['null', 'undefined', 'false', 'none', '{}', '"v1"'],
   ['__proto__', 'constructor', 'toString', 'length'],
   ['no-op', 'acceptors', 'a:b', 'a,b', 'c1:0:x', '\u00e9', 'e\u0301', '\u{1f600}'],
-  ['x'.repeat(1100), `${'x'.repeat(1100)}y`],
+  [LARGE_VALUE, `${LARGE_VALUE}y`],
 ];
 
 /** Names for nine acceptors. None is `__proto__`, which an actor cannot have as its name. */

@@ -134,6 +134,9 @@ function applyCommand(before: Outcome, { client, number, operation }: Command): 
   return { machine, sessions, reply: { client, number, reply: machine } };
 }
 
+/** The machine appends every operation to its state. state-machine.ts has the large commands. */
+const MAX_OPERATION_CHARACTERS = 1100;
+
 /** Returns the log that a scenario selects: commands, retries, other values, and changes of the acceptors. */
 export function chooseLog(setup: Choices, scenario: Scenario): ChosenLog {
   const { names, electorate } = chooseAcceptors(setup, scenario);
@@ -149,7 +152,9 @@ export function chooseLog(setup: Choices, scenario: Scenario): ChosenLog {
   const appendCommand = (choose: Choices, clientCount: number) => {
     const client = choose.pick(CLIENT_NAMES.slice(0, clientCount));
     const previous = commands.findLast(({ command }) => command?.client === client)?.command?.number ?? 0;
-    const operation = choose.pick([...values, '?', 'c2:1:x', 'acceptors=a1']);
+    const operation = choose
+      .pick([...values, '?', 'c2:1:x', 'acceptors=a1'])
+      .slice(-MAX_OPERATION_CHARACTERS);
     const retry = choose.oneIn(6) ? choose.pickRecent(commands) : undefined;
     if (!retry) commands.push(createCommandEntry({ client, number: choose.above(previous), operation }));
     log.append(retry ?? (commands.at(-1) as Entry));

@@ -1,7 +1,7 @@
 /** The lemmas of the log's acceptor, with its random environment. In each slot they are Lamport's actions. */
 import type { Ballot } from '../../ballot.ts';
 import type { Slot, SlotProposal } from '../../log/entry.ts';
-import { Choices, CLIENT_NAMES } from './choices.ts';
+import { BATCH_CHARACTERS, Choices, CLIENT_NAMES } from './choices.ts';
 import { isAbove, isAtLeast, isSameBallot } from './definitions.ts';
 import type { RandomCheck } from './run.ts';
 import { playMoves } from './run.ts';
@@ -17,7 +17,11 @@ const LEMMAS = {
 
 export const logAcceptorCheck: RandomCheck<keyof typeof LEMMAS> = {
   lemmas: LEMMAS,
-  goals: ['a promise reports more than 1024 slots', 'a slot above 2^32 is reported'],
+  goals: [
+    'a promise reports more than 1024 slots',
+    'a slot above 2^32 is reported',
+    'a value larger than a batch is reported',
+  ],
   play(run, { setup, values, moves }, { log }) {
     const nacks = !new Choices(setup).oneIn(4);
     const [id, replicas] = ['a1', ['r1', 'r2']];
@@ -47,6 +51,10 @@ export const logAcceptorCheck: RandomCheck<keyof typeof LEMMAS> = {
       run.expectEqual('promise-is-phase-1b', 'sent', sent, promises ? [promise] : refusal(ballot));
       if (promises) promised = ballot;
       run.reach('a promise reports more than 1024 slots', accepted.length > 1024);
+      run.reach(
+        'a value larger than a batch is reported',
+        accepted.some(({ value }) => value.length > BATCH_CHARACTERS),
+      );
       run.reach('a slot above 2^32 is reported', (accepted.at(-1)?.slot ?? 0) > 2 ** 32);
     }
 

@@ -22,13 +22,15 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
   goals: [
     'a log of more than 256 slots changes its acceptors three times',
     'a read is served after a change',
+    'the acceptors change while the window is below α',
   ],
   play(run, scenario, { log: roles, listQuorums }) {
     const setup = new Choices(scenario.setup);
     const { names, electorate } = chooseAcceptors(setup, scenario);
     const quorums = listQuorums(electorate);
     const window = setup.count(8);
-    const changesAfter = setup.below(3) > 0 ? window : undefined;
+    // The leaders' window is α, or two slots less.
+    const changesAfter = [undefined, window, window + 2][setup.below(3)];
     const maxRequestsInARow = setup.oneIn(4) ? 400 : 8;
     const log = new ChosenLog({ electorate, window, changesAfter, skipped: 0 });
     const judge = new LogJudge(run, log);
@@ -157,7 +159,7 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
       if (changesAfter === undefined) return;
       const after = choose.oneIn(6) ? choose.pick(log.electorates).since : log.lastChangeSlot;
       request(createChangeEntry(choose.shuffle(names).slice(0, choose.pick([5, 7])), after));
-      for (let count = choose.below(window + 1); count > 0; count--) requestCommand();
+      for (let count = choose.below(changesAfter + 1); count > 0; count--) requestCommand();
       network.flush(choose);
       if (!choose.oneIn(4)) campaign(choose, active);
     }
@@ -195,6 +197,11 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
     run.reach(
       'a log of more than 256 slots changes its acceptors three times',
       log.lastSlot > 256 && log.electorates.length > 3,
+    );
+
+    run.reach(
+      'the acceptors change while the window is below α',
+      changesAfter !== window && log.electorateOf(log.lastSlot).since > 0,
     );
 
     network.partition([]);

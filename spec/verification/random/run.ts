@@ -1,7 +1,9 @@
 /** Runs the shipped roles step by step, records the run, and ends it when a lemma is violated. */
 import type { Ballot } from '../../ballot.ts';
 import { electionTimeoutFactor } from '../../log/election.ts';
+import { keyValue } from '../../log/key-value.ts';
 import { type LeaseClockRules, leaseClockRules } from '../../log/lease-clock/rules.ts';
+import { execute as executeLockCommand } from '../../log/locks/machine.ts';
 import type { LogMessage } from '../../log/message.ts';
 import { type LogRoles, logRoles } from '../../log/model/multi-paxos.ts';
 import { type ReplicaRole, replicaOf } from '../../log/replica.ts';
@@ -9,6 +11,8 @@ import type { StateMachine } from '../../log/state-machine.ts';
 import type { Message } from '../../message.ts';
 import { parse } from '../../parse.ts';
 import { majorities, type QuorumSystem } from '../../quorum.ts';
+import type { RaftMessage } from '../../raft/message.ts';
+import { server } from '../../raft/server.ts';
 import { fire, type Identity, type Role, restart, step } from '../../role.ts';
 import { quorumSystemOf } from '../../single-decree/quorum-forms.ts';
 import { paxosRoles, type Roles } from '../../single-decree/system.ts';
@@ -22,6 +26,9 @@ export interface Subjects {
   readonly log: LogRoles;
   readonly replicaOf: (machine: StateMachine) => ReplicaRole;
   readonly leaseClock: LeaseClockRules;
+  readonly executeLockCommand: typeof executeLockCommand;
+  readonly keyValue: typeof keyValue;
+  readonly raftServer: typeof server;
   readonly electionTimeoutFactor: typeof electionTimeoutFactor;
   /** Returns the quorums in the form in which the roles get them. */
   listQuorums(electorate: Electorate): QuorumSystem;
@@ -32,6 +39,9 @@ export const shippedSubjects: Subjects = {
   log: logRoles,
   replicaOf,
   leaseClock: leaseClockRules,
+  executeLockCommand,
+  keyValue,
+  raftServer: server,
   electionTimeoutFactor,
   listQuorums: ({ acceptors, weights, phase2 }) =>
     weights
@@ -88,7 +98,7 @@ export class Run<Lemma extends string = string> {
   readonly coverage = new Map<string, boolean>();
 
   /** @param stored the last ballot that a proposer or leader has started before the run begins */
-  start<C extends Identity, S extends object, E, M extends Message | LogMessage>(
+  start<C extends Identity, S extends object, E, M extends Message | LogMessage | RaftMessage>(
     role: Role<C, S, E, M>,
     context: C,
     stored: Ballot | null = null,

@@ -4,7 +4,7 @@
  */
 import type { LogMessage } from '../../log/message.ts';
 import type { StateMachine } from '../../log/state-machine.ts';
-import { AWKWARD_VALUES, Choices } from './choices.ts';
+import { AWKWARD_VALUES, BATCH_CHARACTERS, Choices } from './choices.ts';
 import { createCommandEntry } from './chosen-log.ts';
 import { createMajorityElectorate } from './definitions.ts';
 import { playMoves, type RandomCheck, selectByType } from './run.ts';
@@ -44,7 +44,11 @@ const nameGoal = (state: string) => `a snapshot of ${state}`;
 
 export const stateMachineCheck: RandomCheck<keyof typeof LEMMAS> = {
   lemmas: LEMMAS,
-  goals: [...EMPTY_STATES.map((state) => nameGoal(JSON.stringify(state))), 'a retry gets the empty reply'],
+  goals: [
+    ...EMPTY_STATES.map((state) => nameGoal(JSON.stringify(state))),
+    'a retry gets the empty reply',
+    'a command larger than a batch is applied',
+  ],
   play(run, { setup, values, moves }, { replicaOf, listQuorums }) {
     const chooseStrings = (choose: Choices) => [...values, ...choose.pick(AWKWARD_VALUES)];
     const chooseState = (choose: Choices) => JSON.stringify(chooseJson(choose, chooseStrings(choose)));
@@ -55,12 +59,15 @@ export const stateMachineCheck: RandomCheck<keyof typeof LEMMAS> = {
       run.expectEqual('state-is-opaque', subject, JSON.stringify(state), resultAt(slot).state);
     run.settings.push(`the machine starts in the state ${resultAt(0).state}`);
 
-    // An operation is the number of its command. A query has the applied slot and the reply.
+    const operationOf = (number: number) => `${number} ${values[number % values.length]}`;
+    // An operation starts with the number of its command. A query has the applied slot and the reply.
     const role = replicaOf({
       initial: JSON.parse(resultAt(0).state),
       apply(state, operation) {
-        const slot = results.findIndex(({ number }) => `${number}` === operation);
-        expectState(`the state passed to command ${operation}`, state, slot - 1);
+        const slot = results.findIndex(({ number }) => number === Number.parseInt(operation, 10));
+        run.expectEqual('state-is-opaque', 'operation', operation, operationOf(resultAt(slot).number));
+        run.reach('a command larger than a batch is applied', operation.length > BATCH_CHARACTERS);
+        expectState(`the state passed to command ${resultAt(slot).number}`, state, slot - 1);
         const { state: after, reply } = resultAt(slot);
         return { state: after === resultAt(slot - 1).state ? state : JSON.parse(after), reply };
       },
@@ -104,7 +111,7 @@ export const stateMachineCheck: RandomCheck<keyof typeof LEMMAS> = {
       const slot = replica.state.applied + 1;
       if (slot === results.length) extendLog(choose);
       const { number, reply } = resultAt(slot);
-      const { value } = createCommandEntry({ client: 'c1', number, operation: `${number}` });
+      const { value } = createCommandEntry({ client: 'c1', number, operation: operationOf(number) });
       const vote = { to: [replica.id], ballot: { round: 1, proposer: 'p1' }, slot, value };
       expectReplies(
         // The last vote is a duplicate, which must not repeat the reply.

@@ -1,9 +1,12 @@
 /** The statements of `synod suite` that are checked by random runs, at sizes beyond any exhaustive search. */
 import { clientCheck } from '../../../spec/verification/random/client.ts';
+import { keyValueCheck } from '../../../spec/verification/random/key-value.ts';
 import { leaderCheck } from '../../../spec/verification/random/leader.ts';
 import { leaseClockCheck } from '../../../spec/verification/random/lease-clock.ts';
+import { lockCheck } from '../../../spec/verification/random/lock.ts';
 import { logAcceptorCheck } from '../../../spec/verification/random/log-acceptor.ts';
 import { logRunsCheck } from '../../../spec/verification/random/log-runs.ts';
+import { raftRunsCheck } from '../../../spec/verification/random/raft-runs.ts';
 import { replicaCheck } from '../../../spec/verification/random/replica.ts';
 import type { RandomCheck } from '../../../spec/verification/random/run.ts';
 import {
@@ -34,7 +37,10 @@ function createStatement(
   acceptors: readonly number[] = [1],
 ): RandomStatement {
   const sample = { runs, maxMoves, acceptors, seed: SEED, maxShrinkingSteps: 300_000 };
-  const sizes = acceptors.length > 1 ? `, with ${acceptors.join(', ')} acceptors` : '';
+  const sizes =
+    acceptors.length > 1
+      ? `, with ${acceptors.join(', ')} ${check === raftRunsCheck ? 'servers' : 'acceptors'}`
+      : '';
   return {
     name,
     bounds: [
@@ -65,6 +71,15 @@ export const randomStatements = {
   ),
   client: createStatement(keepsLemmas('a client'), clientCheck, 40, 30),
   leaseClock: createStatement(keepsLemmas('the lease clock'), leaseClockCheck, 100, 60),
+  lock: createStatement(keepsLemmas('a lock with leases'), lockCheck, 100, 40),
+  keyValue: createStatement(keepsLemmas('the key-value machine'), keyValueCheck, 60, 40),
+  raftRuns: createStatement(
+    'Raft acts with large terms and commands as with small ones',
+    raftRunsCheck,
+    80,
+    60,
+    [3, 5],
+  ),
   paxosRuns: createStatement(
     'Paxos keeps its requirements in random runs of five and seven acceptors',
     paxosRunsCheck,
