@@ -17,6 +17,7 @@ import type { AnySystem } from '../systems/registry.ts';
 import { provideOwnPackage } from '../workers/own-package.ts';
 import { placeInFile } from './files.ts';
 import { parseParameters } from './parameters.ts';
+import { noteUserModule } from './user-code.ts';
 
 /** Returns whether a system argument is the path of a module, rather than the name of a built-in system. */
 export function isModulePath(name: string): boolean {
@@ -171,6 +172,7 @@ async function importModule(path: string): Promise<Record<string, unknown>> {
   if (!existsSync(file))
     throw new InputError(`${path}: no such file: expected a module that exports a system`);
   const url = pathToFileURL(file).href;
+  noteUserModule(path);
   rememberSurroundings(url);
   provideOwnPackage(url);
   try {
