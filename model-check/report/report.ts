@@ -102,6 +102,14 @@ const DifferingResponse = z.strictObject({
   vector: Json,
 });
 
+/** What a check of external programs has done and has left out, in a few phrases. `covers` has the details. */
+const Scope = z.strictObject({
+  searched: z.array(z.string()),
+  sampled: z.array(z.string()),
+  notChecked: z.array(z.string()),
+  assumed: z.array(z.string()),
+});
+
 /** The result of checking one system. */
 export const Report = z.strictObject({
   format: z.literal('synod-report/1'),
@@ -123,6 +131,8 @@ export const Report = z.strictObject({
   growing: z.array(z.strictObject({ actor: z.string(), field: z.string(), size: z.number() })).optional(),
   /** Descriptions of what a verdict of `holds` covers, such as bounds and faults. */
   covers: z.array(z.string()),
+  /** Present in the check of a role or of whole servers, unless the verdict is `violated`. */
+  scope: Scope.optional(),
   /**
    * A description of the explored runs, if the system restricts the search to some of the runs within its
    * bounds. The verdict is then never `holds`, and a counterexample is the shortest among the explored runs.
@@ -346,6 +356,8 @@ export const Report = z.strictObject({
    * short.
    */
   counterexample: Counterexample.optional(),
+  /** Present if the counterexample is a large run of Paxos roles. A replay needs the `self` of each actor. */
+  largeRun: z.strictObject({ selves: z.array(Json), labelSet: count.optional() }).optional(),
   /** The wrong responses: the responses that are to blame for the counterexample, if there are any. */
   guiltyAnswers: z
     .strictObject({

@@ -30,6 +30,8 @@ export const SimulationReport = z.strictObject({
   failedByWarnings: z.literal(true).optional(),
   /** The bounds of the system, in words. */
   covers: z.array(z.string()),
+  /** Present in a sample of whole servers, unless the verdict is `violated`. */
+  scope: Report.shape.scope,
   /** Describes the restriction, if only some of the runs within the bounds are sampled. */
   restricted: z.string().optional(),
   /** Present if the walks were taken by episodes. Each shard then stops at its first violation. */

@@ -1,12 +1,7 @@
-import { isSameJson } from '../json/equality.ts';
-import type { TrackedProperty } from '../properties/property-checker.ts';
-import type { CounterexampleStep } from '../report/report.ts';
-import { compareSteps, describeTakenStep, type Path, type TakenStep } from '../search/counterexample.ts';
-import type { SystemTables } from '../search/system-tables.ts';
-import type { Break, Envelope, LocalStep, Receive } from '../system/system.ts';
-import { listReceivable, OrderedLink } from '../tables/ordered-link.ts';
+import type { Counterexample, CounterexampleStep } from '../report/report.ts';
+import type { Envelope, LocalStep } from '../system/system.ts';
 
-type StepEvent<M, E> = LocalStep<unknown, M, E>['event'];
+export type StepEvent<M, E> = LocalStep<unknown, M, E>['event'];
 
 /** One choice that steers a run: an event of one actor. */
 export interface Move<M, E> {
@@ -29,256 +24,35 @@ export interface Send<M, E> {
 
 export const typeOfEvent = (event: unknown): string => String(Object(event).type);
 
-/**
- * A run whose steps the caller chooses one at a time. Unlike `Walker`, the run computes and checks only the steps
- * that it takes, which matters if each new transition is a call of an external program. The run takes no further
- * step once it has violated a property.
- */
-export class SteeredRun<S, M extends Envelope, E> {
-  readonly moves: Move<M, E>[] = [];
+/** A run whose steps the caller chooses one at a time. The run takes no further step once it has violated a property. */
+export interface SteeredRun<S, M extends Envelope, E> {
+  readonly actors: readonly { readonly name: string; readonly role: string }[];
+  readonly moves: readonly Move<M, E>[];
   /** All sends, oldest first. */
-  readonly sends: Send<M, E>[] = [];
+  readonly sends: readonly Send<M, E>[];
   /** The sends whose delivery has not been tried yet, oldest first. A caller removes those that it wants to lose. */
-  readonly undelivered = new Set<Send<M, E>>();
+  readonly undelivered: Set<Send<M, E>>;
   /** The properties that the last step has violated. */
-  readonly violated: TrackedProperty[] = [];
-  readonly reachedGoals = new Set<TrackedProperty>();
-  readonly firedRules = new Set<string>();
-  private readonly steps: Path['steps'][number][] = [];
-  private readonly tables: SystemTables<S, M, E>;
-  private readonly initial: Int32Array;
-  private readonly chooseBelow: (count: number) => number;
-  private locals: Int32Array;
-
-  /** @param chooseBelow picks one of several ways to take a move, such as the ways to restart */
-  constructor(tables: SystemTables<S, M, E>, initialIndex: number, chooseBelow: (count: number) => number) {
-    this.tables = tables;
-    this.chooseBelow = chooseBelow;
-    this.initial = tables.initials[initialIndex] as Int32Array;
-    this.locals = this.initial;
-    this.checkState(tables.checker.checkSets.fullSetId, []);
-  }
-
-  get actors(): readonly { readonly name: string; readonly role: string }[] {
-    return this.tables.system.actors;
-  }
-
-  /** The number of steps. It exceeds the number of moves if a link has lost messages. */
-  get length(): number {
-    return this.steps.length;
-  }
-
-  get path(): Path {
-    return { initial: this.initial, steps: this.steps };
-  }
-
+  readonly violated: readonly { readonly name: string; readonly kind?: string | undefined }[];
+  readonly reachedGoals: ReadonlySet<{ readonly name: string }>;
+  readonly firedRules: ReadonlySet<string>;
+  /** The number of steps. It exceeds the number of moves if the loss of a message on a link counts as a step. */
+  readonly length: number;
   /** Whether the run has violated a property, or has left the system's constraints. */
-  get isOver(): boolean {
-    return this.violated.length > 0 || this.tables.globalChecks.isBeyondConstraints(this.locals);
-  }
-
-  /** Returns the first actor's part of each step. */
-  listSteps(): LocalStep<S, M, E>[] {
-    return this.steps.map(({ taken }) => this.tables.tabulation.transitionOf(taken[0] as number).step);
-  }
-
-  describeSteps(count: number): CounterexampleStep[] {
-    return this.steps
-      .slice(0, count)
-      .map(({ taken }, index) => describeTakenStep(this.tables, taken, index + 1));
-  }
-
-  stateOf(actor: string): S {
-    const index = this.indexOf(actor);
-    return this.tables.tabulation.localOf(index, this.locals[index] as number).state;
-  }
-
+  readonly isOver: boolean;
+  stateOf(actor: string): S;
   /** Returns the events that an actor can start by itself: all but deliveries and losses on lossy links. */
-  listOwnEvents(actor: string): StepEvent<M, E>[] {
-    const { system, steps } = this.tables;
-    const index = this.indexOf(actor);
-    const canCrash = this.tables.crashesIn(this.locals) < (system.crashes?.budget ?? 0);
-    const crashes = steps.finder.crashGroups
-      .filter(({ members }) => canCrash && members[0] === index)
-      .map(({ members }) => ({
-        type: 'crash' as const,
-        actors: members.map((member) => this.nameOf(member)),
-      }));
-    return [...this.listInternalEvents(actor), ...this.listSharedSteps(actor).map(this.eventOf), ...crashes];
-  }
-
+  listOwnEvents(actor: string): StepEvent<M, E>[];
   /** Takes a step for one of `listOwnEvents`, and returns whether the step was enabled. */
-  take(actor: string, event: StepEvent<M, E>): boolean {
-    return !this.isOver && this.takeOneOf(this.findOwnSteps(actor, event), event);
-  }
-
+  take(actor: string, event: StepEvent<M, E>): boolean;
   /**
    * Delivers a message, and returns whether that was possible. The messages ahead of it on an ordered link are
    * lost if the link is lossy, and are otherwise delivered first.
    *
    * @param event a receive event whose `choice` is to be repeated
    */
-  deliver(send: Send<M, E>, event: StepEvent<M, E> = { type: 'receive', message: send.message }): boolean {
-    const { message, to } = send;
-    this.undelivered.delete(send);
-    const linkIndex = this.tables.observers.findIndex(
-      (table) => table instanceof OrderedLink && table.link.from === message.from && table.link.to === to,
-    );
-    if (linkIndex !== -1 && !this.advanceLink(linkIndex, message)) return false;
-    return !this.isOver && this.takeOneOf(this.findDeliveries(to, message), event, send);
-  }
-
-  /** Makes a message the next one of its link, and returns whether the recipient can now receive it. */
-  private advanceLink(linkIndex: number, message: M): boolean {
-    const { tabulation, observers } = this.tables;
-    const table = observers[linkIndex] as OrderedLink<S, M, E>;
-    const { from, to, lossy } = table.link;
-    const isWanted = (other: M) => isSameJson(other, message);
-    const isAccepted = (next: M) =>
-      tabulation.accepts(this.indexOf(to), this.locals[this.indexOf(to)] as number, next);
-    while (!this.isOver) {
-      const inTransit = table.messagesIn(this.locals[tabulation.actors.length + linkIndex] as number);
-      if (!inTransit.some(isWanted)) return false;
-      if (listReceivable(table.link, inTransit).some(isWanted)) return isAccepted(message);
-
-      const first = inTransit[0] as M;
-      if (lossy) {
-        const loss: Break = { type: 'break', to, lost: 1, dropped: first, index: 0 };
-        const sender = this.indexOf(from);
-        const list = tabulation.buildBreakList(sender, this.locals[sender] as number, [loss]);
-        this.apply([tabulation.lists.data[list + 1] as number]);
-        continue;
-      }
-      const send = this.sends.findLast((other) => other.to === to && isSameJson(other.message, first));
-      const receipt: Receive<M> = { type: 'receive', message: first };
-      if (!isAccepted(first) || !this.takeOneOf(this.findDeliveries(to, first), receipt, send)) return false;
-    }
-    return false;
-  }
-
-  private listInternalEvents(actor: string): readonly E[] {
-    return this.tables.system.actors[this.indexOf(actor)]?.internal?.(this.stateOf(actor)) ?? [];
-  }
-
-  /**
-   * Returns an actor's joint steps, actions and breaks of links. They depend on more than the actor's own state,
-   * so finding them takes computing every step. Systems that have none are spared that.
-   */
-  private listSharedSteps(actor: string): TakenStep[] {
-    const { system, tabulation, observers } = this.tables;
-    const canBreak = observers.some((table) => table instanceof OrderedLink && !table.link.lossy);
-    if (!system.jointSteps?.length && !system.actions?.length && !canBreak) return [];
-    const internal = this.listInternalEvents(actor);
-    const isShared = (event: StepEvent<M, E>) =>
-      !['receive', 'crash'].includes(typeOfEvent(event)) && !internal.some((own) => isSameJson(own, event));
-    return this.tables
-      .stepsFrom(this.locals)
-      .filter((step) => tabulation.actorIndexes.data[step[0] as number] === this.indexOf(actor))
-      .filter((step) => isShared(this.eventOf(step)))
-      .sort((a, b) => compareSteps(this.tables, a, b));
-  }
-
-  private findOwnSteps(actor: string, event: StepEvent<M, E>): TakenStep[] {
-    const { system, tabulation, steps } = this.tables;
-    const index = this.indexOf(actor);
-    if (typeOfEvent(event) === 'crash') {
-      const group = steps.finder.crashGroups.findIndex(({ members }) =>
-        isSameJson(
-          members.map((member) => this.nameOf(member)),
-          Object(event).actors,
-        ),
-      );
-      const canCrash = group !== -1 && this.tables.crashesIn(this.locals) < (system.crashes?.budget ?? 0);
-      return canCrash ? steps.finder.listCrashesOf(group, this.locals) : [];
-    }
-    if (this.listInternalEvents(actor).some((own) => isSameJson(own, event)))
-      return [[tabulation.transitionFor(index, this.locals[index] as number, tabulation.internEvent(event))]];
-    return this.listSharedSteps(actor).filter((step) => isSameJson(this.eventOf(step), event));
-  }
-
-  private findDeliveries(actor: string, message: M): TakenStep[] {
-    const { tabulation } = this.tables;
-    const index = this.indexOf(actor);
-    const event = tabulation.internEvent({ type: 'receive', message });
-    return tabulation.deliveriesFor(index, this.locals[index] as number, event).map((id) => [id]);
-  }
-
-  /** Takes one of the ways to make a move, and prefers the way that has exactly the `wanted` event. */
-  private takeOneOf(ways: readonly TakenStep[], wanted: StepEvent<M, E>, send?: Send<M, E>): boolean {
-    const { tabulation, steps } = this.tables;
-    const enabled = ways.filter(([id]) => !steps.isBlocked(this.locals, id as number));
-    // A plain crash has no field that tells it from a request for any crash, so it is chosen like the other ways.
-    const isSpecific = 'choice' in Object(wanted) || 'lost' in Object(wanted);
-    const taken =
-      enabled.length < 2
-        ? enabled[0]
-        : (enabled.find((step) => isSpecific && isSameJson(this.eventOf(step), wanted)) ??
-          enabled[this.chooseBelow(enabled.length)]);
-    if (!taken) return false;
-
-    const first = taken[0] as number;
-    const unlinked = tabulation.messagesSentBy(first);
-    const messages = [...unlinked, ...tabulation.effectOf(first).queued.filter((m) => !unlinked.includes(m))];
-    const actor = this.nameOf(tabulation.actorIndexes.data[first] as number);
-    const isIdle = messages.length === 0 && !taken.some((id) => tabulation.changesState(id));
-    const move: Move<M, E> = { actor, event: this.eventOf(taken), send, isIdle };
-    this.moves.push(move);
-    const countByRecipient = new Map<string, number>();
-    for (const message of messages)
-      for (const to of message.to) {
-        const newSend = { message, to, sentBy: move, position: countByRecipient.get(to) ?? 0 };
-        countByRecipient.set(to, newSend.position + 1);
-        this.sends.push(newSend);
-        this.undelivered.add(newSend);
-      }
-    this.apply(taken);
-    return true;
-  }
-
-  /** Moves to the state after a step, and checks the step and the state. */
-  private apply(taken: TakenStep): void {
-    const { tabulation, checker, globalChecks, checksAfter } = this.tables;
-    const from = this.locals;
-    const matches = checker.properties.filter(
-      (property) => globalChecks.describeStepViolation(property, from, taken) !== undefined,
-    );
-    let checkSetId = 0;
-    for (const id of taken) {
-      const { step } = tabulation.transitionOf(id);
-      if (step.rule !== null) this.firedRules.add(step.rule);
-      matches.push(...checker.testStep(step, (goal) => !this.reachedGoals.has(goal)));
-      checkSetId = checker.checkSets.union(checkSetId, checksAfter.data[id] as number);
-    }
-    this.steps.push({ from, taken });
-    this.locals = this.tables.successor(from, taken);
-    this.checkState(checkSetId, matches);
-  }
-
-  /** Evaluates a check set in the current state, and records its results and those of the last step. */
-  private checkState(checkSetId: number, stepMatches: readonly TrackedProperty[]): void {
-    const { checker, globalChecks } = this.tables;
-    const { properties, coverageGoals } = checker;
-    // The checker reports a result by setting `depth`.
-    for (const tracked of [...properties, ...coverageGoals]) tracked.depth = -1;
-    if (checkSetId !== 0) checker.evaluate(checkSetId, this.locals, this.length);
-    const isMatched = (tracked: TrackedProperty) => tracked.depth !== -1 || stepMatches.includes(tracked);
-    for (const goal of coverageGoals) if (isMatched(goal)) this.reachedGoals.add(goal);
-    const violated = properties.filter(isMatched);
-    this.violated.push(
-      ...(violated.length > 0 ? violated : properties.filter((p) => globalChecks.isDeadlock(p, this.locals))),
-    );
-  }
-
-  private readonly eventOf = ([id]: TakenStep): StepEvent<M, E> => {
-    const { tabulation } = this.tables;
-    return tabulation.eventOf(tabulation.transitionOf(id as number).event);
-  };
-
-  private indexOf(actor: string): number {
-    return this.tables.tabulation.actorIndex(actor, 'a step');
-  }
-
-  private nameOf(actorIndex: number): string {
-    return this.tables.tabulation.nameOf(actorIndex);
-  }
+  deliver(send: Send<M, E>, event?: StepEvent<M, E>): boolean;
+  describeSteps(count: number): CounterexampleStep[];
+  /** Describes the whole run as a counterexample to one of the `violated` properties. */
+  describeViolation(property: string): Counterexample;
 }

@@ -8,9 +8,10 @@ import {
   NoCrashes,
   sampleLogServers,
 } from '../conformance/log-servers/check.ts';
+import { resolveSkippedLemmas } from '../conformance/programs/lemmas.ts';
 import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
-import type { WalkResult } from '../conformance/programs/walks.ts';
-import { RAFT_PROPERTY_NAMES, resolveSkippedLemmas } from '../conformance/raft/property-names.ts';
+import type { SampleResult } from '../conformance/programs/plan/report.ts';
+import { RAFT_PROPERTIES } from '../conformance/raft/property-names.ts';
 import { sampleRaftServers } from '../conformance/raft/sample.ts';
 import { parseInput } from '../input-error.ts';
 import { formatWarnings } from '../report/caveats.ts';
@@ -43,7 +44,10 @@ export async function assertMultiPaxosSample(command: unknown, options: unknown)
 }
 
 const RaftOptions = Options.pick({ walks: true, seed: true, timeLimit: true, strict: true }).extend({
-  properties: z.array(z.enum(RAFT_PROPERTY_NAMES)).min(1).optional(),
+  properties: z
+    .array(z.enum(RAFT_PROPERTIES.map(({ name }) => name)))
+    .min(1)
+    .optional(),
   skipLemmas: z.array(z.string()).optional(),
 });
 
@@ -51,15 +55,20 @@ export async function assertRaftSample(command: unknown, options: unknown): Prom
   const place = (path: readonly PropertyKey[]) => ['assertRaftSample', ...path].join(': ');
   const commands = [parseInput(z.string().trim().min(1), command, () => place(['command']))];
   const { skipLemmas, ...walkOptions } = parseInput(RaftOptions, options, place);
+  const skippedLemmas = resolveSkippedLemmas(
+    skipLemmas,
+    RAFT_PROPERTIES,
+    walkOptions.properties,
+    place(['skipLemmas']),
+  );
   const result = await sampleRaftServers(
-    { commands, callOptions: DEFAULT_CALL_LIMITS, checkOptions: {} },
+    { commands, callOptions: DEFAULT_CALL_LIMITS, checkOptions: {}, skippedLemmas },
     { ...withoutUndefined(walkOptions), acceptSampled: true },
-    resolveSkippedLemmas(skipLemmas, walkOptions.properties, place(['skipLemmas'])),
   );
   return assertAccepted(result);
 }
 
-function assertAccepted({ report, system }: WalkResult): SimulationReport {
+function assertAccepted({ report, system }: SampleResult): SimulationReport {
   if (!report.accepted)
     throw new Error(
       formatReportLines(report, { ...system, foldsRepeats: true })

@@ -17,7 +17,7 @@ import {
   restoreResult,
   staleReason,
 } from '../conformance/programs/lock/lock.ts';
-import type { ConformanceResult } from '../conformance/programs/result.ts';
+import type { ConformanceResult } from '../conformance/programs/plan/stage.ts';
 import { InputError } from '../input-error.ts';
 import { tryParseJson } from '../json.ts';
 import { readText } from '../read-input.ts';

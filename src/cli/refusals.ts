@@ -43,7 +43,10 @@ export function detectCheckModes(run: RunOptions, isModule: boolean, system?: un
       howToEnable: 'the path of a module that exports a design',
     },
     randomWalks: { enabledBy: flagIfSet('randomWalks'), howToEnable: '--random-walks' },
-    someWalks: { enabledBy: flagIfSet('randomWalks') ?? flagIfSet('server'), howToEnable: '--random-walks' },
+    someWalks: {
+      enabledBy: flagIfSet('randomWalks') ?? (externalRole && toFlagName(externalRole)),
+      howToEnable: '--random-walks',
+    },
     onlyWalks: {
       enabledBy: flagIfSet('randomWalks') ?? flagIfSet(system === 'multi-paxos' ? 'server' : 'acceptSampled'),
       howToEnable: '--random-walks',
@@ -156,27 +159,6 @@ export function assertAllowedWithVariants(options: Record<string, unknown>, plac
       );
 }
 
-/** The options that have an effect on a sample of external servers. */
-const SAMPLE_OPTIONS: readonly string[] = [
-  'server',
-  'acceptSampled',
-  'property',
-  'strict',
-  'timeLimit',
-  'seed',
-  'walks',
-  'steps',
-  'workers',
-  'timeout',
-  'showStderr',
-  'diagram',
-  'junit',
-  'markdown',
-  'json',
-  'verbose',
-  'quiet',
-] satisfies RunOptionName[];
-
 /** Throws an InputError for a bound or an option that a sample of external servers would ignore. */
 export function assertOnlySampleOptions(
   options: Record<string, unknown>,
@@ -184,7 +166,7 @@ export function assertOnlySampleOptions(
   place: PlaceFormatter,
 ): void {
   for (const [name, value] of Object.entries(options))
-    if (isSet(value) && !SAMPLE_OPTIONS.includes(name))
+    if (isSet(value) && !optionTable[name]?.samples)
       throw new InputError(
         `${place([name])} cannot be combined with ${enabledBy}, which takes a fixed plan of walks through whole servers`,
       );

@@ -3,7 +3,7 @@
 import { availableParallelism, totalmem } from 'node:os';
 import type { CheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
 import { withoutUndefined } from '../collections.ts';
-import type { WalkThreads } from '../conformance/programs/walk-pool.ts';
+import type { WalkThreads } from '../conformance/servers/walk-pool.ts';
 import { describeWalkProgress, withInterruptibleProgress } from '../report/progress.ts';
 import { printToStderr } from '../report/terminal.ts';
 import type { BuiltSystem } from '../systems/registry.ts';

@@ -15,9 +15,6 @@ export function describeMinimality(
   if ('walked' in report)
     return ` (walk ${formatInteger(selectPropertyToShow(report.properties)?.first?.walk ?? 0)}; not necessarily the shortest run)`;
   if (report.counterexample?.isShortest === false) return ' (not necessarily the shortest run)';
-  // The property `makes-progress` of external programs is tested in only a few runs, so a shorter
-  // counterexample may exist.
-  if (report.counterexample?.property === 'makes-progress') return '';
   // A fair run is not minimized, and a failed scripted run is as long as the part of the script that works.
   const isScripted = properties.some(
     ({ name, possibleRun }) => possibleRun && name === report.counterexample?.property,

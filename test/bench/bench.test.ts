@@ -295,7 +295,12 @@ test('--only selects parts and single systems, and --full adds the largest searc
     return [...selected.spaces, ...selected.questions, ...selected.walkSamples].map(({ name }) => name);
   };
   expect(select(['large-records'])).toEqual(['readers-writers', 'blocking-queue', 'large-blocking-queue']);
-  expect(select(['paxos-in-tlc', 'walks'])).toEqual(['paxos-agreement', 'node-server', 'python-server']);
+  expect(select(['paxos-in-tlc', 'walks'])).toEqual([
+    'paxos-agreement',
+    'node-server',
+    'python-server',
+    'multi-paxos-server',
+  ]);
   expect(select(['raft', 'raft-crash'])).toEqual(['raft', 'raft-crash']);
   expect(select(['same-space'], true)).toEqual(spaces.map(({ name }) => name));
   expect(select(['same-question'], true)).toEqual([...select(['same-question']), 'paxos-proposers']);

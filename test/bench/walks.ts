@@ -1,4 +1,4 @@
-/** The part of the benchmark that compares walks of an external Raft server with a bare loop of the same calls. */
+/** The part of the benchmark that compares walks of external servers with a bare loop of the same calls. */
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,6 +21,7 @@ import type { Setup } from './setup.ts';
 export interface WalkSample {
   /** The name that `--only` selects. */
   readonly name: string;
+  readonly system: 'raft' | 'multi-paxos';
   readonly interpreter: string;
   /** The server's path in the repository. */
   readonly file: string;
@@ -28,8 +29,27 @@ export interface WalkSample {
 }
 
 export const walkSamples: readonly WalkSample[] = [
-  { name: 'node-server', interpreter: 'node', file: 'test/conformance/raft/servers/server.mjs', walks: 40 },
-  { name: 'python-server', interpreter: 'python3', file: 'examples/python/raft.py', walks: 40 },
+  {
+    name: 'node-server',
+    system: 'raft',
+    interpreter: 'node',
+    file: 'test/conformance/raft/servers/server.mjs',
+    walks: 40,
+  },
+  {
+    name: 'python-server',
+    system: 'raft',
+    interpreter: 'python3',
+    file: 'examples/python/raft.py',
+    walks: 40,
+  },
+  {
+    name: 'multi-paxos-server',
+    system: 'multi-paxos',
+    interpreter: 'node',
+    file: 'docs/examples/multi-paxos-server.mjs',
+    walks: 1200,
+  },
 ];
 
 export const smallestWalkSamples: readonly WalkSample[] = walkSamples.map((sample) => ({
@@ -45,14 +65,14 @@ const quoteForShell = (text: string): string => `'${text.replaceAll("'", "'\\''"
  * times, because the operating system does not add the processor time of a killed server to that of Synod.
  */
 export async function measureWalks(
-  { name, interpreter, file, walks }: WalkSample,
+  { name, system, interpreter, file, walks }: WalkSample,
   setup: Setup,
   say: (line: string) => void,
 ): Promise<WalkTiming> {
   const server = `${interpreter} ${quoteForShell(fileURLToPath(new URL(`../../${file}`, import.meta.url)))}`;
   const recordings = mkdtempSync(join(setup.folder, 'calls-'));
   // Synod starts several processes, and `$$` gives each its own file.
-  const recorded = await takeWalks(`tee ${quoteForShell(recordings)}/$$ | ${server}`, walks, setup);
+  const recorded = await takeWalks(system, `tee ${quoteForShell(recordings)}/$$ | ${server}`, walks, setup);
   const callsByProcess = readdirSync(recordings).map((pid) =>
     readFileSync(join(recordings, pid), 'utf8').split('\n').slice(0, -1),
   );
@@ -60,7 +80,7 @@ export async function measureWalks(
   const synodSeconds: number[] = [];
   const bareSeconds: number[] = [];
   for (let round = 1; round <= setup.times; round++) {
-    const { steps, seconds } = await takeWalks(server, walks, setup);
+    const { steps, seconds } = await takeWalks(system, server, walks, setup);
     if (steps !== recorded.steps)
       throw new Error(`${name}: ${steps} steps: expected ${recorded.steps}, as recorded`);
     let bare = 0;
@@ -73,13 +93,13 @@ export async function measureWalks(
 }
 
 async function takeWalks(
+  system: WalkSample['system'],
   server: string,
   walks: number,
   { timer, main }: Setup,
 ): Promise<{ steps: number; seconds: number }> {
   const options = [
-    '--random-walks',
-    '--episodes',
+    ...(system === 'raft' ? ['--random-walks', '--episodes'] : []),
     '--walks',
     `${walks}`,
     '--workers',
@@ -87,7 +107,7 @@ async function takeWalks(
     '--json',
     '--quiet',
   ];
-  const command = [process.execPath, main, 'check', 'raft', '--server', server, ...options] as const;
+  const command = [process.execPath, main, 'check', system, '--server', server, ...options] as const;
   const { output, cost } = await timed(timer, command, EXIT_INCOMPLETE);
   const { walked, stepsTaken } = SimulationReport.parse(JSON.parse(output));
   if (walked !== walks) throw new Error(`${server}: ${walked} walks: expected ${walks}`);

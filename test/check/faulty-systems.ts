@@ -10,7 +10,7 @@ export interface Fault {
   readonly view?: string;
   readonly limit?: number;
   /** The fault of faulty-relay.mjs. */
-  readonly program?: 'no-restart' | 'unrepeatable';
+  readonly program?: 'no-restart' | 'unrepeatable' | 'silent' | 'changes-its-mind' | 'hangs';
 }
 
 export const relayCommand = ({ program }: Fault): string =>

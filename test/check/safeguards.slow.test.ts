@@ -35,7 +35,33 @@ const PROGRAMS = {
   ],
 };
 
-type Kind = keyof typeof MODULES | keyof typeof PROGRAMS;
+const SMALL_SAMPLE = '--accept-sampled --walks 3 --steps 40'.split(' ');
+
+/** These checks are mostly samples. The first search of the large runs has no crashes. */
+const SAMPLES = {
+  'large runs': (fault: Fault) => [
+    'paxos',
+    '--acceptor',
+    python(fault, 'acceptor.py'),
+    ...'--acceptors 1 --proposers 1 --quick --walks 10'.split(' '),
+  ],
+  'a sample of Raft servers': (fault: Fault) => [
+    'raft',
+    '--server',
+    python(fault, 'raft_timers.py'),
+    ...SMALL_SAMPLE,
+  ],
+  'Multi-Paxos servers': (fault: Fault) => [
+    'multi-paxos',
+    '--server',
+    `${relayCommand(fault)} node '${join(root, 'docs/examples/multi-paxos-server.mjs')}'`,
+    '--servers',
+    '3',
+    ...SMALL_SAMPLE,
+  ],
+};
+
+type Kind = keyof typeof MODULES | keyof typeof PROGRAMS | keyof typeof SAMPLES;
 type Outcome = readonly [status: number, text: RegExp];
 
 interface Row {
@@ -47,12 +73,23 @@ interface Row {
 
 const NEEDS_MODULE = {
   'Paxos programs': 'the functions beside the programs are built in',
+  'large runs': 'the functions beside the programs are built in',
   'Raft servers': 'the functions beside the servers are built in',
+  'a sample of Raft servers': 'the functions beside the servers are built in',
+  'Multi-Paxos servers': 'the functions beside the servers are built in',
 };
+const onSamples = (outcome: Outcome | string) => ({
+  'a sample of Raft servers': outcome,
+  'Multi-Paxos servers': outcome,
+});
 const NEEDS_PROGRAM = { design: 'it has no program', 'low-level system': 'it has no program' };
 
 const SAFEGUARDS: Record<string, Row> = {
-  'a correct system passes': { fault: {}, outcome: [0, /^(?!.*not checked: hidden state).*holds/s] },
+  'a correct system passes': {
+    fault: {},
+    outcome: [0, /^(?!.*not checked: hidden state).*holds/s],
+    except: onSamples([0, /sample accepted/]),
+  },
   'calls are repeated': {
     fault: { setUp: 'let calls = 0;', step: 'self.call = calls++;' },
     outcome: [2, /a repeated call returned a different result/],
@@ -87,12 +124,14 @@ const SAFEGUARDS: Record<string, Row> = {
     },
   },
   'a vacuous check fails': {
-    fault: { limit: 0 },
+    fault: { limit: 0, program: 'silent' },
     outcome: [3, /\[unfired-rule\]/],
     except: {
-      'Paxos programs':
-        'an idle program violates `progress` instead: see conformance/programs/progress.slow.test.ts',
-      'Raft servers': 'idle servers end the check as vacuous, even without strict mode',
+      'Paxos programs': [1, /violated: makes-progress/],
+      'large runs': [1, /violated: makes-progress/],
+      'Raft servers': [3, /servers that make no progress/],
+      'a sample of Raft servers': [1, /violated: recovers/],
+      'Multi-Paxos servers': [3, /no command is decided/],
     },
   },
   'a growing field is named': {
@@ -108,7 +147,24 @@ const SAFEGUARDS: Record<string, Row> = {
   "a program's calls are repeated in a new process": {
     fault: { program: 'unrepeatable' },
     outcome: [3, /a program that is not well-behaved/],
-    except: NEEDS_PROGRAM,
+    except: {
+      ...NEEDS_PROGRAM,
+      ...onSamples('a walk is repeated in its own process, unless it violates a property'),
+    },
+  },
+  'a response that changes when its call is repeated is a violation': {
+    fault: { program: 'changes-its-mind' },
+    outcome: [1, /violated: well-behaved/],
+    except: { ...NEEDS_PROGRAM, 'design with a program': 'its program sends nothing' },
+  },
+  'a program that hangs is a violation': {
+    fault: { program: 'hangs' },
+    outcome: [1, /does not respond within/],
+    except: {
+      ...NEEDS_PROGRAM,
+      'design with a program':
+        'assertHolds has no option for the timeout: see conformance/programs/own-system.slow.test.ts',
+    },
   },
 };
 
@@ -163,11 +219,19 @@ describe.each(Object.entries(SAFEGUARDS))('%s', (_, { fault, outcome, except = {
     for (const [name, run] of Object.entries(ENTRY_POINTS))
       test(`${kind}, by ${name}`, async () => expectOutcome(await run(saveModule(write(fault))), cell));
   }
-  for (const [kind, toArguments] of Object.entries(PROGRAMS)) {
+  for (const [kind, toArguments] of Object.entries({ ...PROGRAMS, ...SAMPLES })) {
     const cell = except[kind as Kind] ?? outcome;
     if (typeof cell === 'string') continue;
     test(`${kind}, by the command`, needsTool('python3'), async () =>
-      expectOutcome(await synod('check', ...toArguments(fault), '--strict'), cell),
+      expectOutcome(
+        await synod(
+          'check',
+          ...toArguments(fault),
+          '--strict',
+          ...(fault.program === 'hangs' ? ['--timeout', '1s'] : []),
+        ),
+        cell,
+      ),
     );
   }
 });

@@ -46,7 +46,7 @@ describe('exit status and verdict', () => {
     const ended = await synod('check', ...large, '--max-states', '5000');
     expect(ended).toMatchObject({ status: 3, stderr: '' });
     expect(ended.stdout).toMatch(
-      /\? incomplete: stopped by the bound of 5000 states\. No violation up to depth \d+; [\d,]+ states left in the queue\. Covered:\n {2}- 3 acceptors/,
+      /\? incomplete: stopped by the bound of 5000 states\. No violation up to depth \d+; [\d,]+ states left in the queue\. Covered only in part:\n {2}- 3 acceptors/,
     );
     expect(ended.stdout).not.toMatch(/✓ holds|✓ agreement/);
   });

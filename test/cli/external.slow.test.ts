@@ -19,7 +19,7 @@ test('a correct program exits with 0, and the number of calls is printed', async
   expect([status, stderr]).toEqual([0, '']);
   expect(stdout).toMatch(/ stateless 'not' \(a1\): \d+ calls, each repeated\n/);
   expect(stdout).toContain('✓ well-behaved');
-  expect(stdout).toContain('✓ holds in every reachable state, for:');
+  expect(stdout).toContain('✓ holds in every state that was searched');
   expect(stdout).toMatch(/ {2}- a1 is .* stateless 'not', stateless \(receives its state with each call\)\n/);
   expect(stdout).toMatch(/ - only-grow +not applicable: reads the internal state of a1\n/);
 });
@@ -40,9 +40,7 @@ test('the verdict for a stateful program states its assumption', async () => {
   );
   expect(status).toBe(0);
   expect(stdout).toMatch(/each repeated; all \d+ via a different path to the same state\n/);
-  expect(stdout).toContain(
-    '✓ holds (assuming that the behaviour of a1 is a function of the reported state) in every reachable state',
-  );
+  expect(stdout).toContain('assumed:      the behaviour of a1 is a function of the reported state');
 });
 
 test('a program that does not report its state is incomplete and exits with 3', async () => {
@@ -88,20 +86,6 @@ test('the counterexample of a malformed response ends with the output of the pro
   );
 });
 
-test('replay refuses a report that involves an external program', async () => {
-  const { stdout } = await synod(
-    ...small,
-    '--quick',
-    '--acceptor',
-    acceptor('stateless', 'no JSON'),
-    '--json',
-  );
-  const line = refusal(await synod('replay', temporaryFile('found.json', stdout)));
-  expect(line).toMatch(
-    /found\.json: foreign: .*expected a report without external programs, which cannot be replayed/,
-  );
-});
-
 describe('invalid options for external programs', () => {
   test.each<[readonly string[], RegExp]>([
     [['--acceptor', 'true'], /^--acceptor: "true": ends \(exit status 0\): expected a program that speaks/],
@@ -136,7 +120,7 @@ describe('invalid options for external programs', () => {
   test('refuses a property that reads the internal state of the program', async () => {
     const args = ['--quick', '--acceptor', acceptor('stateless'), '--property', 'only-grow'];
     expect(refusal(await synod(...small, ...args))).toMatch(
-      /^--property: "only-grow": expected one of well-behaved/,
+      /^--property: only-grow: not applicable .* reads the internal state/,
     );
   });
 });

@@ -39,7 +39,7 @@ describe('SIGINT', () => {
     expect(stdout).toMatch(/^paxos {2}acceptors 5, proposers 3/);
     expect(stdout).toMatch(/\n[\d,]+ distinct states, [\d,]+ transitions, explored to depth \d+\n/);
     expect(stdout).toMatch(
-      /\n\? incomplete: stopped by an interrupt\. No violation up to depth \d+; [\d,]+ states left in the queue\. Covered:\n {2}- 5 acceptors; /,
+      /\n\? incomplete: stopped by an interrupt\. No violation up to depth \d+; [\d,]+ states left in the queue\. Covered only in part:\n {2}- 5 acceptors; /,
     );
     expect(stdout).not.toMatch(/✓ (holds|agreement)/);
   });

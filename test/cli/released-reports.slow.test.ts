@@ -22,16 +22,19 @@ beforeAll(() => {
 });
 
 describe('0.3.0', needsTool('python3'), () => {
-  test.each(['multi-paxos-server'])('saved a counterexample that still replays: %s', async (name) => {
-    const { property, length } = read(`${name}.json`).counterexample;
-    const replayed = await synod(
-      'replay',
-      `${name}.json`,
-      ...read('cases.json').counterexamples[name].program,
-    );
-    expect(replayed.status, replayed.stderr).toBe(1);
-    expect(replayed.stdout).toContain(`${property} is violated in ${length} steps`);
-  });
+  test.each(['paxos-role', 'log-role', 'raft-server', 'raft-walk', 'multi-paxos-server', 'design'])(
+    'saved a counterexample that still replays: %s',
+    async (name) => {
+      const { property, length } = read(`${name}.json`).counterexample;
+      const replayed = await synod(
+        'replay',
+        `${name}.json`,
+        ...read('cases.json').counterexamples[name].program,
+      );
+      expect(replayed.status, replayed.stderr).toBe(1);
+      expect(replayed.stdout).toContain(`${property} is violated in ${length} steps`);
+    },
+  );
 
   test.each(['paxos-role', 'log-role', 'raft-server'])(
     'wrote a lock file that is read and renewed: %s',

@@ -1,7 +1,7 @@
 import type { System } from '../../../model-check/internal.ts';
 import { isWithinBudget } from '../../conformance/programs/budgets.ts';
 import { filterProgramActors } from '../../conformance/programs/program.ts';
-import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/system.ts';
+import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
 
 /** An actor that a program has played in the search. */
 export interface PlayedActor {

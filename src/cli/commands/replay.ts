@@ -24,9 +24,13 @@ import {
   type System,
   withExceptionsAsViolations,
 } from '../../../model-check/internal.ts';
+import { DEFAULT_CALL_LIMITS } from '../../conformance/programs/limits.ts';
+import { filterProgramActors } from '../../conformance/programs/program.ts';
+import type { Replay } from '../../conformance/programs/replay.ts';
+import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
 import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../input-error.ts';
 import { describeInputPath, readJson } from '../../read-input.ts';
-import { formatCounterexampleLines, type PrintedSystem } from '../../report/counterexample.ts';
+import { formatCounterexampleLines } from '../../report/counterexample.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import {
   findRecordedInitialState,
@@ -39,6 +43,8 @@ import { type AnySystem, buildSystem } from '../../systems/registry.ts';
 import { formatCount } from '../../words.ts';
 import { placeInFile } from '../files.ts';
 import { isModulePath, loadModuleFromReport, RecordedParameters, withModuleErrors } from '../module.ts';
+import { listProgramRoles, toFlagName } from '../options.ts';
+import { EXTERNAL_PROGRAM_ROLES, RunOptions } from '../run-options.ts';
 
 /** The fields that a replay needs from the report of a search or of random walks. */
 const ReplayableReport = z.object({
@@ -49,18 +55,19 @@ const ReplayableReport = z.object({
   /** Present if the check explored only the runs that demonstrate a mutant. */
   restricted: z.string().optional(),
   counterexample: Counterexample,
-  /** The results of external programs. A replay does not start programs, so this field must be absent. */
-  foreign: z
-    .undefined({ error: 'expected a report without external programs, which cannot be replayed' })
-    .optional(),
+  /** Only the checks of external programs have the property `well-behaved`. */
+  properties: z.array(z.object({ name: z.string() })).optional(),
 });
-type ReplayableReport = z.infer<typeof ReplayableReport>;
+export type ReplayableReport = z.infer<typeof ReplayableReport>;
 
-const isAboutLogServers = ({
-  system,
-  configuration,
-}: Pick<ReplayableReport, 'system' | 'configuration'>): boolean =>
-  system === 'multi-paxos' && 'servers' in configuration;
+type ReportedSystem = Omit<ReplayableReport, 'format' | 'counterexample'>;
+
+/** Returns the options that can name the programs of a report about a built-in system. */
+function listProgramOptions({ system, configuration, properties }: ReportedSystem): string[] {
+  if ('module' in configuration || !properties?.some(({ name }) => name === WELL_BEHAVED_PROPERTY)) return [];
+  if ('servers' in configuration) return ['server'];
+  return listProgramRoles(system).filter((role) => role !== 'server');
+}
 
 /**
  * Runs `synod replay`.
@@ -68,39 +75,62 @@ const isAboutLogServers = ({
  * @returns the exit status 1, which means that the violation is confirmed
  * @throws InputError if the system does not reproduce the counterexample
  */
-export async function runReplay(
-  file: string,
-  { json = false, server }: { json?: boolean; server?: readonly string[] },
-): Promise<number> {
+export async function runReplay(file: string, options: Record<string, unknown>): Promise<number> {
   const content = readJson(file);
   const locate = placeInFile(describeInputPath(file));
   parseInput(ReplayableReport, content, locate);
   // Use the original JSON rather than the parsed copy, because Zod drops keys named `__proto__`.
   const report = content as ReplayableReport;
+  const { counterexample, configuration } = report;
+  const run = parseInput(RunOptions, options, ([name]) => toFlagName(String(name)));
+  const given = EXTERNAL_PROGRAM_ROLES.filter((role) => run[role] !== undefined);
+  const expected = listProgramOptions(report);
+  const unexpected = given.find((role) => !expected.includes(role));
+  if (unexpected) throw new InputError(`--${unexpected}: requires a report of a check with --${unexpected}`);
 
-  const confirm = (replayed: Counterexample, system: PrintedSystem) => {
+  const confirm = ({ replayed, system, impossibleStep }: Replay, subject: string) => {
+    if (!replayed) {
+      const reason = impossibleStep
+        ? `step ${impossibleStep} is not possible`
+        : `${counterexample.property} is not violated`;
+      throw new InputError(
+        `${locate(['counterexample'])}: cannot confirm the violation: ${reason} with these ${subject}`,
+      );
+    }
     const { property, length, facts } = replayed;
-    const summary = `replayed ${formatCount(length, 'step')} on the current ${server ? 'servers' : 'specification'}: ${property} is violated`;
-    if (json) printJson({ replayed: length, violated: property, facts });
+    const summary = `replayed ${formatCount(length, 'step')} on the current ${subject}: ${property} is violated`;
+    if (run.json) printJson({ replayed: length, violated: property, facts });
     else print(formatCounterexampleLines(replayed, system, /* lengthRemark */ ''), '', summary);
     return 1;
   };
 
-  if (server) {
-    if (!isAboutLogServers(report))
-      throw new InputError('--server: requires a report of synod check multi-paxos --server');
-    const { replayed, system } = await (await import('./log-servers.ts')).replayOnServers(
-      content,
-      server,
-      locate,
-    );
-    return confirm(replayed, system);
+  if (given.length > 0) {
+    const { replayReport } = await import('./replay-programs.ts');
+    return confirm(await replayReport(report, run, locate), run.server ? 'servers' : 'programs');
   }
-  const { module } = report.configuration;
-  const system = await rebuildReportedSystem(report, locate);
-  return await withModuleErrors(typeof module === 'string' ? module : report.system, () =>
-    confirm(replayCounterexample(system, report.counterexample, locate), system),
-  );
+  // A report may come from anyone, so a command in it is never run.
+  if (expected.length > 0)
+    throw new InputError(
+      `${locate(['system'])}: a report of external programs needs those programs: use synod replay with ${expected.map((role) => `--${role} COMMAND`).join(' or ')}`,
+    );
+  const declared = await rebuildReportedSystem(report, locate);
+  const { module } = configuration;
+  return await withModuleErrors(typeof module === 'string' ? module : report.system, async () => {
+    if (filterProgramActors(declared.actors).length === 0)
+      return confirm(
+        { system: declared, replayed: replayCounterexample(declared, counterexample, locate) },
+        'specification',
+      );
+    const { withDesignPrograms } = await import('../../conformance/programs/own-system.ts');
+    const { replayOnPrograms } = await import('../../conformance/programs/replay.ts');
+    const callOptions = { ...DEFAULT_CALL_LIMITS, maxDeliveries: counterexample.steps.length + 1 };
+    const replay = await withDesignPrograms(declared, callOptions, async (system, roles) =>
+      counterexample.property === WELL_BEHAVED_PROPERTY
+        ? replayOnPrograms(system, roles, counterexample)
+        : { system, replayed: replayCounterexample(system, counterexample, locate) },
+    );
+    return confirm(replay, 'programs');
+  });
 }
 
 /**
@@ -109,15 +139,10 @@ export async function runReplay(
  * @param locate describes where a field of the report is, for error messages
  */
 export async function rebuildReportedSystem(
-  report: Omit<ReplayableReport, 'format' | 'counterexample'>,
+  report: ReportedSystem,
   locate: PlaceFormatter,
 ): Promise<AnySystem> {
   const { module, parameters } = report.configuration;
-  // A report may come from anyone, so a command in it is never run.
-  if (isAboutLogServers(report))
-    throw new InputError(
-      `${locate(['system'])}: a report of Multi-Paxos servers needs their program: use synod replay with --server COMMAND`,
-    );
   if (module === undefined) {
     // A report has `system` and `mutant` at its top level, and all other options under `configuration`.
     const isTopLevel = (path: readonly PropertyKey[]) => path[0] === 'system' || path[0] === 'mutant';

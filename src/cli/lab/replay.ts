@@ -12,11 +12,8 @@ import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/model/conf
 import { ChildProgram } from '../../conformance/programs/child.ts';
 import { PROTOCOL_VERSION } from '../../conformance/programs/protocol.ts';
 import { withRunningServers } from '../../conformance/raft/programs.ts';
-import {
-  createScenario,
-  createUnboundedScenario,
-  type ServerScenario,
-} from '../../conformance/raft/scenarios.ts';
+import { findScenario } from '../../conformance/raft/replay.ts';
+import type { ServerScenario } from '../../conformance/raft/scenarios.ts';
 import { createExternalRaftSystem } from '../../conformance/raft/system.ts';
 import { findViolationAfterStep, followRecordedSteps } from '../../runs/follow.ts';
 import { SERVER_COMMAND, WALK_COMMAND } from './build.ts';
@@ -44,11 +41,11 @@ export function findOrigin(
 ): Origin {
   const configuration = RaftConfiguration.parse(reported);
   // The report of an unbounded walk leaves out the bounds that do not apply.
-  if (reported.campaigns === undefined)
-    return { scenario: createUnboundedScenario(configuration.servers), command: WALK_COMMAND };
-  // A report does not record the bounds of the optional capabilities, and no run needs more than these.
-  const bounds = { timers: stepCount, failedCalls: stepCount, compactions: stepCount };
-  return { scenario: createScenario({ ...configuration, ...bounds }), command: SERVER_COMMAND };
+  const isUnbounded = reported.campaigns === undefined;
+  return {
+    scenario: findScenario(configuration, isUnbounded, stepCount),
+    command: isUnbounded ? WALK_COMMAND : SERVER_COMMAND,
+  };
 }
 
 /** Takes the steps of a counterexample on the built server, and evaluates the property again. */

@@ -1,6 +1,8 @@
 /** Turns the checker's report on the adapter into a report on the student's solution. */
+
+import { withRemarks } from '../../conformance/programs/plan/scope.ts';
 import { CHANGED_RESPONSE } from '../../conformance/programs/show.ts';
-import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/system.ts';
+import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
 import { InputError } from '../../input-error.ts';
 import type { AnyReport } from '../../report/rows.ts';
 import type { ProgramFinding } from '../commands/servers.ts';
@@ -32,15 +34,15 @@ const WELL_BEHAVED_IN_LAB =
   "A server does not panic or stop responding, and gives its service what the course's tester expects.";
 
 /** Returns the report with more lines about what it covers, and with its run in the terms of the solution. */
-export function translateReport<R extends AnyReport>(report: R, assumptions: readonly string[]): R {
-  const covers = [...report.covers, ...assumptions];
+export function translateReport<R extends AnyReport>(checked: R, assumptions: readonly string[]): R {
+  const report = withRemarks(checked, 'assumed', assumptions);
   const { counterexample } = report;
-  if (!counterexample) return { ...report, covers };
+  if (!counterexample) return report;
   const facts = describeCause(counterexample.facts, counterexample.steps.at(-1)?.actor);
   const steps = describeRpcs(counterexample.steps);
   const statement =
     counterexample.property === WELL_BEHAVED_PROPERTY ? WELL_BEHAVED_IN_LAB : counterexample.statement;
-  return { ...report, covers, counterexample: { ...counterexample, statement, steps, facts } };
+  return { ...report, counterexample: { ...counterexample, statement, steps, facts } };
 }
 
 /** Returns what the adapter leaves out in every check. */

@@ -4,9 +4,9 @@
  */
 import type { RandomStream } from '../../../model-check/internal.ts';
 import { getOrAdd } from '../../collections.ts';
-import type { ServerEvent } from './adapter.ts';
 import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
 import type { Reach, Turn } from './plots.ts';
+import type { ServerEvent } from './protocol.ts';
 
 type Sends = ServerRun['sends'];
 

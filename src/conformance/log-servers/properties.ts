@@ -1,29 +1,32 @@
 /** The safety properties of Multi-Paxos servers. Messages are opaque, so the properties read only the decisions. */
-import {
-  type CoverageGoal,
-  type Envelope,
-  isSameJson,
-  type Property,
-} from '../../../model-check/internal.ts';
+import { isSameJson } from '../../../model-check/internal.ts';
 import { previewValue } from '../../input-error.ts';
-import type { ObservedServer, ServerEvent } from './adapter.ts';
+import type { ObservedServer } from './protocol.ts';
 
-type Decisions = ObservedServer['decided'];
+export type ServerView = Pick<ObservedServer, 'decided' | 'revised' | 'commandCount'>;
+
+export interface SafetyProperty {
+  readonly name: string;
+  readonly kind: 'requirement';
+  readonly statement: string;
+  /** Describes the violation, if there is one. Both lists are in the order of the servers. */
+  check(servers: readonly string[], views: readonly ServerView[]): string | undefined;
+}
 
 /** The commands of the first server are a1, a2 and so on, and those of the second are b1, b2. */
 export const nameCommand = (serverIndex: number, count: number): string =>
   `${String.fromCharCode(97 + serverIndex)}${count}`;
 
 /** Lists the commands of all slots, with those of batches, and without no-ops. */
-export const listCommands = (decided: Decisions): unknown[] =>
+export const listCommands = (decided: ServerView['decided']): unknown[] =>
   Object.values(decided)
     .flat()
     .filter((command) => command !== null);
 
-export const DECIDES: CoverageGoal<ObservedServer, Envelope, ServerEvent> = {
+export const DECIDES = {
   name: 'decides',
   statement: 'A command is decided.',
-  step: ({ after }) => listCommands(after.state.decided).length > 0,
+  isReached: ({ decided }: ServerView): boolean => listCommands(decided).length > 0,
 };
 
 export const LOG_LENGTHS = [3, 10, 30];
@@ -31,65 +34,46 @@ export const LOG_LENGTHS = [3, 10, 30];
 export const LOG_LENGTH_GOALS = LOG_LENGTHS.map((slots): typeof DECIDES => ({
   name: `decides-${slots}-slots`,
   statement: `A server decides ${slots} slots.`,
-  step: ({ after }) => Object.keys(after.state.decided).length >= slots,
+  isReached: ({ decided }) => Object.keys(decided).length >= slots,
 }));
 
-export function createSafetyProperties(
-  servers: readonly string[],
-): Property<ObservedServer, Envelope, ServerEvent>[] {
-  const createFact = (name: 'decided' | 'commandCount') => ({
-    name,
-    of: servers,
-    view: ({ state }: { readonly state: ObservedServer }) => state[name],
-    combine: (views: readonly unknown[]) => views,
-  });
-  const decided = createFact('decided');
+const findUnsubmitted: SafetyProperty['check'] = (servers, views) => {
+  const submitted = new Set<unknown>();
+  for (const [server, { commandCount }] of views.entries())
+    for (let count = 1; count <= commandCount; count++) submitted.add(nameCommand(server, count));
+  for (const [index, { decided }] of views.entries())
+    for (const command of listCommands(decided))
+      if (!submitted.has(command))
+        return `${servers[index]} has decided ${previewValue(command)}, which nobody has submitted`;
+  return undefined;
+};
 
-  function findUnsubmitted(logs: readonly Decisions[], counts: readonly number[]): string | undefined {
-    const submitted = new Set<unknown>(
-      counts.flatMap((length, server) =>
-        Array.from({ length }, (_, index) => nameCommand(server, index + 1)),
-      ),
-    );
-    for (const [index, log] of logs.entries())
-      for (const command of listCommands(log))
-        if (!submitted.has(command))
-          return `${servers[index]} has decided ${previewValue(command)}, which nobody has submitted`;
-    return undefined;
-  }
+const findDisagreement: SafetyProperty['check'] = (servers, views) => {
+  for (const [index, { decided: log }] of views.entries())
+    for (const slot in log) {
+      const other = views.findIndex(
+        ({ decided }) => slot in decided && !isSameJson(decided[slot], log[slot]),
+      );
+      if (other !== -1)
+        return `in slot ${slot}, ${servers[index]} has decided ${previewValue(log[slot])}, but ${servers[other]} has decided ${previewValue(views[other]?.decided[slot])}`;
+    }
+  return undefined;
+};
 
-  function findDisagreement(logs: readonly Decisions[]): string | undefined {
-    for (const [index, log] of logs.entries())
-      for (const [slot, value] of Object.entries(log)) {
-        const other = logs.findIndex((each) => slot in each && !isSameJson(each[slot], value));
-        if (other !== -1)
-          return `in slot ${slot}, ${servers[index]} has decided ${previewValue(value)}, but ${servers[other]} has decided ${previewValue(logs[other]?.[slot])}`;
-      }
-    return undefined;
-  }
+const findRevision: SafetyProperty['check'] = (servers, views) => {
+  const index = views.findIndex(({ revised }) => revised);
+  const { decided, revised } = views[index] ?? {};
+  if (!revised) return undefined;
+  const [slot, value] = revised;
+  return `in slot ${slot}, ${servers[index]} had decided ${previewValue(decided?.[slot])}, and now decides ${previewValue(value)}`;
+};
 
-  return [
-    {
-      name: 'validity',
-      kind: 'requirement',
-      statement: 'Only submitted commands and no-ops are decided.',
-      clauses: [{ facts: [decided, createFact('commandCount')], check: findUnsubmitted }],
-    },
-    {
-      name: 'agreement',
-      kind: 'requirement',
-      statement: 'No two servers decide differently in a slot.',
-      clauses: [{ facts: [decided], check: findDisagreement }],
-    },
-    {
-      name: 'stability',
-      kind: 'requirement',
-      statement: 'A server never changes a decision, even after a crash.',
-      step({ actor, after: { state } }) {
-        if (!state.revised) return undefined;
-        const [slot, value] = state.revised;
-        return `in slot ${slot}, ${actor} had decided ${previewValue(state.decided[slot])}, and now decides ${previewValue(value)}`;
-      },
-    },
-  ];
-}
+export const SAFETY_PROPERTIES: readonly SafetyProperty[] = [
+  { name: 'validity', statement: 'Only submitted commands and no-ops are decided.', check: findUnsubmitted },
+  { name: 'agreement', statement: 'No two servers decide differently in a slot.', check: findDisagreement },
+  {
+    name: 'stability',
+    statement: 'A server never changes a decision, even after a crash.',
+    check: findRevision,
+  },
+].map((property) => ({ ...property, kind: 'requirement' }));

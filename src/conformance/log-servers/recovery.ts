@@ -8,12 +8,13 @@ import type {
   Warning,
 } from '../../../model-check/internal.ts';
 import type { CheckLimits } from '../programs/limits.ts';
-import type { ObservedServer, ServerEvent } from './adapter.ts';
+import { RECOVERS_PROPERTY } from '../servers/walks.ts';
 import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
 import { listCommands } from './properties.ts';
+import type { ObservedServer, ServerEvent } from './protocol.ts';
 
 export const RECOVERS = {
-  name: 'recovers',
+  name: RECOVERS_PROPERTY,
   kind: 'requirement',
   statement: 'After the faults, every server of a connected majority decides a new command.',
 } as const;
@@ -84,6 +85,7 @@ function takeRounds(
   const isBehind = (server: string) =>
     !listCommands(run.stateOf(server).decided).some((each) => newCommands.has(each));
   const roundStarts: number[] = [];
+  // A message from before the end of the faults could do the work of a missing timer.
   run.undelivered.clear();
   for (let round = 0; mayBegin(round); round++) {
     roundStarts.push(run.length + 1);

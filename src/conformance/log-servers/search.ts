@@ -2,27 +2,39 @@
  * Searches small bounds exhaustively, if the servers report their state. A search relies on that state being complete,
  * which can be tested but not proved. It therefore only adds to a sample, and a walk must confirm each violation.
  */
-import {
-  type Counterexample,
-  type DraftReport,
-  describeStopReason,
-  type SimulationOptions,
-  type Warning,
+import type {
+  Counterexample,
+  DraftReport,
+  SimulationOptions,
+  Warning,
 } from '../../../model-check/internal.ts';
-import { withoutUndefined } from '../../collections.ts';
+import { sumOf, withoutUndefined } from '../../collections.ts';
 import { formatCount } from '../../words.ts';
 import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
+import { ChildProgram } from '../programs/child.ts';
 import { type CheckLimits, createCheckLimits } from '../programs/limits.ts';
+import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
+import type { Evidence } from '../programs/plan/stage.ts';
 import { Repetitions } from '../programs/repetition.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import type { SampleSearches } from '../programs/sample.ts';
-import type { WalkResult } from '../programs/walks.ts';
-import type { ObservedServer } from './adapter.ts';
-import type { ServerRun } from './group.ts';
-import { type LogServerPrograms, withCluster } from './programs.ts';
+import { type ProgramLimits, withPrograms } from '../programs/system.ts';
+import { type ServerPrograms, withRunningServers } from '../raft/programs.ts';
+import { createUnboundedScenario } from '../raft/scenarios.ts';
+import { followSteps } from '../servers/walks.ts';
+import { type SearchedServer, ServerAdapter } from './adapter.ts';
+import { ADAPTED_PROTOCOL } from './protocol.ts';
 import { RECOVERS } from './recovery.ts';
-import { canCrash, createServerSystem, type SearchBounds } from './system.ts';
-import { followSteps, walkCluster } from './walks.ts';
+import { createServerSystem } from './system.ts';
+import { type LogServerPrograms, walkCluster } from './walks.ts';
+
+/** What may happen in one run of a search. A list has a number for each of the first servers, and the others get 0. */
+interface SearchBounds {
+  readonly elections: readonly number[];
+  readonly commands: readonly number[];
+  /** How often each server fires timers other than `election`. */
+  readonly timers: number;
+  readonly crashes: number;
+}
 
 export const SEARCHED_SERVERS = 3;
 
@@ -50,48 +62,64 @@ export function searchLogServers(
   programs: LogServerPrograms,
   options: SimulationOptions,
   scale: number,
-): Promise<SampleSearches> {
+): Promise<Evidence> {
   if (options.properties?.every((name) => name === RECOVERS.name)) return Promise.resolve({});
-  return withCluster(SEARCHED_SERVERS, { ...programs, trustsState: true }, async (roles) => {
+  const { commands, callOptions } = programs;
+  const adapted: ServerPrograms = {
+    commands,
+    callOptions,
+    checkOptions: {},
+    adaptedProtocol: ADAPTED_PROTOCOL,
+    connect: (command) =>
+      new ServerAdapter(new ChildProgram(command, callOptions.timeout, callOptions.onStderr)),
+  };
+  return withRunningServers(adapted, async (servers): Promise<Evidence> => {
+    const roles = servers.getRoles(createUnboundedScenario(SEARCHED_SERVERS));
     const initial = roles.flatMap((role) =>
-      role.actors.map((actor) => (role.getInitialState(actor).state as { state: ObservedServer }).state),
+      role.actors.map((actor) => (role.getInitialState(actor).state as { state: SearchedServer }).state),
     );
     if (initial.some(({ inputs }) => inputs !== '')) return {};
-    if (roles.some(({ hello }) => hello.freshProcess))
-      return { covers: ['no search, since nearly every call would need a new process'] };
+    if (roles.some(({ hello }) => hello.freshProcess)) return { scope: [NO_SEARCH] };
 
-    const { since, signal, timeLimit } = options;
-    const limits = createCheckLimits(withoutUndefined({ since, signal, timeLimit }));
+    const limits = createCheckLimits(options);
     const repetitions = new Repetitions(limits, MAX_ALTERNATIVE_PATHS);
     const plan = initial.some(({ timers }) => timers.includes('election')) ? ELECTION_BOUNDS : TICK_BOUNDS;
-    const covers: string[] = [];
+    const canCrash = programs.crashes !== 0 && roles.some(({ hello }) => hello.restart);
+    const finished: SearchScope[] = [];
+    let stopped = limits.getStopReason();
     for (const planned of plan) {
-      const bounds = canCrash(roles, programs.crashes) ? planned : { ...planned, crashes: 0 };
+      const bounds = canCrash ? planned : { ...planned, crashes: 0 };
       const { report, isFinished } = await explore(roles, bounds, options, limits, scale);
-      const { counterexample, distinctStates } = report;
+      const { counterexample } = report;
       const violation = counterexample && (await confirm(counterexample, programs, options));
-      if (violation) return { violation };
+      if (violation) return violation;
       if (isFinished) await repetitions.repeatNewCalls(roles);
 
-      const stopped = report.stopped?.kind === 'time-limit' ? report.stopped : limits.getStopReason();
-      if (stopped) return { covers, stoppedBy: describeStopReason(stopped) };
+      stopped = report.stopped?.kind === 'time-limit' ? report.stopped : limits.getStopReason();
+      if (stopped) break;
       const doubt = roles.flatMap(({ findings }) => findings)[0]?.text ?? counterexample?.facts;
-      if (doubt !== undefined) return { warning: warnOfIncompleteState(doubt) };
-      if (!isFinished)
-        return {
-          covers: [
-            ...covers,
-            `not finished within the limit on the work: ${plan.length - covers.length} of ${plan.length} searches`,
-          ],
-        };
-      const decides = report.reached.every(({ reached }) => reached);
-      covers.push(
-        `a full search of ${SEARCHED_SERVERS} servers, if their reported state is complete: ${describeBounds(bounds)} (${formatCount(distinctStates, 'state')}${decides ? '' : ', none with a decision'})`,
-      );
+      if (doubt !== undefined) return { warnings: [warnOfIncompleteState(doubt)] };
+      if (!isFinished) break;
+      finished.push(describeSearch(bounds, report, roles));
     }
-    return { covers };
+    const searches = plan.map(
+      (_, index): SearchScope => finished[index] ?? { kind: 'search', isFinished: false },
+    );
+    return { scope: [...searches, ...(finished.length > 0 ? [COMPLETE_STATE] : [])], stopped };
   });
 }
+
+const NO_SEARCH: ScopePart = {
+  kind: 'remark',
+  heading: 'notChecked',
+  text: 'every order of small runs, since nearly every call of a search would need a new process',
+  line: 'no search, since nearly every call would need a new process',
+};
+const COMPLETE_STATE: ScopePart = {
+  kind: 'remark',
+  heading: 'assumed',
+  text: 'in the searches, the behaviour of a server is a function of its reported state',
+};
 
 async function explore(
   roles: readonly ExternalRole[],
@@ -104,7 +132,7 @@ async function explore(
   const isSpent = () => roles.reduce((sum, { sentLineCount }) => sum + sentLineCount, 0) > scale * MAX_CALLS;
   for (const role of roles) {
     // The limit on the calls replaces the test for growth, which would blame the program.
-    role.prepareForSingleRuns();
+    role.isGrowthCheckDisabled = true;
     // The search goes on with the recorded responses, because the point at which a signal ends it depends on the clock.
     const { shouldStop } = role;
     role.shouldStop = () => shouldStop() || isSpent();
@@ -118,29 +146,41 @@ async function explore(
     reduce: true,
     maxStates: Math.ceil(scale * MAX_STATES_PER_SEARCH),
   };
-  const report = await exploreWithinLimits(
-    createServerSystem(roles, bounds.crashes, bounds),
-    options,
-    limits,
-    [stopSignal],
-  );
+  const servers = roles.flatMap(({ actors }) => actors).sort();
+  const toLimits = (index: number): ProgramLimits => ({
+    budgets: {
+      election: bounds.elections[index] ?? 0,
+      command: bounds.commands[index] ?? 0,
+      timer: bounds.timers,
+      start: Infinity,
+    },
+  });
+  const host = {
+    system: createServerSystem(servers, roles, bounds.crashes),
+    limits: new Map(servers.map((name, index) => [name, toLimits(index)])),
+  };
+  const report = await exploreWithinLimits(withPrograms(host, roles), options, limits, [stopSignal]);
   return { report, isFinished: report.verdict === 'holds' && !isSpent() };
 }
 
 /** Takes the run as a walk through new processes, which trusts no state, and shortens it. */
 async function confirm(
-  { steps }: Counterexample,
+  counterexample: Counterexample,
   { commands, callOptions, crashes }: LogServerPrograms,
   options: SimulationOptions,
-): Promise<WalkResult | undefined> {
-  const steer = (run: ServerRun) => followSteps(run, steps) === undefined;
-  const result = await walkCluster(
-    SEARCHED_SERVERS,
-    { commands, callOptions, crashes },
-    { ...options, walks: 1, episodes: true },
-    { steer, ending: undefined },
+): Promise<Evidence | undefined> {
+  const { report: sample, system } = await followSteps(
+    counterexample,
+    (_, hooks) =>
+      walkCluster(
+        SEARCHED_SERVERS,
+        { commands, callOptions, crashes },
+        { ...options, walks: 1, episodes: true },
+        hooks,
+      ),
+    /* isShortened */ true,
   );
-  return result.report.counterexample && result;
+  return sample.counterexample && { sample, system };
 }
 
 const warnOfIncompleteState = (doubt: string): Warning => ({
@@ -148,8 +188,25 @@ const warnOfIncompleteState = (doubt: string): Warning => ({
   text: `the searches do not count, because either the reported state omits something, or the server is not deterministic. To take only walks, report no state. What could not be repeated: ${doubt}`,
 });
 
-function describeBounds({ elections, commands, timers, crashes }: SearchBounds): string {
+function describeSearch(
+  bounds: SearchBounds,
+  report: DraftReport,
+  roles: readonly ExternalRole[],
+): SearchScope {
+  const { elections, commands, timers, crashes } = bounds;
   const listByServer = (counts: readonly number[]) =>
     Array.from({ length: SEARCHED_SERVERS }, (_, index) => counts[index] ?? 0).join(',');
-  return `elections ${listByServer(elections)}; commands ${listByServer(commands)}; other timers ${timers}; crashes ${crashes}`;
+  const decides = report.reached.every(({ reached }) => reached);
+  return {
+    kind: 'search',
+    isFinished: true,
+    sizes: {
+      servers: SEARCHED_SERVERS,
+      elections: sumOf(elections, Number),
+      commands: sumOf(commands, Number),
+    },
+    features: [...(crashes > 0 ? ['crashes'] : []), ...(decides ? [] : ['no decision'])],
+    hasOrderedLinks: roles.some(({ hello }) => hello.orderedLinks),
+    line: `a full search of ${SEARCHED_SERVERS} servers, if their reported state is complete: elections ${listByServer(elections)}; commands ${listByServer(commands)}; other timers ${timers}; crashes ${crashes} (${formatCount(report.distinctStates, 'state')}${decides ? '' : ', none with a decision'})`,
+  };
 }

@@ -1,73 +1,77 @@
-/** Builds the system in which external Multi-Paxos servers get commands, timers and crashes. */
+/** The system in which external Multi-Paxos servers get commands, timers and crashes. */
 import type { Break, Envelope, LocalStep, System } from '../../../model-check/internal.ts';
 import { toTruncatedJson } from '../../brief.ts';
 import { previewValue } from '../../input-error.ts';
 import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
-import type { ExternalRole } from '../programs/role.ts';
-import { type ProgramLimits, withPrograms } from '../programs/system.ts';
+import type { StartedProgram } from '../programs/plan/stage.ts';
 import { createLossyLinks } from '../raft/links.ts';
-import type { ObservedServer, ServerEvent } from './adapter.ts';
-import { createSafetyProperties, DECIDES, LOG_LENGTH_GOALS, nameCommand } from './properties.ts';
+import { DECIDES, nameCommand, SAFETY_PROPERTIES, type ServerView } from './properties.ts';
+import type { ObservedServer, ServerEvent } from './protocol.ts';
 
-type ServerStep = LocalStep<ObservedServer, Envelope, ServerEvent>;
+type ServerStep = Pick<LocalStep<ObservedServer, Envelope, ServerEvent>, 'actor' | 'event' | 'rule'> &
+  Readonly<Record<'before' | 'after', { readonly state: ObservedServer }>>;
 
 const MAX_CRASHES = 9;
 const MAX_MESSAGE_CHARS = 300;
 
-/** What may happen in one run of a search. A list has a number for each of the first servers, and the others get 0. */
-export interface SearchBounds {
-  readonly elections: readonly number[];
-  readonly commands: readonly number[];
-  /** How often each server fires timers other than `election`. */
-  readonly timers: number;
-  readonly crashes: number;
-}
-
-export const canCrash = (roles: readonly ExternalRole[], crashes = MAX_CRASHES): boolean =>
-  crashes > 0 && roles.some(({ hello }) => hello.restart);
-
+/** Returns the system without its transitions, which a search or a live run gets from the programs. */
 export function createServerSystem(
-  roles: readonly ExternalRole[],
+  servers: readonly string[],
+  programs: readonly StartedProgram[],
   crashes = MAX_CRASHES,
-  bounds?: SearchBounds,
 ): OpaqueSystem {
-  const servers = roles.flatMap(({ actors }) => actors).sort();
-  const isOrdered = roles.some(({ hello }) => hello.orderedLinks);
-  const budget = canCrash(roles, crashes) ? crashes : 0;
-  const covers = [
-    isOrdered ? 'ordered links that break at any time' : 'reordered, delayed, duplicated and lost messages',
-    `commands and timers at any time, and ${budget > 0 ? `up to ${budget} crashes in a walk` : 'no crashes'}`,
-  ];
-  const host: System<ObservedServer, Envelope, ServerEvent> = {
+  const isOrdered = programs.some(({ hello }) => hello.orderedLinks);
+  const budget = programs.some(({ hello }) => hello.restart) ? crashes : 0;
+  const decisions = {
+    name: 'decisions',
+    of: servers,
+    view: ({
+      state: { decided, revised, commandCount },
+    }: {
+      readonly state: ObservedServer;
+    }): ServerView => ({
+      decided,
+      commandCount,
+      ...(revised && { revised }),
+    }),
+    combine: (views: readonly unknown[]) => views,
+  };
+  const system: System<ObservedServer, Envelope, ServerEvent> = {
     name: 'multi-paxos',
-    covers,
+    covers: [
+      isOrdered ? 'ordered links that break at any time' : 'reordered, delayed, duplicated and lost messages',
+      `commands and timers at any time, and ${budget > 0 ? `up to ${budget} crashes in a walk` : 'no crashes'}`,
+      `the servers are ${[...new Set(programs.map(({ options }) => options.command))].join(' and ')}`,
+    ],
     actors: servers.map((name, index) => ({
       name,
       role: 'server',
-      // `withPrograms` replaces the initial state and the transition function with calls to the program.
       initial: {} as ObservedServer,
       transition: (state) => ({ rule: null, state, send: [] }),
       internal: (state) => listEvents(index, state),
     })),
     crashes: { budget },
-    properties: createSafetyProperties(servers),
-    coverageGoals: bounds ? [DECIDES] : [DECIDES, ...LOG_LENGTH_GOALS],
-    describe: (step) => [describeEvent(step), ...listEffects(step)].join(', and '),
-  };
-  const limits = bounds && new Map(servers.map((name, index) => [name, toLimits(bounds, index)]));
-  const commands = new Set(roles.map(({ options }) => options.command));
-  return {
-    ...withPrograms({ system: host as unknown as OpaqueSystem, ...(limits && { limits }) }, roles),
-    covers: [...covers, `the servers are ${[...commands].join(' and ')}`],
     ...(isOrdered && { links: createLossyLinks(servers) }),
+    properties: SAFETY_PROPERTIES.map(({ check, ...property }) => ({
+      ...property,
+      clauses: [{ facts: [decisions], check: (views: readonly ServerView[]) => check(servers, views) }],
+    })),
+    coverageGoals: [
+      {
+        name: DECIDES.name,
+        statement: DECIDES.statement,
+        step: ({ after }) => DECIDES.isReached(after.state),
+      },
+    ],
+    describe: describeServerStep,
   };
+  return system as unknown as OpaqueSystem;
 }
 
-const toLimits = ({ elections, commands, timers }: SearchBounds, index: number): ProgramLimits => ({
-  budgets: { election: elections[index] ?? 0, command: commands[index] ?? 0, timer: timers, start: Infinity },
-});
+export const describeServerStep = (step: ServerStep): string =>
+  [describeEvent(step), ...listEffects(step)].join(', and ');
 
-function listEvents(
+export function listEvents(
   serverIndex: number,
   { timers, leads, commandCount, unsent }: ObservedServer,
 ): ServerEvent[] {

@@ -1,6 +1,6 @@
 import type { Confirmation, Lock, LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
-import { describeScopePart } from '../programs/scope.ts';
+import { describeScope } from '../programs/plan/scope.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';
 import { describeLabelDifferences } from './label-check.ts';
@@ -21,6 +21,8 @@ export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): L
       properties: programs.checkOptions.properties ?? null,
       ...(programs.checkOptions.reduce && { reduce: true }),
       largeRuns: plan.runs ?? null,
+      sampling: { calls: plan.callsPerRole ?? null, ...programs.sampling },
+      skippedLemmas: programs.skippedLemmas ?? null,
       scenes: scenarios.map(({ setup, configuration, mutant }) => ({
         system: setup.system.name,
         configuration,
@@ -39,7 +41,7 @@ export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): L
 /** A lock file does not have the calls of the large runs, so the runs are taken again. */
 async function confirmLock(
   lock: Lock,
-  { main, further, runs }: Plan,
+  { main, further, runs, callsPerRole }: Plan,
   programs: PaxosPrograms,
 ): ReturnType<LockableCheck['confirm']> {
   const confirmation = await confirmSearches(lock, [main, ...further].slice(0, lock.tables.length), programs);
@@ -47,9 +49,9 @@ async function confirmLock(
   const probed = await probePrograms(programs, runs);
   if (further.filter((scenario) => !isUnsupported(scenario, probed)).length + 1 !== lock.tables.length)
     return undefined;
-  const sample = await takeLargeRuns(programs, probed, runs);
-  const isSame = describeSample(probed, sample).every((part) =>
-    lock.report.covers.includes(describeScopePart(part)),
+  const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
+  const isSame = describeScope(describeSample(probed, sample)).every((line) =>
+    lock.report.covers.includes(line),
   );
   return isSame && !sample.failure && !sample.stopped && !sample.warnings?.length ? confirmation : undefined;
 }

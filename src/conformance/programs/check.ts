@@ -10,12 +10,12 @@ import { checkDraft, type DraftReport } from '../../../model-check/internal.ts';
 import type { CallOptions } from './limits.ts';
 import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from './limits.ts';
 import type { OpaqueSystem } from './local-state.ts';
+import type { ScopePart } from './plan/scope.ts';
 import { Repetitions } from './repetition.ts';
 import type { ExternalRole } from './role.ts';
-import type { ScopePart } from './scope.ts';
 import type { ConformanceDraft } from './stop-reason.ts';
-import { WELL_BEHAVED_PROPERTY } from './system.ts';
 import { withVerdict } from './verdict.ts';
+import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
 
 /** The commands of the programs to check, and the options that apply in every scenario. */
 export interface ProgramsUnderTest<Commands> {
@@ -24,6 +24,9 @@ export interface ProgramsUnderTest<Commands> {
   readonly checkOptions: ExternalCheckOptions;
   /** The parts of the default check that the user's options rule out. */
   readonly leftOut?: readonly ScopePart[];
+  /** The seed of the samples, and the total to which their planned numbers of walks are scaled. */
+  readonly sampling?: { readonly seed?: number; readonly walks?: number };
+  readonly skippedLemmas?: readonly string[] | undefined;
 }
 
 /** Explores every interleaving of a system, within the limits of the check. */
@@ -33,8 +36,8 @@ export type ExploreSystem = (system: OpaqueSystem) => Promise<DraftReport>;
  * Explores a system that contains programs, repeats every transition of the programs, and decides the
  * verdict.
  *
- * @param runSearch builds the system and passes it to `explore`. It may add its own results to the report,
- * such as that of Paxos's progress check. It is called again whenever the repetition produces a finding.
+ * @param runSearch builds the system and passes it to `explore`. It is called again whenever
+ * the repetition produces a finding.
  */
 export async function checkPrograms(
   roles: readonly ExternalRole[],

@@ -1,5 +1,5 @@
 /** The limits of a whole check of programs, and of each call. */
-import type { CheckOptions, StopReason } from '../../../model-check/internal.ts';
+import type { CheckOptions, StopReason, Warning } from '../../../model-check/internal.ts';
 import type { StderrListener } from './child.ts';
 
 export interface ExternalCheckOptions extends CheckOptions {
@@ -20,13 +20,15 @@ export interface CheckLimits {
   readonly elapsedSeconds: () => number;
   /** Returns the reason why the check must stop, or null if it may continue. */
   readonly getStopReason: () => StopReason | null;
+  /** Names the limit that has ended a search or walks. They stop a little before the time limit. */
+  readonly explainEarlyStop: () => StopReason;
 }
 
 export function createCheckLimits({
   since = performance.now(),
   signal,
   timeLimit,
-}: ExternalCheckOptions): CheckLimits {
+}: Pick<ExternalCheckOptions, 'since' | 'signal' | 'timeLimit'>): CheckLimits {
   const elapsedSeconds = () => (performance.now() - since) / 1000;
   const getStopReason = (): StopReason | null => {
     if (signal?.aborted) return { kind: 'interrupt' };
@@ -34,16 +36,22 @@ export function createCheckLimits({
       return { kind: 'time-limit', seconds: timeLimit };
     return null;
   };
-  return { elapsedSeconds, getStopReason };
+  const explainEarlyStop = (): StopReason =>
+    signal?.aborted || timeLimit === undefined
+      ? { kind: 'interrupt' }
+      : { kind: 'time-limit', seconds: timeLimit };
+  return { elapsedSeconds, getStopReason, explainEarlyStop };
 }
 
-/** The limits that apply to the calls of all programs. */
+/** The limits that apply to the calls of all programs, and who hears of their troubles. */
 export interface CallOptions {
   /** The time limit for each response, in seconds. */
   readonly timeout: number;
   /** The maximum number of events on one path of an actor whose program does not report its state. */
   readonly maxDeliveries: number;
   readonly onStderr?: StderrListener;
+  /** Gets a warning as soon as it is found, if the check goes on. It may get a warning more than once. */
+  readonly onWarning?: (warning: Warning) => void;
 }
 
 /** The defaults of `--timeout`, in seconds, and of `--max-deliveries`. */

@@ -8,6 +8,7 @@ import type { AnyMessage } from './local-state.ts';
  * iterates over a map, or whether it sends a separate copy to each recipient.
  */
 export function normalizeMessages(messages: readonly AnyMessage[]): AnyMessage[] {
+  if (messages.length < 2) return [...messages];
   const byContent = new Map<string, AnyMessage>();
   for (const message of messages) {
     const { to, ...content } = message;

@@ -61,7 +61,10 @@ export interface ParsedResponse {
 }
 
 /** A line of output, with its parsed JSON value and the standard error of its batch of calls. */
-type JsonLine = OutputLine & { readonly value: unknown; readonly readStderr: LineResponse['readStderr'] };
+export type JsonLine = OutputLine & {
+  readonly value: unknown;
+  readonly readStderr: LineResponse['readStderr'];
+};
 
 /**
  * The checker's side of the protocol in protocol.ts. The client starts processes and sends each the opening
@@ -109,11 +112,11 @@ export class ProtocolClient {
   }
 
   /**
-   * Starts a new process, and sends it `hello`.
+   * Starts a new process, sends it `hello`, and returns the response.
    *
    * @throws ProgramError if the response is missing or invalid, or differs from that of an earlier process
    */
-  open(): void {
+  open(): JsonLine {
     const call: Call = { type: 'hello', protocol: PROTOCOL_VERSION, role: this.role };
     const [line] = this.exchange([call], /* startsNewProcess */ true) as [JsonLine];
     // The id is cleared so that the responses of different processes can be compared.
@@ -129,6 +132,7 @@ export class ProtocolClient {
     this.helloResponse = hello;
     this.isOpen = true;
     this.isProcessUsed = false;
+    return line;
   }
 
   /**
@@ -137,10 +141,14 @@ export class ProtocolClient {
    * @throws ProgramError if a response is missing or invalid
    */
   call(batch: readonly ActorCall[]): ParsedResponse[] {
-    if (!this.isOpen) this.open();
-    const calls = batch.map(({ call }) => call);
-    const lines = this.hello.freshProcess ? this.exchangeInNewProcesses(calls) : this.exchange(calls);
+    const lines = this.callUnvalidated(batch.map(({ call }) => call));
     return batch.map((actorCall, index) => this.parseResponse(actorCall, lines[index] as JsonLine, index));
+  }
+
+  /** Like `call`, for a caller that validates the content of the responses itself. */
+  callUnvalidated(calls: readonly Call[]): JsonLine[] {
+    if (!this.isOpen) this.open();
+    return this.hello.freshProcess ? this.exchangeInNewProcesses(calls) : this.exchange(calls);
   }
 
   async stop(): Promise<void> {
@@ -215,26 +223,38 @@ export class ProtocolClient {
       callIndex,
     );
     const { state, log, send = [] } = response as Omit<ParsedResponse, 'send'> & { send?: SentMessage[] };
+    return {
+      send: this.normalize(send, { call, self }, line, callIndex),
+      ...(state === undefined ? {} : { state }),
+      ...(log ? { log: sortDecisions(log) } : {}),
+    };
+  }
+
+  /**
+   * Fills in the senders and recipients of a response's messages, and puts the messages into a fixed order.
+   *
+   * @throws ProgramError if a sender or recipient is invalid
+   */
+  normalize(
+    send: readonly SentMessage[],
+    { call, self }: ActorCall,
+    line: JsonLine,
+    callIndex = 0,
+  ): AnyMessage[] {
     if (this.role === 'server' && this.outbox.isPilingUp(send))
       throw new ProgramError('malformed', UNCLEARED_OUTBOX, callIndex);
     const event = call.type === 'step' ? call.event : undefined;
     const received = event?.type === 'receive' ? event.message : undefined;
-
     try {
-      // `completeEnvelope` fills in the sender and the default recipients, and throws if they are invalid.
       const messages = send.map((message) => completeEnvelope(message, self, received, this.allActorIds));
       const links = this.hello.orderedLinks
         ? this.allActorIds.map((to) => ({ to }))
         : this.links.filter(({ from }) => from === self.id);
-      return {
-        // A Multi-Paxos acceptor may list the proposals in its promise in any order.
-        send: normalizeForLinks(
-          self.role === 'log-acceptor' ? messages.map(sortPromiseBySlot) : messages,
-          links,
-        ),
-        ...(state === undefined ? {} : { state }),
-        ...(log ? { log: sortDecisions(log) } : {}),
-      };
+      // A Multi-Paxos acceptor may list the proposals in its promise in any order.
+      return normalizeForLinks(
+        self.role === 'log-acceptor' ? messages.map(sortPromiseBySlot) : messages,
+        links,
+      );
     } catch (error) {
       throw createMalformedError(line, error as Error, callIndex);
     }
@@ -260,7 +280,7 @@ const createMalformedError = (line: JsonLine, { message }: Error, callIndex: num
     callIndex,
   );
 
-function validateLine<S extends z.ZodType>(schema: S, line: JsonLine, callIndex: number): z.infer<S> {
+export function validateLine<S extends z.ZodType>(schema: S, line: JsonLine, callIndex: number): z.infer<S> {
   const { success, data, error } = schema.safeParse(line.value);
   if (success) return data;
   const formatPath = (path: readonly PropertyKey[]) => path.map(String).join('.') || 'the response';

@@ -1,7 +1,11 @@
-import type { CounterexampleStep } from '../../../model-check/index.ts';
+import type { Counterexample, CounterexampleStep } from '../../../model-check/index.ts';
 import { eventToInput, type Input, inputKey, isBreak, type TransitionWithPath } from './local-state.ts';
 import type { ExternalRole } from './role.ts';
 import type { RepetitionResult } from './verdict.ts';
+import { WELL_BEHAVED } from './well-behaved.ts';
+
+/** A walk without a violation is repeated up to this many steps. */
+export const MAX_REPEATED_STEPS = 1000;
 
 export type RunStep = Pick<CounterexampleStep, 'actor' | 'rule'> & { readonly event: unknown };
 
@@ -31,6 +35,27 @@ export function repeatRun(
     isComplete,
     failedStep: failed?.step,
   };
+}
+
+/** Repeats the calls of a run, and returns the length of the run up to the earliest that fails, with the finding. */
+export function findFirstFailure(roles: readonly ExternalRole[], steps: readonly RunStep[]) {
+  let failure: Pick<Counterexample, 'length' | 'facts'> | undefined;
+  for (const role of roles) {
+    // The test for purity would take a changed record for an impure actor.
+    const { failedStep } = repeatRun(role, steps.slice(0, failure?.length), /* keepsRecord */ true);
+    const finding = role.findings.at(-1);
+    if (!failedStep || !finding) continue;
+    failure = { length: failedStep, facts: finding.text };
+    // Each further program that hangs would cost another timeout.
+    if (finding.kind === 'hang') break;
+  }
+  return failure;
+}
+
+/** Returns the counterexample of a run whose last call a program has answered differently the second time. */
+export function blameProgram(steps: Counterexample['steps'], facts: string): Counterexample {
+  const { name: property, statement } = WELL_BEHAVED;
+  return { property, statement, length: steps.length, isShortest: false, steps, facts };
 }
 
 /** Returns an actor's transitions in a run, up to the first crash that undoes a write. */

@@ -10,8 +10,8 @@ import type { CheckLimits } from './limits.ts';
 import type { Transition, TransitionWithPath } from './local-state.ts';
 import { repeatRun } from './repeat-run.ts';
 import type { ExternalRole } from './role.ts';
-import { WELL_BEHAVED_PROPERTY } from './system.ts';
 import type { RepetitionResult } from './verdict.ts';
+import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
 
 const DEFAULT_MAX_ALTERNATIVE_PATHS = 20_000;
 /** The limit on alternative paths for a program that needs a new process for each path. */

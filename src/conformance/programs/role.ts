@@ -24,7 +24,7 @@ import {
 import { Probes } from './probes.ts';
 import { type ExternalRoleName, type HelloResponse, type Self, usesBuiltInMessages } from './protocol.ts';
 import { type LineTransport, type ParsedResponse, ProgramError, ProtocolClient } from './protocol-client.ts';
-import { describeChangedResponse, RESET_HINT, showRoleInput } from './show.ts';
+import { describeChangedResponse, showRoleInput } from './show.ts';
 
 /** The command of one program, and the limits on its calls. */
 export interface ProgramOptions extends CallOptions {
@@ -74,6 +74,8 @@ export class ExternalRole {
    * and the search makes many calls between its own checks of the time limit.
    */
   shouldStop: () => boolean = () => false;
+  /** Set if something else limits the work, so that a state that keeps growing is no finding. */
+  isGrowthCheckDisabled = false;
   /** The identity of each actor that the program plays, as it is sent in calls, keyed by actor name. */
   private readonly selves: ReadonlyMap<string, Self>;
   private readonly transport: LineTransport;
@@ -98,7 +100,6 @@ export class ExternalRole {
   private lastBorrower: ExternalRole | undefined;
   private readonly probes = new Probes();
   private processFailureCount = 0;
-  private isGrowthCheckDisabled = false;
   private isWalked = false;
 
   /** @param allActorIds the names of all actors in the system, which are the valid recipients of messages */
@@ -186,16 +187,6 @@ export class ExternalRole {
     borrower.shouldStop = this.shouldStop;
     borrower.start();
     return borrower;
-  }
-
-  /**
-   * Prepares the program for the scripted runs of the progress check, which follow the search and may exceed
-   * the bounds. Unbounded growth does not prevent such runs, so growth is no longer checked, and a program
-   * with no other finding is called again.
-   */
-  prepareForSingleRuns(): void {
-    this.isGrowthCheckDisabled = true;
-    if (this.findings.every(({ kind }) => kind === 'grows')) this.isAbandoned = false;
   }
 
   /**
@@ -464,9 +455,7 @@ export class ExternalRole {
       path.length === 0 || this.client.hello.kind === 'stateless' || this.isWalked
         ? ''
         : ` after ${path.map(show).join(', ')}`;
-    // Only these walks trust no reported state, which would be a further suspect.
-    const hint = kind === 'differs' && this.isWalked && this.options.adaptedProtocol ? `. ${RESET_HINT}` : '';
-    const text = `${actor}, given ${show(input)}${inState}${afterPath}, ${message}${hint}`;
+    const text = `${actor}, given ${show(input)}${inState}${afterPath}, ${message}`;
     const finding = { kind, actor, text };
     this.findings.push(finding);
     return finding;

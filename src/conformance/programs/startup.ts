@@ -13,12 +13,12 @@ import { splitQuotedStderr, withQuotedStderr } from './stderr.ts';
  * Starts programs one after the other, and calls `use`. The programs are stopped even if `start` or `use`
  * throws.
  */
-export async function startUseAndStop<T>(
-  roles: Iterable<ExternalRole>,
-  start: (role: ExternalRole) => void,
-  use: (roles: readonly ExternalRole[]) => Promise<T>,
+export async function startUseAndStop<Role extends Pick<ExternalRole, 'stop'>, T>(
+  roles: Iterable<Role>,
+  start: (role: Role) => void,
+  use: (roles: readonly Role[]) => Promise<T>,
 ): Promise<T> {
-  const started: ExternalRole[] = [];
+  const started: Role[] = [];
   try {
     for (const role of roles) {
       started.push(role);
@@ -36,7 +36,7 @@ export async function startUseAndStop<T>(
  * @param origin the option or the actors for which the user gave the command, as a prefix for errors
  * @throws InputError if the program fails on its first call, `hello`, or on a call for an initial state
  */
-export function startProgram(role: ExternalRole, origin: string): void {
+export function startProgram(role: Pick<ExternalRole, 'name' | 'options' | 'start'>, origin: string): void {
   try {
     role.start();
   } catch (error) {

@@ -23,7 +23,7 @@ export type ConformanceStopReason =
    * interrupt, or null if the program itself ended the repetition.
    */
   | { readonly kind: 'calls-not-repeated'; readonly cause: StopReason | null }
-  | { readonly kind: 'large-runs-incomplete'; readonly cause: StopReason }
+  | { readonly kind: 'large-runs-incomplete'; readonly cause: ConformanceStopReason }
   /** No property is violated, but only because the Raft servers miss a coverage goal. */
   | { readonly kind: 'vacuous'; readonly gap: CoverageGap; readonly hint: string | undefined }
   /**
@@ -50,7 +50,7 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
     case 'calls-not-repeated':
       return `${reason.cause ? describeStopReason(reason.cause) : 'a program that ended'}, before all calls were repeated`;
     case 'large-runs-incomplete':
-      return `${describeStopReason(reason.cause)}, before the large runs were finished`;
+      return `${describeConformanceStop(reason.cause)}, before the large runs were finished`;
     case 'vacuous':
       return `servers that make no progress: ${describeCoverageGap(reason.gap)}${reason.hint ? ` (${reason.hint})` : ''}`;
     case 'known-mistakes-incomplete':

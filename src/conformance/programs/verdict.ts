@@ -4,7 +4,7 @@
 import type { DraftReport, Report, StopReason } from '../../../model-check/internal.ts';
 import type { ExternalRole } from './role.ts';
 import type { ConformanceDraft, ConformanceStopReason } from './stop-reason.ts';
-import { WELL_BEHAVED_PROPERTY } from './system.ts';
+import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
 
 /** The result of repeating the calls of one program. */
 export interface RepetitionResult {

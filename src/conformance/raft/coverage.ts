@@ -19,8 +19,11 @@ import { describeLinks } from './links.ts';
 import { listLostKinds } from './lost-messages.ts';
 import type { ServerScenario } from './scenarios.ts';
 
-/** Describes the bounds of a scenario, with the bound of each capability that a server announces. */
-export function describeBounds(scenario: ServerScenario, cluster: Cluster): string {
+export const describeBounds = (scenario: ServerScenario, cluster: Cluster): string =>
+  `${cluster.servers.length} servers; ${describeLimits(scenario, cluster)}`;
+
+/** Describes what may happen in a run, with the bound of each capability that a server announces. */
+export function describeLimits(scenario: ServerScenario, cluster: Cluster): string {
   const { servers, campaigns, entries, crashes: allowedCrashes } = raftTopologyOf(scenario.configuration);
   const crashing = servers.filter((server) => cluster.canRestart(server));
   const crashes = crashing.length > 0 ? allowedCrashes : 0;
@@ -35,7 +38,7 @@ export function describeBounds(scenario: ServerScenario, cluster: Cluster): stri
     ...describeBound('failingCalls', 'failed calls', scenario.failedCalls),
     ...describeBound('snapshots', 'compactions', scenario.compactions),
   ];
-  return `${servers.length} servers; at most: ${bounds.join(', ')}${scenario.sameCommands ? '; all leaders get the same command' : ''}`;
+  return `at most: ${bounds.join(', ')}${scenario.sameCommands ? '; all leaders get the same command' : ''}`;
 }
 
 /** Returns the lines for the `covers` field of a report. Their wording is part of the report format. */

@@ -7,8 +7,7 @@ import type { ServerScenario } from './scenarios.ts';
 import { serverWording } from './show.ts';
 import { mergeProgramReports } from './summary.ts';
 import { createExternalRaftSystem } from './system.ts';
-import { listWalkedPrograms, listWalkWarnings } from './walk-summary.ts';
-import { PlannedWalks } from './walks.ts';
+import { listWalkedPrograms, listWalkWarnings, PlannedWalks } from './walks.ts';
 
 /**
  * Wraps the check of Raft servers so that a lock file can store its result (see docs/lock-file.md).
@@ -26,7 +25,7 @@ export function createLockableServerCheck(
       properties: programs.checkOptions.properties ?? null,
       scenarios,
       walks: programs.walks?.map(({ scenario, walks }) => [scenario.configuration.servers, walks]) ?? [],
-      seed: programs.seed ?? 1,
+      seed: programs.sampling?.seed ?? 1,
       ...(programs.checkOptions.reduce && { reduce: true }),
     },
     formatter: serverWording,

@@ -2,21 +2,18 @@
 import { isSameJson } from '../../../model-check/internal.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { InputError, previewValue } from '../../input-error.ts';
-import { assignActors } from '../../systems/assignment.ts';
 import type { ProgramsUnderTest } from '../programs/check.ts';
 import type { LineTransport } from '../programs/protocol-client.ts';
 import { ExternalRole, type ProgramOptions } from '../programs/role.ts';
 import { startProgram } from '../programs/startup.ts';
-import type { WalkThreads } from '../programs/walk-pool.ts';
+import { assignServers, refuseMixedLinks } from '../servers/assignment.ts';
+import type { WalkedPrograms } from '../servers/walks.ts';
 import { quorumsOf } from './cluster.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 
-/**
- * The server programs to check, with the options of the check. Each command line is a value of `--server`:
- * either `COMMAND`, which applies to all servers, or `s1=COMMAND`, which applies to the named server.
- */
 export interface ServerPrograms
   extends ProgramsUnderTest<readonly string[]>,
+    WalkedPrograms,
     Pick<ProgramOptions, 'adaptedProtocol'> {
   /** Returns the connection to a program. By default, the command is run as a child process. */
   readonly connect?: (command: string) => LineTransport;
@@ -29,9 +26,6 @@ export interface ServerPrograms
    * code that the wrapper cannot make deterministic, so only its counterexamples are repeated.
    */
   readonly walkCommands?: readonly string[] | undefined;
-  /** The threads that take walks by episodes. By default there is one. */
-  readonly walkThreads?: WalkThreads;
-  readonly seed?: number | undefined;
   /** Called with a line of text for each finished part of the check. */
   readonly onFinished?: (line: string) => void;
   /** Called with a line of text now and then during a long part of the check. */
@@ -69,12 +63,7 @@ export class RunningServers {
     const { walkCommands, callOptions, connect, adaptedProtocol } = this.programs;
     const commands = (isUnbounded && walkCommands) || this.programs.commands;
     const { servers } = raftTopologyOf(configuration);
-    const serversByCommand = assignActors('--server', commands, servers);
-    const unassigned = servers.filter((id) => ![...serversByCommand.values()].flat().includes(id));
-    if (unassigned.length > 0)
-      throw new InputError(
-        `--server: ${previewValue(commands[0])}: expected a program for ${unassigned.join(', ')}, too: the built-in server cannot stand in, because your servers use their own message format`,
-      );
+    const serversByCommand = assignServers(commands, servers);
 
     const roles: ExternalRole[] = [];
     this.rolesBySize.set(configuration.servers, roles);
@@ -97,11 +86,7 @@ export class RunningServers {
       if (first.kind === 'stateful') for (const id of others) start(command, [id]);
       else if (others.length > 0) start(command, others);
     }
-    const unordered = roles.find(({ hello }) => !hello.orderedLinks);
-    if (unordered && roles.some(({ hello }) => hello.orderedLinks))
-      throw new InputError(
-        `--server: ${previewValue(unordered.options.command)}: expected "orderedLinks":true in the response to hello, since the other servers announce it`,
-      );
+    refuseMixedLinks(roles);
     const quorums = quorumsOf(roles[0], servers.length);
     const deviant = roles.find((role) => !isSameJson(quorumsOf(role, servers.length), quorums));
     if (deviant)

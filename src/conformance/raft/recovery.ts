@@ -3,6 +3,7 @@
 import type { FailedEnding, RandomStream, WalkEnding, Warning } from '../../../model-check/internal.ts';
 import { formatCount } from '../../words.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
+import { RECOVERS_PROPERTY } from '../servers/walks.ts';
 import {
   type Cluster,
   type ExternalServerEvent,
@@ -15,7 +16,7 @@ import { isFilledList } from './recorded-responses.ts';
 import { RecoverySchedule, type ServerRun } from './recovery-schedule.ts';
 
 export const RECOVERS = {
-  name: 'recovers',
+  name: RECOVERS_PROPERTY,
   kind: 'requirement',
   statement: 'When the faults of a walk end, a connected majority commits a new command on all its servers.',
 } as const;
@@ -29,9 +30,14 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
   warning: Warning | undefined;
   private readonly cluster: Cluster;
   private readonly isSelected: boolean;
+  private readonly connected: readonly string[] | undefined;
 
-  /** @param isSelected whether the user has asked for the property, which makes every stall a violation */
-  constructor(cluster: Cluster, isSelected: boolean) {
+  /**
+   * @param isSelected whether the user has asked for the property, which makes every stall a violation
+   * @param connected the servers that must recover, which are otherwise drawn for each walk
+   */
+  constructor(cluster: Cluster, isSelected: boolean, connected?: readonly string[]) {
+    this.connected = connected;
     this.cluster = cluster;
     this.isSelected = isSelected;
   }
@@ -46,8 +52,9 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
     // Without their leader, the servers must also show that they can elect one.
     const rankOf = (server: string) => Number(run.stateOf(server).role === 'leader');
     if (random.nextChance(0.5)) order.sort((a, b) => rankOf(a) - rankOf(b));
-    const connected = order.slice(0, size);
-    if (random.nextChance(0.5)) run.undelivered.clear();
+    const connected = this.connected ?? order.slice(0, size);
+    // A message from before the end of the faults could do the work of a missing timer.
+    run.undelivered.clear();
 
     const stall = findStall(run, cluster, connected);
     if (!stall || this.isSelected || stall.wrapperGap === undefined) return stall?.ending;

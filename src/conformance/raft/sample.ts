@@ -1,31 +1,44 @@
 /** The check behind `synod check raft --server --accept-sampled`: the default walks, without any search. */
-import { type SampleOptions, sampleClusters } from '../programs/sample.ts';
-import type { WalkResult } from '../programs/walks.ts';
+import type { Warning } from '../../../model-check/internal.ts';
+import type { SampleResult } from '../programs/plan/report.ts';
+import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
+import { createCluster } from './cluster.ts';
+import { describeLimits } from './coverage.ts';
 import type { ServerPrograms } from './programs.ts';
 import { listCapabilityWarnings } from './recorded-responses.ts';
 import { createUnboundedScenario, DEFAULT_WALKS } from './scenarios.ts';
+import { listRemarks } from './summary.ts';
 import { walkServers } from './walks.ts';
 
-const PLAN = [
+const PARTS = [
   ...DEFAULT_WALKS.map(({ scenario, walks }) => ({ servers: scenario.configuration.servers, walks })),
   // The default check leaves clusters of even size to its searches.
   { servers: 4, walks: 50 },
 ].sort((a, b) => a.servers - b.servers);
 
-export function sampleRaftServers(
-  programs: ServerPrograms,
-  options: SampleOptions,
-  skippedLemmas?: readonly string[],
-): Promise<WalkResult> {
-  return sampleClusters(PLAN, 'committed', options, async (servers, walkOptions) => {
-    const result = await walkServers(
-      { ...createUnboundedScenario(servers), skippedLemmas },
-      programs,
-      walkOptions,
-    );
-    const { report, roles } = result;
-    if (report.counterexample) return result;
-    const namedWarnings = [...(report.namedWarnings ?? []), ...listCapabilityWarnings(roles)];
-    return { ...result, report: { ...report, namedWarnings } };
-  });
+export function sampleRaftServers(programs: ServerPrograms, options: SampleOptions): Promise<SampleResult> {
+  const walk: SampledKind['walk'] = async (servers, walkOptions) => {
+    const scenario = { ...createUnboundedScenario(servers), skippedLemmas: programs.skippedLemmas };
+    const result = await walkServers(scenario, programs, walkOptions);
+    const { report: sample, system, roles } = result;
+    return {
+      sample,
+      system,
+      // The first line of `covers` has the size of the cluster.
+      conditions: [
+        describeLimits(
+          scenario,
+          createCluster(
+            system.actors.map(({ name }) => name),
+            roles,
+          ),
+        ),
+        ...sample.covers.slice(1),
+      ],
+      crashable: roles,
+      scope: [describeWalks(result), ...listRemarks([scenario], roles)],
+      warnings: [...((sample.namedWarnings ?? []) as Warning[]), ...listCapabilityWarnings(roles)],
+    };
+  };
+  return sampleServers({ parts: PARTS, goal: 'committed', callOptions: programs.callOptions, walk }, options);
 }

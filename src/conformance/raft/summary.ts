@@ -1,12 +1,16 @@
 /** Combines the searches of several scenarios into one report. */
 import { type DraftReport, findCoverageGaps, type Report } from '../../../model-check/internal.ts';
-import { groupBy } from '../../collections.ts';
+import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
+import { groupBy, sumOf } from '../../collections.ts';
 import { formatInteger } from '../../words.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
+import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
+import type { HelloResponse } from '../programs/protocol.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import type { ScopePart } from '../programs/scope.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
 import { GOALS_OF_EVERY_CONFIGURATION, HINT_BY_GOAL } from './coverage.ts';
+import { listLostKinds } from './lost-messages.ts';
+import type { ServerScenario } from './scenarios.ts';
 
 /** The search of one scenario, before any call is repeated. */
 export interface SearchResult {
@@ -17,26 +21,51 @@ export interface SearchResult {
   readonly bounds: string;
 }
 
-const sumOf = <T>(items: readonly T[], count: (item: T) => number) =>
-  items.reduce((sum, item) => sum + count(item), 0);
-
 export const describeSize = ({ distinctStates, deadMessages, covering }: DraftReport): string =>
   `${formatInteger(distinctStates)} ${deadMessages || covering ? 'reduced states' : 'states'}`;
 
-/** @param total the number of scenarios, including those that have not been searched */
-export function listOtherSearches(
-  main: SearchResult,
-  results: readonly SearchResult[],
-  total: number,
+/** @param isShown whether the report is that of this search, so that it needs no line of its own */
+export function describeSearch(
+  scenario: ServerScenario,
+  result: SearchResult | undefined,
+  isShown: boolean,
+): SearchScope {
+  if (result?.report.verdict !== 'holds') return { kind: 'search', isFinished: false };
+  const { servers, campaigns, entries, crashes } = raftTopologyOf(scenario.configuration);
+  const isAnnounced = (name: keyof HelloResponse) => result.roles.some(({ hello }) => hello[name]);
+  return {
+    kind: 'search',
+    isFinished: true,
+    sizes: { servers: servers.length, elections: sumOf(Object.values(campaigns), Number), entries },
+    features: [
+      ...(crashes > 0 && isAnnounced('restart') ? ['crashes'] : []),
+      ...(scenario.timers > 0 && isAnnounced('timers') ? ['timers'] : []),
+      ...(scenario.failedCalls > 0 && isAnnounced('failingCalls') ? ['failed calls'] : []),
+      ...(scenario.compactions > 0 && isAnnounced('snapshots') ? ['snapshots'] : []),
+    ],
+    hasOrderedLinks: isAnnounced('orderedLinks'),
+    ...(!isShown && { line: `also (${describeSize(result.report)}): ${result.bounds}` }),
+  };
+}
+
+/** Returns the limits that the lines of the scenarios' systems state in full. */
+export function listRemarks(
+  scenarios: readonly ServerScenario[],
+  roles: readonly ExternalRole[],
 ): ScopePart[] {
-  const finished = results.filter(({ report }) => report.verdict === 'holds');
-  const parts = finished
-    .filter((result) => result !== main)
-    .map(({ report, bounds }): ScopePart => ({ kind: 'configuration', size: describeSize(report), bounds }));
-  const count = total - finished.length;
-  if (main.report.verdict !== 'violated' && count > 0 && total > 1)
-    parts.push({ kind: 'unfinished', count, total });
-  return parts;
+  const lostKinds = new Set(scenarios.flatMap(listLostKinds).map(({ name }) => name));
+  const searchers = scenarios.length > 1 ? 'some searches never deliver' : 'the search never delivers';
+  const remarks = {
+    searched: lostKinds.size > 0 ? [`except that ${searchers} ${[...lostKinds].join('; ')}`] : [],
+    notChecked: [
+      ...(roles.some(({ hello }) => hello.timers) ? [] : ['timers other than the election timeout']),
+      ...(scenarios[0]?.skippedLemmas ?? []).map((name) => `the lemma ${name}, because you skipped it`),
+    ],
+    assumed: roles.some(({ hello }) => hello.quorums) ? ['the quorums that the servers announce'] : [],
+  };
+  return (['searched', 'notChecked', 'assumed'] as const).flatMap((heading) =>
+    remarks[heading].map((text): ScopePart => ({ kind: 'remark', heading, text })),
+  );
 }
 
 /** Returns the report of one search, with the totals and the coverage of all searches. */

@@ -1,10 +1,11 @@
 /** Takes random walks through a cluster of external Raft servers. */
-import type { EpisodeHooks, SimulationOptions } from '../../../model-check/internal.ts';
-import { withoutUndefined } from '../../collections.ts';
-import { resolveWorkerScript } from '../../workers/file.ts';
-import { MAX_PLANNED_STEPS } from '../programs/sample.ts';
-import { WalkPool } from '../programs/walk-pool.ts';
-import { type WalkResult, walkPrograms } from '../programs/walks.ts';
+import type { Counterexample, Report, SimulationOptions, Warning } from '../../../model-check/internal.ts';
+import { uniqueBy, withoutUndefined } from '../../collections.ts';
+import type { ExternalRole } from '../programs/role.ts';
+import { buildProgramReport } from '../programs/verdict.ts';
+import { walkPrograms } from '../programs/walks.ts';
+import { MAX_PLANNED_STEPS } from '../servers/sample.ts';
+import { type SteeringHooks, type WalkResult, walkOnThreads } from '../servers/walks.ts';
 import { createCluster } from './cluster.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
 import { refuseShiftedIndices } from './recorded-responses.ts';
@@ -16,64 +17,56 @@ import { createExternalRaftSystem } from './system.ts';
 export const canTestRecovery = ({ isUnbounded, timers, failedCalls }: ServerScenario): boolean =>
   isUnbounded === true && timers === Infinity && failedCalls === Infinity;
 
-/** Starts the programs, takes walks through one scenario, and stops the programs. */
+/**
+ * Starts the programs, takes walks through one scenario, and stops the programs.
+ *
+ * @param stall the recorded end of the faults, whose servers must recover instead of randomly chosen ones
+ */
 export function walkServers(
   scenario: ServerScenario,
   programs: ServerPrograms,
-  { properties, ...options }: SimulationOptions,
-  hooks: Pick<EpisodeHooks<never, never, never>, 'firstWalk' | 'shouldPause' | 'onWalk'> = {},
-): Promise<WalkResult> {
+  options: SimulationOptions,
+  hooks: SteeringHooks = {},
+  stall?: Counterexample['recovery'],
+): Promise<WalkResult<ExternalRole>> {
   return withRunningServers(programs, async (servers) => {
     const roles = servers.getRoles(scenario);
     const system = createExternalRaftSystem(scenario, roles);
-    const isSelected = properties?.includes(RECOVERS.name);
+    const isSelected = options.properties?.includes(RECOVERS.name);
     const cluster = createCluster(
       system.actors.map(({ name }) => name),
       roles,
     );
     const recovery =
       canTestRecovery(scenario) && isSelected !== false
-        ? new Recovery(cluster, isSelected === true)
+        ? new Recovery(cluster, isSelected === true, stall?.connected)
         : undefined;
-    const pool = createPool(scenario, programs, { ...options, ...(properties && { properties }) });
-    const report = await walkPrograms(
-      system,
-      roles,
-      {
-        ...options,
-        configuration: toReportedConfiguration(scenario),
-        ...(properties && { properties: properties.filter((name) => name !== RECOVERS.name) }),
-      },
-      { ...pool.extendHooks(hooks, recovery), ending: recovery as never },
-      /* repeatsWalks */ !programs.walkCommands,
-    ).finally(() => pool.stop());
+    const { commands, walkCommands, callOptions, walkThreads } = programs;
+    const shared = {
+      commands,
+      walkCommands,
+      callOptions,
+      checkOptions: {},
+      ...withoutUndefined({ walkThreads }),
+    };
+    const report = await walkOnThreads(
+      { kind: 'raft', scenario, programs: shared },
+      { ...options, configuration: toReportedConfiguration(scenario) },
+      hooks,
+      recovery,
+      (walkOptions, walkHooks) =>
+        walkPrograms(system, roles, walkOptions, { ending: recovery as never, ...walkHooks }, !walkCommands),
+    );
     refuseShiftedIndices(roles);
-    const namedWarnings = [recovery?.warning ?? [], pool.warning ?? []].flat();
-    const isWarned = namedWarnings.length > 0 && !report.counterexample;
-    return { report: { ...report, ...(isWarned && { namedWarnings }) }, system, roles };
+    return { report, system, roles };
   });
-}
-
-/** A worker can be sent only data, so it gets no callbacks. */
-function createPool(
-  scenario: ServerScenario,
-  { commands, walkCommands, callOptions: { timeout, maxDeliveries }, walkThreads }: ServerPrograms,
-  options: SimulationOptions,
-): WalkPool {
-  const programs = { commands, walkCommands, callOptions: { timeout, maxDeliveries }, checkOptions: {} };
-  return new WalkPool(
-    resolveWorkerScript(import.meta.url, 'walk-worker'),
-    { scenario, programs },
-    options,
-    walkThreads,
-  );
 }
 
 /** The walks of one plan, which a time limit may interrupt and continue. */
 export class PlannedWalks {
   readonly plan: WalkPlan;
   /** The result of each stretch of walks. */
-  readonly results: WalkResult[] = [];
+  readonly results: WalkResult<ExternalRole>[] = [];
   private readonly programs: ServerPrograms;
 
   constructor(plan: WalkPlan, programs: ServerPrograms) {
@@ -89,7 +82,7 @@ export class PlannedWalks {
     return this.walked >= this.plan.walks;
   }
 
-  get violation(): WalkResult | undefined {
+  get violation(): WalkResult<ExternalRole> | undefined {
     return this.results.find(({ report }) => report.counterexample);
   }
 
@@ -98,7 +91,14 @@ export class PlannedWalks {
     const { plan, programs } = this;
     const { properties, timeLimit, since, signal } = programs.checkOptions;
     const options = {
-      ...withoutUndefined({ properties, timeLimit, since, signal, onProgress, seed: programs.seed }),
+      ...withoutUndefined({
+        properties,
+        timeLimit,
+        since,
+        signal,
+        onProgress,
+        seed: programs.sampling?.seed,
+      }),
       episodes: true,
       walks: plan.walks,
       steps: MAX_PLANNED_STEPS,
@@ -107,3 +107,23 @@ export class PlannedWalks {
     this.results.push(await walkServers(plan.scenario, programs, options, hooks));
   }
 }
+
+/** Returns the first warning of each kind, since the others would say the same about other runs. */
+export const listWalkWarnings = (walks: readonly PlannedWalks[]): Warning[] =>
+  uniqueBy(
+    walks.flatMap(({ results }) =>
+      results.flatMap(({ report }) => (report.namedWarnings ?? []) as Warning[]),
+    ),
+    ({ name }) => name,
+  );
+
+/** Returns the figures of the programs that took the walks. Of the findings, only the counterexample's is kept. */
+export const listWalkedPrograms = (walks: readonly PlannedWalks[]): NonNullable<Report['foreign']> =>
+  walks
+    .flatMap(({ results }) => results)
+    .flatMap(({ roles, report }) =>
+      roles.map((role) => ({
+        ...buildProgramReport(role, undefined),
+        findings: role.findings.filter(({ text }) => text === report.counterexample?.facts).slice(0, 1),
+      })),
+    );

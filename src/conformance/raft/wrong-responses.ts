@@ -6,8 +6,7 @@
 import type { Counterexample, Report } from '../../../model-check/index.ts';
 import { eventToInput, type Input, inputKey, isBreak, type LocalState } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import type { ConformanceDraft } from '../programs/stop-reason.ts';
-import { WELL_BEHAVED_PROPERTY } from '../programs/system.ts';
+import { WELL_BEHAVED_PROPERTY } from '../programs/well-behaved.ts';
 import { quorumsOf } from './cluster.ts';
 import { isPrescribedMessage, parseStandardMessages } from './messages.ts';
 import { serverStateOf } from './recorded-responses.ts';
@@ -19,19 +18,18 @@ import { toVectorStep } from './vector-format.ts';
 type ReportedResponse = NonNullable<Report['guiltyAnswers']>['answers'][number];
 
 /**
- * Adds the wrong responses of the counterexample to a report. The list has all wrong responses, not a minimal
- * set. No further search is needed to show that together they violate the property, since the counterexample
- * is such a run. The report stays unchanged if no response is wrong, or if any step cannot be judged.
+ * Returns all wrong responses of a counterexample, not a minimal set. No further search is needed to show that
+ * together they violate the property, since the counterexample is such a run. There is no result if no response is
+ * wrong, or if any step cannot be judged.
  */
-export function withWrongServerResponses(
-  report: ConformanceDraft,
+export function findWrongServerResponses(
+  counterexample: Counterexample | undefined,
   roles: readonly ExternalRole[],
-): ConformanceDraft {
-  const { counterexample } = report;
+): Pick<Report, 'guiltyAnswers'> {
   // A violation of `well-behaved` is a finding, such as a crashed program, and not a mistake in the
   // algorithm. The rules forbid no idleness, so they cannot explain a stall.
   if (!counterexample || counterexample.property === WELL_BEHAVED_PROPERTY || counterexample.recovery)
-    return report;
+    return {};
 
   const initialStates = roles.flatMap((role) => role.actors.map((actor) => role.getInitialState(actor)));
   const servers = initialStates.map(({ actor }) => actor).sort();
@@ -41,10 +39,10 @@ export function withWrongServerResponses(
   const responses = responsesByServer
     .flatMap((serverResponses) => serverResponses ?? [])
     .sort((a, b) => a.step - b.step);
-  if (responsesByServer.includes(undefined) || responses.length === 0) return report;
+  if (responsesByServer.includes(undefined) || responses.length === 0) return {};
   // `alone` says that a single response suffices for the violation. `others` would list responses that differ
   // from Synod's but are harmless, and Raft servers are not compared in that way.
-  return { ...report, guiltyAnswers: { alone: responses.length === 1, answers: responses, others: [] } };
+  return { guiltyAnswers: { alone: responses.length === 1, answers: responses, others: [] } };
 }
 
 function describeInput(input: Input): string {

@@ -185,7 +185,7 @@ describe('walks', needsRecentGo, () => {
     const style = budget({ ci: 'placeholder', night: 'snapshots' });
     const { status, stdout, stderr } = await check(`STYLE=${style}`, labOf('2026'), '--quick --verbose');
     expect(status).toBe(0);
-    expect(stdout).toContain('only sampled');
+    expect(stdout).toMatch(/sampled: +\d+ walks/);
     expect(stderr).toMatch(/walks of 4 servers: no violation.*The full check adds \d+ configurations/s);
   });
 });

@@ -65,8 +65,10 @@ test('a reused report names the current programs, also if there are fewer', asyn
   expect(reused.lock?.unchanged).toBe(true);
   const explored = reportIn(await synod(...bounds));
   // The line about labels counts the calls of each process.
-  expect(reused.covers.toSpliced(-2, 1)).toEqual(explored.covers.toSpliced(-2, 1));
-  expect(reused.covers.at(-2)).toMatch(/gave the same responses/);
+  const withoutCount = ({ covers }: typeof reused) =>
+    covers.map((line) => line.replace(/^\d+ (?=calls gave)/, ''));
+  expect(withoutCount(reused)).toEqual(withoutCount(explored));
+  expect(reused.covers.join()).toContain('gave the same responses');
 });
 
 test('explores a changed program again, reports the changed responses, and keeps the old lock file', async () => {

@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest';
 import { searchLogServers } from '../../../src/conformance/log-servers/search.ts';
+import { describeScope } from '../../../src/conformance/programs/plan/scope.ts';
 import { synod, temporaryFile } from '../../cli/run.ts';
 import { dictator, node, python, SMALL, sample, variant } from './servers.ts';
 
 const callOptions = { timeout: 60, maxDeliveries: 4 };
 const search = (command: string, scale: number, options = {}) =>
   searchLogServers({ commands: [command], callOptions }, options, scale);
+const listCovered = async (...args: Parameters<typeof search>) =>
+  describeScope((await search(...args)).scope ?? []);
 
 test('a search finds a violation that the walks are too short for, and it replays', python, async () => {
   const server = node('forgets-promise');
@@ -15,12 +18,10 @@ test('a search finds a violation that the walks are too short for, and it replay
 });
 
 test('a search that runs out of calls is not listed as full', python, async () => {
-  expect(await search(node(), 0.015)).toEqual({
-    covers: [
-      expect.stringMatching(/^a full search .* elections 1,0,0;/),
-      expect.stringMatching(/^not finished .* 3 of 4 searches/),
-    ],
-  });
+  expect(await listCovered(node(), 0.015)).toEqual([
+    expect.stringMatching(/^a full search .* elections 1,0,0;/),
+    'not searched to their end: 3 of the 4 configurations',
+  ]);
 });
 
 test('a state that omits the disk voids the searches, and fails strict mode', python, async () => {
@@ -38,13 +39,13 @@ test('nothing is searched if only recovers is selected', async () => {
 });
 
 test('a search keeps ordered links in order', async () => {
-  expect(await search(dictator('needs-order stateless'), 1)).toHaveProperty('violation');
-  expect((await search(dictator('needs-order stateless ordered'), 1)).covers).toHaveLength(3);
+  expect(await search(dictator('needs-order stateless'), 1)).toHaveProperty('sample.counterexample');
+  expect(await listCovered(dictator('needs-order stateless ordered'), 1)).toHaveLength(3);
 });
 
 test('an interrupted search says so', async () => {
   expect(await search(dictator(), 1, { signal: AbortSignal.abort() })).toEqual({
-    covers: [],
-    stoppedBy: expect.any(String),
+    scope: Array(3).fill({ kind: 'search', isFinished: false }),
+    stopped: { kind: 'interrupt' },
   });
 });

@@ -8,9 +8,13 @@ async function walk(mistake: string, count: number) {
     callOptions: { timeout: 60, maxDeliveries: 4 },
     walkThreads: { count, minSeconds: 0 },
   };
-  const { report, roles } = await walkCluster(3, programs, { episodes: true, walks: 16, steps: 60 });
+  let hasWalked = false;
+  const onWalk = () => {
+    hasWalked = true;
+  };
+  const { report } = await walkCluster(3, programs, { episodes: true, walks: 16, steps: 60 }, { onWalk });
   const { seconds, stepsPerSecond, peakMemoryBytes, ...result } = report;
-  return { result, hasWalked: roles.some(({ callCount }) => callCount > 0) };
+  return { result, hasWalked };
 }
 
 test.for([

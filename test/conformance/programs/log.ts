@@ -32,12 +32,10 @@ export const plays: readonly (readonly [readonly ExternalRoleName[], object])[] 
 ];
 
 /**
- * The results of the properties that apply to both: those about the state of a role do not apply to opaque states, and progress is
- * not checked of our roles.
+ * The results of the properties that apply to both: those about the state of a role do not apply to opaque states.
  */
 const found = ({ properties }: Report, foreign: Report) =>
   properties
-    .filter(({ name }) => name !== 'makes-progress')
     .filter(({ name }) => foreign.properties.some((each) => each.name === name && !each.notApplicable))
     .map(({ name, length }) => [name, length]);
 const reached = ({ reached: coverageGoals }: Report, foreign: Report) =>

@@ -15,7 +15,7 @@ const few = [
 ] as const;
 
 /** Properties that apply only to built-in roles or only to external programs. */
-const notOfBoth = ['only-grow', 'well-behaved', 'makes-progress'];
+const notOfBoth = ['only-grow', 'well-behaved'];
 
 /** The parts of a report that are the same for a built-in role and for an external program. */
 function comparable({ verdict, distinctStates, transitions, diameter, properties }: Report) {

@@ -1,70 +1,73 @@
-/** Programs that are safe only because they do nothing, or stop early. */
+/** Programs that are safe only because they do nothing, or stop early. `--quick` must be enough to notice that. */
 import { expect, test } from 'vitest';
-import {
-  acceptor,
-  learner,
-  type Message,
-  MultiPaxosConfiguration,
-  PaxosConfiguration,
-  paxosRoles,
-  proposer,
-} from '../../../spec/index.ts';
-import { logRoles } from '../../../spec/log/model/multi-paxos.ts';
+import { MultiPaxosConfiguration } from '../../../spec/index.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
-import { checkedFunction, programOf } from './in-process.ts';
+import { synod, temporaryFile } from '../../cli/run.ts';
+import { checked, ours } from './external.ts';
+import { found, mistaken, reportOn } from './represents.ts';
 
-const small = PaxosConfiguration.parse({ acceptors: 1, proposers: 2, learners: 1, crashes: 1 });
-const without = (type: Message['type']) => (send: readonly Message[]) =>
-  send.filter((message) => message.type !== type);
-const inRound1 = (send: readonly Message[]) =>
-  send.filter((message) => !('ballot' in message) || message.ballot.round === 1);
+const small = { acceptors: 1 };
 
-test.each(Object.values(paxosRoles).filter((role) => typeof role === 'object'))(
-  'the built-in $name makes progress',
+test.each(['proposer', 'log-acceptor', 'leader', 'replica'] as const)(
+  'a correct %s makes progress',
   async (role) => {
-    const report = await checkedFunction(role.name as 'acceptor', small, programOf(role));
-    expect([report.verdict, report.counterexample]).toEqual(['holds', undefined]);
+    const report = await reportOn(role, mistaken('none'), small);
+    expect(found(report)).toBe('holds');
+    expect(report.properties[1]).toMatchObject({ name: 'makes-progress', verdict: 'holds' });
   },
 );
 
-const getNowhere = [
-  ['an acceptor that answers nothing', acceptor, () => [], /no value is chosen/],
-  ['an acceptor that only promises', acceptor, without('accepted'), /no value is chosen/],
-  ['a proposer that never begins', proposer, () => [], /no value is chosen/],
-  ['a proposer that only prepares', proposer, without('accept'), /no value is chosen/],
-  ['a proposer that works in its first ballot only', proposer, inRound1, /no value is chosen/],
-  ['a learner that never learns', learner, () => [], /l1 has not learned it/],
-  [
-    'an acceptor that works for the first ballot only',
-    acceptor,
-    (send: readonly Message[], state: object) =>
-      'promised' in state && state.promised !== null ? without('promise')(send) : send,
-    /no value is chosen/,
-  ],
-] as const;
-
-test.each(getNowhere)(
-  '%s violates makes-progress and no other requirement',
-  async (_, role, sends, facts) => {
-    const report = await checkedFunction(role.name as 'acceptor', small, programOf(role, sends));
-    expect([report.verdict, report.counterexample?.property]).toEqual(['violated', 'makes-progress']);
-    expect(report.counterexample?.facts).toMatch(facts);
-    const broken = report.properties.filter(
-      ({ kind, verdict }) => kind === 'requirement' && verdict === 'violated',
-    );
-    expect(broken.map(({ name }) => name)).toEqual(['makes-progress']);
-  },
-);
-
-test('a log acceptor that sends nothing violates makes-progress', async () => {
-  const setup = createLogSetup(
-    MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 1, replicas: 1, slots: 1 }),
-  );
-  const check = (sends?: () => []) =>
-    checkedFunction('log-acceptor', setup, programOf(logRoles.acceptor, sends));
-  expect((await check()).verdict).toBe('holds');
-  expect(await check(() => [])).toMatchObject({
-    verdict: 'violated',
-    counterexample: { property: 'makes-progress' },
+test.each([
+  ['acceptor', 'withholds-promise', /no value is chosen/, /should send promise/],
+  ['acceptor', 'withholds-accepted', /no value is chosen/, /should send accepted/],
+  ['acceptor', 'only-round-1', /no value is chosen/, /should send promise/],
+  ['proposer', 'withholds-prepare', /no value is chosen/, /should start a ballot/],
+  ['proposer', 'withholds-accept', /no value is chosen/, /should propose/],
+  ['proposer', 'only-round-1', /no value is chosen/, /should start a ballot/],
+  ['learner', 'withholds-decision', /l1 does not learn/, /should send a decision/],
+  ['learner', 'ignores-decisions', /l2 does not learn/, /should learn the announced value/],
+  ['learner', 'never-reminds', /l2 does not learn/, /the rule remind in spec\/learner\.ts/],
+  ['log-acceptor', 'withholds-promise', /no value is chosen in slot 1/, /should send promise/],
+  ['leader', 'never-proposes', /no value is chosen in slot 1/, /should propose/],
+  ['leader', 'forgets-reports', /r1 does not apply slot 1/, /should propose the reported value/],
+  ['leader', 'leaves-gaps', /no value is chosen in slot/, /should propose no-op or a command/],
+  ['leader', 'never-retries', /no value is chosen in slot/, /should start a ballot/],
+  ['leader', 'one-command-a-ballot', /although p\d leads in the highest ballot/, /should propose/],
+  ['replica', 'never-applies', /r1 does not apply slot 1/, /should apply slot 1/],
+  ['replica', 'withholds-ask', /does not apply slot/, /the rules ask and supply/],
+] as const)('a %s with the mistake %s violates makes-progress', async (role, mistake, facts, cause) => {
+  const report = await reportOn(role, mistaken(mistake), small);
+  expect(report.counterexample).toMatchObject({
+    property: 'makes-progress',
+    facts: expect.stringMatching(facts),
   });
+  expect(report.guiltyAnswers?.answers[0]?.text).toMatch(cause);
 });
+
+test('a replica without the rule remind is told that it stalls after a restart of the leader', async () => {
+  const command = mistaken('never-reminds');
+  const check = (...options: string[]) =>
+    synod('check', 'multi-paxos', '--replica', command, '--acceptors', '1', '--quick', ...options);
+  const { status, stdout } = await check();
+  expect(status).toBe(1);
+  expect(stdout).toMatch(
+    /leader p1 crashes and restarts\n.*the faults end.*a leader that has restarted.*the rule remind/s,
+  );
+
+  const saved = temporaryFile('stall.json', (await check('--json')).stdout);
+  expect((await synod('replay', saved, '--replica', command)).status).toBe(1);
+  expect((await synod('replay', saved, '--replica', mistaken('none'))).status).toBe(2);
+});
+
+test.each(['w', 'r'])(
+  'the built-in leader holds with the clients %s and a reconfiguration',
+  async (clients) => {
+    const bounds = { acceptors: 1, leaders: 1, replicas: 1, slots: 2, window: 1, learning: 'distinguished' };
+    const configuration = MultiPaxosConfiguration.parse({ ...bounds, clients, reconfigure: 'a2' });
+    const report = await checked(createLogSetup(configuration), {
+      leader: ours('none', 'stateless', configuration),
+    });
+    expect(report.foreign?.flatMap(({ findings }) => findings)).toEqual([]);
+    expect(report.verdict).toBe('holds');
+  },
+);

@@ -1,6 +1,6 @@
 /**
  * Every role, written by hand, with one mistake in how it represents ballots, values or names: `represents.mjs MISTAKE`. Without a
- * mistake (`none`) or with a harmless difference it is Paxos.
+ * mistake (`none`) or with a harmless difference it is Paxos. Other mistakes, such as `withholds-TYPE`, only stop its progress.
  */
 import { createInterface } from 'node:readline';
 
@@ -59,7 +59,7 @@ const roles = {
           state: { promised: ballot, accepted },
           send: [{ type: 'promise', ballot, accepted: some(accepted) }],
         };
-      if (type === 'accept' && order >= 0)
+      if (type === 'accept' && (mistake === 'votes-only-if-promised' ? order === 0 : order >= 0))
         return {
           state: { promised: ballot, accepted: { ballot, value } },
           send: [{ type: 'accepted', ballot, value }],
@@ -89,13 +89,20 @@ const roles = {
   },
   learner: {
     initial: { votes: {}, learned: null },
-    step({ quorums }, state, { message: { type, from, ballot, value } }) {
-      if (state.learned !== null || type !== 'accepted' || nothing?.(value)) return same(state);
+    step({ quorums, announcesTo }, state, { message: { type, from, ballot, value } }) {
+      const learn = (learned) => ({
+        state: { votes: {}, learned },
+        send: [{ type: 'decision', value: learned }],
+      });
+      const reminds = type === 'accepted' && announcesTo.length > 0 && mistake !== 'never-reminds';
+      if (state.learned !== null) return reminds ? learn(state.learned) : same(state);
+      if (nothing?.(value)) return same(state);
+      if (type === 'decision') return mistake === 'ignores-decisions' ? same(state) : learn(value);
       if (has(state.votes, from) && compare(ballot, state.votes[from]) <= 0) return same(state);
       const votes = { ...state.votes, [from]: ballot };
       const equal = Object.entries(votes).filter(([, vote]) => compare(vote, ballot) === 0);
       if (!isQuorum(quorums.phase2, Object.fromEntries(equal))) return same({ ...state, votes });
-      return { state: { votes: {}, learned: value }, send: [{ type: 'decision', value }] };
+      return learn(value);
     },
   },
 };
@@ -147,25 +154,37 @@ Object.assign(roles, {
     },
   },
   leader: {
-    initial: { ballot: null, promises: null, next: 0, seen: 0 },
+    initial: { ballot: null, promises: null, next: 0, seen: 0, decided: {} },
     step({ id, quorums, window }, state, event) {
       if (event.type === 'time-out') {
         if (mistake === 'never-retries' && state.ballot) return same(state);
         const ballot = { round: Math.max(state.ballot?.round ?? 0, state.seen) + 1, proposer: id };
         return {
-          state: { ballot, promises: {}, next: 0, seen: 0 },
+          state: { ballot, promises: {}, next: 0, seen: 0, decided: state.decided },
           send: [{ type: 'prepare', ballot, first: 1 }],
         };
       }
       if (event.type === 'request') {
         const { ballot, next: slot } = state;
-        if (slot === 0 || slot > window || mistake === 'never-proposes') return same(state);
+        if (
+          slot === 0 ||
+          slot > Object.keys(state.decided).length + window ||
+          (mistake === 'one-command-a-ballot' && state.hasProposed) ||
+          mistake === 'never-proposes'
+        )
+          return same(state);
         return {
-          state: { ...state, next: slot + 1 },
+          state: {
+            ...state,
+            next: slot + 1,
+            ...(mistake === 'one-command-a-ballot' && { hasProposed: true }),
+          },
           send: [{ type: 'accept', ballot, slot, value: event.value }],
         };
       }
-      const { type, from, ballot, accepted, promised } = event.message;
+      const { type, from, ballot, accepted, promised } = event.message ?? {};
+      if (type === 'decision')
+        return same({ ...state, decided: { ...state.decided, [event.message.slot]: true } });
       if (!state.ballot || !ballot || right(ballot, state.ballot) !== 0) return same(state);
       if (type === 'nack') return same({ ...state, promises: null, next: 0, seen: promised.round });
       if (type !== 'promise' || !state.promises || has(state.promises, from)) return same(state);
@@ -178,9 +197,24 @@ Object.assign(roles, {
   },
   replica: {
     initial: { votes: {}, log: { decided: [], applied: 0, truncated: 0, machine: '', sessions: {} } },
-    step({ quorums }, state, { message: { type, from, ballot, slot, value } }) {
+    step({ quorums, announcesTo }, state, event) {
       const { votes, log } = state;
-      if (log.decided.some((each) => each.slot === slot) || nothing?.(value)) return same(state);
+      const { type, from, ballot, slot, value, after: lastApplied } = event.message ?? event;
+      const tell = (to, entries) =>
+        to.length > 0 ? entries.map((entry) => ({ type: 'decision', to, ...entry })) : [];
+      if (type === 'catch-up') return { state, send: [{ type: 'ask', after: log.applied }] };
+      if (type === 'ask')
+        return {
+          state,
+          send: tell(
+            [from],
+            log.decided.filter((each) => each.slot > lastApplied),
+          ),
+        };
+      const entry = log.decided.find((each) => each.slot === slot);
+      if (entry && type === 'accepted' && mistake !== 'never-reminds')
+        return { state, send: tell(announcesTo, [entry]) };
+      if (entry || nothing?.(value)) return same(state);
       if (type === 'decision') return same({ votes, log: decided(log, slot, value) });
       const known = votes[slot] ?? {};
       if (type !== 'accepted' || (has(known, from) && compare(ballot, known[from]) <= 0)) return same(state);
@@ -188,7 +222,10 @@ Object.assign(roles, {
       const equal = Object.entries(after).filter(([, vote]) => compare(vote, ballot) === 0);
       if (!isQuorum(quorums.phase2, Object.fromEntries(equal)))
         return same({ votes: { ...votes, [slot]: after }, log });
-      return same({ votes: { ...votes, [slot]: {} }, log: decided(log, slot, value) });
+      return {
+        state: { votes: { ...votes, [slot]: {} }, log: decided(log, slot, value) },
+        send: tell(announcesTo, [{ slot, value }]),
+      };
     },
   },
 });
@@ -204,6 +241,9 @@ createInterface({ input: process.stdin }).on('line', (line) => {
     step: () => role.step(self, state, event),
   };
   const answer = answers[type]();
+  const isWithheld = (sent) =>
+    mistake === `withholds-${sent.type}` || (mistake === 'only-round-1' && sent.ballot?.round > 1);
+  answer.send &&= answer.send.filter((sent) => !isWithheld(sent));
   const log = answer.state?.log;
   process.stdout.write(`${JSON.stringify({ id, ...answer, ...(log ? { log } : {}) })}\n`);
 });

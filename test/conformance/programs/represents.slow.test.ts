@@ -13,16 +13,16 @@ import { found, mistaken, reportOn } from './represents.ts';
 test('repeats the calls of a correct program under other labels, and reports that', async () => {
   const report = await reportOn('acceptor', mistaken('none'));
   expect(found(report)).toBe('holds');
-  expect(report.covers.at(-1)).toMatch(
-    /^1\d\d calls gave the same responses with other rounds, values and names: rounds of 1 to 4 digits, names of several lengths, rounds above 2\^32$/,
+  expect(report.covers.join('\n')).toMatch(
+    /^\d+ calls gave the same responses with other rounds, values and names: rounds of 1 to 4 digits, names of several lengths, rounds above 2\^32$/m,
   );
 });
 
 test('reports a harmless difference under other labels without a violation', async () => {
   const report = await reportOn('learner', mistaken('names-by-length'));
   expect(found(report)).toBe('holds');
-  expect(report.covers.at(-1)).toMatch(
-    /^with other rounds, values or names, a response differs but violates nothing: l1, given accepted \(9\.p2, false\)/,
+  expect(report.covers.join('\n')).toMatch(
+    /^with other rounds, values or names, a response differs but violates nothing: l1, given accepted \(9\.p2, false\)/m,
   );
 });
 
@@ -87,7 +87,11 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
 const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
   Object.entries(mistakes).map(([mistake, verdict]) => [role as BuiltInRoleName, mistake, verdict] as const),
 );
-const sample = rows.filter(([, mistake]) => mistake === 'empty-is-none');
+/** Only the large runs under unusual labels find these stalls. */
+const STALLS = ['acceptor padded', 'learner int-32', 'proposer inherited-names'];
+const sample = rows.filter(
+  ([role, mistake]) => mistake === 'empty-is-none' || STALLS.includes(`${role} ${mistake}`),
+);
 
 test.each(budget({ ci: sample, night: rows }))(
   'the %s with the mistake %s gives the result %s',

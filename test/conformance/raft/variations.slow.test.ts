@@ -105,7 +105,7 @@ describe('the report', needsTool('python3'), () => {
     expect([status, lines.at(-1)?.[1], lines.at(-1)?.[2]]).toEqual([0, `${lines.length}`, `${lines.length}`]);
     const total = lines.reduce((sum, [, , , states = '']) => sum + Number(states.replaceAll(',', '')), 0);
     expect(stdout).toContain(`\n${total.toLocaleString('en-US')} distinct states`);
-    expect(stdout).toContain('only sampled: longer runs and the recovery');
+    expect(stdout).toMatch(/sampled: .* walks from seed 1 .* the recovery from faults/);
   });
 
   test('of a stateful server needs few lines for each call', async () => {

@@ -5,7 +5,7 @@ import type { SimulationReport } from '../../../model-check/index.ts';
 import { checkServers } from '../../../src/conformance/raft/check.ts';
 import { createScenario, createUnboundedScenario } from '../../../src/conformance/raft/scenarios.ts';
 import { budget } from '../../budget.ts';
-import { refusal, root, synod, temporaryFolder } from '../../cli/run.ts';
+import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { checkServer, example, python, runCheck, walkServer } from './python.ts';
 
@@ -33,6 +33,17 @@ describe('recovers', needsTool('python3'), () => {
       /times out.*the faults end.*rounds like the following repeat.*accepts the command/s,
     );
     expect(stdout).toMatch(/✗ violated: recovers/);
+  });
+
+  test('replays on the server that stalls, and not on a correct one', async () => {
+    const saved = temporaryFile(
+      'stall.json',
+      await walkServer(changed(STALLS), '--walks 10 --property recovers'),
+    );
+    expect((await synod('replay', saved, '--server', changed(STALLS))).stdout).toContain(
+      'recovers is violated',
+    );
+    expect(refusal(await synod('replay', saved, '--server', changed('pass')))).toContain('cannot confirm');
   });
 
   test('gives a warning with both causes if the wrapper announces no timers', async () => {

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { mergeSimulations, simulate } from '../../../model-check/index.ts';
-import { SteeredRun } from '../../../model-check/walks/steered-run.ts';
+import { TabulatedRun } from '../../../model-check/walks/tabulated-run.ts';
 import { findMutant, type Mutant, mutated } from '../../../spec/mutants/index.ts';
 import { PaxosConfiguration } from '../../../spec/single-decree/configuration.ts';
 import { paxos } from '../../../spec/single-decree/system.ts';
@@ -30,9 +30,9 @@ test('the shortened counterexamples of random systems are real runs', async () =
 });
 
 test('the replay notices a walk that delivers a message that nobody has sent', async () => {
-  const { deliver } = SteeredRun.prototype;
-  vi.spyOn(SteeredRun.prototype, 'deliver').mockImplementation(function (
-    this: typeof SteeredRun.prototype,
+  const { deliver } = TabulatedRun.prototype;
+  vi.spyOn(TabulatedRun.prototype, 'deliver').mockImplementation(function (
+    this: typeof TabulatedRun.prototype,
     send,
   ) {
     return deliver.call(this, { ...send, message: { ...send.message, kind: 0 } });

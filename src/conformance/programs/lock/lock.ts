@@ -6,7 +6,7 @@
  */
 import { canonical, type Report } from '../../../../model-check/internal.ts';
 import { uniqueBy } from '../../../collections.ts';
-import type { ConformanceResult } from '../result.ts';
+import type { ConformanceResult } from '../plan/stage.ts';
 import type { ExternalRole } from '../role.ts';
 import { describeActorChanges, type ResponseFormatter } from './changes.ts';
 import { buildResponseTables, type ResponseTable, restoreLocalStates } from './table.ts';
@@ -24,7 +24,6 @@ export interface Lock {
    * reused, because they contain the programs' commands.
    */
   readonly systemLines: number;
-  readonly furtherLines: ConformanceResult['furtherLines'];
   /**
    * The recorded responses, indexed by scenario. Each scenario has one table for each actor that a program
    * plays.
@@ -50,14 +49,13 @@ export interface Confirmation extends Pick<ConformanceResult, 'system'> {
 
 /** Returns the result that a lock has stored, with the commands and figures of the current programs. */
 export function restoreResult(
-  { report, systemLines, furtherLines }: Lock,
+  { report, systemLines }: Lock,
   { system, foreign }: Confirmation,
 ): Omit<ConformanceResult, 'roles'> {
   const covers = [...system.covers, ...report.covers.slice(systemLines)];
   return {
     report: { ...report, covers, foreign, lock: { unchanged: true, changed: [] } },
     system,
-    furtherLines,
   };
 }
 
@@ -65,7 +63,7 @@ export function restoreResult(
 export function createLock(
   checker: string,
   checkInputs: unknown,
-  { report, system, roles, furtherLines }: ConformanceResult,
+  { report, system, roles }: ConformanceResult,
 ): Lock | undefined {
   if (report.verdict !== 'holds' || report.stopped !== null) return undefined;
   // A report's `lock` field says how that check used a lock file, so it is not stored.
@@ -76,7 +74,6 @@ export function createLock(
     question: checkInputs,
     report: storedReport,
     systemLines: system.covers.length,
-    furtherLines,
     tables,
   };
 }

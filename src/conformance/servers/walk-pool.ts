@@ -6,14 +6,15 @@
 import { once } from 'node:events';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import type {
-  EpisodeHooks,
   FinishedWalk,
+  SamplingHooks,
   Shard,
   SimulationOptions,
   Warning,
 } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
-import type { WalkResult } from './walks.ts';
+import { resolveWorkerScript } from '../../workers/file.ts';
+import type { SampleResult } from '../programs/plan/report.ts';
 
 /** Starting a thread and its programs takes seconds of CPU time, which a short check would not get back. */
 export interface WalkThreads {
@@ -22,15 +23,14 @@ export interface WalkThreads {
   readonly minSeconds: number;
 }
 
-type PoolHooks = Pick<EpisodeHooks<never, never, never>, 'firstWalk' | 'onWalk' | 'takeElsewhere'>;
-
 /** What a worker needs for its walks. It must be plain data. */
-interface WalkSubject<Scenario = unknown, Programs = unknown> {
-  readonly scenario: Scenario;
+export interface WalkSubject<Programs = unknown> {
+  readonly kind: 'raft' | 'multi-paxos';
+  readonly scenario: unknown;
   readonly programs: Programs;
 }
 
-interface WalkJob<Scenario = unknown, Programs = unknown> extends WalkSubject<Scenario, Programs> {
+interface WalkJob extends WalkSubject {
   readonly options: SimulationOptions & { readonly shard: Shard };
 }
 
@@ -52,7 +52,6 @@ const warnOfUnrepeatedWalk = ({ walk, facts }: WorkerViolation): Warning => ({
 export class WalkPool {
   /** The violation of a walk that the main thread was then told to repeat. */
   private violation: WorkerViolation | undefined;
-  private readonly script: URL;
   private readonly job: WalkJob;
   private readonly threads: WalkThreads;
   private readonly startedAtMs = performance.now();
@@ -63,15 +62,12 @@ export class WalkPool {
   private firstShared: number | undefined;
   private onChange = () => {};
 
-  /** @param script a module that calls `serveWalkPool` */
   constructor(
-    script: URL,
     subject: WalkSubject,
     { properties, seed, walks, steps, shard = { index: 0, of: 1 } }: SimulationOptions,
     threads: WalkThreads = { count: 1, minSeconds: 0 },
   ) {
     const options = { ...withoutUndefined({ properties, seed, walks, steps }), shard, episodes: true };
-    this.script = script;
     this.job = { ...subject, options };
     this.threads = threads;
   }
@@ -81,25 +77,8 @@ export class WalkPool {
     return this.violation && warnOfUnrepeatedWalk(this.violation);
   }
 
-  /** Adds the hooks that hand walks to the workers. A warning of the walks' ending counts as a finding. */
-  extendHooks<Hooks extends PoolHooks>(
-    hooks: Hooks,
-    ending?: { readonly warning: Warning | undefined },
-  ): Hooks {
-    return {
-      ...hooks,
-      onWalk: (walk, isViolated, run) =>
-        hooks.onWalk?.(walk, isViolated || ending?.warning !== undefined, run),
-      takeElsewhere: async (walk) => {
-        // A warning changes how later walks end, which the workers do not know.
-        if (ending?.warning) await this.stop();
-        return await this.take(walk);
-      },
-    };
-  }
-
   /** Returns a walk that a worker has taken, or undefined if the caller must take the walk. */
-  private async take(walk: number): Promise<FinishedWalk | undefined> {
+  async take(walk: number): Promise<FinishedWalk | undefined> {
     if (this.firstShared === undefined) {
       if (!this.isWorthStarting(walk)) {
         this.walkedAlone += 1;
@@ -144,7 +123,7 @@ export class WalkPool {
     for (let position = 0; position < threads.count; position++) {
       const shard = { index: firstWalk + position * stride, of: threads.count * stride };
       const ownJob: WalkJob = { ...job, options: { ...job.options, shard } };
-      const worker = new Worker(this.script, { workerData: ownJob });
+      const worker = new Worker(resolveWorkerScript(import.meta.url, 'walk-worker'), { workerData: ownJob });
       this.workers.set(position, worker);
       worker.on('message', (message: WalkMessage) => {
         this.messages.set(message.walk, message);
@@ -160,24 +139,26 @@ export class WalkPool {
   }
 }
 
+type TakeWalks = (
+  scenario: never,
+  programs: never,
+  options: SimulationOptions,
+  hooks: SamplingHooks,
+) => Promise<SampleResult>;
+
 /** Takes the walks that a pool has given to this worker thread. */
-export async function serveWalkPool<Scenario, Programs>(
-  takeWalks: (
-    scenario: Scenario,
-    programs: Programs,
-    options: SimulationOptions,
-    hooks: PoolHooks,
-  ) => Promise<WalkResult>,
+export async function serveWalkPool(
+  walkers: Readonly<Record<WalkSubject['kind'], TakeWalks>>,
 ): Promise<void> {
-  const { scenario, programs, options } = workerData as WalkJob<Scenario, Programs>;
+  const { kind, scenario, programs, options } = workerData as WalkJob;
   const { index: firstWalk, of } = options.shard;
   const post = (message: WalkMessage) => parentPort?.postMessage(message);
   const stopping = new AbortController();
   parentPort?.once('message', () => stopping.abort());
 
-  const { report } = await takeWalks(
-    scenario,
-    programs,
+  const { report } = await walkers[kind](
+    scenario as never,
+    programs as never,
     { ...options, shard: { index: firstWalk % of, of }, signal: stopping.signal },
     {
       firstWalk,

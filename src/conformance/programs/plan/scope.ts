@@ -1,0 +1,245 @@
+/** What the stages of a check have searched, sampled and left out. It stays data until the report is written. */
+import type { Report } from '../../../../model-check/internal.ts';
+import { groupBy, sumOf } from '../../../collections.ts';
+import { formatCount, formatInteger, formatList } from '../../../words.ts';
+
+type Summary = NonNullable<Report['scope']>;
+
+/** What the programs have met in the large runs of Paxos roles. */
+export interface LargeRuns {
+  readonly runs: number;
+  readonly acceptors: readonly number[];
+  readonly rounds: number;
+  /** The length of the longest chosen log, or 0 for single-decree Paxos. */
+  readonly slots: number;
+  readonly features: readonly string[];
+}
+
+export interface SearchScope {
+  readonly kind: 'search';
+  readonly isFinished: boolean;
+  /** The bounds, keyed by their plural nouns. A bound of 0 is not mentioned. */
+  readonly sizes?: Readonly<Record<string, number>>;
+  /** What else can happen, such as `crashes` or `nacks`. */
+  readonly features?: readonly string[];
+  readonly hasOrderedLinks?: boolean;
+  /** Whether only selected runs were searched. */
+  readonly isRestricted?: boolean;
+  /** The line for `covers`, unless the report is that of this search. */
+  readonly line?: string;
+}
+
+interface WalkScope {
+  readonly kind: 'walks';
+  readonly seed: number;
+  readonly servers: number;
+  readonly walks: number;
+  readonly features: readonly string[];
+}
+
+export type ScopePart =
+  | SearchScope
+  | WalkScope
+  | ({ readonly kind: 'large-runs'; readonly seed: number } & LargeRuns)
+  | {
+      readonly kind: 'lacks';
+      readonly role: string;
+      readonly lacks: readonly string[];
+      readonly failsOn: readonly string[];
+    }
+  | { readonly kind: 'quick' }
+  /** Default configurations that the user's options rule out. */
+  | { readonly kind: 'left-out'; readonly count: number; readonly cause: 'own-bounds' | 'single-actors' }
+  | { readonly kind: 'skipped-lemma'; readonly name: string }
+  | { readonly kind: 'same-under-labels'; readonly calls: number; readonly labels: readonly string[] }
+  | {
+      readonly kind: 'differs-under-labels';
+      readonly labelSet: number;
+      readonly difference: string;
+      readonly isHarmful: boolean;
+    }
+  | { readonly kind: 'labels-not-tried'; readonly labels: readonly string[] }
+  /** A phrase that only one kind of check has, and the line for `covers` unless the system has supplied it. */
+  | {
+      readonly kind: 'remark';
+      readonly heading: keyof Summary;
+      readonly text: string;
+      readonly line?: string;
+    };
+
+const CAUSES = {
+  'own-bounds': 'you gave bounds of your own',
+  'single-actors': 'programs are assigned to single actors',
+};
+
+const selectKind = <Kind extends ScopePart['kind']>(scope: readonly ScopePart[], kind: Kind) =>
+  scope.filter((part): part is Extract<ScopePart, { kind: Kind }> => part.kind === kind);
+
+/** Returns the heading and the phrase of the summary, and the line of `covers`. Searches and walks are added up. */
+function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof Summary, string, string?] {
+  const notChecked = (text: string): [keyof Summary, string, string] => [
+    'notChecked',
+    text,
+    `not checked: ${text}`,
+  ];
+  switch (part.kind) {
+    case 'large-runs': {
+      const { runs, seed, acceptors, rounds, slots, features } = part;
+      const most = formatCount(acceptors.at(-1) ?? 0, 'acceptor');
+      const logs = slots > 0 ? [`up to ${formatCount(slots, 'slot')}`] : [];
+      const sizes = [
+        acceptors.length > 1 ? `${acceptors[0]} to ${most}` : most,
+        `rounds up to ${rounds}`,
+        ...logs,
+      ];
+      const count = formatCount(runs, 'large run');
+      return [
+        'sampled',
+        `${count} from seed ${seed}, with ${formatList([`${acceptors.length > 1 ? 'up to ' : ''}${most}`, ...logs, ...features])}`,
+        `only sampled, in ${count}: ${[...sizes, ...features].join(', ')}`,
+      ];
+    }
+    case 'lacks': {
+      const features = part.lacks.map((name) =>
+        part.failsOn.includes(name) ? `${name} (it fails on them)` : name,
+      );
+      return [
+        'notChecked',
+        `${formatList(features)}, which the ${part.role} does not seem to implement`,
+        `not checked, because the ${part.role} does not seem to implement them: ${features.join(', ')}`,
+      ];
+    }
+    case 'quick':
+      return notChecked(
+        'further configurations and most large runs, which many mistakes need, because of --quick',
+      );
+    case 'left-out':
+      return notChecked(
+        `${formatCount(part.count, 'configuration')} of the default check, because ${CAUSES[part.cause]}`,
+      );
+    case 'skipped-lemma':
+      return notChecked(`the lemma ${part.name}, because you skipped it`);
+    case 'same-under-labels': {
+      const calls = formatCount(part.calls, 'call');
+      const line = `${calls} gave the same responses with other rounds, values and names: ${part.labels.join(', ')}`;
+      return ['sampled', `${calls} with unusual rounds, values and names`, line];
+    }
+    case 'differs-under-labels': {
+      const line = `${part.isHarmful ? 'the responses depend on how rounds, values or names are written' : 'with other rounds, values or names, a response differs but violates nothing'}: ${part.difference}`;
+      return ['sampled', line, line];
+    }
+    case 'labels-not-tried':
+      return [
+        'notChecked',
+        `${formatList(part.labels)}, which the program could not be led to use`,
+        `not checked, because the program could not be led to use them: ${part.labels.join(', ')}`,
+      ];
+    case 'remark':
+      return part.line === undefined ? [part.heading, part.text] : [part.heading, part.text, part.line];
+  }
+}
+
+/** Returns the lines of a report's `covers` that follow those of its system. */
+export function describeScope(scope: readonly ScopePart[], isViolated = false): string[] {
+  const searches = selectKind(scope, 'search');
+  const walks = selectKind(scope, 'walks');
+  const unfinished = searches.filter(({ isFinished }) => !isFinished).length;
+  const lines = scope.flatMap((part): (string | undefined)[] => {
+    if (part.kind === 'walks')
+      return part === walks[0] ? [`only sampled: longer runs, in ${summarizeWalks(walks)}`] : [];
+    if (part.kind !== 'search') return [describePart(part)[2]];
+    const isCounted = part === searches.at(-1) && unfinished > 0 && searches.length > 1 && !isViolated;
+    return [
+      part.isFinished ? part.line : undefined,
+      isCounted
+        ? `not searched to their end: ${unfinished} of the ${searches.length} configurations`
+        : undefined,
+    ];
+  });
+  return [...new Set(lines.filter((line) => line !== undefined))];
+}
+
+export function summarizeScope(scope: readonly ScopePart[]): Summary {
+  const searches = selectKind(scope, 'search');
+  const walks = selectKind(scope, 'walks').filter((part) => part.walks > 0);
+  const finished = searches.filter(({ isFinished }) => isFinished);
+  const unfinished = searches.length - finished.length;
+  const summary: Summary = {
+    searched: summarizeSearches(finished),
+    sampled: walks.length > 0 ? [summarizeWalks(walks)] : [],
+    notChecked: [],
+    assumed: [],
+  };
+  if (unfinished > 0)
+    summary.notChecked.push(
+      `the rest of ${formatCount(unfinished, 'unfinished search', 'unfinished searches')}`,
+    );
+  const explored = [...finished, ...walks, ...selectKind(scope, 'large-runs')];
+  if (explored.length > 0 && !explored.some(({ features }) => features?.includes('crashes')))
+    summary.notChecked.push('crashes');
+  for (const part of scope) {
+    if (part.kind === 'search' || part.kind === 'walks') continue;
+    const [heading, text] = describePart(part);
+    if (!summary[heading].includes(text)) summary[heading].push(text);
+  }
+  return summary;
+}
+
+const SINGULAR_NOUNS: Readonly<Record<string, string>> = { entries: 'entry' };
+const formatSize = ([plural, count]: readonly [string, number]) =>
+  formatCount(count, SINGULAR_NOUNS[plural] ?? plural.slice(0, -1), plural);
+
+/** Describes the first search, and of the others only what goes beyond the first. */
+function summarizeSearches([first, ...others]: readonly SearchScope[]): string[] {
+  if (!first) return [];
+  const { sizes = {}, features = [], hasOrderedLinks, isRestricted } = first;
+  const bounds = [
+    ...Object.entries(sizes)
+      .filter(([, count]) => count > 0)
+      .map(formatSize),
+    ...features,
+  ];
+  const network = hasOrderedLinks
+    ? 'every delay and loss on ordered links'
+    : 'every order, duplication and loss of messages';
+  const lines = [`${formatList(bounds)}, ${isRestricted ? 'in selected runs' : `with ${network}`}`];
+  if (others.length === 0) return lines;
+
+  const allSizes = others.flatMap((other) => Object.entries(other.sizes ?? {}));
+  const larger = [...groupBy(allSizes, ([name]) => name)]
+    .map(([name, same]) => [name, Math.max(...same.map(([, count]) => count))] as const)
+    .filter(([name, count]) => count > (sizes[name] ?? 0));
+  const added = new Set([...others.flatMap((other) => other.features ?? []), ...larger.map(formatSize)]);
+  for (const feature of features) added.delete(feature);
+  const restricted = others.filter((other) => other.isRestricted).length;
+  return [
+    ...lines,
+    formatCount(others.length, 'other configuration') +
+      (added.size > 0 ? `, ${others.length > 1 ? 'some ' : ''}with ${formatList([...added], 'or')}` : '') +
+      (restricted > 0 ? ` (only selected runs in ${restricted} of them)` : ''),
+  ];
+}
+
+function summarizeWalks(parts: readonly WalkScope[]): string {
+  const { seed, features } = parts.at(-1) as WalkScope;
+  const sizes = parts.map(({ walks, servers }) => `${formatInteger(walks)} of ${servers} servers`).join(', ');
+  const count = formatCount(
+    sumOf(parts, ({ walks }) => walks),
+    'walk',
+  );
+  return `${count} from seed ${seed} (${sizes}), with ${formatList(features)}`;
+}
+
+/** Adds a caller's own lines to the scope of a finished report. */
+export function withRemarks<R extends Pick<Report, 'covers' | 'scope'>>(
+  report: R,
+  heading: keyof Summary,
+  texts: readonly string[],
+): R {
+  const { covers, scope } = report;
+  return {
+    ...report,
+    covers: [...covers, ...texts.map((text) => (heading === 'notChecked' ? `not checked: ${text}` : text))],
+    ...(scope && { scope: { ...scope, [heading]: [...scope[heading], ...texts] } }),
+  };
+}

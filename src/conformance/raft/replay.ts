@@ -1,0 +1,46 @@
+import type { Counterexample } from '../../../model-check/internal.ts';
+import type { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
+import { type Replay, replayOnAny, replayOnPrograms } from '../programs/replay.ts';
+import { followSteps } from '../servers/walks.ts';
+import { type ServerPrograms, withRunningServers } from './programs.ts';
+import { createScenario, createUnboundedScenario, type ServerScenario } from './scenarios.ts';
+import { createExternalRaftSystem } from './system.ts';
+import { walkServers } from './walks.ts';
+
+/** Returns a scenario that has the run of a report. The report of an unbounded walk has no `campaigns`. */
+export function findScenario(
+  configuration: RaftConfiguration,
+  isUnbounded: boolean,
+  stepCount: number,
+): ServerScenario {
+  // A report does not record the bounds of the optional capabilities, and no run needs more than these.
+  const bounds = { timers: stepCount, failedCalls: stepCount, compactions: stepCount };
+  return isUnbounded
+    ? createUnboundedScenario(configuration.servers)
+    : createScenario({ ...configuration, ...bounds });
+}
+
+export function replayRaftServers(
+  programs: ServerPrograms,
+  scenario: ServerScenario,
+  counterexample: Counterexample,
+): Promise<Replay> {
+  const { property, recovery } = counterexample;
+  if (recovery)
+    return followSteps(counterexample, (signal, hooks) =>
+      walkServers(
+        scenario,
+        programs,
+        { walks: 1, episodes: true, properties: [property], signal },
+        hooks,
+        recovery,
+      ),
+    );
+  return withRunningServers(programs, (servers) => {
+    const roles = servers.getRoles(scenario);
+    // A report does not say whether all leaders got the same commands.
+    return replayOnAny([scenario, { ...scenario, sameCommands: true as const }], async (candidate) =>
+      replayOnPrograms(createExternalRaftSystem(candidate, roles), roles, counterexample),
+    );
+  });
+}

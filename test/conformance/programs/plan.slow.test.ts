@@ -1,0 +1,186 @@
+/** The same options, reports and replays work for every kind of check of external programs. */
+import { describe, expect, test } from 'vitest';
+import { runStages } from '../../../src/conformance/programs/plan/run.ts';
+import type { Evidence, Stage } from '../../../src/conformance/programs/plan/stage.ts';
+import { refusal, report, synod, temporaryFile } from '../../cli/run.ts';
+import { fixturePath } from '../../fixtures.ts';
+import { needsTool } from '../../needs.ts';
+import { dictator } from '../log-servers/servers.ts';
+import { commandOf } from '../paxos/port.ts';
+import { example } from '../raft/python.ts';
+
+const python = needsTool('python3');
+const represents = (mistake: string) => `node test/conformance/programs/represents.mjs ${mistake}`;
+const misbehaving = (how: string) => `node test/conformance/programs/misbehaving.mjs stateless '${how}'`;
+const check = (words: string, command: string, ...options: string[]) => {
+  const [system = '', flag = '', ...bounds] = words.split(' ');
+  return synod('check', system, flag, command, ...bounds, ...options);
+};
+const ACCEPTOR = 'paxos --acceptor --acceptors 1 --quick';
+
+describe('the order of stages', () => {
+  async function run(outcomes: readonly Evidence[][]) {
+    const order: string[] = [];
+    const stages = outcomes.map(
+      (results, index): Stage => ({
+        canWait: true,
+        skipped: { warnings: [] },
+        async run({ maxStates }) {
+          order.push(`${index}${maxStates ? ' cheap' : ''}`);
+          return results.shift() as Evidence;
+        },
+      }),
+    );
+    const evidence = await runStages(stages, {}, ({ name }) => order.push(name));
+    return { order, stops: evidence.map(({ stopped }) => stopped?.kind) };
+  }
+  const large: Evidence = { stopped: { kind: 'state-limit', maxStates: 1 } };
+
+  test('a large search waits for the other stages, and a warning does not', async () => {
+    const warns: Evidence = { warnings: [{ name: 'no-restart', text: '' }] };
+    expect(await run([[large, {}], [warns]])).toEqual({
+      order: ['0 cheap', '1 cheap', 'no-restart', '0'],
+      stops: [undefined, undefined],
+    });
+  });
+
+  test('a limit ends the plan, and is the reason for every unfinished stage', async () => {
+    expect(await run([[large], [{ stopped: { kind: 'interrupt' } }], []])).toEqual({
+      order: ['0 cheap', '1 cheap'],
+      stops: ['interrupt', 'interrupt', 'interrupt'],
+    });
+  });
+});
+
+test.for([
+  [ACCEPTOR, represents('none'), /sampled: .*\n +7 large runs from seed 5, /],
+  ['raft --server --quick --max-states 1', example('raft'), /sampled: +7 walks from seed 5 /],
+  ['raft --server --accept-sampled --steps 20', example('raft'), /sampled: +7 walks from seed 5 /],
+  ['multi-paxos --server --steps 20', dictator(), /sampled: +7 walks from seed 5 /],
+] as const)('--seed and --walks control the sample of %s', python, async ([words, command, sampled]) => {
+  const { stdout } = await check(words, command, '--seed', '5', '--walks', '7');
+  expect(stdout).toMatch(sampled);
+  expect(stdout).toMatch(/\n {2}searched: .*\n {2}sampled: .*\n {2}not checked: /s);
+});
+
+test('another seed gives other large runs', async () => {
+  const sample = async (seed: string) =>
+    (await report('paxos', '--acceptor', represents('none'), '--acceptors', '1', '--quick', '--seed', seed))
+      .covers;
+  expect(await sample('2')).not.toEqual(await sample('3'));
+});
+
+test('an unfinished search does not say that it has covered every order', async () => {
+  const { status, stdout } = await check(ACCEPTOR, represents('none'), '--max-states', '5', '--walks', '1');
+  expect(status).toBe(3);
+  expect(stdout).toContain('not checked:  the rest of 1 unfinished search');
+  expect(stdout).not.toContain('every order');
+});
+
+test('--property takes the duty that a large run has violated, and checks only that', python, async () => {
+  const select = (name: string) =>
+    check(
+      'paxos --acceptor --acceptors 2 --quick --walks 300',
+      commandOf('acceptor/empty-value-not-on-disk'),
+      '--property',
+      name,
+    );
+  expect((await select('reports-votes')).stdout).toContain('✗ violated: reports-votes');
+  expect((await select('votes-as-asked')).stdout).toMatch(
+    /✓ holds.*only the large runs check votes-as-asked/s,
+  );
+});
+
+describe('--skip-lemma', () => {
+  test('lets a safe acceptor that violates a lemma pass strict mode', async () => {
+    const QUICK = 'paxos --acceptor --quick --walks 3';
+    const shy = represents('votes-only-if-promised');
+    expect((await check(QUICK, shy, '--strict')).stdout).toMatch(
+      /lemmas of the usual proof are violated: P1 \[/,
+    );
+    const { status, stdout } = await check(QUICK, shy, '--strict', '--skip-lemma', 'P1');
+    expect([status, stdout]).toEqual([0, expect.stringContaining('the lemma P1, because you skipped it')]);
+  });
+
+  test('works in a design with a program', async () => {
+    const design = fixturePath('programs/ordered-program.mjs');
+    expect((await report(design, '--param', 'hasFalseLemma=true')).verdict).toBe('violated');
+    expect(
+      await report(design, '--param', 'hasFalseLemma=true', '--skip-lemma', 'receives-nothing'),
+    ).toMatchObject({
+      verdict: 'holds',
+      covers: expect.arrayContaining(['not checked: the lemma receives-nothing, because you skipped it']),
+    });
+  });
+
+  test.each([
+    [ACCEPTOR, 'a requirement cannot be skipped'],
+    ['multi-paxos --server', 'this check has no lemmas'],
+  ])('refuses a requirement in %s', async (words, message) => {
+    expect(refusal(await check(words, 'true', '--skip-lemma', 'agreement'))).toContain(message);
+  });
+});
+
+test('a warning of the walks is printed before their report', async () => {
+  const { stderr } = await check('multi-paxos --server --walks 8 --steps 20', dictator());
+  expect(stderr).toMatch(/^warning: .*\[no-recovery\]\nwarning: .*\[no-restart\]\n$/);
+});
+
+describe('synod replay', () => {
+  const STALLS = commandOf('learner/empty-value-is-none');
+  test.for([
+    ['a search of a role', ACCEPTOR, misbehaving('stale prepare lowers the promise'), misbehaving('not')],
+    ['a malformed response', ACCEPTOR, misbehaving('no JSON'), misbehaving('not')],
+    [
+      'a search under other labels',
+      'paxos --acceptor --acceptors 1 --quick',
+      represents('empty-is-none'),
+      represents('none'),
+    ],
+    [
+      'a large run',
+      'paxos --acceptor --acceptors 2 --quick --walks 300',
+      commandOf('acceptor/empty-value-not-on-disk'),
+      commandOf('none'),
+    ],
+    ['a stall under other labels', 'paxos --learner --acceptors 1 --quick', STALLS, commandOf('none')],
+    [
+      'a walk of a role',
+      'paxos --acceptor --acceptors 1 --random-walks --walks 50 --property agreement',
+      misbehaving('stale prepare lowers the promise'),
+      misbehaving('not'),
+    ],
+    ['a search of Raft servers', 'raft --server --quick', example('raft', 'votes-twice'), example('raft')],
+    [
+      'a walk of Raft servers',
+      'raft --server --accept-sampled',
+      example('raft', 'votes-twice'),
+      example('raft'),
+    ],
+  ])(
+    'confirms %s with the wrong program, and not with the right one',
+    python,
+    async ([, words = '', wrong = '', right = '']) => {
+      const flag = words.split(' ')[1] as string;
+      const { stdout } = await check(words, wrong, '--json');
+      const { property, length } = JSON.parse(stdout).counterexample;
+      const saved = temporaryFile('found.json', stdout);
+      const replay = await synod('replay', saved, flag, wrong, '--json');
+      expect([replay.status, JSON.parse(replay.stdout || '{}')], replay.stderr).toMatchObject([
+        1,
+        { violated: property, replayed: length },
+      ]);
+      expect(refusal(await synod('replay', saved, flag, right))).toContain('cannot confirm the violation');
+      expect(refusal(await synod('replay', saved))).toContain(`${flag} COMMAND`);
+      expect(refusal(await synod('replay', saved, '--leader', wrong))).toContain(
+        'requires a report of a check with --leader',
+      );
+    },
+  );
+
+  test('confirms a counterexample of a design with a program', async () => {
+    const found = await report('test/fixtures/programs/ordered-program.mjs', '--param', 'hasFalseLemma=true');
+    const { status, stdout } = await synod('replay', temporaryFile('found.json', found));
+    expect([status, stdout]).toEqual([1, expect.stringContaining('receives-nothing is violated')]);
+  });
+});
