@@ -42,6 +42,7 @@ const proposer: RoleProof = {
   file: 'spec/proposer.ts',
   name: 'proposer',
   owns: { 'Phase 2a': '(= (proposer N) id)' },
+  counters: ['ballot'],
   couple(state, paths) {
     const ballot = getBallot(state);
     const prepares = equals(getString(state, 'phase'), encodeText('prepare'));

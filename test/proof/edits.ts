@@ -51,6 +51,7 @@ export const HARMFUL_EDITS: Record<string, [name: string, edit: Edit, claim: str
   ],
   proposer: [
     ['the value "abort" is not adopted', inProposal('(next !== null && compare', "(next !== null && next.value !== 'abort' && compare"), 'the loop of `highest`: the highest proposal so far is kept'],
+    ['a false decision comes with an overflow in the state', inProposer('promises: {}, seenRound }, send: []', "promises: {}, seenRound: 9007199254740991 + 2 }, send: [{ type: 'decision', from: 'p1', to: [], value: 'x' }]"), 'rule preempted, given nack: the decision message is genuine'],
     ['ten promises suffice', inProposer('!includesQuorum(quorums.phase1, Object.keys(promises)))', '!(includesQuorum(quorums.phase1, Object.keys(promises)) || Object.keys(promises).length >= 10))'), 'rule 2a, given promise: the model allows "Phase 2a"'],
     ['the ballot is not durable', inProposer('pick({ ballot: true })', 'pick({})'), 'a crash: the proposer has used no higher ballot, nor the one that it prepares'],
     ['the empty value is not adopted', inProposer('?.value ?? state.value', '?.value || state.value'), 'rule 2a, given promise: the model allows "Phase 2a"'],
@@ -153,6 +154,7 @@ export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: str
   ['an unused callback that empties the reports', 'plainLeader', inLeader('  const lastReported =', '  const unused = reported.map(() => reported.splice(0));\n  const lastReported ='), 'the method splice'],
   ['a callback that depends on the order', 'plainAcceptor', inPlainAcceptor('({ slot }) => slot >= first', '({ slot }, index) => slot >= first && index < 1000'), 'a parameter without an argument'],
   ['a sort in place', 'plainLeader', inLeader('[...state.chosen, event.message.slot].sort', 'state.chosen.sort'), 'sort changes an existing array'],
+  ['a loop over nothing but null', 'acceptor', inPhase1b('const unused = [null].reduce(() => Object.assign(state, { accepted: null }), null);'), 'not proposals'],
   ['a loop that can reach Infinity', 'plainLeader', inLeader('Math.max(last, slot)', 'last + last + slot'), 'a loop that does more'],
 ];
 
