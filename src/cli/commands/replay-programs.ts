@@ -1,6 +1,11 @@
 /** `synod replay` for the report of a check of external programs. A command in a report is never run. */
 import { z } from 'zod';
-import { SimulationReport, selectPropertyToShow } from '../../../model-check/internal.ts';
+import {
+  type Counterexample,
+  type Report,
+  SimulationReport,
+  selectPropertyToShow,
+} from '../../../model-check/internal.ts';
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
 import { ClusterSize, LOG_SERVER_PROPERTIES } from '../../conformance/log-servers/check.ts';
@@ -20,7 +25,6 @@ import { findScenario, replayRaftServers } from '../../conformance/raft/replay.t
 import { InputError, type PlaceFormatter, parseInput } from '../../input-error.ts';
 import type { RunOptions } from '../run-options.ts';
 import { getCommandsByRole } from './external.ts';
-import type { ReplayableReport } from './replay.ts';
 
 const LogServerReport = z.object({
   configuration: z.object({ servers: ClusterSize }),
@@ -54,7 +58,7 @@ const LargeRunReport = z.object({
 
 /** Gives the programs that the options name the steps of a report. */
 export function replayReport(
-  report: ReplayableReport,
+  report: Pick<Report, 'system' | 'configuration'> & { readonly counterexample: Counterexample },
   run: RunOptions,
   locate: PlaceFormatter,
 ): Promise<Replay> {

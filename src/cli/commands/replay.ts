@@ -58,7 +58,7 @@ const ReplayableReport = z.object({
   /** Only the checks of external programs have the property `well-behaved`. */
   properties: z.array(z.object({ name: z.string() })).optional(),
 });
-export type ReplayableReport = z.infer<typeof ReplayableReport>;
+type ReplayableReport = z.infer<typeof ReplayableReport>;
 
 type ReportedSystem = Omit<ReplayableReport, 'format' | 'counterexample'>;
 
@@ -121,7 +121,7 @@ export async function runReplay(file: string, options: Record<string, unknown>):
         { system: declared, replayed: replayCounterexample(declared, counterexample, locate) },
         'specification',
       );
-    const { withDesignPrograms } = await import('../../conformance/programs/own-system.ts');
+    const { withDesignPrograms } = await import('../../conformance/designs/check.ts');
     const { replayOnPrograms } = await import('../../conformance/programs/replay.ts');
     const callOptions = { ...DEFAULT_CALL_LIMITS, maxDeliveries: counterexample.steps.length + 1 };
     const replay = await withDesignPrograms(declared, callOptions, async (system, roles) =>

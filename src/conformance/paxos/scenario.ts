@@ -1,5 +1,5 @@
 import type { Mutant } from '../../../spec/mutants/index.ts';
-import type { ProgramsUnderTest } from '../programs/check.ts';
+import type { ProgramsUnderTest } from '../programs/plan/stage.ts';
 import type { Setup } from './setup/setup.ts';
 import type { RoleCommands } from './startup.ts';
 

@@ -7,27 +7,13 @@
  * same call.
  */
 import { checkDraft, type DraftReport } from '../../../model-check/internal.ts';
-import type { CallOptions } from './limits.ts';
 import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from './limits.ts';
 import type { OpaqueSystem } from './local-state.ts';
-import type { ScopePart } from './plan/scope.ts';
 import { Repetitions } from './repetition.ts';
 import type { ExternalRole } from './role.ts';
 import type { ConformanceDraft } from './stop-reason.ts';
 import { withVerdict } from './verdict.ts';
 import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
-
-/** The commands of the programs to check, and the options that apply in every scenario. */
-export interface ProgramsUnderTest<Commands> {
-  readonly commands: Commands;
-  readonly callOptions: CallOptions;
-  readonly checkOptions: ExternalCheckOptions;
-  /** The parts of the default check that the user's options rule out. */
-  readonly leftOut?: readonly ScopePart[];
-  /** The seed of the samples, and the total to which their planned numbers of walks are scaled. */
-  readonly sampling?: { readonly seed?: number; readonly walks?: number };
-  readonly skippedLemmas?: readonly string[] | undefined;
-}
 
 /** Explores every interleaving of a system, within the limits of the check. */
 export type ExploreSystem = (system: OpaqueSystem) => Promise<DraftReport>;

@@ -2,7 +2,7 @@
 import { isSameJson } from '../../../model-check/internal.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { InputError, previewValue } from '../../input-error.ts';
-import type { ProgramsUnderTest } from '../programs/check.ts';
+import type { ProgramsUnderTest } from '../programs/plan/stage.ts';
 import type { LineTransport } from '../programs/protocol-client.ts';
 import { ExternalRole, type ProgramOptions } from '../programs/role.ts';
 import { startProgram } from '../programs/startup.ts';

@@ -10,10 +10,9 @@ import {
   type Warning,
 } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
-import type { ProgramsUnderTest } from '../programs/check.ts';
 import { isBreak } from '../programs/local-state.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
-import type { StartedProgram } from '../programs/plan/stage.ts';
+import type { ProgramsUnderTest, StartedProgram } from '../programs/plan/stage.ts';
 import type { Replay } from '../programs/replay.ts';
 import { WalkPool, type WalkSubject, type WalkThreads } from './walk-pool.ts';
 

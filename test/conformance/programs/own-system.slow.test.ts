@@ -6,9 +6,9 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import shop from '../../../docs/examples/shop.ts';
 import { type CheckOptions, check, type Fact, type Report } from '../../../model-check/index.ts';
+import { checkUserSystem, checkWithStartedRoles } from '../../../src/conformance/designs/check.ts';
 import { ChildProgram } from '../../../src/conformance/programs/child.ts';
 import { inferRule } from '../../../src/conformance/programs/infer-rule.ts';
-import { checkUserSystem, checkWithStartedRoles } from '../../../src/conformance/programs/own-system.ts';
 import { program } from '../../../src/conformance/programs/program.ts';
 import { ExternalRole } from '../../../src/conformance/programs/role.ts';
 import { finishConformanceReport } from '../../../src/conformance/programs/stop-reason.ts';

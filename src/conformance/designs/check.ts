@@ -9,16 +9,16 @@ import type { Report, SimulationOptions, SimulationReport } from '../../../model
 import { linksOf } from '../../../model-check/internal.ts';
 import { groupBy } from '../../collections.ts';
 import type { AnySystem } from '../../systems/registry.ts';
-import { checkPrograms, type ExploreSystem } from './check.ts';
-import type { CallOptions, ExternalCheckOptions } from './limits.ts';
-import type { OpaqueSystem } from './local-state.ts';
-import { checkByStages } from './plan/run.ts';
-import { filterProgramActors } from './program.ts';
-import { ExternalRole } from './role.ts';
-import { startProgram, startUseAndStop } from './startup.ts';
-import type { ConformanceDraft } from './stop-reason.ts';
-import { countFailures, type HostSystem, withPrograms } from './system.ts';
-import { walkPrograms } from './walks.ts';
+import { checkPrograms, type ExploreSystem } from '../programs/check.ts';
+import type { CallOptions, ExternalCheckOptions } from '../programs/limits.ts';
+import type { OpaqueSystem } from '../programs/local-state.ts';
+import { checkByStages } from '../programs/plan/run.ts';
+import { filterProgramActors } from '../programs/program.ts';
+import { ExternalRole } from '../programs/role.ts';
+import { startProgram, startUseAndStop } from '../programs/startup.ts';
+import type { ConformanceDraft } from '../programs/stop-reason.ts';
+import { countFailures, type HostSystem, withPrograms } from '../programs/system.ts';
+import { walkPrograms } from '../programs/walks.ts';
 
 /** The safeguards for the actors and properties beside the programs. They are called while the programs run. */
 interface HostSafeguards {
