@@ -23,6 +23,7 @@ jobs:
       - run: npm ci
       - run: npm run docs -- --base "$BASE_PATH/"
         env:
+          SYNOD_SITE_ORIGIN: ${{ steps.pages.outputs.origin }}
           # The path is /REPOSITORY for a project's site, and empty for a custom domain.
           BASE_PATH: ${{ steps.pages.outputs.base_path }}
       - uses: actions/upload-pages-artifact@v5

@@ -42,6 +42,21 @@ export async function renderExperiment(name: string, { showsBoth = false } = {})
   return blocks.join('\n\n');
 }
 
+/** Renders the counterexample of an experiment as the sale of the last seat. */
+export async function renderOnBoard(name: string): Promise<string> {
+  const check = listChecks(name).at(-1)!;
+  const { caveats, run } = await recordOnce(check);
+  if (run?.property !== 'agreement' || !run.board)
+    throw new Error(`${name}: expected a run that sells the seat twice`);
+  const items = run.board.map(({ caption, remark, bar }, index, frames) => {
+    const news = bar.tone === (frames[index - 1]?.bar.tone ?? 'open') ? undefined : `${bar.fact}.`;
+    const emphasis = [remark, news].filter(Boolean).join(' ');
+    return `${index + 1}. ${caption}${emphasis && ` **${emphasis}**`}`;
+  });
+  const verdict = `✗ The checker sells the seat twice in ${steps(items.length)}${caveats.minimality}.`;
+  return [fence('sh', formatCheckCommand(check)), verdict, items.join('\n')].join('\n\n');
+}
+
 export async function renderCheck(check: CheckSpec): Promise<string> {
   const command = formatCheckCommand(check);
   const { finding, caveats, run } = await recordOnce(check);

@@ -7,7 +7,7 @@ import { renderCliPage } from '../cli-page.ts';
 import { GALLERY_FOLDERS } from '../gallery-entry.ts';
 import { readGeneratedFile } from '../generated.ts';
 import { fence, linkFrom } from '../markdown.ts';
-import { countSteps, renderExperiment } from './checks.ts';
+import { countSteps, renderExperiment, renderOnBoard } from './checks.ts';
 import { excerpt } from './excerpt.ts';
 import { formatPart, listParts, type Part, replaceParts } from './parts.ts';
 import { embedPicture } from './pictures.ts';
@@ -32,8 +32,9 @@ async function renderPart(path: string, { kind, argument }: Part): Promise<strin
   const [first = '', ...others] = argument.split(' ');
   switch (kind) {
     case 'still': {
-      const [, name, whole] = /^<TryIt name="(.+)"( whole)? \/>$/.exec(argument) ?? [];
-      return name ? renderExperiment(name, { showsBoth: whole !== undefined }) : renderStill(path, argument);
+      const [, name, option] = /^<TryIt name="(.+)"(?: (whole|board))? \/>$/.exec(argument) ?? [];
+      if (name && option === 'board') return renderOnBoard(name);
+      return name ? renderExperiment(name, { showsBoth: option === 'whole' }) : renderStill(path, argument);
     }
     case 'picture':
       return embedPicture(path, argument);

@@ -50,7 +50,6 @@ function showSandbox(): VotePicture {
 const PICTURES: Readonly<Record<string, () => VotePicture>> = {
   'sold-once': () => findScene('own-value', 'Rule on'),
   'sold-twice': () => findScene('own-value', 'Rule off'),
-  'broken-promise': () => findScene('accepts-lower', 'Rule off'),
   majorities: showMajorities,
   latecomer: () => showLatecomer(),
   'latecomer-revealed': () => showLatecomer('Bo'),

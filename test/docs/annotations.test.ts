@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { annotate, renderComment } from '../../docs/.vitepress/build/annotations.ts';
+import { annotate, formatForPhones, renderComment } from '../../docs/.vitepress/build/annotations.ts';
 import { listMistakes } from '../../docs/.vitepress/build/mistakes.ts';
 import { root } from '../../docs/.vitepress/build/paths.ts';
 import { listAnnotatedFiles } from '../../docs/.vitepress/build/sources.ts';
@@ -8,7 +8,7 @@ import { logMutants } from '../../spec/log/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 
 const mistakes = listMistakes();
-const files = listAnnotatedFiles().map((file) => ({ file, ...annotate(file, mistakes) }));
+const files = listAnnotatedFiles().map(({ path: file }) => ({ file, ...annotate(file, mistakes) }));
 
 /** Returns the file and the first line of each section that lists the mutant. */
 const findSections = (mutant: string) =>
@@ -29,6 +29,19 @@ test('an annotated file has every word of its source, in order', () => {
     ];
     expect(parts.join(' ').match(/\w+/g), file).toEqual(readFileSync(`${root}${file}`, 'utf8').match(/\w+/g));
   }
+});
+
+test('the code for phones has the same words in short lines, and only the schemas and types are set aside', () => {
+  const { sections } = annotate('spec/proposer.ts', mistakes);
+  const narrow = formatForPhones('spec/proposer.ts', mistakes);
+  expect(narrow.map((code) => code.match(/\w+/g))).toEqual(sections.map(({ code }) => code.match(/\w+/g)));
+  expect(
+    narrow.flatMap((code) => code.split('\n')).filter((line) => line.length > 48 && !/^ *\/[/*]/.test(line)),
+  ).toEqual([]);
+  expect(sections.filter(({ isType }) => isType).map(({ code }) => code.split(' ')[2])).toEqual([
+    'ProposerState',
+    'Start',
+  ]);
 });
 
 test('every mutant of Paxos and the log is listed in some section', () => {

@@ -23,6 +23,24 @@ test('the notes mark the faulty step, the first chosen value and the violation',
   expect([steps[0]?.label, steps.at(-1)?.label]).toEqual(['1.p1', 'v1']);
 });
 
+test("the board tells the checker's run with Ann and Bo, and marks the faulty step", async () => {
+  const { board = [], steps } = await run('own-value');
+  expect(board).toHaveLength(steps.length);
+  expect(board.filter(({ remark }) => remark).map(({ caption, remark }) => `${caption} ${remark}`)).toEqual([
+    'Bo gets the promise of server 2, and asks for votes for Bo. With every rule in place, Bo gets the promise of server 2, and asks for votes for Ann.',
+  ]);
+  expect(board.at(-1)?.rows.map(({ votes }) => votes.join())).toEqual([',Ann,Ann', 'Bo,Bo,']);
+});
+
+test.each([...page('index').matchAll(/<TryIt name="(.+)" board/g)].map(([, name]) => name as 'own-value'))(
+  'the board of %s agrees with the checker on what is chosen after each step',
+  async (name) => {
+    const { board = [], bars } = await run(name);
+    expect(board.map(({ bar }) => bar.tone)).toEqual(bars.map(({ tone }) => tone));
+    expect(JSON.stringify(board.map(({ caption, remark }) => [caption, remark]))).not.toMatch(/\b[pva]\d/);
+  },
+);
+
 test('the notes blame the faulty acceptor, and not a correct replica that sends two messages', async () => {
   const { notes } = await run('truncated');
   expect(notes.find(({ remark }) => remark.includes('With every rule'))?.text).toMatch(/^a1 promises/);
@@ -67,8 +85,8 @@ test('each explorer preset reaches its coverage goal, and the bar says who knows
 });
 
 test('the tutorial names the same ballot and slots as its counterexamples', async () => {
-  const [, ballot] = (await run('ballot-reused')).facts.match(/^\((\S+), v1\) and \(\1, v2\)/) ?? [];
-  expect(page('phases')).toContain(`Ballot \`${ballot}\` then has two values`);
+  expect((await run('ballot-reused')).facts).toMatch(/^\((\S+), v1\) and \(\1, v2\)/);
+  expect(page('index')).toContain('One ballot then has two values');
   const [applied, missing] = (await run('gaps')).facts.match(/slot \d/g) ?? [];
   expect(page('machine')).toContain(`applies ${applied} before ${missing}`);
 });

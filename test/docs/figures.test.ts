@@ -225,8 +225,7 @@ test('the same sandbox moves sell the seat twice only when a rule is switched of
 });
 
 test('the text on the duel names the ballots of its figure', () => {
-  const [, paragraph = ''] =
-    /## The duel\n\n(.*)/.exec(readFileSync('docs/reading/progress.md', 'utf8')) ?? [];
+  const [, paragraph = ''] = /## The duel\n\n(.*)/.exec(readFileSync('docs/reading/index.md', 'utf8')) ?? [];
   const asked = duel(false).filter(({ request }) => request === 'prepare');
   expect(paragraph.match(/\d\.p\d/g)).toEqual(asked.slice(0, 4).map(({ ballot }) => ballot));
 });

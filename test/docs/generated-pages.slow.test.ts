@@ -14,8 +14,8 @@ test.each(drawPictures())('%s is current; npm run pages redraws it', (path, svg)
 });
 
 test.each([
-  ['docs/reading/acceptors.md', /(?<=open -->)\d+/],
-  ['docs/reading/acceptors.md', /is violated/],
+  ['docs/reading/argument.md', /(?<=open -->)\d+/],
+  ['docs/reading/argument.md', /is violated/],
   ['docs/your-own-server.md', /export interface/],
   ['docs/cli.md', /--max-states/],
   ['spec/raft/mutants/README.md', /`votes-twice`/],

@@ -57,6 +57,13 @@ describe('the files of the built site', () => {
     expect(descriptions.filter((text, at) => !text || descriptions.indexOf(text) < at)).toEqual([]);
   });
 
+  test('give the page on Paxos its title and a preview image', () => {
+    const page = readFileSync(join(site, 'reading/index.html'), 'utf8');
+    expect(page).toMatch(/<meta property="og:title" content="Paxos/);
+    const [, image = ''] = /<meta property="og:image" content="([^"]+)"/.exec(page) ?? [];
+    expect(readFileSync(join(site, image)).toString('latin1', 1, 4)).toBe('PNG');
+  });
+
   test('include the references and the tables of the galleries', () => {
     const read = (page: string) => readFileSync(join(site, page), 'utf8');
     expect(read('api/synod/node.html')).toContain('id="startnode"');
@@ -106,19 +113,21 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     await visit(page, `${open.url}/source.html#path=spec/acceptor.ts`);
     const rule = page.locator('section', { hasText: 'const phase2b' });
     const findBoxes = async () => ({
-      code: (await rule.locator('.shiki').boundingBox())!,
+      code: (await rule.locator('.shiki:visible').boundingBox())!,
       sentence: (await rule.locator('q', { hasText: 'receives an accept request' }).boundingBox())!,
     });
     const wide = await findBoxes();
+    expect(await page.locator('h1:visible').allInnerTexts()).toEqual(['The acceptor']);
+    expect(await page.locator('.annotated section').first().innerText()).toContain('const phase1b');
     expect(wide.sentence.x + wide.sentence.width).toBeLessThan(wide.code.x);
     await page.setViewportSize({ width: 390, height: 800 });
     const narrow = await findBoxes();
     expect(narrow.sentence.y + narrow.sentence.height).toBeLessThan(narrow.code.y);
-    expect(await rule.locator('pre').evaluate((pre) => pre.scrollWidth - pre.clientWidth)).toBe(0);
+    expect(await rule.locator('pre:visible').evaluate((pre) => pre.scrollWidth - pre.clientWidth)).toBe(0);
     expect(await rule.getByText('accepts-lower').getAttribute('href')).toMatch(
       /\/gallery\.html#accepts-lower$/,
     );
-    await page.getByRole('link', { name: 'Next: spec/proposer.ts' }).click();
+    await page.getByRole('link', { name: 'Next: The proposer' }).click();
     await page.getByText('A proposer selects a proposal number').waitFor();
     expect(complaints).toEqual([]);
     await context.close();

@@ -1,8 +1,11 @@
 /** Splits a file of the specification into sections, in which a doc comment stands as prose next to its code. */
+import { execFileSync } from 'node:child_process';
+import { createRequire } from 'node:module';
 import ts from 'typescript';
 import { declares, parseSource } from '../../../scripts/pages/excerpt.ts';
 import type { AnnotatedSection, Annotations } from '../site/source.ts';
 import type { Mistake } from './mistakes.ts';
+import { root } from './paths.ts';
 
 /**
  * Returns the file's opening comment, its imports, and a section for each documented declaration. A declaration
@@ -10,8 +13,11 @@ import type { Mistake } from './mistakes.ts';
  *
  * @throws Error if a mistake belongs to a declaration that the file does not have
  */
-export function annotate(file: string, allMistakes: readonly Mistake[]): Annotations {
-  const source = parseSource(file);
+export function annotate(
+  file: string,
+  allMistakes: readonly Mistake[],
+  source = parseSource(file),
+): Annotations {
   const { text, statements } = source;
   const findComment = (position: number) =>
     ts.getLeadingCommentRanges(text, position)?.find(({ pos }) => text.startsWith('/**', pos));
@@ -37,6 +43,9 @@ export function annotate(file: string, allMistakes: readonly Mistake[]): Annotat
     return {
       proseHtml: toProse(comment),
       code: text.slice(comment?.end ?? statement.pos, starts[index + 1]?.pos).trim(),
+      isType: statements
+        .filter(({ pos }) => pos >= statement.pos && pos < (starts[index + 1]?.pos ?? text.length))
+        .every(declaresType),
       mistakes: mistakes
         .filter((mistake) => mistake.statement === statement)
         .map(({ mutant }) => ({
@@ -52,6 +61,33 @@ export function annotate(file: string, allMistakes: readonly Mistake[]): Annotat
     imports: text.slice(opening?.end, starts[0]?.pos).trim(),
     sections,
   };
+}
+
+function declaresType(statement: ts.Statement): boolean {
+  if (!ts.isVariableStatement(statement)) return !ts.isFunctionDeclaration(statement);
+  return statement.declarationList.declarations.every(({ initializer }) =>
+    /^z\s*\./.test(initializer?.getText() ?? ''),
+  );
+}
+
+/** This many characters of code fit on a screen of 390 pixels. */
+const NARROW_LINE_CHARS = 48;
+
+/** Returns the code of each section of a file, as the formatter breaks it into short lines. */
+export function formatForPhones(file: string, mistakes: readonly Mistake[]): string[] {
+  const biome = createRequire(import.meta.url).resolve('@biomejs/biome/bin/biome');
+  const text = execFileSync(
+    process.execPath,
+    [biome, 'format', `--stdin-file-path=${file}`, `--line-width=${NARROW_LINE_CHARS}`],
+    {
+      cwd: root,
+      input: parseSource(file).text,
+      encoding: 'utf8',
+    },
+  );
+  return annotate(file, mistakes, ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true)).sections.map(
+    ({ code }) => code,
+  );
 }
 
 /** Renders a doc comment as HTML. A blank line, an item of a list and a tag each start a paragraph. */

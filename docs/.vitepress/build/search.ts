@@ -1,5 +1,7 @@
 /** The ranking of the site's search. */
 import type { DefaultTheme } from 'vitepress';
+import { annotate } from './annotations.ts';
+import { listAnnotatedFiles } from './sources.ts';
 
 /** The index has these words in front of a page's title, because readers search for them and the titles lack them. */
 const TITLE_PREFIXES: Readonly<Record<string, string>> = {
@@ -34,6 +36,19 @@ function processTerm(term: string): string | null {
   return /^(vs|versus|differences?|differs)$/.test(word) ? 'differ' : word;
 }
 
+/** The source viewer loads its files later, so the index gets a section for each annotated file, with the file's address. */
+function renderAnnotatedFiles(): string {
+  const sections = listAnnotatedFiles().map(({ path, title }) => {
+    const { introductionHtml, sections } = annotate(path, []);
+    const text = sections.map(
+      ({ proseHtml, code }) =>
+        `${proseHtml} ${code.match(/(?<=^(export )?(const|function) )\w+/gm)?.join(' ') ?? ''}`,
+    );
+    return `<h1>${title}, annotated <a href="#path=${path}">#</a></h1>${introductionHtml} ${text.join(' ')}`;
+  });
+  return sections.join('\n');
+}
+
 export const searchOptions: DefaultTheme.LocalSearchOptions = {
   detailedView: false,
   // A whole word counts far more than a longer word that starts with it, as "client" does with "CLI".
@@ -42,6 +57,7 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
     searchOptions: { boostDocument, weights: { prefix: 0.1, fuzzy: 0.1 } },
   },
   _render(source, env, md) {
+    if (env.relativePath === 'docs/source.md') return renderAnnotatedFiles();
     const html = md.render(source, env);
     const prefix = TITLE_PREFIXES[env.relativePath];
     return prefix ? html.replace(/<h1[^>]*>/, `$&${prefix}: `) : html;

@@ -19,27 +19,22 @@ const lessons = (...names: string[]): string[] => inDocs(...names.map((name) => 
 const start: Section = {
   Start: [
     'README.md',
-    ...inDocs('install', 'first-bug', 'reading-a-report', 'implementations'),
+    ...inDocs('install', 'first-acceptor', 'reading-a-report', 'implementations'),
     'CHANGELOG.md',
   ],
 };
 
 const learn: Section = {
-  Learn: lessons('index', 'acceptors', 'p2', 'phases', 'progress', 'log', 'database', 'raft', 'answers'),
+  Learn: lessons('index', 'log', 'database', 'raft', 'answers'),
   "Lamport's argument": lessons('argument', 'machine', 'questions', 'since-2001', 'specification'),
   'Try it': inDocs('explorer', 'check'),
 };
 
 const check: Section = {
-  'Check Paxos code': inDocs(
-    'is-my-code-paxos',
-    'first-acceptor',
-    'your-own-implementation',
-    'multi-paxos-server',
-  ),
+  'Check Paxos code': inDocs('is-my-code-paxos', 'your-own-implementation', 'multi-paxos-server'),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
   'Check a design': [
-    ...inDocs('your-own-system', 'liveness', 'warnings', 'low-level-systems'),
+    ...inDocs('first-bug', 'your-own-system', 'liveness', 'warnings', 'low-level-systems'),
     'examples/protocols/README.md',
   ],
   'Check logs and histories': inDocs('traces', 'histories'),

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { groupBy } from '../../../src/collections.ts';
-import { type Source, sourceDataPath } from '../site/source.ts';
-import { annotate } from './annotations.ts';
+import { type AnnotatedFile, type Source, sourceDataPath } from '../site/source.ts';
+import { annotate, formatForPhones } from './annotations.ts';
 import { listMistakes } from './mistakes.ts';
 import { root } from './paths.ts';
 
@@ -14,7 +14,12 @@ export function sourceFiles(): string[] {
 }
 
 /** Returns the files of the annotated specification in reading order, which its table of contents defines. */
-export const listAnnotatedFiles = (): string[] => linkedFrom('docs/reading/specification.md');
+export function listAnnotatedFiles(): AnnotatedFile[] {
+  const rows = readFileSync(`${root}docs/reading/specification.md`, 'utf8').matchAll(
+    /^\| \[(.+?)]\(\.\.\/\.\.\/(.+?)\)/gm,
+  );
+  return [...rows].map(([, title = '', path = '']) => ({ path, title }));
+}
 
 /** The documents that are pages of the site. */
 function documents(): string[] {
@@ -58,13 +63,16 @@ export function writeSources(siteFolder: string): void {
   const annotated = listAnnotatedFiles();
   const mistakes = listMistakes();
   for (const file of files)
-    if (!annotated.includes(file)) write(file, { text: readFileSync(`${root}${file}`, 'utf8') });
-  for (const [index, file] of annotated.entries()) {
+    if (!annotated.some(({ path }) => path === file))
+      write(file, { text: readFileSync(`${root}${file}`, 'utf8') });
+  for (const [index, { path: file, title }] of annotated.entries()) {
     const annotations = annotate(file, mistakes);
     const importedFiles = (annotations.imports.match(/(?<=from ')[^']+/g) ?? [])
       .map((specifier) => posix.join(file, '..', specifier))
       .filter((path) => files.includes(path));
-    write(file, { ...annotations, importedFiles, next: annotated[index + 1] });
+    const narrow = formatForPhones(file, mistakes);
+    const sections = annotations.sections.map((section, at) => ({ ...section, narrowCode: narrow[at] }));
+    write(file, { ...annotations, title, sections, importedFiles, next: annotated[index + 1] });
   }
   for (const [folder, itsFiles] of groupBy(files, dirname)) write(folder, { files: itsFiles });
 }

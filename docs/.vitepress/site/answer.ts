@@ -6,9 +6,13 @@ import {
   type Property,
   type Report,
 } from '../../../model-check/index.ts';
+import { findMutant } from '../../../spec/mutants/index.ts';
+import { topologyOf } from '../../../spec/single-decree/configuration.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { type Caveats, collectCaveats } from './caveats.ts';
+import { deviation } from './commentary.ts';
+import { boardOf } from './figures/board.ts';
 import { systemOf } from './question.ts';
 import { type Broken, brokenStory } from './story.ts';
 
@@ -38,7 +42,13 @@ export async function answer(question: CheckSpec, options: CheckOptions = {}): P
       : systemOf({ system: question.system, configuration: configuration as Record<string, unknown> }).system;
   // The run to a goal introduces a system, so its diagram also has the actors that do nothing.
   const showsIdleActors = question.goal !== undefined;
-  return { report, caveats, broken: brokenStory(counterexample, system, correct, showsIdleActors) };
+  const broken = brokenStory(counterexample, system, correct, showsIdleActors);
+  if (question.system !== 'paxos' || configuration['learners'] !== 0) return { report, caveats, broken };
+  const { acceptors, quorums } = topologyOf(configuration);
+  const { steps } = counterexample;
+  const ownQuorums = findMutant(question.mutant ?? '')?.quorums?.(acceptors);
+  const board = boardOf(steps, acceptors, ownQuorums ?? quorums, correct && deviation(correct, steps));
+  return { report, caveats, broken: { ...broken, board } };
 }
 
 /** The system with one property only, which a shortest way to the goal breaks. */

@@ -105,14 +105,21 @@ function* replayed(system: AnySystem, steps: readonly CounterexampleStep[]) {
 }
 
 /** The first step in which the correct rules send something else. */
-function deviation(correct: AnySystem, steps: readonly CounterexampleStep[]) {
+export interface Deviation {
+  readonly number: number;
+  /** The messages that the correct rules send. */
+  readonly sent: CounterexampleStep['sent'];
+  readonly text: string;
+}
+
+export function deviation(correct: AnySystem, steps: readonly CounterexampleStep[]): Deviation | undefined {
   for (const { step, taken } of replayed(correct, steps)) {
     const { sent, number } = describeStep(correct, taken, step.number);
     // The search and the replay may list the messages of a step in different orders.
     const shown = (messages: typeof sent) =>
       listed(messages.map((message) => correct.show?.(message)).sort());
     if (shown(sent) === shown(step.sent)) continue;
-    return { number, text: `with every rule in place, it would send ${shown(sent) || 'nothing'}` };
+    return { number, sent, text: `with every rule in place, it would send ${shown(sent) || 'nothing'}` };
   }
   return undefined;
 }

@@ -63,74 +63,74 @@ export const experiments = {
   },
   halves: {
     title: 'What makes a quorum: two acceptors',
-    without: 'Half of them suffice',
+    without: 'Half is a quorum',
     ...paxosWithout('half-is-a-quorum', { acceptors: 2, proposers: 2, ballots: 1 }),
   },
   apart: {
     title: 'Must the quorums of the two phases meet?',
-    without: 'They need not',
+    without: 'The quorums need not meet',
     ...paxosWithout('quorums-apart', three),
   },
   'one-is-asked': {
     title: 'Phase 2 waits for a majority: how many must phase 1 ask?',
-    without: 'Any one',
+    without: 'Phase 1 asks any one',
     ...paxosWithout('one-is-asked', three),
   },
   unasked: { title: 'Numbers, and nobody is asked first', broken: { system: 'docs/reading/unasked.ts' } },
   'own-value': {
     title: 'The proposer takes the value that is reported',
-    without: 'It takes its own',
+    without: 'Bo ignores the reports',
     ...paxosWithout('own-value', three),
   },
   'highest-value': {
     title: 'Of several values reported, that of the highest ballot',
-    without: 'The first reported',
+    without: 'The first report wins',
     ...paxosWithout('first-reported', threeBallots),
   },
   'most-often': { title: 'The value that is reported most often', ...demonstration('most-often-reported') },
   'keeps-promise': {
     title: 'An acceptor accepts nothing below its promise',
-    without: 'It accepts anything',
+    without: 'Servers break their promises',
     ...paxosWithout('accepts-lower', three),
   },
   'promise-durable': {
     title: 'A promise survives a crash',
-    without: 'It is forgotten',
+    without: 'The promise is forgotten',
     ...paxosWithout('promise-not-durable', threeWithCrash),
   },
   'accepted-durable': {
     title: 'What was accepted survives a crash',
-    without: 'It is forgotten',
+    without: 'The vote is forgotten',
     ...paxosWithout('accepted-not-durable', threeWithCrash),
   },
   'write-first': {
     title: 'First to the disk, then to the network',
-    without: 'First to the network',
+    without: 'The reply comes first',
     ...paxosWithout('send-before-write', threeWithCrash),
   },
   'ballot-reused': {
     title: 'A proposer never uses a ballot twice',
-    without: 'It counts in memory',
+    without: 'The ballot is forgotten',
     ...paxosWithout('ballot-reused', threeWithCrash),
   },
   'shared-ballots': {
     title: 'A ballot belongs to one proposer',
-    without: 'Two share it',
+    without: 'Two share a ballot',
     ...paxosWithout('shared-ballots', three),
   },
   'counted-twice': {
     title: 'The proposer counts acceptors',
-    without: 'It counts messages',
+    without: 'Messages are counted',
     ...paxosWithout('promise-counted-twice', three),
   },
   'old-promises': {
     title: 'Promises count for the ballot that they were given to',
-    without: 'Old ones are kept',
+    without: 'Old promises count',
     ...paxosWithout('old-promises-kept', { acceptors: 3, proposers: 2, ballots: [2, 1] }),
   },
   literal: {
     title: 'Accepting a ballot also promises it',
-    without: 'It does not',
+    without: 'Accepting promises nothing',
     ...paxosWithout('accepting-is-no-promise', threeBallots),
   },
   'literal-highest': {
@@ -144,12 +144,12 @@ export const experiments = {
   },
   'one-ballot': {
     title: 'A learner adds up votes of one ballot',
-    without: 'Of any ballots',
+    without: 'Votes of any ballots add up',
     ...paxosWithout('learner-counts-values', { acceptors: 3, proposers: 2, learners: 1, ballots: 1 }),
   },
   announced: {
     title: 'A value is announced when it is chosen',
-    without: 'After phase 1',
+    without: 'Announced after phase 1',
     ...paxosWithout('announced-after-phase-1', { acceptors: 3, proposers: 1, learners: 1, ballots: 1 }),
   },
   duel: { title: 'Two proposers, two ballots each', broken: { system: 'docs/reading/duel.ts' } },
@@ -159,22 +159,22 @@ export const experiments = {
   },
   'phase-1-once': {
     title: 'A new leader asks before it proposes',
-    without: 'It just begins',
+    without: 'Phase 1 is skipped',
     ...logWithout('phase-1-skipped', { acceptors: 3, leaders: 2, slots: 2, commands: 2 }),
   },
   gaps: {
     title: 'Commands are applied without gaps',
-    without: 'As they are decided',
+    without: 'Gaps are skipped',
     ...logWithout('gap-applied', { acceptors: 1, leaders: 1, replicas: 1, slots: 2, commands: 2 }),
   },
   twice: {
     title: 'A command takes effect once',
-    without: 'As often as it is chosen',
+    without: 'Each copy is applied',
     ...logWithout('applied-twice', { acceptors: 1, leaders: 1, replicas: 1, slots: 2, commands: 1 }),
   },
   'read-confirmed': {
     title: 'A leader asks whether it has been deposed before it serves a read',
-    without: 'It trusts itself',
+    without: 'The leader trusts itself',
     whole: { system: 'multi-paxos', configuration: aClientReads },
     // What a client sees of it; the leader's own record is wrong sooner.
     broken: {
@@ -186,7 +186,7 @@ export const experiments = {
   },
   'read-applied': {
     title: 'A replica answers a read when it has applied the log that far',
-    without: 'With what it has',
+    without: 'The replica answers at once',
     ...logWithout('read-at-any-replica', aClientReads),
   },
   truncated: {
@@ -196,7 +196,7 @@ export const experiments = {
   },
   'change-at-once': {
     title: 'A change of the acceptors is in force a window later',
-    without: 'At once',
+    without: 'The change applies at once',
     ...logWithout('change-at-once', {
       acceptors: 1,
       leaders: 2,

@@ -2,10 +2,17 @@
 export type Source = { readonly text: string } | AnnotatedSource | { readonly files: readonly string[] };
 
 export interface AnnotatedSource extends Annotations {
+  /** The name of the role or the feature, such as "The acceptor". */
+  readonly title: string;
   /** The paths of the imported files that the site has. */
   readonly importedFiles: readonly string[];
-  /** The path of the file to read next. */
-  readonly next: string | undefined;
+  /** The file to read next. */
+  readonly next: AnnotatedFile | undefined;
+}
+
+export interface AnnotatedFile {
+  readonly path: string;
+  readonly title: string;
 }
 
 export interface Annotations {
@@ -17,6 +24,10 @@ export interface Annotations {
 export interface AnnotatedSection {
   readonly proseHtml: string;
   readonly code: string;
+  /** The same code in lines that fit on a phone. */
+  readonly narrowCode?: string | undefined;
+  /** Whether the section declares a schema or a type, and no function. */
+  readonly isType: boolean;
   /** The mutants that change this code. */
   readonly mistakes: readonly {
     readonly name: string;

@@ -1,9 +1,13 @@
 <script setup lang="ts">
 import { withBase } from 'vitepress';
+import { computed } from 'vue';
 import type { AnnotatedSource } from '../site/source.ts';
 import SourceCode from './SourceCode.vue';
 
-defineProps<{ source: AnnotatedSource }>();
+const { source } = defineProps<{ source: AnnotatedSource }>();
+
+/** A file declares its schemas and types first, but a reader comes for the rules. */
+const sections = computed(() => source.sections.toSorted((a, b) => Number(a.isType) - Number(b.isType)));
 
 /** A longer list is folded, so that it does not push the next rule off the screen. */
 const MAX_UNFOLDED_MISTAKES = 4;
@@ -12,17 +16,11 @@ const MAX_UNFOLDED_MISTAKES = 4;
 <template>
   <div class="annotated">
     <div class="prose" v-html="source.introductionHtml" />
-    <details>
-      <summary>Imports</summary>
-      <SourceCode :code="source.imports" language="typescript" />
-      <ul>
-        <li v-for="file in source.importedFiles" :key="file"><a :href="`#path=${file}`">{{ file }}</a></li>
-      </ul>
-    </details>
-    <section v-for="{ proseHtml, code, mistakes } in source.sections" :key="code">
+    <section v-for="{ proseHtml, code, narrowCode, mistakes } in sections" :key="code">
       <div class="prose" v-html="proseHtml" />
       <div>
-        <SourceCode :code="code" language="typescript" />
+        <div class="wide-code"><SourceCode :code="code" language="typescript" /></div>
+        <div class="narrow-code"><SourceCode :code="narrowCode ?? code" language="typescript" /></div>
         <details v-if="mistakes.length > 0" class="mistakes" :open="mistakes.length <= MAX_UNFOLDED_MISTAKES">
           <summary>Ways to get this wrong ({{ mistakes.length }})</summary>
           <ul>
@@ -33,9 +31,16 @@ const MAX_UNFOLDED_MISTAKES = 4;
         </details>
       </div>
     </section>
+    <details>
+      <summary>Imports</summary>
+      <SourceCode :code="source.imports" language="typescript" />
+      <ul>
+        <li v-for="file in source.importedFiles" :key="file"><a :href="`#path=${file}`">{{ file }}</a></li>
+      </ul>
+    </details>
     <nav aria-label="Annotated files">
       <a :href="withBase('/reading/specification.html')">All annotated files</a>
-      <a v-if="source.next" :href="`#path=${source.next}`">Next: {{ source.next }}</a>
+      <a v-if="source.next" :href="`#path=${source.next.path}`">Next: {{ source.next.title }}</a>
     </nav>
   </div>
 </template>
@@ -75,6 +80,18 @@ const MAX_UNFOLDED_MISTAKES = 4;
   font-size: 12px;
   white-space: pre-wrap;
   overflow-wrap: anywhere;
+}
+
+@media (width < 560px) {
+  .wide-code {
+    display: none;
+  }
+}
+
+@media (width >= 560px) {
+  .narrow-code {
+    display: none;
+  }
 }
 
 @media (min-width: 1024px) {

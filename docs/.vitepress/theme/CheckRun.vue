@@ -9,17 +9,25 @@ import type { Recorded } from '../site/record.ts';
 import { digits, steps } from '../site/words.ts';
 import { type Asking, ask } from './ask.ts';
 import CommandLine from './CommandLine.vue';
+import BoardRun from './figures/BoardRun.vue';
 import ReportView from './ReportView.vue';
 import RunStory from './RunStory.vue';
 import VerdictCaveats from './VerdictCaveats.vue';
 
 /** A check that runs here, in the page: a button, how it goes, and what is found. */
-const { question, recorded, command } = defineProps<{
+const {
+  question,
+  recorded,
+  command,
+  board = false,
+} = defineProps<{
   question: CheckSpec;
   /** What was found when the site was built. */
   recorded?: Recorded | undefined;
   /** The same on the command line. */
   command: string;
+  /** Shows a counterexample on the board of Ann and Bo, and no other run. */
+  board?: boolean;
 }>();
 
 const asking = shallowRef<Asking>();
@@ -75,14 +83,15 @@ defineExpose({ run });
     <div v-if="!found && !wrong && recorded" class="recorded">
       <p v-if="recorded.finding.verdict === 'holds'">
         Every property holds in all {{ digits(recorded.finding.states) }} states.
-        <template v-if="recorded.run">The diagram shows a run in which {{ recorded.run.statement }}.</template>
+        <template v-if="recorded.run && !board">The diagram shows a run in which {{ recorded.run.statement }}.</template>
       </p>
+      <p v-else-if="board">The checker sells the seat twice in {{ steps(recorded.run?.steps.length) }}{{ recorded.caveats.minimality }}.</p>
       <p v-else>The checker finds that <strong>{{ recorded.run?.property }}</strong> is violated in {{ steps(recorded.run?.steps.length) }}{{ recorded.caveats.minimality }}.</p>
       <VerdictCaveats :caveats="recorded.caveats" is-scope-folded />
       <p v-if="recorded.caveats.cycle" class="doubt">{{ recorded.caveats.cycle }}</p>
     </div>
     <div aria-live="polite">
-      <ReportView v-if="found" :found />
+      <ReportView v-if="found" :found :board />
       <p v-if="found?.broken">
         <a :href="`${withBase('/explorer.html')}#${formatLink({ check: question, goal: found.broken.property })}`">Open this run in the explorer</a>
       </p>
@@ -92,6 +101,9 @@ defineExpose({ run });
       </p>
     </div>
     <!-- The text of a lesson explains this run, so it stays until the check has a run of its own to show. -->
-    <RunStory v-if="recorded?.run && !found?.broken" :story="recorded.run" />
+    <template v-if="recorded?.run && !found?.broken">
+      <RunStory v-if="!board" :story="recorded.run" />
+      <BoardRun v-else-if="recorded.run.board && recorded.finding.verdict === 'violated'" :board="recorded.run.board" />
+    </template>
   </div>
 </template>

@@ -3,11 +3,12 @@ import { computed } from 'vue';
 import { nameViolations } from '../../../src/report/caveats.ts';
 import type { Answer } from '../site/answer.ts';
 import { digits, steps } from '../site/words.ts';
+import BoardRun from './figures/BoardRun.vue';
 import RunStory from './RunStory.vue';
 import VerdictCaveats from './VerdictCaveats.vue';
 
 /** What the checker found. */
-const { found } = defineProps<{ found: Answer }>();
+const { found, board = false } = defineProps<{ found: Answer; board?: boolean }>();
 
 const report = computed(() => found.report);
 const marks = { holds: '✓', violated: '✗', incomplete: '?' } as const;
@@ -37,7 +38,8 @@ const words = { holds: 'holds', violated: 'violated', incomplete: 'not decided' 
         <em>{{ found.broken.statement }}</em>
       </p>
       <p v-if="found.caveats.cycle" class="doubt">{{ found.caveats.cycle }}</p>
-      <RunStory :story="found.broken" />
+      <BoardRun v-if="board && found.broken.board" :board="found.broken.board" />
+      <RunStory v-else :story="found.broken" />
     </div>
     <details>
       <summary>Properties and coverage goals</summary>

@@ -6,10 +6,16 @@ import { data } from '../site/findings.data.ts';
 import CheckRun from './CheckRun.vue';
 
 /** An experiment of the reading: check it, take a rule away, put it back. */
-const { name, whole = false } = defineProps<{
+const {
+  name,
+  whole = false,
+  board = false,
+} = defineProps<{
   name: keyof typeof experiments;
   /** Begins with every rule in place, and not with the run in which one is missing. */
   whole?: boolean;
+  /** Shows a counterexample on the board of Ann and Bo, instead of in the checker's notation. */
+  board?: boolean;
 }>();
 
 const experiment = computed<Experiment>(() => experiments[name]);
@@ -25,6 +31,6 @@ const recorded = computed(() => data[name]?.[isBroken.value ? 'broken' : 'whole'
       <button type="button" :aria-pressed="!isBroken" @click="isBroken = false">Every rule in place</button>
       <button type="button" :aria-pressed="isBroken" @click="isBroken = true">{{ experiment.without }}</button>
     </p>
-    <CheckRun v-if="question" :question :recorded :command="formatCheckCommand(question)" />
+    <CheckRun v-if="question" :question :recorded :board :command="formatCheckCommand(question)" />
   </section>
 </template>

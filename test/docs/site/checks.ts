@@ -15,11 +15,11 @@ import { onTheCommandLine, synodReport } from './reports.ts';
 export function testChecks(open: OpenSite): void {
   test('the diagram has an arrow for each message received, and steps can be walked through', async () => {
     const { page, context } = await open.page();
-    await visit(page, `${open.url}${firstPageWith('own-value')}`);
-    const box = await unfoldBox(page, 'own-value');
+    await visit(page, `${open.url}${firstPageWith('apart')}`);
+    const box = await unfoldBox(page, 'apart');
     await box.locator('.toggle button').last().click();
     await box.locator('button.primary').click();
-    const report = await onTheCommandLine(experiments['own-value'].broken as CheckSpec);
+    const report = await onTheCommandLine(experiments.apart.broken as CheckSpec);
     const steps = report.counterexample?.steps ?? [];
     const receipts = steps.filter(({ message }) => message !== null).length;
     await box.locator('[data-state="done"]').waitFor();

@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { everyNth } from '../../budget.ts';
 import { type OpenSite, visit } from '../site.ts';
 import { findings } from './pages.ts';
+import { synodReport } from './reports.ts';
 
 export function testFigures(open: OpenSite): void {
   async function onPhone(path: string): Promise<Page> {
@@ -26,19 +27,19 @@ export function testFigures(open: OpenSite): void {
         [
           ['index', 'switch', 'A latecomer', 'Ann and Bo know it'],
           ['reading/index', 'switch', 'Servers keep', 'Sold twice'],
-          ['reading/acceptors', 'button', 'Asked by Bo: server 3', '90 of 100'],
-          ['reading/p2', 'button', 'Propose Ann', 'Sold twice'],
-          ['reading/progress', 'switch', 'Bo waits', 'Ann has the seat'],
+          ['reading/index', 'button', 'Asked by Bo: server 3', '90 of 100'],
+          ['reading/index', 'button', 'Propose Ann', 'Sold twice'],
+          ['reading/index', 'switch', 'Bo waits', 'Ann has the seat'],
           ['reading/log', 'button', 'Next', '1 seat is booked'],
           ['reading/database', 'button', /Heal|Split/, 'Every server knows it'],
           ['reading/raft', 'switch', 'own term', 'Sold twice'],
-          ['reading/answers', 'button', 'may I', 'promised Ann'],
+          ['reading/index', 'button', 'may I', 'promised Ann'],
         ] as const,
         input === 'touch' ? 9 : 1,
       ),
     )('the figure of %s responds, keeps the focus and passes axe', async (path, role, name, result) => {
       const page = await onPhone(path);
-      const figure = page.locator('.figure').first();
+      const figure = page.locator('.figure', { has: page.getByRole(role, { name }) }).first();
       const control = figure.getByRole(role, { name }).first();
       expect(await figure.innerText()).not.toContain(result);
       expect(await figure.getByRole('button', { name: 'Pause' }).count()).toBe(0);
@@ -60,6 +61,21 @@ export function testFigures(open: OpenSite): void {
     await context.close();
   });
 
+  test('the checker fails at the puzzle, and replays its shortest run on the board once a rule is off', async () => {
+    const puzzle = (await onPhone('reading/index')).getByRole('region', { name: 'Sandbox' });
+    const askChecker = () => puzzle.getByRole('button', { name: 'Let the checker try' }).tap();
+    await askChecker();
+    await puzzle.getByText(/cannot sell the seat twice in any of the [\d,]+ states/).waitFor();
+    await puzzle.getByRole('switch', { name: 'A latecomer' }).uncheck();
+    await askChecker();
+    await puzzle.locator('.live .caption', { hasText: '1. Ann starts a try' }).waitFor();
+    const { counterexample } = await synodReport('synod check paxos --crashes 1 --mutant own-value');
+    await puzzle.getByRole('slider').fill(`${counterexample!.length - 1}`);
+    expect(await puzzle.locator('.live .fact').innerText()).toMatch(/^Sold twice/);
+    await puzzle.getByRole('button', { name: 'Back to your own run' }).tap();
+    expect(await puzzle.getByRole('button', { name: 'may I' }).count()).toBe(6);
+  });
+
   test('a tap moves the line of the partition', async () => {
     const page = await onPhone('reading/database');
     await page.getByRole('slider').tap({ position: { x: 225, y: 20 } });
@@ -75,7 +91,7 @@ export function testFigures(open: OpenSite): void {
   });
 
   test('excerpts are not cut off', async () => {
-    const page = await onPhone('reading/phases');
+    const page = await onPhone('reading/index');
     const hidden = "[...document.querySelectorAll('pre')].map((pre) => pre.scrollWidth - pre.clientWidth)";
     expect(new Set(await page.evaluate<number[]>(hidden))).toEqual(new Set([0]));
   });

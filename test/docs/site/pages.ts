@@ -9,7 +9,7 @@ import { check, type Report } from '../../../model-check/index.ts';
 import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
 import { budget, everyNth } from '../../budget.ts';
 import { type OpenSite, visit, type Watched } from '../site.ts';
-import { firstPageWith, PAGES, unfoldBox } from './reading.ts';
+import { firstPageWith, isOnBoard, PAGES, unfoldBox } from './reading.ts';
 import { onTheCommandLine } from './reports.ts';
 
 const OTHERS = [
@@ -57,10 +57,10 @@ export function testPages(open: OpenSite): void {
           expect(await box.locator('.command').innerText()).toBe(formatCheckCommand(question));
           await box.locator('button.primary').click();
           await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
-          expect(await shownIn(box)).toEqual({
-            ...expectedOf(report),
-            ...(await findRunToGoal(question, report)),
-          });
+          const expected = { ...expectedOf(report), ...(await findRunToGoal(question, report)) };
+          // A board tells the steps in its own words, which commentary.slow.test.ts tests, and shows no correct run.
+          const onBoard = { steps: expectedOf(report).steps.map(() => expect.any(String)), facts: [] };
+          expect(await shownIn(box)).toEqual({ ...expected, ...(isOnBoard(name) && onBoard) });
         });
       }
     }

@@ -6,10 +6,6 @@ import { root } from '../../cli/run.ts';
 
 export const PAGES = [
   'index',
-  'acceptors',
-  'p2',
-  'phases',
-  'progress',
   'log',
   'database',
   'raft',
@@ -25,6 +21,10 @@ export function firstPageWith(name: string): string | undefined {
   return PAGES.find((page) =>
     readFileSync(join(root, 'docs', page.replace('.html', '.md')), 'utf8').includes(`<TryIt name="${name}"`),
   );
+}
+
+export function isOnBoard(name: string): boolean {
+  return readFileSync(join(root, 'docs/reading/index.md'), 'utf8').includes(`<TryIt name="${name}" board`);
 }
 
 /** Returns the box of an experiment, after unfolding it if the page has it folded away. */
