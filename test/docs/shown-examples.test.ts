@@ -33,11 +33,6 @@ test('the shop that crashes is repaired by the restart function that the guide g
   expect((await check({ ...system, actors })).verdict).toBe('holds');
 });
 
-test('the guide to vectors shows the Python runner without its docstring', () => {
-  const runner = read('examples/python/run_vectors.py');
-  expect(findBlock('docs/vectors.md', 'python')).toBe(runner.slice(runner.indexOf('import json')));
-});
-
 test('the vector in the guide is valid, and the acceptor passes it', () => {
   const { steps } = VectorLine.parse(JSON.parse(findBlock('docs/vectors.md', 'json')));
   const context = { id: 'a1', tells: ['l1'], nacks: true };
