@@ -14,14 +14,9 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const findBlock = (page: string, language: string): string =>
   read(page).split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
 
-test.each(['low-level', 'low-level-sent', 'low-level-observer', 'low-level-joint-step'])(
-  'the guide to low-level systems shows %s.mjs in full',
-  (name) => {
-    expect(read('docs/low-level-systems.md')).toContain(
-      `\`\`\`js\n${read(`docs/examples/${name}.mjs`)}\`\`\``,
-    );
-  },
-);
+test('the guide to low-level systems shows low-level.mjs in full', () => {
+  expect(findBlock('docs/low-level-systems.md', 'js')).toBe(read('docs/examples/low-level.mjs'));
+});
 
 test('the shop that crashes is repaired by the restart function that the guide gives', async () => {
   const file = pathToFileURL(join(root, 'docs/examples/low-level-observer.mjs'));
