@@ -1,4 +1,4 @@
-/** The guide to designs shows its example files in full, and its tests pass. */
+/** The guide to designs shows its example file in full, and its tests pass. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -8,9 +8,9 @@ import { root } from '../cli/run.ts';
 
 const examples = join(root, 'docs/examples');
 
-test.each(['payments.mjs', 'cached-register.mjs'])('the guide shows %s', (name) => {
+test('the guide shows payments.mjs', () => {
   const page = readFileSync(join(root, 'docs/your-own-system.md'), 'utf8');
-  expect(page).toContain(`\`\`\`js\n${readFileSync(join(examples, name), 'utf8')}\`\`\``);
+  expect(page).toContain(`\`\`\`js\n${readFileSync(join(examples, 'payments.mjs'), 'utf8')}\`\`\``);
 });
 
 test('the assertions of the guide pass', async () => {
