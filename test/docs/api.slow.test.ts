@@ -27,7 +27,12 @@ const shownOutputs = new Map(
 
 /** The output of each example that the page links to instead of showing it, keyed by the file's name. */
 const LINKED_OUTPUTS = new Map([
+  [
+    'check-design.ts',
+    'violated: ships at most once\n1 customer: order\n2 shop receives order from customer\n3 shop receives order from customer\n',
+  ],
   ['external.ts', 'holds 7\n'],
+  ['orders.test.ts', ''],
   ['replay.ts', 'agreement is violated again after 8 steps\n'],
   ['select-sent.ts', 'holds []\n'],
   ['trace.ts', 'violated in line 4: it reports promised: none\n'],
