@@ -3,7 +3,7 @@ import { showBallot } from '../../../../spec/ballot.ts';
 import type { Message } from '../../../../spec/message.ts';
 import { restart } from '../../../../spec/role.ts';
 import { paxosRoles } from '../../../../spec/single-decree/system.ts';
-import type { Desk } from '../frame.ts';
+import { type Desk, PEOPLE } from '../frame.ts';
 import { type Letter, lettersOf, type RuleName } from './picture.ts';
 import { Seat } from './seat.ts';
 
@@ -13,7 +13,7 @@ export type Move = { readonly start: Desk } | { readonly toggle: string } | { re
 export function sandbox(moves: readonly Move[], without: readonly RuleName[]) {
   const seat = new Seat(3, without);
   const down = new Set<string>();
-  const transit = new Map<string, Letter & { key: string; ballot: string; message: Message }>();
+  const transit = new Map<string, Letter & { key: string; tryName: string; message: Message }>();
 
   function take(move: Move): readonly Message[] {
     if ('start' in move) return seat.start(move.start);
@@ -35,7 +35,8 @@ export function sandbox(moves: readonly Move[], without: readonly RuleName[]) {
       for (const letter of lettersOf([message])) {
         const ballot = 'ballot' in message ? showBallot(message.ballot) : '';
         const key = `${letter.type} ${ballot} ${letter.server}`;
-        transit.set(key, { ...letter, key, ballot, message });
+        const round = 'ballot' in message && message.ballot.round > 1 ? ` ${message.ballot.round}` : '';
+        transit.set(key, { ...letter, key, tryName: `${PEOPLE[letter.desk]}${round}`, message });
       }
   return { transit: [...transit.values()], cards: seat.cards([...down]), rows: seat.rows(), bar: seat.bar() };
 }

@@ -23,7 +23,9 @@ const frames = computed(() =>
 <template>
   <div class="board-run">
     <RunPlayer v-slot="{ frame }" :frames :opening="autoplay ? 0 : frames.length - 1" :autoplay :pace="2500">
-      <VoteTable :cards="frame.cards" :rows="frame.rows" :caption="frame.caption" />
+      <VoteTable v-slot="{ card }" :cards="frame.cards" :rows="frame.rows" :caption="frame.caption">
+        <div class="note"><span :class="{ 'wide-only': frame.cards.length > 3 }">{{ card.note }}</span></div>
+      </VoteTable>
     </RunPlayer>
     <details class="run-log">
       <summary>All steps</summary>
@@ -35,6 +37,12 @@ const frames = computed(() =>
 </template>
 
 <style scoped>
+.note {
+  min-height: 1.4em;
+  color: var(--soft);
+  font-size: max(12px, 0.85em);
+}
+
 .run-log {
   font-size: 14px;
 }

@@ -74,9 +74,9 @@ async function deliver(key: string, event: Event) {
     <div v-if="!board" class="transit">
       <b>In flight</b>
       <div v-for="({ id }, at) in shown.cards" :key="id" role="group" :aria-label="`Messages of server ${at + 1}`" tabindex="-1">
-        <button v-for="({ key, type, text, ballot, value, desk }, place) in shown.transit.filter(({ server }) => server === id)" :key="place"
+        <button v-for="({ key, type, text, tryName, value, desk }, place) in shown.transit.filter(({ server }) => server === id)" :key="place"
           type="button" :class="`of-${desk}`" @click="deliver(key, $event)">
-          <MessageMark :type :text="`${ballot}: ${text}`" :value />
+          <MessageMark :type :text="`${tryName}: ${text}`" :value />
         </button>
       </div>
     </div>
