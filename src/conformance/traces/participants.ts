@@ -133,7 +133,17 @@ export function createParticipants(header: TraceHeader): Participants {
     addActors(acceptors, logAcceptor, (id) => ({ id, tells: voteRecipients, nacks }));
     addActors(learners, replica, (id) => {
       const peers = learners.filter((replicaId) => replicaId !== id);
-      return { id, quorums, changesAfter, announcesTo: decisionRecipientsOf(id), replies, peers, acceptors };
+      // A trace may omit messages, so `snapshots` also admits a replica that repeats no announcement.
+      return {
+        id,
+        quorums,
+        changesAfter,
+        announcesTo: decisionRecipientsOf(id),
+        replies,
+        peers,
+        acceptors,
+        snapshots: true,
+      };
     });
   }
 
