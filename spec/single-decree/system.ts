@@ -58,21 +58,22 @@ export function paxos(
   const configuration = parse(PaxosConfiguration, input);
   const topology = customTopology ?? topologyOf(configuration);
   const facts = createPaxosFacts(topology);
+  const actors = [
+    ...topology.proposers.map((id) => proposerActor(roles, topology, id)),
+    ...topology.acceptors.map((id) => acceptorActor(roles, topology, id)),
+    ...topology.learners.map((id) => learnerActor(roles, topology, id)),
+  ];
   const system: PaxosSystem = {
     name: 'paxos',
     bounds: configuration,
     covers: listPaxosCoverage(describePaxosCoverage(configuration, topology)),
-    actors: [
-      ...topology.proposers.map((id) => proposerActor(roles, topology, id)),
-      ...topology.acceptors.map((id) => acceptorActor(roles, topology, id)),
-      ...topology.learners.map((id) => learnerActor(roles, topology, id)),
-    ],
+    actors,
     crashes: { budget: configuration.crashes },
     symmetry: createRenamingSymmetries(symmetryGenerators(topology), sortLearnerVotes),
     properties: [
       ...createPaxosProperties(topology, facts),
       ...progressProperties(topology),
-      ...(configuration.recovery ? [paxosRecovery(topology, roles)] : []),
+      ...(configuration.recovery ? [paxosRecovery(topology, actors)] : []),
     ],
     coverageGoals: createPaxosCoverageGoals(topology, facts),
     rules: [...Object.values(paxosRoles).flatMap((role) => Object.keys(role.rules)), 'crash'],
