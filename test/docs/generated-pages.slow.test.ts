@@ -16,7 +16,7 @@ test.each(drawPictures())('%s is current; npm run pages redraws it', (path, svg)
 test.each([
   ['docs/reading/argument.md', /(?<=open -->)\d+/],
   ['docs/reading/argument.md', /is violated/],
-  ['docs/your-own-server.md', /export interface/],
+  ['docs/reading/log.md', /const phase1b/],
   ['docs/cli.md', /--max-states/],
   ['spec/raft/mutants/README.md', /`votes-twice`/],
 ])('%s is repaired after an edit of %s', async (path, generatedText) => {

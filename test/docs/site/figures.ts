@@ -69,7 +69,9 @@ export function testFigures(open: OpenSite): void {
     await puzzle.getByRole('switch', { name: 'A latecomer' }).uncheck();
     await askChecker();
     await puzzle.locator('.live .caption', { hasText: '1. Ann starts a try' }).waitFor();
-    const { counterexample } = await synodReport('synod check paxos --crashes 1 --mutant own-value');
+    const { counterexample } = await synodReport(
+      'synod check paxos --acceptors 3 --crashes 1 --mutant own-value',
+    );
     await puzzle.getByRole('slider').fill(`${counterexample!.length - 1}`);
     expect(await puzzle.locator('.live .fact').innerText()).toMatch(/^Sold twice/);
     await puzzle.getByRole('button', { name: 'Back to your own run' }).tap();

@@ -1,7 +1,7 @@
 /** Tells a run that the checker has found for single-decree Paxos as the sale of the last seat, on the board of Ann and Bo. */
 import type { CounterexampleStep } from '../../../../model-check/index.ts';
 import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
-import type { Message } from '../../../../spec/message.ts';
+import { Message } from '../../../../spec/message.ts';
 import { includesQuorum, type QuorumSystem } from '../../../../spec/quorum.ts';
 import type { Deviation } from '../commentary.ts';
 import { type Desk, type Frame, PEOPLE } from '../frame.ts';
@@ -41,11 +41,12 @@ export function boardOf(
 ): BoardFrame[] {
   const board = new Board(servers, quorums);
   return steps.map((step) => {
-    const sent = step.sent as readonly Message[];
+    const sent = Message.array().parse(step.sent);
     const isFaulty = step.number === deviation?.number;
     const subject = step.actor.startsWith('a') ? nameOfServer(step.actor) : nameOfDesk(step.actor);
-    const instead = isFaulty && board.describe(step, deviation.sent as readonly Message[]);
+    const instead = isFaulty && board.describe(step, Message.array().parse(deviation.sent));
     const caption = `${capitalize(subject)} ${board.describe(step, sent)}.`;
+    if (step.rule === '1a') board.startTry(step.actor, sent);
     for (const message of sent) board.record(step, message);
     return {
       caption,
@@ -69,10 +70,11 @@ class Board {
 
   /** Says what an actor does in a step if it sends these messages, as the predicate of a sentence. */
   describe({ rule, event, message }: CounterexampleStep, [sent]: readonly Message[]): string {
-    const received = message as Message | null;
+    const received = Message.nullable().parse(message);
     if (rule === 'crash')
       return `crashes and restarts${Object(event).lost ? ', before its last write is on disk' : ''}`;
-    if (received === null) return 'starts a try, and asks for promises';
+    if (received === null)
+      return `starts a try${sent ? '' : ' with the same ballot as before'}, and asks for promises`;
     if (received.type === 'promise') {
       const promise = `gets the promise of ${nameOfServer(received.from)}`;
       return sent?.type === 'accept'
@@ -85,15 +87,20 @@ class Board {
     return `promises ${desk}, and reports ${sent.accepted ? `its vote for ${nameOfValue(sent.accepted.value)}` : 'no vote'}`;
   }
 
+  /** A step lists only new messages, so a proposer that uses its ballot again sends none. */
+  startTry(desk: string, [prepare]: readonly Message[]): void {
+    const earlier = this.tries.filter((each) => each.desk === desk);
+    const ballot = prepare?.type === 'prepare' ? prepare.ballot : earlier.at(-1)?.ballot;
+    if (ballot) this.tries.push({ desk, ballot, number: earlier.length + 1, voters: [] });
+  }
+
   record({ actor, message: received }: CounterexampleStep, message: Message): void {
-    const ownTries = this.tries.filter(({ desk }) => desk === actor);
-    if (message.type === 'prepare')
-      this.tries.push({ desk: actor, ballot: message.ballot, number: ownTries.length + 1, voters: [] });
-    if (message.type === 'accept') Object.assign(ownTries.at(-1) ?? {}, { value: message.value });
+    const latestTry = this.tries.findLast(({ desk }) => desk === actor);
+    if (message.type === 'accept' && latestTry) latestTry.value = message.value;
     if (message.type !== 'promise' && message.type !== 'accepted') return;
 
     const { ballot } = message;
-    const desk = (received as Message).from;
+    const desk = Message.parse(received).from;
     if (compareBallots(ballot, this.promises.get(actor)?.ballot ?? null) > 0)
       this.promises.set(actor, { ballot, desk });
     if (message.type === 'promise') return;
