@@ -57,7 +57,7 @@ test('a bound keeps the crashes, and the large run can be drawn and exported', p
 });
 
 test('a lock file does not hide a mistake that only the large runs find', python, async () => {
-  const options = ['--acceptors', '2', '--lock', join(temporaryFolder(), 'lock')];
+  const options = ['--acceptors', '2', '--walks', '100', '--lock', join(temporaryFolder(), 'lock')];
   expect((await check('acceptor/none', ...options)).verdict).toBe('holds');
   expect((await check('acceptor/empty-value-not-on-disk', ...options)).verdict).toBe('violated');
 });
@@ -72,6 +72,8 @@ test('with --crashes 0, no run has a crash', async () => {
     '1',
     '--crashes',
     '0',
+    '--walks',
+    '100',
   );
   expect(verdict).toBe('holds');
   expect(covers.filter((line) => line.includes('crash'))).toEqual(['no crashes']);

@@ -232,7 +232,7 @@ describe('the default check', needsTool('python3'), () => {
   });
 
   test('takes its walks again when a lock file spares it the searches', async () => {
-    const flags = `--quick --lock ${join(temporaryFolder(), 'raft.lock')}`;
+    const flags = `--quick --walks 4 --lock ${join(temporaryFolder(), 'raft.lock')}`;
     const { covers } = await checkServer(example('raft'), flags);
     expect(await checkServer(example('raft'), flags)).toMatchObject({ covers, lock: { unchanged: true } });
   });
