@@ -32,7 +32,7 @@ export function parseJson(text: string, place: string, isSecret = false): unknow
 
   if (isSecret)
     throw new InputError(
-      `${place}: ${describeErrorPosition(text, problem as Error)}: expected valid JSON without duplicate keys`,
+      `${place}: ${describeErrorPosition(text, problem as Error)}: expected ${value === undefined ? 'valid JSON, which has no comments or trailing commas' : 'JSON without duplicate keys'}`,
     );
   const message = toSingleLine(
     (problem as Error).message.replace(/position (\d+)$/, (_, offset) =>

@@ -25,8 +25,10 @@ export function withHint(message: string, args: Args): string {
 const findSystem = (word: string) =>
   systems.find(({ name }) => name === canonicalizeNames(word, undefined).system);
 
-/** For `synod paxos`. */
-function suggestCheck([command = '']: Args): string | undefined {
+/** For `synod paxos` and `synod trace run.jsonl`. */
+function suggestCheck([command = '', file = '']: Args): string | undefined {
+  if (['trace', 'history'].includes(command) && /^[^-].*\./.test(file))
+    return `did you mean synod ${command} check ${shellQuote(file)}?`;
   if (!findSystem(command) && !isModulePath(command)) return undefined;
   return `did you mean synod check ${shellQuote(command)}?`;
 }
@@ -43,11 +45,16 @@ function suggestQuotes(args: Args): string | undefined {
   return undefined;
 }
 
-/** For `--terms 2`, `--time 5` and `--acceptors "node acceptor.mjs"`. */
+/** For `--terms 2`, `--nodes 3`, `--variant NAME`, `--time 5` and `--acceptors "node acceptor.mjs"`. */
 function suggestOption(args: Args): string | undefined {
   if (!args.includes('check') || !['check', 'lab'].includes(args[0] ?? '')) return undefined;
   const words = args.flatMap((word) => (word.startsWith('--') ? word.split('=') : word));
   if (words.includes('--terms')) return 'to bound the terms of Raft, use --campaigns';
+  const system = words.map(findSystem).find(Boolean);
+  if (system && words.includes('--variant')) return 'to check a mutant, use --mutant';
+  const size = ['servers', 'acceptors'].find((name) => system?.configuration.shape[name]);
+  if (size && words.includes('--nodes') && !system?.configuration.shape['nodes'])
+    return `to set the size of the cluster, use --${size}`;
   // A config file may name a system that has the bound `time`.
   const mayHaveTime = (word: string) => word === '--config' || findSystem(word)?.configuration.shape['time'];
   if (words.includes('--time') && !words.some(mayHaveTime)) return runOptions.timeout.hint;

@@ -11,7 +11,7 @@ const valid = { cluster: 'c', node: 'n1', data: 'd', key: 'a key of sixteen', no
 
 describe('synod node and synod status with an invalid configuration', () => {
   test.each([
-    ['not json', /config\.json: column 1: expected valid JSON without duplicate keys$/m],
+    ['not json', /config\.json: column 1: expected valid JSON, which has no comments or trailing commas$/m],
     ['{"key": HUNTER2}', /config\.json: column 9: expected valid JSON/],
     ['{"key": 9182.x}', /config\.json: column 14: expected valid JSON/],
     [Buffer.from('{"key":"HUNTER2 \u00e4"}', 'latin1'), /line 1: a string: expected text in UTF-8/],
