@@ -72,6 +72,8 @@ export class Link {
   private authenticator: FrameAuthenticator | null = null;
   private reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
   private reconnectTimer: NodeJS.Timeout | undefined;
+  /** Negative while the peer's announced work excuses some keep-alive frames. */
+  private missedKeepAlives = 0;
   private isClosed = false;
   private isWaitingToReconnect = false;
 
@@ -135,9 +137,9 @@ export class Link {
     });
 
     const handshakeTimer = setTimeout(() => socket.destroy(), HANDSHAKE_TIMEOUT_MS);
-    let missedKeepAlives = 0;
+    this.missedKeepAlives = 0;
     const keepAliveTimer = setInterval(() => {
-      if (this.isOpen && ++missedKeepAlives > KEEP_ALIVE.maxMissed) socket.destroy();
+      if (this.isOpen && ++this.missedKeepAlives > KEEP_ALIVE.maxMissed) socket.destroy();
     }, KEEP_ALIVE.intervalMs);
 
     socket.on('close', () => {
@@ -164,7 +166,7 @@ export class Link {
         if (this.isOpen && frame.length > 0)
           throw new Error('the peer sent an unexpected frame after the handshake');
         if (this.isOpen) {
-          missedKeepAlives = 0;
+          this.missedKeepAlives = Math.min(0, this.missedKeepAlives);
           return;
         }
 
@@ -237,6 +239,12 @@ export class Link {
     }
     this.counts.sent += messages.length;
     (socket as Socket).write(encodeFrame((authenticator as FrameAuthenticator).sign(body)));
+  }
+
+  /** Keeps the connection, and what is queued in it, while the peer is blocked by work that it has announced. */
+  expectSilence(milliseconds: number): void {
+    const excusedCount = Math.floor(milliseconds / KEEP_ALIVE.intervalMs);
+    if (excusedCount > 0) this.missedKeepAlives = Math.min(this.missedKeepAlives, -excusedCount);
   }
 
   /** Ends the connection and stops reconnecting. */

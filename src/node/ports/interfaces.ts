@@ -84,12 +84,12 @@ export interface Transport {
   /**
    * Starts to deliver messages to `receive`. A transport may also call `onDisconnect` when it has no
    * connection to a peer, as a hint that the peer may have failed, and `onPartial` when a part of a
-   * message has arrived.
+   * message has arrived. With the last part of a long message, and before it is decoded, `onPartial` gets its size.
    */
   start(
     receive: (from: NodeId, messages: readonly PeerMessage[]) => void,
     onDisconnect: (peer: NodeId) => void,
-    onPartial: (peer: NodeId) => void,
+    onPartial: (peer: NodeId, completedBytes?: number) => void,
   ): void;
   /** Sends messages without ever blocking. Messages to a peer that is too slow are lost. */
   send(to: NodeId, messages: readonly PeerMessage[]): void;
