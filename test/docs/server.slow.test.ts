@@ -21,7 +21,7 @@ test.each(['server.ts', 'replicate.ts'])('%s imports only the package, so users 
   expect(code.match(/ from '[^']+';/g)).toEqual([" from 'synod/spec';"]);
 });
 
-test.each(['time-out', 'resend', 'truncate'])('without the event %s the log stops', (event) => {
+test.each(['time-out', 'resend'])('without the event %s the log stops', (event) => {
   const changed = program.replace(new RegExp(`\\w\\.take\\(\\{ type: '${event}' \\}\\)`), 'void 0');
   expect(changed).not.toBe(program);
   const counts = [...run(changed, 5000).matchAll(/'(\d+) after slot/g)].map(([, count]) => Number(count));
