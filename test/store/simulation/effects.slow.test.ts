@@ -9,7 +9,14 @@ const PLAN = { ...generatePlan(2, { operations: 60 }), faults: [] as readonly Fa
 
 const during = { at: 300, lasts: 800 };
 const cut = { type: 'partition', ...during, side: ['leader'], spared: null } as const;
-const crash = { type: 'crash', ...during, nodes: ['leader'], io: 8, keeps: 0, damages: false } as const;
+const crash = await findCrashInWrite();
+
+/** Which I/O operation is a part of a write depends on the timing of all messages. */
+async function findCrashInWrite(io = 1): Promise<Extract<Fault, { type: 'crash' }>> {
+  const fault = { type: 'crash', ...during, nodes: ['leader'], io, keeps: 0, damages: false } as const;
+  const { effects } = await simulatePlan({ ...PLAN, faults: [fault] });
+  return effects.unsynced > 0 || io === 20 ? fault : await findCrashInWrite(io + 1);
+}
 
 const FAULTS: readonly (readonly [what: string, fault: Fault, effects: readonly FaultEffect[]])[] = [
   ['a message lost', { type: 'loss', ...during, rate: 0.3 }, ['lost']],

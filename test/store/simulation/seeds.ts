@@ -19,7 +19,7 @@ const CAUGHT_WITHIN: Readonly<Record<string, number>> = {
 const LIKELY: Readonly<Record<string, number>> = {
   'send-before-sync': 77,
   'reads-without-a-quorum': 28,
-  'forget-sessions': 4,
+  'forget-sessions': 5,
   'discard-at-once': 3,
   'end-any-lease': 66,
 };
