@@ -4,7 +4,7 @@
  * roles refines the model. `npm run prove -- multi-paxos` does the same for the replicated log, and `-- raft`
  * proves only a model of Raft. Exits with 1 on an unexpected result.
  */
-import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import type { Control } from '../spec/verification/proofs/control.ts';
 import { multiPaxosControls } from '../spec/verification/proofs/multi-paxos-controls.ts';
 import { multiPaxos } from '../spec/verification/proofs/multi-paxos-reads.ts';
@@ -18,6 +18,7 @@ import { multiPaxosProtocol } from './proof/multi-paxos.ts';
 import { paxosProtocol } from './proof/paxos.ts';
 import type { Protocol } from './proof/protocol.ts';
 import { proveRole } from './proof/prover.ts';
+import { createReader } from './proof/translator/source.ts';
 import { startSolver } from './solver.ts';
 
 const proofs = [
@@ -81,7 +82,7 @@ async function refute({ broken, theory, from, claim }: Control) {
 }
 
 async function proveCode(protocol: Protocol) {
-  const read = (file: string) => readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
+  const read = createReader(fileURLToPath(new URL('..', import.meta.url)));
   for (const role of protocol.roles) {
     const { claims, possiblePaths, deadPaths, failure } = await proveRole(protocol, role, read, solve);
     const paths = `${formatCount(possiblePaths, 'path')} possible, ${deadPaths} dead`;

@@ -16,6 +16,7 @@ const isChosen = (value: string) =>
 const acceptor: RoleProof = {
   file: 'spec/acceptor.ts',
   name: 'acceptor',
+  context: ['id', 'tells', 'nacks'],
   owns: { 'Phase 1b': '(= A id)', 'Phase 2b': '(= A id)' },
   couple(state) {
     const vote = get(state, 'accepted');
@@ -41,6 +42,7 @@ const acceptor: RoleProof = {
 const proposer: RoleProof = {
   file: 'spec/proposer.ts',
   name: 'proposer',
+  context: ['id', 'acceptors', 'quorums'],
   owns: { 'Phase 2a': '(= (proposer N) id)' },
   counters: ['ballot'],
   couple(state, paths) {
@@ -74,6 +76,7 @@ const proposer: RoleProof = {
 const learner: RoleProof = {
   file: 'spec/learner.ts',
   name: 'learner',
+  context: ['id', 'quorums', 'announcesTo'],
   owns: {},
   couple: (state, paths) => ({
     'only a chosen value is learned': unlessNull(get(state, 'learned'), 'true', (value) =>

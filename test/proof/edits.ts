@@ -155,6 +155,12 @@ export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: str
   ['a callback that depends on the order', 'plainAcceptor', inPlainAcceptor('({ slot }) => slot >= first', '({ slot }, index) => slot >= first && index < 1000'), 'a parameter without an argument'],
   ['a sort in place', 'plainLeader', inLeader('[...state.chosen, event.message.slot].sort', 'state.chosen.sort'), 'sort changes an existing array'],
   ['a loop over nothing but null', 'acceptor', inPhase1b('const unused = [null].reduce(() => Object.assign(state, { accepted: null }), null);'), 'not proposals'],
+  ['`Math.min` as a callback, which also gets the index', 'plainAcceptor', inPlainAcceptor('slot >= first', '[slot].map(Math.min).some((each) => each >= first)'), 'a callback that is not'],
+  ['`Math.max` as the step of a loop', 'acceptor', inPhase1b('const unused = [1, 2].reduce(Math.max, 0);'), 'a callback that is not'],
+  ['a setting that only another role has', 'learner', inLearner('return includesQuorum(', 'return !context.peers || includesQuorum('), 'the unknown field peers'],
+  ['an effect that `step` would not validate', 'acceptor', inRole('rule: rule as Name', 'rule: null'), 'an effect without the name'],
+  ['an `actorOf` that forgets', 'acceptor', inRole('restart(role, state),', 'role.initial,'), 'has changed'],
+  ['sums that reach Infinity', 'acceptor', inPhase1b(`const double = (x) => [x + x].reduce((_, y) => y, 0); ${[1, 2, 3, 4, 5].map((n) => `const f${n} = (x) => ${(n > 1 ? `f${n - 1}(` : 'double(').repeat(4)}x))));`).join(' ')} const unused = f5(2);`), 'could reach Infinity'],
   ['a loop that can reach Infinity', 'plainLeader', inLeader('Math.max(last, slot)', 'last + last + slot'), 'a loop that does more'],
 ];
 

@@ -1,12 +1,21 @@
 /** Reads a module as the JavaScript that runs, so that no type annotation can mislead the translator. */
 import { createHash } from 'node:crypto';
-import { posix } from 'node:path';
+import { readFileSync, realpathSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { type AnyNode, type Expression, type FunctionDeclaration, type Node, parse } from 'acorn';
 import ts from 'typescript';
 import { refuse, Unsupported } from './values.ts';
 
 /** Returns the TypeScript source of a file, given its path from the root of the repository. */
 export type ReadFile = (file: string) => string;
+
+/** Returns a reader of the files in a folder. Node would resolve the imports of a symbolic link from its target. */
+export const createReader =
+  (root: string): ReadFile =>
+  (file) => {
+    const path = join(realpathSync(root), file);
+    return realpathSync(path) === path ? readFileSync(path, 'utf8') : refuse(`the symbolic link ${file}`);
+  };
 
 export interface Module {
   readonly file: string;
