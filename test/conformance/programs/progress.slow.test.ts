@@ -29,10 +29,11 @@ test.each([
   ['learner', 'never-reminds', /l2 does not learn/, /the rule remind in spec\/learner\.ts/],
   ['log-acceptor', 'withholds-promise', /no value is chosen in slot 1/, /should send promise/],
   ['leader', 'never-proposes', /no value is chosen in slot 1/, /should propose/],
-  ['leader', 'forgets-reports', /r1 does not apply slot 1/, /should propose the reported value/],
+  ['leader', 'forgets-reports', /no value is chosen in slot 1/, /should propose the reported value/],
   ['leader', 'leaves-gaps', /no value is chosen in slot/, /should propose no-op or a command/],
   ['leader', 'never-retries', /no value is chosen in slot/, /should start a ballot/],
   ['leader', 'one-command-a-ballot', /although p\d leads in the highest ballot/, /should propose/],
+  ['leader', 'skips-slot', /although p\d leads in the highest ballot/, /should propose/],
   ['replica', 'never-applies', /r1 does not apply slot 1/, /should apply slot 1/],
   ['replica', 'withholds-ask', /does not apply slot/, /the rules ask and supply/],
 ] as const)('a %s with the mistake %s violates makes-progress', async (role, mistake, facts, cause) => {

@@ -184,7 +184,11 @@ Object.assign(roles, {
       }
       const { type, from, ballot, accepted, promised } = event.message ?? {};
       if (type === 'decision')
-        return same({ ...state, decided: { ...state.decided, [event.message.slot]: true } });
+        return same({
+          ...state,
+          decided: { ...state.decided, [event.message.slot]: true },
+          ...(mistake === 'skips-slot' && state.promises && { isInformedEarly: true }),
+        });
       if (!state.ballot || !ballot || right(ballot, state.ballot) !== 0) return same(state);
       if (type === 'nack') return same({ ...state, promises: null, next: 0, seen: promised.round });
       if (type !== 'promise' || !state.promises || has(state.promises, from)) return same(state);
@@ -192,7 +196,11 @@ Object.assign(roles, {
       if (!isQuorum(quorums.phase1, promises)) return same({ ...state, promises });
       const last = Math.max(0, ...Object.values(promises).flatMap((each) => each.map(({ slot }) => slot)));
       const send = taskOf(promises, 1).map((each) => ({ type: 'accept', ballot, ...each }));
-      return { state: { ...state, promises: null, next: last + 1 }, send };
+      const isSkipping = mistake === 'skips-slot' && state.isInformedEarly;
+      return {
+        state: { ...state, promises: null, next: last + (isSkipping ? 2 : 1) },
+        send: isSkipping ? [] : send,
+      };
     },
   },
   replica: {
