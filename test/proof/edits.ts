@@ -134,7 +134,7 @@ export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: str
   ['a default for a parameter', 'acceptor', inAcceptor('({ id }, state, { message })', '({ id }, state, { message }, extra = 1)'), 'AssignmentPattern'],
   ['a getter', 'acceptor', inAcceptor('accepted: state.accepted,', 'get accepted() { return null; },'), 'FunctionExpression'],
   ['an async rule, whose promise is truthy', 'acceptor', inAcceptor('= ({ id, nacks }', '= async ({ id, nacks }'), 'an async function'],
-  ['a hidden field of the context', 'acceptor', inAcceptor('({ id, tells }', '({ id, tells, isLenient }'), 'the unknown field isLenient'],
+  ['a hidden field of the context', 'acceptor', inAcceptor('({ id, tells }', '({ id, tells, isLenient }'), 'spec/acceptor.ts, phase2b: `{ id, tells, isLenient }`'],
   ['an inherited field', 'acceptor', inPhase1b('if (!state.constructor) return undefined;'), 'the field constructor'],
   ['a promise that is looked up by name', 'proposer', inProposer('const { from, ballot, accepted } = event.message;', 'const { from, ballot, accepted } = event.message; if (state.promises[from]) return undefined;'), 'not a number'],
   ['recursion', 'acceptor', inPhase1b('const loop = () => loop(); const unused = loop();'), 'recursion'],
