@@ -12,6 +12,8 @@ interface ReplicaDriverParts {
   readonly userMachine: UserMachine | undefined;
   /** How long a user's machine may run before the node attends to its network, disk and timers. */
   readonly turnMs: number;
+  /** Returns whether a client still waits for the reply with this sequence number. */
+  readonly isAwaited: (client: string, number: number) => boolean;
   /** Called when the replica has applied more of the log, with the duration of that step. */
   readonly onApplied: (durationMs: number) => void;
 }
@@ -58,9 +60,7 @@ export class ReplicaDriver {
   /** Tells the node's leader role how far the log is decided, without asking another node for anything. */
   announceProgress(): void {
     const { replica, router } = this.parts;
-    // The role announces nothing before its first truncation.
-    if (replica.state.truncated === 0) this.truncate();
-    else router.route(replica.handle({ type: 'catch-up' }, ({ type }) => type !== 'ask'));
+    router.route(replica.handle({ type: 'catch-up' }, ({ type }) => type !== 'ask'));
   }
 
   /**
@@ -100,6 +100,8 @@ export class ReplicaDriver {
     const { message } = event;
     const { applied } = replica.state;
     if (message.type === 'read-index') {
+      // A client that has asked again would ignore the reply, and the query may be slow.
+      if (!this.parts.isAwaited(message.client, message.number)) return;
       if (applied < message.index) {
         this.parkedReads.set(message.client, message);
         return;
@@ -114,7 +116,7 @@ export class ReplicaDriver {
     // its catch-up request was as long as a response can be, so more decisions may be missing. Ask at once:
     // if the replica waited for its timer, the log could grow faster than the replica catches up.
     if (message.type !== 'accepted' && replica.state.applied >= this.requestedUpTo) this.requestCatchUp();
-    // The reads go before the rest of the backlog, which may hold a later read of the same client.
+    // This event is still the first of the backlog. The reads have waited longer than the rest.
     const reads = [...this.parkedReads.values()];
     this.parkedReads.clear();
     this.backlog.splice(1, 0, ...reads.map((read) => ({ type: 'receive' as const, message: read })));

@@ -197,6 +197,12 @@ export class RequestBatcher<C, R, F> {
     );
   }
 
+  isAwaited(client: string, number: number): boolean {
+    return this.sessions.some(
+      ({ context, state }) => context.id === client && state.pending !== null && state.number === number,
+    );
+  }
+
   /** Completes the requests of the batch that a reply belongs to. Ignores a reply that no session awaits. */
   receive(message: LogMessage): void {
     if (message.type !== 'reply') return;

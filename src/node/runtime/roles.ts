@@ -163,6 +163,7 @@ function createContexts({ id, nodes, settings }: RoleOptions, { leaders, replica
     quorums,
     changesAfter,
     replies: true,
+    snapshots: true,
     // The replica passes the decisions that it learns from votes to the leader role of its own node.
     announcesTo: [ids.leader],
     peers: replicas.filter((peer) => peer !== ids.replica),

@@ -43,9 +43,9 @@ describe('the roles of a node', () => {
       const election = { ...checked.election, backOff: leader.context.election?.backOff };
       expect(leader.context).toEqual({ ...checked, election });
       // In the checker a replica tells all acceptors to truncate. Messages may be lost, so this covers
-      // telling only its own.
+      // telling only its own. The checker sets `snapshots` in its check of recovery.
       const { acceptors, ...rest } = replicaContext(cast, r);
-      expect(replica.context).toEqual({ ...rest, acceptors: [a] });
+      expect(replica.context).toEqual({ ...rest, acceptors: [a], snapshots: true });
       expect(acceptors).toContain(a);
     }
   });

@@ -308,3 +308,15 @@ describe('three nodes in memory', () => {
     expect(cluster.ask('n1', get('x'))).toEqual([null]);
   });
 });
+
+test('a cluster goes on after all its nodes have restarted, without truncating its log', async () => {
+  const cluster = new Cluster(3, { window: 2 });
+  await cluster.startAll();
+  for (const value of ['a', 'b', 'c', 'd']) cluster.ask('n1', set('k', value));
+  cluster.advance(100);
+  for (const id of cluster.nodes) cluster.crash(id);
+  await cluster.startAll();
+  cluster.ask('n2', set('k', 'e'));
+  expect(cluster.ask('n3', get('k'))).toEqual(['e']);
+  expect(cluster.nodes.map((id) => cluster.node(id).status().truncated)).toEqual([0, 0, 0]);
+});

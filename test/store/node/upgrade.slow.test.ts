@@ -124,6 +124,11 @@ describe('with released versions', skipUnless(hasHistory, 'the git history is mi
       };
       for (const index of world.all) {
         await world.restart(index, 'SIGTERM', 0, current);
+        // A mixed cluster also recovers when every node has forgotten what it knew to be decided.
+        if (index === 0)
+          await Promise.all(
+            world.all.map((each) => world.restart(each, 'SIGKILL', 0, each === 0 ? current : program)),
+          );
         await processes.agreed();
         await Promise.all(writers.map((writer) => writer.progress(20)));
         for (const each of world.all) await expect.poll(() => transact(each)).toEqual(['+OK', `$${ESCAPED}`]);
