@@ -88,6 +88,12 @@ test('a cluster with several versions refuses --recovery', async () => {
   );
 });
 
+test('a check of programs refuses --recovery, which it would not check', async () => {
+  expect(refusal(await synod('check', 'multi-paxos', '--recovery', '--replica', 'true'))).toContain(
+    '--recovery is for the built-in roles',
+  );
+});
+
 describe('Raft, whose model has no heartbeat timer', () => {
   /** A follower learns of a commit from the next entry, so each attempt has two commands. */
   function withRecovery(timesOut: (states: ServerState[]) => boolean) {

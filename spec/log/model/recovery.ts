@@ -8,6 +8,7 @@ import {
   recoveryClause,
   recoveryProperty,
 } from '../../shared/recovery.ts';
+import { plural } from '../../single-decree/configuration.ts';
 import { needsNewBallot } from '../leader.ts';
 import type { LogMessage } from '../message.ts';
 import { encodeCommand } from '../state-machine.ts';
@@ -62,7 +63,7 @@ export function logRecovery(topology: LogTopology, roles: ServerRoles): LogPrope
     );
   });
   return recoveryProperty(
-    `the timers of one leader and of the replicas bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer.`,
+    `the timers of one leader and of the replicas, which all fire at least once, bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer.`,
     clauses as NonNullable<LogProperty['clauses']>,
   );
 }
@@ -102,7 +103,7 @@ class Recovery {
       if (this.hasNewAcceptors()) this.actors.trigger(this.leader, { type: 'time-out' });
       behind = this.request(number);
       if (behind)
-        return `${behind} applies only ${number - 1} new commands before ${this.leader} needs a timer again`;
+        return `${behind} applies only ${plural(number - 1, 'new command')} before ${this.leader} needs a timer again`;
     }
     const hasReads = clients.some(({ asks }) => asks.some(({ kind }) => kind === 'query'));
     return hasReads && !this.isReadServed() ? 'a new read gets no reply' : undefined;
