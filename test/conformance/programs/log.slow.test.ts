@@ -61,11 +61,15 @@ test('a leader that stores every request is reported for unbounded state growth'
   const program = `'${process.execPath}' -e "${HOARDER.replace(/\s+/g, ' ')}"`;
   const report = await checked(createLogSetup(configuration), { leader: program });
   expect([report.verdict, report.stopped]).toEqual([
-    'violated',
+    'incomplete',
     expect.stringMatching(
       /^unbounded state growth: p1, given request c\d:1:\w in state .* 100 times in a row/,
     ),
   ]);
+  // The search alone does not check progress.
+  const bounds = ['--acceptors', '1', '--leaders', '1', '--slots', '1', '--quick'];
+  const { status, stdout } = await synod('check', 'multi-paxos', ...bounds, '--leader', program);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('violated: makes-progress')]);
 });
 
 test('the command line accepts programs for the roles of multi-paxos and refuses unsupported ones', async () => {
@@ -73,7 +77,7 @@ test('the command line accepts programs for the roles of multi-paxos and refuses
   const program = ours('none', 'stateless', configuration);
   const bounds = ['multi-paxos', '--acceptors', '1', '--leaders', '1', '--replicas', '1', '--slots', '1'];
   const programs = ['--acceptor', program, '--leader', program, '--replica', program, '--quick'];
-  const { status, stdout } = await synod('check', ...bounds, ...programs);
+  const { status, stdout } = await synod('check', ...bounds, ...programs, '--verbose');
   expect(status).toBe(0);
   for (const actor of ['a1', 'p1', 'r1']) expect(stdout).toContain(`${actor} is ${program}, stateless`);
   expect(stdout).toContain('p1 may receive any command at any time');
