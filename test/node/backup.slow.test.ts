@@ -53,3 +53,16 @@ test('a backup that would be wrong or harmful is refused, and writes nothing', a
   await expect(backup({ folder } as never, file)).rejects.toThrow('backup: machine');
   expect(existsSync(file)).toBe(false);
 });
+
+test('a backup with code that lacks an acknowledged command is refused', async () => {
+  const [folder, file] = [temporaryFolder(), join(temporaryFolder(), 'state.json')];
+  const node = await start({ folder });
+  for (const line of ['x'.repeat(300_000), 'old', 'new']) await node.submit(line);
+  await node.stop();
+  const apply: typeof journal.apply = (state, command) =>
+    command === 'new' ? { state, reply: 'unknown' } : journal.apply(state, command);
+  await expect(backup({ machine: { ...journal, apply }, folder }, file)).rejects.toThrow(
+    'gets another reply',
+  );
+  expect(existsSync(file)).toBe(false);
+});

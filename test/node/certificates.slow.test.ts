@@ -88,3 +88,7 @@ describe(
     });
   },
 );
+
+test('the text of a key in place of its path is refused without being quoted', () => {
+  expect(() => new CertificateFiles(valid)).toThrow(/^tls: expected the paths of PEM files, not their text$/);
+});

@@ -60,11 +60,16 @@ export async function writeBackup(
   if (`${realpathSync(dirname(resolve(file)))}${sep}`.startsWith(`${realpathSync(folder)}${sep}`))
     throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
   const initialJson = serializeInitialState(folder, machine.initial);
-  const host = new MachineHost(machine, new Warnings(() => {}), initialJson);
+  const warnings = new Warnings(() => {});
+  const host = new MachineHost(machine, warnings, initialJson);
   const chars = saved.base.reduce((sum, { length }) => sum + length, 0) || initialJson.length;
 
   announceWork?.(chars);
   const state = await loadInTurns(host, saved);
+  if (warnings.has('not-deterministic'))
+    throw new InputError(
+      'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command',
+    );
   announceWork?.(chars);
   const { notJson } = findJsonProblems(state, 'state');
   if (notJson) throw new InputError(`backup: ${notJson}`);

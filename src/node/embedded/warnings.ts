@@ -15,6 +15,10 @@ export class Warnings {
     queueMicrotask(() => this.report(text));
   }
 
+  has(subject: string): boolean {
+    return this.texts.has(subject);
+  }
+
   delete(subject: string): void {
     this.texts.delete(subject);
   }

@@ -130,6 +130,9 @@ function findTrustProblem(files: Pem, { cert, ca }: Pem): string | undefined {
 }
 
 function readText(path: string): string {
+  // Node's own options take the text, and an error that quoted it would put a private key into the logs.
+  if (path.includes('-----BEGIN'))
+    throw new InputError('tls: expected the paths of PEM files, not their text');
   try {
     // Reading a pipe would block the node.
     if (statSync(path, { throwIfNoEntry: false })?.isFIFO()) throw new Error('expected a file, not a pipe');
