@@ -5,10 +5,9 @@
 import type { Entry } from '../../raft/log.ts';
 import type { RaftMessage } from '../../raft/message.ts';
 import type { ServerContext, ServerEvent, ServerState } from '../../raft/states.ts';
-import { fire, restart } from '../../role.ts';
 import { BATCH_CHARACTERS, Choices } from './choices.ts';
 import { Network } from './network.ts';
-import { playMoves, type RandomCheck } from './run.ts';
+import { playMoves, type RandomCheck, Run } from './run.ts';
 
 const LEMMAS = {
   'size-is-irrelevant':
@@ -62,14 +61,13 @@ export const raftRunsCheck: RandomCheck<keyof typeof LEMMAS> = {
         context,
       );
       const { take, crash } = server;
-      let small = raftServer.initial;
+      // The steps of the small server are no part of the reported run.
+      const small = new Run().start(raftServer, context);
       const compareStates = () =>
-        run.expectEqual('size-is-irrelevant', 'shrunk state', shrink(server.state), small);
+        run.expectEqual('size-is-irrelevant', 'shrunk state', shrink(server.state), small.state);
       server.take = (event: ServerEvent) => {
         const sent = take(event);
-        const { state, send } = fire(raftServer, context, small, shrink(event));
-        small = state;
-        const expected = send.map((message) => ({ ...message, to: message.to.toSorted() }));
+        const expected = small.take(shrink(event));
         run.expectEqual('size-is-irrelevant', 'shrunk messages', shrink(sent), expected);
         compareStates();
         checkCommitted(server.state);
@@ -77,7 +75,7 @@ export const raftRunsCheck: RandomCheck<keyof typeof LEMMAS> = {
       };
       server.crash = () => {
         crash();
-        small = restart(raftServer, small);
+        small.crash();
         compareStates();
       };
       return server;
