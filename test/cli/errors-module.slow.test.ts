@@ -22,14 +22,12 @@ describe('validation of a user-defined module', () => {
   });
 
   test.each(["setTimeout(() => { throw new Error('late'); })", "Promise.reject(new Error('late'))"])(
-    'exits with 70 instead of a verdict on an asynchronous error: %s',
+    'blames the module instead of giving a verdict on an asynchronous error: %s',
     async (late) => {
       const file = temporaryFile('late.mjs', `${late};\n${module({ property: 'step: () => undefined' })}`);
       const { status, stderr } = await spawnSynod(['check', file]);
-      expect(stderr).toMatch(
-        /^synod: internal error: this is a bug in Synod, not a verdict; .*\nError: late\n/,
-      );
-      expect(status).toBe(70);
+      expect(stderr).toMatch(/late\.mjs: line 1: .* "late": expected functions that finish their work/);
+      expect(status).toBe(2);
     },
   );
 

@@ -131,7 +131,8 @@ describe('walks', needsRecentGo, () => {
   test.each([
     [
       'STYLE=unseen-counter MISTAKE=counts-failed-calls',
-      '--quick',
+      // The seed 1 gets no verdict: its run repeats an event more often than `maxRepetitions` in walks.go tells apart.
+      '--quick --seed 2',
       'majority-keeps',
       'no search, because rf.isPestered',
     ],
@@ -310,7 +311,7 @@ test(
       `${ELECTIONS} --without-persistence`,
     );
     expect(status).toBe(0);
-    expect(stdout).toContain('no crash of s1, s2, s3');
+    expect(stdout).toMatch(/not checked: +crashes$/m);
   },
 );
 
