@@ -24,7 +24,7 @@ export interface Annotations {
 export interface AnnotatedSection {
   readonly proseHtml: string;
   readonly code: string;
-  /** The same code in lines that fit on a phone. */
+  /** The section's code, in lines that fit on a phone. */
   readonly narrowCode?: string | undefined;
   /** Whether the section declares a schema or a type, and no function. */
   readonly isType: boolean;

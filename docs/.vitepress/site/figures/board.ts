@@ -5,6 +5,7 @@ import { Message } from '../../../../spec/message.ts';
 import { includesQuorum, type QuorumSystem } from '../../../../spec/quorum.ts';
 import type { Deviation } from '../commentary.ts';
 import { type Desk, type Frame, PEOPLE } from '../frame.ts';
+import { sentence } from '../words.ts';
 import type { ServerCard, VoteRow } from './picture.ts';
 import { seatBar } from './seat.ts';
 
@@ -30,7 +31,6 @@ const nameOfValue = (value: string): string => nameOfDesk(value.replace('v', 'p'
 const nameOfServer = (id: string): string => id.replace('a', 'server ');
 const nameOfTry = ({ desk, number }: Try): string =>
   `${nameOfDesk(desk)}’s try${number > 1 ? ` ${number}` : ''}`;
-const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Returns a frame for each step of a run without learners. */
 export function boardOf(
@@ -45,7 +45,7 @@ export function boardOf(
     const isFaulty = step.number === deviation?.number;
     const subject = step.actor.startsWith('a') ? nameOfServer(step.actor) : nameOfDesk(step.actor);
     const instead = isFaulty && board.describe(step, Message.array().parse(deviation.sent));
-    const caption = `${capitalize(subject)} ${board.describe(step, sent)}.`;
+    const caption = sentence(`${subject} ${board.describe(step, sent)}`);
     if (step.rule === '1a') board.startTry(step.actor, sent);
     for (const message of sent) board.record(step, message);
     return {
