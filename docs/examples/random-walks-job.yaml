@@ -1,4 +1,4 @@
-# Random walks as an Indexed Job of Kubernetes: each of the pods walks one shard and prints one report. docs/random-walks.md says
+# Random walks as an Indexed Job of Kubernetes: each of the pods walks one shard and prints one report. docs/long-runs.md says
 # how the reports are collected and merged.
 apiVersion: batch/v1
 kind: Job

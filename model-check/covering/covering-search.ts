@@ -1,5 +1,5 @@
 /**
- * The covering search (docs/reductions.md).
+ * The covering search (model-check/reductions.md).
  *
  * A global state consists of a network and a *core*, which is everything else: the actors' variables, the observers'
  * records, the number of crashes, and whatever the system's functions read of the sent messages. A message stays in

@@ -26,7 +26,7 @@ const NO_ROOM_FOR_TABLES = "the transition tables have outgrown the kernel's mem
  * Runs the inner loop of the search in WebAssembly, on one thread or several. The kernel uses copies of the
  * search's tables, and finds the same successors in the same order as `BreadthFirstSearch.run`. If a state
  * needs an entry that the tables lack, the kernel *defers* the state to TypeScript, which expands it and
- * fills in the entry. See docs/architecture.md.
+ * fills in the entry. See model-check/architecture.md.
  */
 export class Kernel {
   /** The reason why the kernel cannot continue, or null while it can. */

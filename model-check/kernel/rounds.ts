@@ -53,7 +53,7 @@ const MAX_BLOCKS_SINGLE_THREAD = 16;
 /**
  * Coordinates the kernel's rounds from the main thread. A round first expands its states (`expand`), and then
  * adds their successors to the state set (`add`). This class chooses the size of each round and the threads
- * that take part, and expands the deferred states. See `RoundWorker` and docs/architecture.md.
+ * that take part, and expands the deferred states. See `RoundWorker` and model-check/architecture.md.
  */
 export class Rounds {
   readonly blocks: Blocks;

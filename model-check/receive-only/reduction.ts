@@ -1,5 +1,5 @@
 /**
- * The reduction for receive-only actors (docs/reductions.md).
+ * The reduction for receive-only actors (model-check/reductions.md).
  *
  * A receive-only actor, such as a learner, sends nothing, and no step of another actor reads it. It cannot
  * affect the other actors, so the search explores those alone, in a *reduced system*, where an inert *stub*

@@ -23,7 +23,7 @@ interface ParallelOptions<S, M extends Envelope, E> extends Omit<TableOptions<S,
 /**
  * A breadth-first search that shares the kernel's work with worker threads.
  *
- * The results equal those of a single thread (docs/architecture.md). The search falls back to a
+ * The results equal those of a single thread (model-check/architecture.md). The search falls back to a
  * single thread if the kernel cannot be used.
  */
 export class ParallelSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, M, E> {

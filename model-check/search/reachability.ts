@@ -8,7 +8,7 @@ import { findShortestPath, type Path } from './counterexample.ts';
 
 /**
  * Decides a property of the kind `alwaysReachable`, after the search has found all states
- * (docs/architecture.md). Such a property claims that every state can reach a goal state, except for the
+ * (model-check/architecture.md). Such a property claims that every state can reach a goal state, except for the
  * states that its `unless` condition exempts. A state is identified by its slot, which is its position in the
  * hash table of visited states.
  *

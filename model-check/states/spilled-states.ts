@@ -26,7 +26,7 @@ interface SortedRun {
 const HASH_MASK = (1 << HASH_BITS) - 1;
 
 /**
- * Keeps visited states on disk, with delayed duplicate detection (docs/architecture.md). The set in
+ * Keeps visited states on disk, with delayed duplicate detection (model-check/architecture.md). The set in
  * memory, `recent`, holds only recent states, so a state that is new to that set is only a *candidate*. One
  * pass over the disk later finds out for all candidates at once which of them are really new.
  */

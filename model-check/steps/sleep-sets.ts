@@ -33,7 +33,7 @@ export interface SleepSetElement {
  * Assigns the bits of sleep sets to step sources, and tracks which sources are independent.
  *
  * Sleep sets (Godefroid) are a partial-order reduction that leaves out transitions but no states
- * (docs/reductions.md). Two independent steps lead to the same state in either order, so one order suffices.
+ * (model-check/reductions.md). Two independent steps lead to the same state in either order, so one order suffices.
  * A state's sleep set holds the sources whose steps need not be tried there, because another order of the
  * same steps reaches the same states. Such a source is said to *sleep*.
  */

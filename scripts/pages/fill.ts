@@ -14,7 +14,7 @@ import { embedPicture } from './pictures.ts';
 import { renderStill } from './stills.ts';
 
 export function listGeneratedPages(): string[] {
-  const manual = ['docs', 'docs/reading']
+  const manual = ['docs', 'docs/reading', 'examples/protocols/since-2001']
     .flatMap((folder) => readdirSync(`${root}${folder}`).map((name) => `${folder}/${name}`))
     .filter((path) => path.endsWith('.md') && listParts(readGeneratedFile(path)).length > 0);
   return [...manual, ...Object.values(GALLERY_FOLDERS).map((folder) => `${folder}/README.md`)];

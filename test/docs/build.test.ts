@@ -38,7 +38,7 @@ describe('a source excerpt', () => {
 describe('links', () => {
   test('to documents and source files are rewritten to their pages on the site', () => {
     const link = (to: string) => linkOnSite('docs/long-runs.md', to);
-    expect(link('random-walks.md#what-walks-show')).toBe('/random-walks.md#what-walks-show');
+    expect(link('long-runs.md#random-walks')).toBe('/long-runs.md#random-walks');
     expect(link('../spec/README.md')).toBe('/spec/index.md');
     expect(link('../spec/mutants/')).toBe('/spec/mutants/index.md');
     expect(link('../spec/acceptor.ts')).toBe('/source.md#path=spec/acceptor.ts');
@@ -77,7 +77,7 @@ describe('the tutorial pages', () => {
   const pages = documents().filter((path) => path.startsWith('docs/reading/'));
 
   test('contain no hard-coded counts of states or steps', () => {
-    expect(pages.length).toBeGreaterThan(8);
+    expect(pages).toContain('docs/reading/index.md');
     for (const page of pages) {
       const prose = replaceParts(readFileSync(join(root, page), 'utf8'), () => '')
         .replace(/^```[\s\S]*?^```$/gm, '')

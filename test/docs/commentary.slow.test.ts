@@ -88,5 +88,5 @@ test('the tutorial names the same ballot and slots as its counterexamples', asyn
   expect((await run('ballot-reused')).facts).toMatch(/^\((\S+), v1\) and \(\1, v2\)/);
   expect(page('index')).toContain('One ballot then has two values');
   const [applied, missing] = (await run('gaps')).facts.match(/slot \d/g) ?? [];
-  expect(page('machine')).toContain(`applies ${applied} before ${missing}`);
+  expect(page('log')).toContain(`applies ${applied} before ${missing}`);
 });

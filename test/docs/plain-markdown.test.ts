@@ -12,7 +12,7 @@ import { findDeadLinks, findHoles, findInstructions } from './plain-markdown.ts'
 
 const read = (path: string) => readFileSync(`${root}${path}`, 'utf8');
 
-test.each([...documents(), 'examples/protocols/README.md'])('%s has no hole and no dead link', (path) => {
+test.each(documents())('%s has no hole and no dead link', (path) => {
   const page = read(path);
   expect(findHoles(page)).toEqual([]);
   expect(findDeadLinks(path, page)).toEqual([]);

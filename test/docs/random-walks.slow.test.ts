@@ -1,4 +1,4 @@
-/** Runs the Slurm and Kubernetes examples of docs/random-walks.md, shard by shard, with few walks. */
+/** Runs the Slurm and Kubernetes examples of docs/long-runs.md, shard by shard, with few walks. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { SimulationReport } from '../../model-check/index.ts';
 import { built, root, start, synodOnPath, temporaryFolder } from '../cli/run.ts';
 
-const page = readFileSync(join(root, 'docs/random-walks.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/long-runs.md'), 'utf8');
 
 /** What the manifest must be for each pod to walk a shard of its own: the fields of batch/v1 that it uses, and no others. */
 const IndexedJob = z.strictObject({

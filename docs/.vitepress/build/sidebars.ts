@@ -25,8 +25,7 @@ const start: Section = {
 };
 
 const learn: Section = {
-  Learn: lessons('index', 'log', 'database', 'raft', 'answers'),
-  "Lamport's argument": lessons('argument', 'machine', 'questions', 'since-2001', 'specification'),
+  Learn: lessons('index', 'log', 'raft', 'argument', 'questions', 'specification'),
   'Try it': inDocs('explorer', 'check'),
 };
 
@@ -36,14 +35,14 @@ const check: Section = {
   'Check a design': [
     ...inDocs('first-bug', 'your-own-system', 'liveness', 'warnings', 'low-level-systems'),
     'examples/protocols/README.md',
+    'examples/protocols/since-2001/README.md',
   ],
   'Check logs and histories': inDocs('traces', 'histories'),
-  'Test and automate': inDocs('vectors', 'in-your-ci', 'lock-file'),
-  'Large checks': inDocs('long-runs', 'random-walks'),
+  'Test and automate': inDocs('vectors', 'in-your-ci', 'long-runs'),
 };
 
 const store: Section = {
-  Store: inDocs('node', 'upgrades', 'locks', 'your-own-server'),
+  Store: inDocs('node', 'upgrades', 'your-own-server'),
 };
 
 const reference: Section = {
@@ -56,12 +55,14 @@ const reference: Section = {
 };
 
 const background: Section = {
-  Evidence: [...inDocs('verified', 'raft'), 'spec/cross-checks/README.md', ...inDocs('benchmark')],
+  Evidence: [...inDocs('verified'), 'spec/cross-checks/README.md', ...inDocs('benchmark')],
   Internals: [
     'spec/README.md',
     'spec/verification/proofs/README.md',
     'model-check/README.md',
-    ...inDocs('architecture', 'reductions', 'store-design'),
+    'model-check/architecture.md',
+    'model-check/reductions.md',
+    'src/store/README.md',
     'CONTRIBUTING.md',
   ],
 };

@@ -23,7 +23,7 @@ export function listAnnotatedFiles(): AnnotatedFile[] {
 
 /** The documents that are pages of the site. */
 function documents(): string[] {
-  const below = ['docs', 'spec', 'model-check', 'examples']
+  const below = ['docs', 'spec', 'model-check', 'src', 'examples']
     .flatMap(filesIn)
     .filter((path) => path.endsWith('.md') && !path.includes('/.'));
   return ['README.md', 'CONTRIBUTING.md', ...below];

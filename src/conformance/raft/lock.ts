@@ -10,7 +10,7 @@ import { createExternalRaftSystem } from './system.ts';
 import { listWalkedPrograms, listWalkWarnings, PlannedWalks } from './walks.ts';
 
 /**
- * Wraps the check of Raft servers so that a lock file can store its result (see docs/lock-file.md).
+ * Wraps the check of Raft servers so that a lock file can store its result (see docs/in-your-ci.md).
  *
  * `check` runs the full search. `confirm` only takes the walks, and repeats the calls that the lock file has recorded for each
  * size of cluster (`tables`). It returns undefined if a response has changed or the check had to stop.

@@ -1,7 +1,7 @@
 /**
  * The search behind `synod trace check --bridge`. It looks for hidden steps, which the real system took
  * without logging them, to explain a line that cannot be explained otherwise. See
- * docs/architecture.md.
+ * model-check/architecture.md.
  *
  * When the run with a `HiddenStepPlan` gets stuck, a few actors are the cause: the actor whose line is
  * refused, or the actors that have not sent an awaited message. Every larger plan that gets further has an

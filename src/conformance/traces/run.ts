@@ -1,5 +1,5 @@
 /**
- * Builds a run of the specification that explains the lines of a trace. See docs/architecture.md.
+ * Builds a run of the specification that explains the lines of a trace. See model-check/architecture.md.
  *
  * The lines of one node are in order, but the order between nodes is uncertain: the receipt of a message may
  * come before its sending. So each node has a queue of unexplained lines. A line that receives an unsent

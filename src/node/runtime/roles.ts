@@ -128,7 +128,7 @@ export class HostedRoles {
 /**
  * Returns whether a replica's message must wait for the disk, because others rely on the message even after
  * the replica has crashed. Replies need not wait, because the command is already on the disks of a quorum of
- * acceptors (docs/store-design.md).
+ * acceptors (src/store/README.md).
  */
 function needsSync({ type }: LogMessage): boolean {
   // `truncated` tells an acceptor that it may drop its votes up to a slot.

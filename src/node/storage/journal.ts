@@ -6,7 +6,7 @@
  * The files are preallocated. Syncing a write to a growing file would take several times as long, because the
  * file's length would have to be written as well. Each record starts in a new block of the disk, so that a
  * write that a power failure interrupts cannot damage records that are already synced. See
- * docs/store-design.md.
+ * src/store/README.md.
  */
 import { createHash } from 'node:crypto';
 import {

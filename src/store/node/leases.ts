@@ -1,7 +1,7 @@
 /**
  * Tracks when the leases in the local replica's store expire.
  *
- * Leases are timed on the lease clock (spec/log/lease-clock/rules.ts, docs/store-design.md).
+ * Leases are timed on the lease clock (spec/log/lease-clock/rules.ts, src/store/README.md).
  * Each node keeps its own reading, which advances with the node's own clock, but stops at the horizon.
  *
  * This class only finds expired leases; timekeeper.ts proposes to end them.

@@ -1,5 +1,5 @@
 /**
- * Performs the leader's duties for leases (docs/store-design.md). spec/log/lease-clock/rules.ts
+ * Performs the leader's duties for leases (src/store/README.md). spec/log/lease-clock/rules.ts
  * defines the lease clock and its terms.
  *
  * A new leader becomes the timekeeper by starting a new epoch. Epoch 0 is the time before the first

@@ -6,7 +6,7 @@ import { synodReport } from './reports.ts';
 export function testFastPaxosQuorums(open: OpenSite): void {
   test('the quorum sizes of Fast Paxos get the verdict of the command line', async () => {
     const { page, context, complaints } = await open.page();
-    await visit(page, `${open.url}/reading/since-2001.html`);
+    await visit(page, `${open.url}/examples/protocols/since-2001/`);
     const box = page.locator('.fast-paxos-quorums');
     const select = (name: string, size: number) =>
       box.getByRole('combobox', { name }).selectOption(String(size));

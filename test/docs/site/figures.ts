@@ -31,7 +31,7 @@ export function testFigures(open: OpenSite): void {
           ['reading/index', 'button', 'Propose Ann', 'Sold twice'],
           ['reading/index', 'switch', 'Bo waits', 'Ann has the seat'],
           ['reading/log', 'button', 'Next', '1 seat is booked'],
-          ['reading/database', 'button', /Heal|Split/, 'Every server knows it'],
+          ['reading/log', 'button', /Heal|Split/, 'Every server knows it'],
           ['reading/raft', 'switch', 'own term', 'Sold twice'],
           ['reading/index', 'button', 'may I', 'promised Ann'],
         ] as const,
@@ -79,13 +79,14 @@ export function testFigures(open: OpenSite): void {
   });
 
   test('a tap moves the line of the partition', async () => {
-    const page = await onPhone('reading/database');
-    await page.getByRole('slider').tap({ position: { x: 225, y: 20 } });
-    expect(await page.locator('.caption').innerText()).toMatch(/^Bo gets no reply: servers 4 and 5/);
+    const page = await onPhone('reading/log');
+    const figure = page.locator('.figure', { has: page.getByRole('button', { name: /Heal|Split/ }) });
+    await figure.getByRole('slider').tap({ position: { x: 225, y: 20 } });
+    expect(await figure.locator('.caption').innerText()).toMatch(/^Bo gets no reply: servers 4 and 5/);
   });
 
   test('answers are collapsed on screen and expanded in print', async () => {
-    const page = await onPhone('reading/answers');
+    const page = await onPhone('reading/questions');
     expect(await page.locator('main').innerText()).not.toContain('even if nobody knows that yet');
     await page.emulateMedia({ media: 'print' });
     expect(await page.locator('main').innerText()).toContain('even if nobody knows that yet');

@@ -17,7 +17,7 @@ const OTHERS = [
   '/check.html',
   '/explorer.html',
   '/gallery.html',
-  '/architecture.html',
+  '/model-check/architecture.html',
   '/reading-a-report.html',
   '/spec/index.html',
   '/spec/mutants/index.html',

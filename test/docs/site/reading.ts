@@ -4,17 +4,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { root } from '../../cli/run.ts';
 
-export const PAGES = [
-  'index',
-  'log',
-  'database',
-  'raft',
-  'answers',
-  'argument',
-  'machine',
-  'questions',
-  'since-2001',
-].map((name) => `/reading/${name}.html`);
+export const PAGES = ['index', 'log', 'raft', 'argument', 'questions'].map((name) => `/reading/${name}.html`);
 
 /** The first page of the reading that has an experiment: the pages are what is built, the documents what they are built from. */
 export function firstPageWith(name: string): string | undefined {

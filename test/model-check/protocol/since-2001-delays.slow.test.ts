@@ -5,7 +5,7 @@ import { asProperty } from '../../../docs/.vitepress/site/answer.ts';
 import { check, type Design, type Envelope, protocol, type System } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/internal.ts';
 
-const lesson = new URL('../../../docs/reading/since-2001.md', import.meta.url);
+const lesson = new URL('../../../examples/protocols/since-2001/README.md', import.meta.url);
 
 /** Returns the length of the longest causal chain of messages that ends a shortest run to a coverage goal. */
 async function measureDelays(system: System, goalName: string): Promise<number> {

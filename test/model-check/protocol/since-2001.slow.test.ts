@@ -6,7 +6,10 @@ import { check, type Design, SystemError, unreached } from '../../../model-check
 import { listExpectations, nameVariant } from '../../../src/check/variants.ts';
 
 const folder = new URL('../../../examples/protocols/since-2001/', import.meta.url);
-const lesson = readFileSync(new URL('../../../docs/reading/since-2001.md', import.meta.url), 'utf8');
+const lesson = readFileSync(
+  new URL('../../../examples/protocols/since-2001/README.md', import.meta.url),
+  'utf8',
+);
 
 const protocols = await Promise.all(
   readdirSync(folder)

@@ -1,4 +1,4 @@
-/** Random systems some of whose actors send nothing, for the tests of receive-only actors (docs/reductions.md). */
+/** Random systems some of whose actors send nothing, for the tests of receive-only actors (model-check/reductions.md). */
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import {

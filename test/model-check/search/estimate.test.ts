@@ -53,7 +53,7 @@ describe('the estimate of the number of states', () => {
 
   test('is as accurate as the documentation says', () => {
     const { systems, within, worst } = measured(curves.heldOut);
-    const page = readFileSync(join(root, 'docs/architecture.md'), 'utf8');
+    const page = readFileSync(join(root, 'model-check/architecture.md'), 'utf8');
     expect(page).toContain(`On ${systems} recorded searches`);
     expect(page).toContain(`${(100 * within).toFixed(0)} % of the time`);
     expect(page).toContain(`a factor of ${worst.toFixed(2)}.`);

@@ -80,7 +80,7 @@ describe('sleep sets', () => {
     expect(lookedUp).toBeLessThan(transitions);
   });
 
-  const page = readFileSync(join(root, 'docs/reductions.md'), 'utf8');
+  const page = readFileSync(join(root, 'model-check/reductions.md'), 'utf8');
 
   test.each([
     [
@@ -93,7 +93,7 @@ describe('sleep sets', () => {
     ],
     ['paxos, 3 acceptors, ballots [2, 1]', paxos(PaxosConfiguration.parse({ ballots: [2, 1] }))],
     ['paxos, 3 acceptors, 1 ballot each, 1 learner', paxos(PaxosConfiguration.parse({ learners: 1 }))],
-  ])('%s: save as many lookups as docs/reductions.md says', (name, system) => {
+  ])('%s: save as many lookups as model-check/reductions.md says', (name, system) => {
     const { states, transitions, lookedUp } = explored(system);
     const numbers = [states, transitions, lookedUp].map((count) => count.toLocaleString('en-US'));
     expect(lookedUp).toBeLessThan(0.6 * transitions);

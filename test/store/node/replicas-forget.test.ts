@@ -1,4 +1,4 @@
-/** Why a replica may answer before its state is on disk: docs/store-design.md. */
+/** Why a replica may answer before its state is on disk: src/store/README.md. */
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, ReplicaState } from '../../../spec/index.ts';

@@ -1,5 +1,5 @@
 /**
- * The contents of a lock file (docs/lock-file.md). A `Lock` (unrelated to the locks of the store) records a
+ * The contents of a lock file (docs/in-your-ci.md). A `Lock` (unrelated to the locks of the store) records a
  * check whose verdict is `holds`, with every response that the programs gave. The search depends on a program
  * only through those responses, so the verdict can be reused as long as they are unchanged. src/cli/lock.ts
  * reads and writes the file.
