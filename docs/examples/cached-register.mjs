@@ -1,3 +1,4 @@
+// A read may come from a stale cache, so the register is not linearizable. Each operation starts and ends in one step.
 import { protocol } from 'synod';
 
 const { action, actor, linearizable, system, view } = protocol();
@@ -26,6 +27,7 @@ export default system('cached register', {
   properties: [
     linearizable('behaves like one register', clients, {
       state: { value: 0 },
+      // Performs one operation, and returns its output.
       apply(self, input) {
         if (input === 'read') return self.value;
         self.value = input.write;

@@ -1,6 +1,17 @@
 /**
  * A system in which a program in Python plays an actor. Run it:
  *   npm run -s synod -- check docs/examples/shop.ts
+ *
+ * The program speaks the protocol of docs/your-own-implementation.md, whose fields have these contents:
+ *
+ *   self   {"role":"actor","id":"customer"}
+ *   event  An internal step, which must be an object, or {"type":"receive","message":...}.
+ *   state  The state that the properties and `internal` read.
+ *   send   Messages in your own format. A message without `to` goes to the sender of the received message.
+ *
+ * The property `well-behaved` and the options `--timeout` and `--max-deliveries` work as they do for Paxos roles.
+ * `program` works in a `protocol` too. Its `command` runs in your current folder, and its optional fields `budgets`
+ * and `isLost` keep the state space small.
  */
 import type { Actor, Fact, System } from 'synod';
 import { program } from 'synod';
