@@ -13,6 +13,8 @@ const shop = {
   transition: (state) => ({ rule: 'ship', state: { parcels: state.parcels + 1 }, send: [] }),
 };
 
+// `view` picks a part of each actor in `of`. `events` gets the shop's own local state and those views, and returns
+// the events that are now possible. The shop's `transition` handles such an event like any other.
 const shipWhenApproved = {
   name: 'ship when approved',
   actor: 'shop',

@@ -1,3 +1,4 @@
+// The shop forgets in a crash that it has shipped, and ships again. The fix is `restart: (state) => state`.
 import orders, { customer } from './low-level.mjs';
 
 const shop = {
@@ -14,7 +15,9 @@ const shop = {
 const courier = {
   name: 'courier',
   initial: 0,
+  // What the observer notices in a step, or undefined if the step is of no interest.
   label: ({ rule }) => (rule === 'ship' ? 'parcel' : undefined),
+  // Gets the old record and the label, and returns the new record.
   observe: (count) => count + 1,
 };
 

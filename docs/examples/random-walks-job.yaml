@@ -1,5 +1,17 @@
-# Random walks as an Indexed Job of Kubernetes: each of the pods walks one shard and prints one report. docs/long-runs.md says
-# how the reports are collected and merged.
+# Runs random walks as an Indexed Job of Kubernetes, with one shard for each pod. The pods get Synod's command-line
+# program from a ConfigMap. To pack the program and start the job, run these commands in Synod's folder. In a project,
+# that folder is node_modules/synod. In a clone, first run `npm ci && npm run build`.
+#
+#   tar -czf synod.tgz package.json dist/cli
+#   kubectl create configmap synod-package --from-file=synod.tgz
+#   kubectl apply -f docs/examples/random-walks-job.yaml
+#   kubectl wait --for=condition=complete --timeout=2h job/synod-walks
+#
+# Each pod prints its report as one line of its log. Merge the reports of the pods that succeeded:
+#
+#   for pod in $(kubectl get pods -l job-name=synod-walks --field-selector=status.phase=Succeeded -o name); do
+#     kubectl logs "$pod" | grep '^{"format":"synod-simulation/1"'
+#   done | synod merge -
 apiVersion: batch/v1
 kind: Job
 metadata:

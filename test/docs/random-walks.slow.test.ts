@@ -1,4 +1,4 @@
-/** Runs the Slurm and Kubernetes examples of docs/long-runs.md, shard by shard, with few walks. */
+/** Runs the Slurm and Kubernetes examples in docs/examples, shard by shard, with few walks. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,7 +7,8 @@ import { z } from 'zod';
 import { SimulationReport } from '../../model-check/index.ts';
 import { built, root, start, synodOnPath, temporaryFolder } from '../cli/run.ts';
 
-const page = readFileSync(join(root, 'docs/long-runs.md'), 'utf8');
+const manifest = readFileSync(join(root, 'docs/examples/random-walks-job.yaml'), 'utf8');
+const slurmScript = readFileSync(join(root, 'docs/examples/random-walks-slurm.sh'), 'utf8');
 
 /** What the manifest must be for each pod to walk a shard of its own: the fields of batch/v1 that it uses, and no others. */
 const IndexedJob = z.strictObject({
@@ -45,15 +46,15 @@ const IndexedJob = z.strictObject({
   }),
 });
 
-const job = IndexedJob.parse(parse(readFileSync(join(root, 'docs/examples/random-walks-job.yaml'), 'utf8')));
+const job = IndexedJob.parse(parse(manifest));
 const { spec } = job.spec.template;
 const [container] = spec.containers;
 
 let archive: Promise<string> | undefined;
 
-/** The command line as the page packs it. */
+/** The command line as the manifest's comment packs it. */
 async function packed(): Promise<string> {
-  const [tar = ''] = page.match(/^tar .*$/m) ?? [];
+  const [tar = ''] = manifest.match(/(?<=^# +)tar .*$/m) ?? [];
   expect(await start(['sh', '-c', tar], { cwd: built }).ended).toMatchObject({ status: 0 });
   const path = join(built, 'synod.tgz');
   // The archive must fit into a ConfigMap (1 MiB). Kubernetes' ValidateConfigMap counts the decoded bytes.
@@ -86,9 +87,9 @@ describe('the manifest', () => {
     const [mount] = container.volumeMounts;
     expect(mount.name).toBe(volume.name);
     expect(container.command[2]).toContain(`${mount.mountPath}/synod.tgz `);
-    expect(page).toContain(`kubectl create configmap ${volume.configMap.name} --from-file=synod.tgz\n`);
-    expect(page).toContain(`job/${job.metadata.name}\n`);
-    expect(page).toContain(`-l job-name=${job.metadata.name} `);
+    expect(manifest).toContain(`kubectl create configmap ${volume.configMap.name} --from-file=synod.tgz\n`);
+    expect(manifest).toContain(`job/${job.metadata.name}\n`);
+    expect(manifest).toContain(`-l job-name=${job.metadata.name} `);
   });
 
   test('runs every shard, and the logs merge with the documented command', async () => {
@@ -103,7 +104,7 @@ describe('the manifest', () => {
       expect(ended).toMatchObject({ status: 0, stderr: '' });
       logs.push(`npm notice something on standard error\n${ended.stdout}`);
     }
-    const filter = page.match(/\| (grep '[^']+')/)?.[1];
+    const filter = manifest.match(/\| (grep '[^']+')/)?.[1];
     const merged = await shell(`${filter} | synod merge - --json`, {}, logs.join(''));
     expect(merged).toMatchObject({ status: 3, stderr: '' });
     const report = SimulationReport.parse(JSON.parse(merged.stdout));
@@ -127,8 +128,8 @@ describe('the manifest', () => {
 });
 
 test('the Slurm job array produces shard reports that can be merged', async () => {
-  const [, wrapped = ''] = page.match(/--wrap '([^']+)'/) ?? [];
-  const last = Number(page.match(/--array=0-(\d+)/)?.[1]);
+  const [, wrapped = ''] = slurmScript.match(/--wrap '([^']+)'/) ?? [];
+  const last = Number(slurmScript.match(/--array=0-(\d+)/)?.[1]);
   const few = wrapped.replace(/--walks \d+/, '--walks 48');
   const walked = (id: number) => shell(few, { SLURM_ARRAY_TASK_ID: String(id) });
   const ends = await Promise.all([walked(0), walked(last)]);

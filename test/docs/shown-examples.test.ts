@@ -18,13 +18,28 @@ test('the guide to low-level systems shows low-level.mjs in full', () => {
   expect(findBlock('docs/low-level-systems.md', 'js')).toBe(read('docs/examples/low-level.mjs'));
 });
 
-test('the shop that crashes is repaired by the restart function that the guide gives', async () => {
+test('the guide to liveness shows the end of job.mjs', () => {
+  const shown = findBlock('docs/liveness.md', 'js');
+  expect(shown).toMatch(/^export default/);
+  expect(read('docs/examples/job.mjs')).toContain(shown);
+});
+
+test.each([
+  ['cached-register.mjs', { verdict: 'violated', counterexample: { length: 2 } }],
+  ['low-level-sent.mjs', { verdict: 'violated', counterexample: { facts: 'shipped 2, ordered 1' } }],
+  ['low-level-observer.mjs', { verdict: 'violated', counterexample: { facts: '2 parcels' } }],
+  ['low-level-joint-step.mjs', { verdict: 'holds' }],
+])('%s, to which a guide links, gets its verdict', async (name, expected) => {
+  const { default: system } = await import(pathToFileURL(join(root, 'docs/examples', name)).href);
+  expect(await check(system)).toMatchObject(expected);
+});
+
+test('the shop that crashes is repaired by the restart function that its comment gives', async () => {
   const file = pathToFileURL(join(root, 'docs/examples/low-level-observer.mjs'));
   const system: System = (await import(file.href)).default;
   const actors = system.actors.map((actor) =>
     actor.name === 'shop' ? { ...actor, restart: (state: unknown) => state } : actor,
   );
-  expect((await check(system)).verdict).toBe('violated');
   expect((await check({ ...system, actors })).verdict).toBe('holds');
 });
 

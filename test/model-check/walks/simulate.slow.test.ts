@@ -33,7 +33,7 @@ test('docs/long-runs.md has these counts', () => {
   const unsafe = mutants.filter(({ harmless }) => !harmless);
   const page = readFileSync(join(root, 'docs/long-runs.md'), 'utf8').replaceAll(/\s+/g, ' ');
   expect(page).toContain(
-    `Of the ${unsafe.length} unsafe variants in [the gallery](../spec/mutants/README.md), each in its smallest configuration,` +
+    `Of the ${unsafe.length} unsafe mutants in [the gallery](../spec/mutants/README.md), each in its smallest configuration,` +
       ` 300 walks from seed 1 catch ${few.caughtCount}, and 3,000 catch ${many.caughtCount};`,
   );
 });
