@@ -33,6 +33,7 @@ const LINKED_OUTPUTS = new Map([
   ],
   ['external.ts', 'holds 7\n'],
   ['orders.test.ts', ''],
+  ['orders.ts', ''],
   ['replay.ts', 'agreement is violated again after 8 steps\n'],
   ['select-sent.ts', 'holds []\n'],
   ['trace.ts', 'violated in line 4: it reports promised: none\n'],

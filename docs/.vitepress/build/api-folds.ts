@@ -15,11 +15,19 @@ interface Example {
   readonly imports: readonly string[];
 }
 
+/** Returns the code blocks of a section of docs/api.md, or else the example files that the section links to. */
+function listCode(section: string): string[] {
+  const blocks = [...section.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code = '']) => code);
+  if (blocks.length > 0) return blocks;
+  const links = [...section.matchAll(/\]\((examples\/api\/.+?)\)/g)];
+  return links.map(([, path]) => readFileSync(`${root}docs/${path}`, 'utf8'));
+}
+
 /** Reads the examples of docs/api.md, which the tests run. */
 function readExamples(): Example[] {
   const sections = readFileSync(`${root}docs/api.md`, 'utf8').split(/^#{2,3} /m);
   return sections.flatMap((section) =>
-    [...section.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code = '']) => ({
+    listCode(section).map((code) => ({
       task: section.slice(0, section.indexOf('\n')),
       code,
       imports: [...code.matchAll(/import \{([^}]*)\} from 'synod/g)].flatMap(
