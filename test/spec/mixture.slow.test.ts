@@ -1,16 +1,16 @@
-/** The table of docs/gallery.md: each mixture breaks in the listed number of steps. */
+/** The table of spec/mutants/README.md: each mixture breaks in the listed number of steps. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { budget } from '../budget.ts';
 import { report } from '../cli/run.ts';
 
-const page = readFileSync(new URL('../../docs/gallery.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../spec/mutants/README.md', import.meta.url), 'utf8');
 const rows = [...page.matchAll(/\| (\d+) \| `(--mutant [^`]+)` \|/g)].map(([, length, args]) => ({
   length: Number(length),
   args: args as string,
 }));
 
-test('docs/gallery.md lists several mixtures', () => expect(rows.length).toBeGreaterThan(1));
+test('spec/mutants/README.md lists several mixtures', () => expect(rows.length).toBeGreaterThan(1));
 
 test.each(budget({ ci: rows.slice(-1), night: rows }))(
   '$args breaks agreement in $length steps',

@@ -1,4 +1,4 @@
-/** Clusters of several versions: docs/gallery.md has those that break. */
+/** Clusters of several versions: spec/mutants/README.md has those that break. */
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
 import { paxos } from '../../spec/index.ts';

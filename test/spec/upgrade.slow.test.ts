@@ -1,4 +1,4 @@
-/** Clusters that are upgraded: docs/gallery.md says how to check one. */
+/** Clusters that are upgraded: spec/mutants/README.md says how to check one. */
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
 import { lockMutants, multiPaxos, paxos, raft } from '../../spec/index.ts';
