@@ -71,11 +71,6 @@ export const experiments = {
     without: 'The quorums need not meet',
     ...paxosWithout('quorums-apart', three),
   },
-  'one-is-asked': {
-    title: 'Phase 2 waits for a majority: how many must phase 1 ask?',
-    without: 'Phase 1 asks any one',
-    ...paxosWithout('one-is-asked', three),
-  },
   unasked: { title: 'Numbers, and nobody is asked first', broken: { system: 'docs/reading/unasked.ts' } },
   'own-value': {
     title: 'The proposer takes the value that is reported',
