@@ -16,7 +16,7 @@ const exchanges = exchangesIn('your-own-implementation.md');
 
 test.each([
   ['your-own-implementation.md', [2, 6, 4, 8, 4]],
-  ['your-own-raft.md', [6]],
+  ['your-own-raft.md', [4]],
 ])('the JSON lines in %s alternate between valid calls and responses', (name, lengths) => {
   const shown = exchangesIn(name);
   expect(shown.map(({ length }) => length)).toEqual(lengths);
