@@ -245,11 +245,11 @@ describe('the time to a verdict', () => {
     expect(text).not.toMatch(/NaN|undefined|Infinity/);
   });
 
-  test('fills its own region of a page', () => {
-    const page = '<!-- large-records -->\nold\n<!-- end -->';
+  test('is in the table of a page if TLC has measured it too', () => {
+    const page = '<!-- checker -->\nold\n<!-- end -->';
     expect(filled(page, withTimings)).toContain('21,527');
-    expect(filled(page, run)).toContain('did not measure');
-    expect(() => filled(page.replace('large', 'small'), run)).toThrow('unknown region small-records');
+    expect(filled(page, run)).not.toContain('TLC');
+    expect(() => filled(page.replace('checker', 'chess'), run)).toThrow('unknown region chess');
   });
 
   test('must come from the same run', () => {
@@ -363,11 +363,11 @@ describe('docs/benchmark.md', () => {
     expect(filled(text('md'), kept)).toBe(text('md'));
     expect(kept.rows.some(({ bits = 0 }) => bits > 64)).toBe(true);
     expect(picture(kept)).toBe(text('svg'));
-    for (const part of document(kept).split(/\n\n## .*\n\n/)) expect(text('md')).toContain(part);
   });
 
-  test('states the range of the speed-ups in its table', () => {
-    const speedUpTable = text('md').split('speed-up |')[1]?.split('\n\n')[0] ?? '';
+  test('states the range of the speed-ups of that run', () => {
+    const kept = readRun([{ path: 'docs/benchmark.json', text: text('json') }]);
+    const speedUpTable = document(kept).split('speed-up |')[1]?.split('\n\n')[0] ?? '';
     const speedUps = [...speedUpTable.matchAll(/([\d.]+) \|$/gm)].map(([, cell]) => Number(cell));
     const range = [Math.min(...speedUps), Math.max(...speedUps)].map(formatFigure).join(' to ');
     expect(text('md')).toContain(`${range} times as fast`);

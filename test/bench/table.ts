@@ -57,19 +57,17 @@ export function preface({ date, machine, load, skipped, rows, timings = [], walk
 
 /** The parts of the benchmark. `format` returns undefined if the run has not measured the part. */
 const PARTS = [
-  { name: 'same-space', title: 'The same state space', format: formatSameSpace },
-  { name: 'same-question', title: 'The same question', format: formatSameQuestion },
+  { title: 'The same state space', format: formatSameSpace },
+  { title: 'The same question', format: formatSameQuestion },
   {
-    name: 'paxos-in-tlc',
     title: 'Paxos in TLC',
     format: (run: Run) => formatAgainstTlc(run, 'paxos-in-tlc'),
   },
   {
-    name: 'large-records',
     title: 'Large records',
     format: (run: Run) => formatAgainstTlc(run, 'large-records'),
   },
-  { name: 'walks', title: 'Walks', format: formatWalks },
+  { title: 'Walks', format: formatWalks },
 ] as const;
 
 /** Formats a whole run: its preface, and each part that it has measured. */
@@ -82,21 +80,41 @@ export function document(run: Run): string {
 }
 
 /**
- * Regenerates the regions of a page. A region starts with `<!-- summary -->`, `<!-- run -->` or the name of a part in such
- * a comment, and ends with `<!-- end -->`.
+ * Regenerates the regions of a page. A region starts with `<!-- summary -->`, `<!-- checker -->` or `<!-- run -->`, and
+ * ends with `<!-- end -->`.
  */
 export function filled(page: string, run: Run): string {
   const regions = new Map<string, string>([
     ['summary', formatSummary(run)],
+    ['checker', formatOtherCheckers(run)],
     ['run', preface(run).join('\n')],
   ]);
-  for (const { name, format } of PARTS)
-    regions.set(name, format(run) ?? 'This run did not measure this part.');
   return page.replace(/<!-- ([a-z-]+) -->\n[\s\S]*?<!-- end -->/g, (_all, name: string) => {
     const text = regions.get(name);
     if (text === undefined) throw new Error(`the page has the unknown region ${name}`);
     return `<!-- ${name} -->\n\n${text}\n\n<!-- end -->`;
   });
+}
+
+/** Formats a row for each system that Spin or TLC has searched too. */
+function formatOtherCheckers({ rows, timings = [] }: Run): string {
+  const formatRow = (synod: Row | Timing, name: string, other: Row | Timing) => [
+    `\`${synod.arguments}\``,
+    whole(synod.states),
+    cpuSeconds(synod),
+    mebibytes(synod),
+    name,
+    cpuSeconds(other),
+    mebibytes(other),
+  ];
+  const againstSpin = spacesOf(rows.filter(({ compared }) => compared)).flatMap((space) =>
+    space.filter(({ tool }) => tool === 'spin').map((spin) => formatRow(space[0] as Row, 'Spin', spin)),
+  );
+  const againstTlc = timings.flatMap((timing) =>
+    timing.tlcCosts ? [formatRow(timing, 'TLC', { ...timing, costs: timing.tlcCosts })] : [],
+  );
+  const head = ['system', 'states', 'Synod, s', 'Synod, MiB', 'other checker', 'other, s', 'other, MiB'];
+  return table([head, ...againstSpin, ...againstTlc]);
 }
 
 /** States the range of each ratio that the run has measured. */
@@ -123,27 +141,23 @@ function formatSummary({ rows, timings = [], walks = [] }: Run): string {
   return [
     ...describe(
       againstSpin,
-      (range) =>
-        `On [the same millions of states](#the-same-state-space), Synod takes ${range} times the processor time of Spin.`,
+      (range) => `On the same millions of states, Synod takes ${range} times the processor time of Spin.`,
     ),
     ...describe(
       speedUps,
-      (range) =>
-        `[With \`--reduce\`](#the-same-question), a verdict comes ${range} times as fast as with the full search.`,
+      (range) => `With \`--reduce\`, a verdict comes ${range} times as fast as with the full search.`,
     ),
     ...describe(
       againstTlc('paxos-in-tlc'),
-      (range) => `On [Paxos](#paxos-in-tlc), Synod takes ${range} times the processor time of TLC.`,
+      (range) => `On Paxos, Synod takes ${range} times the processor time of TLC.`,
     ),
     ...describe(
       againstTlc('large-records'),
-      (range) =>
-        `On [designs with large records](#large-records), Synod takes ${range} times the processor time of TLC.`,
+      (range) => `On designs with large records, Synod takes ${range} times the processor time of TLC.`,
     ),
     ...describe(
       walks.map(ratioToBareLoop),
-      (range) =>
-        `[Walks of an external server](#walks) take ${range} times as long as a bare loop of the same calls.`,
+      (range) => `Walks of an external server take ${range} times as long as a bare loop of the same calls.`,
     ),
   ].join('\n');
 }
