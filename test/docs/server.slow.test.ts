@@ -1,4 +1,4 @@
-/** The program of docs/your-own-server.md: it stops without the events that the page asks for. Its output is compared in commands.slow.test.ts. */
+/** The server of spec/README.md: it stops without the events that the page asks for. Its output is compared in commands.slow.test.ts. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -58,6 +58,7 @@ const background: Section = {
   Evidence: [...inDocs('verified'), 'spec/cross-checks/README.md', ...inDocs('benchmark')],
   Internals: [
     'spec/README.md',
+    'spec/verification/README.md',
     'spec/verification/proofs/README.md',
     'model-check/README.md',
     'model-check/architecture.md',

@@ -17,7 +17,7 @@ import { CONNECTIONS, KEYS, randomSessions, type Step } from './random-sessions.
 import { startRedis } from './redis-server.ts';
 
 /**
- * The intended differences, as in docs/node.md. Random sessions avoid them. Each has requests whose last reply
+ * The intended differences, as in src/store/README.md. Random sessions avoid them. Each has requests whose last reply
  * differs, and that reply of the store.
  */
 const INTENDED_DIFFERENCES: readonly (readonly [string, readonly string[], RegExp])[] = [

@@ -1,6 +1,6 @@
 /**
  * The environment of the server under test: every event that the server may receive if all other servers
- * satisfy their lemmas (docs/verified.md#one-server-against-any-environment). The environment assumes only this:
+ * satisfy their lemmas (spec/verification/README.md#one-raft-server). The environment assumes only this:
  *
  * - The log of a leader satisfies Log Matching with the log of the server.
  * - The log of a leader whose term is not over has the entries that the server has committed.
