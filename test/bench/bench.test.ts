@@ -101,9 +101,9 @@ describe('the report of a benchmark run', () => {
   test('divides the median time of the walks by that of the bare loop', () => {
     const seconds = { synodSeconds: [12, 5, 6], bareSeconds: [2, 3, 1] };
     const walks = [{ run: 'one', name: 'a', file: 'a.py', walks: 9, calls: 2_000, ...seconds }];
-    const text = filled('<!-- summary -->\n<!-- end --><!-- walks -->\n<!-- end -->', { ...run, walks });
-    expect(line('`a.py`', text)).toEqual(['| `a.py` | 9 | 2,000 | 6.0 | 2.0 | 3.0 |']);
-    expect(text).toContain('take 3.0 times as long as a bare loop');
+    const summary = filled('<!-- summary -->\n<!-- end -->', { ...run, walks });
+    expect(line('`a.py`', document({ ...run, walks }))).toEqual(['| `a.py` | 9 | 2,000 | 6.0 | 2.0 | 3.0 |']);
+    expect(summary).toContain('take 3.0 times as long as a bare loop');
   });
 
   test('names the machine and the skipped programs, and warns of other work', () => {
@@ -217,7 +217,7 @@ describe('the time to a verdict', () => {
     const queue = { ...(timings[3] as Timing), tlcCosts: row('synod', [6]).costs };
     expect(squeeze(document({ ...run, timings: [queue] }))).toContain('| 1.5 | 100 | 6.0 | 100 | 0.25 |');
     expect(filled('<!-- summary -->\n<!-- end -->', { ...run, timings: [queue] })).toContain(
-      '(#large-records), Synod takes 0.25 times the processor time of TLC',
+      'large records, Synod takes 0.25 times the processor time of TLC',
     );
     const counted = '9 states generated, 15 distinct states found, 0 states left on queue.';
     expect(() => expectTlcCount('M', `No error has been found.\n${counted}`, 15)).not.toThrow();
@@ -232,8 +232,8 @@ describe('the time to a verdict', () => {
       tlcCosts: row('synod', [5]).costs,
     };
     const summary = filled('<!-- summary -->\n<!-- end -->', { ...run, timings: [paxos] });
-    expect(summary.match(/\(#.*TLC/g)).toEqual([
-      '(#paxos-in-tlc), Synod takes 0.20 times the processor time of TLC',
+    expect(summary.match(/On .*TLC/g)).toEqual([
+      'On Paxos, Synod takes 0.20 times the processor time of TLC',
     ]);
     expect(readPaxosModel('MC21').configuration.match(/^INVARIANT.*/gm)).toEqual(['INVARIANT Agreement']);
     expect(selectSafetyRequirements(questionNamed('paxos-agreement'))).toEqual(['agreement']);
@@ -247,8 +247,11 @@ describe('the time to a verdict', () => {
 
   test('is in the table of a page if TLC has measured it too', () => {
     const page = '<!-- checker -->\nold\n<!-- end -->';
-    expect(filled(page, withTimings)).toContain('21,527');
-    expect(filled(page, run)).not.toContain('TLC');
+    const queue = { ...(timings[3] as Timing), tlcCosts: row('synod', [6]).costs };
+    const text = squeeze(filled(page, { ...run, timings: [queue] }));
+    expect(text).toContain('| 8,000,000 | 4.0 | 300 | Spin | 8.0 | 200 |');
+    expect(text).toContain('| `queue.ts` | 21,527 | 1.5 | 100 | TLC | 6.0 | 100 |');
+    expect(filled(page, withTimings)).not.toContain('queue.ts');
     expect(() => filled(page.replace('checker', 'chess'), run)).toThrow('unknown region chess');
   });
 
