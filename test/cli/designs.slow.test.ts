@@ -69,6 +69,18 @@ describe('--param', () => {
   });
 });
 
+test.each([
+  [[], 0, '✓ holds'],
+  [['--mutant', 'negative', '--property', 'within the limit'], 1, '✗ violated: no handler throws'],
+  [['--mutant', 'negative'], 1, '✗ violated: no handler throws'],
+  [['--mutant', 'negative', '--random-walks'], 1, 'no handler throws'],
+])('--property takes the property that an exception violates: %j', async (options, status, text) => {
+  expect(await synod('check', path, '--property', 'no handler throws', ...options)).toMatchObject({
+    status,
+    stdout: expect.stringContaining(text),
+  });
+});
+
 describe('--variants', () => {
   test('exits with 0 if every verdict is as expected', async () => {
     expect(await synod('check', path, '--variants')).toMatchObject({

@@ -60,6 +60,11 @@ const ReplayableReport = z.object({
 });
 type ReplayableReport = z.infer<typeof ReplayableReport>;
 
+const ReportWithoutViolation = ReplayableReport.pick({ format: true }).extend({
+  verdict: z.enum(['holds', 'incomplete']),
+  counterexample: z.null().optional(),
+});
+
 type ReportedSystem = Omit<ReplayableReport, 'format' | 'counterexample'>;
 
 /** Returns the options that can name the programs of a report about a built-in system. */
@@ -78,6 +83,10 @@ function listProgramOptions({ system, configuration, properties }: ReportedSyste
 export async function runReplay(file: string, options: Record<string, unknown>): Promise<number> {
   const content = readJson(file);
   const locate = placeInFile(describeInputPath(file));
+  if (ReportWithoutViolation.safeParse(content).success)
+    throw new InputError(
+      `${describeInputPath(file)}: the check found no violation, so there is no run to replay`,
+    );
   parseInput(ReplayableReport, content, locate);
   // Use the original JSON rather than the parsed copy, because Zod drops keys named `__proto__`.
   const report = content as ReplayableReport;

@@ -77,6 +77,28 @@ test('an unfinished search does not say that it has covered every order', async 
   expect(stdout).not.toContain('every order');
 });
 
+test('an incomplete check does not say that a sampled property holds', async () => {
+  const options = ['--acceptors', '1', '--quick', '--max-states', '5', '--walks', '1'];
+  const { properties } = await report('paxos', '--acceptor', represents('none'), ...options);
+  expect(properties).toContainEqual(
+    expect.objectContaining({ name: 'makes-progress', verdict: 'incomplete' }),
+  );
+});
+
+test(
+  'a report names what --property and an early stop leave out, and has no run to replay',
+  python,
+  async () => {
+    const words = 'raft --server --quick --max-states 1 --walks 1 --property well-behaved --json';
+    const { stdout } = await check(words, example('raft'));
+    expect(JSON.parse(stdout).scope).toMatchObject({
+      searched: [],
+      notChecked: expect.arrayContaining(['the properties that you did not select']),
+    });
+    expect(refusal(await synod('replay', temporaryFile('found.json', stdout)))).toContain('no run to replay');
+  },
+);
+
 test('--property takes the duty that a large run has violated, and checks only that', python, async () => {
   const select = (name: string) =>
     check(

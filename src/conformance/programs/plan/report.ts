@@ -15,9 +15,9 @@ export function toReport(evidence: readonly Evidence[], seconds: number): Confor
   const violating = evidence.find(isViolated);
   const shown = violating?.search ? violating : (evidence[0] as Evidence);
   const search = shown.search as ConformanceDraft;
-  const sampled = evidence.flatMap(({ properties = [], stopped }) =>
-    properties.map((each) => ({ ...each, verdict: stopped ? ('incomplete' as const) : ('holds' as const) })),
-  );
+  const stopped = findStop(evidence);
+  const verdict = stopped ? ('incomplete' as const) : ('holds' as const);
+  const sampled = evidence.flatMap(({ properties = [] }) => properties.map((each) => ({ ...each, verdict })));
   // A sample may test a property for which the configuration of the search is too small.
   const searched = search.properties.filter(({ name }) => !sampled.some((each) => each.name === name));
   const draft = {
@@ -39,7 +39,6 @@ export function toReport(evidence: readonly Evidence[], seconds: number): Confor
   }
 
   const scope = listScope(evidence);
-  const stopped = findStop(evidence);
   const report = finishConformanceReport({
     ...draft,
     verdict: stopped === null ? search.verdict : 'incomplete',

@@ -180,6 +180,8 @@ export function summarizeScope(scope: readonly ScopePart[]): Summary {
   for (const part of scope) {
     if (part.kind === 'search' || part.kind === 'walks') continue;
     const [heading, text] = describePart(part);
+    // A remark on the searches has nothing to qualify if none is finished.
+    if (heading === 'searched' && finished.length === 0) continue;
     if (!summary[heading].includes(text)) summary[heading].push(text);
   }
   return summary;
