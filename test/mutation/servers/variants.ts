@@ -1,4 +1,4 @@
-/** The variants of the example Raft server, and how the default check judges one. See CONTRIBUTING.md. */
+/** The variants of the example Raft server, and how the default check judges one. See test/README.md. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
