@@ -66,7 +66,12 @@ export async function checkSolution(
     if (!(error instanceof HiddenStateError) || !isDefaultCheck) throw error;
     if (run.verbose)
       printToStderr('That is no bug: the search cannot tell the states apart. Only walks follow.');
-    const onlyWalks = { randomWalks: true, episodes: true, walks: walkCounts[3], steps: MAX_WALK_STEPS };
+    const onlyWalks = {
+      randomWalks: true,
+      episodes: true,
+      walks: run.walks ?? walkCounts[3],
+      steps: MAX_WALK_STEPS,
+    };
     return await check({ ...request, run: { ...run, ...onlyWalks } }, [
       `no search, because ${error.explanation}`,
     ]);
