@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type Design, unreached } from '../../model-check/index.ts';
+import { listWarnings } from '../../model-check/internal.ts';
 
 const folder = new URL('../../examples/protocols/', import.meta.url);
 
@@ -37,7 +38,7 @@ export function testProtocols(chosen: readonly Row[]): void {
       const report = await check(await load());
       expect(report).toMatchObject({ verdict: 'holds', distinctStates: states });
       expect(unreached(report)).toEqual([]);
-      expect(report.warnings).toBeUndefined();
+      expect(listWarnings(report)).toEqual([]);
       if (!Number.isNaN(published)) expect(states).toBe(published);
     });
 

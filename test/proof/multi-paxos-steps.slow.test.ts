@@ -28,7 +28,8 @@ const oneReplica = { acceptors: 1, replicas: 1, learning: 'distinguished' } as c
 
 describe('all runs of small configurations', () => {
   const configurations: Bounds[] = [
-    { acceptors: 3, leaders: 2, replicas: 1, slots: 1, crashes: 1 },
+    { acceptors: 3, leaders: 2, slots: 1 },
+    { acceptors: 2, leaders: 2, replicas: 1, slots: 1, crashes: 1 },
     { acceptors: 1, leaders: 2, slots: 2, crashes: 1 },
     { acceptors: 1, leaders: 2, slots: 1, election: 'asynchronous', nacks: true },
     { acceptors: 1, leaders: 2, replicas: 1, slots: 2, snapshots: true },
@@ -38,7 +39,10 @@ describe('all runs of small configurations', () => {
     { ...oneReplica, leaders: 2, slots: 2, window: 1, commands: 1, reconfigure: 'a2' },
     ...budget<Bounds[]>({
       ci: [],
-      night: [{ ...oneReplica, slots: 3, window: 2, commands: 1, crashes: 1, reconfigure: 'a2' }],
+      night: [
+        { acceptors: 3, leaders: 2, replicas: 1, slots: 1, crashes: 1 },
+        { ...oneReplica, slots: 3, window: 2, commands: 1, crashes: 1, reconfigure: 'a2' },
+      ],
     }),
   ];
 

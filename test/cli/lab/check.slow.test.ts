@@ -184,7 +184,8 @@ describe('walks', needsRecentGo, () => {
 
   test('are part of --quick, which says what the full check adds', async () => {
     const style = budget({ ci: 'placeholder', night: 'snapshots' });
-    const { status, stdout, stderr } = await check(`STYLE=${style}`, labOf('2026'), '--quick --verbose');
+    const options = budget({ ci: '--quick --verbose --walks 14', night: '--quick --verbose' });
+    const { status, stdout, stderr } = await check(`STYLE=${style}`, labOf('2026'), options);
     expect(status).toBe(0);
     expect(stdout).toMatch(/sampled: +\d+ walks/);
     expect(stderr).toMatch(/walks of 4 servers: no violation.*The full check adds \d+ configurations/s);

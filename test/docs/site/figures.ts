@@ -47,7 +47,7 @@ export function testFigures(open: OpenSite): void {
       await (input === 'touch' ? control.tap() : control.press('Space'));
       expect(await figure.innerText()).toContain(result);
       expect(await control.and(page.locator(':focus')).count()).toBe(1);
-      expect(await findings(page)).toEqual([]);
+      expect(await findings(figure)).toEqual([]);
     });
   });
 

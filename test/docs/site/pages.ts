@@ -1,6 +1,6 @@
 /** Every page: its boxes show what the command line says, it can be read by everybody, and it logs no errors. */
 import { createRequire } from 'node:module';
-import type { Locator, Page } from 'playwright-core';
+import type { Locator } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { asProperty } from '../../../docs/.vitepress/site/answer.ts';
 import { type Experiment, experiments } from '../../../docs/.vitepress/site/experiments.ts';
@@ -66,10 +66,10 @@ export function testPages(open: OpenSite): void {
     }
 
     test('axe finds nothing, light or dark', async () => {
-      expect(await findings(watched.page)).toEqual([]);
+      expect(await findings(watched.page.locator('html'))).toEqual([]);
       await watched.page.emulateMedia({ colorScheme: 'dark' });
       await watched.page.locator('html.dark').waitFor();
-      expect(await findings(watched.page)).toEqual([]);
+      expect(await findings(watched.page.locator('html'))).toEqual([]);
     });
 
     test.each([768, 360])('it fits a width of %d', async (width) => {
@@ -125,16 +125,21 @@ function expectedOf({ verdict, distinctStates, transitions, diameter, questions,
   };
 }
 
-/** What axe finds: the rule, and the first element that breaks it. */
-export async function findings(page: Page): Promise<string[]> {
+/** What axe finds in a part of a page: the rule, and the first element that breaks it. */
+export async function findings(part: Locator): Promise<string[]> {
   const axe = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
-  await page.addScriptTag({ path: axe });
-  const { violations } = await page.evaluate(() =>
-    (globalThis as unknown as { axe: { run: () => Promise<AxeResults> } }).axe.run(),
+  await part.page().addScriptTag({ path: axe });
+  const { violations } = await part.evaluate((element) =>
+    // Without `resultTypes`, axe spends most of its time on describing the elements that pass.
+    (globalThis as unknown as { axe: Axe }).axe.run(element, { resultTypes: ['violations'] }),
   );
   return violations.map(
     ({ id, nodes }) => `${id}: ${nodes[0]?.html} (and ${nodes.length - 1} more): ${nodes[0]?.failureSummary}`,
   );
+}
+
+interface Axe {
+  run(element: unknown, options: object): Promise<AxeResults>;
 }
 
 interface AxeResults {

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type Design, unreached } from '../../../model-check/index.ts';
+import { listWarnings } from '../../../model-check/internal.ts';
 import { budget } from '../../budget.ts';
 
 const folder = new URL('../../../examples/protocols/public/', import.meta.url);
@@ -50,6 +51,7 @@ describe.each(loaded)('$file', ({ file, states, variantStates = {}, slowVariants
     const report = await check(design);
     expect(report).toMatchObject({ verdict: 'holds', distinctStates: states });
     expect(unreached(report)).toEqual([]);
+    expect(listWarnings(report)).toEqual([]);
   });
 
   test.each(budget({ ci: variants.filter(({ name }) => !slowVariants?.test(name)), night: variants }))(

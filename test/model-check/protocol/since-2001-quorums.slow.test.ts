@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import fastPaxos from '../../../examples/protocols/since-2001/fast-paxos.ts';
 import { check } from '../../../model-check/index.ts';
-import { everyNth } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 
 function listAllSizes(acceptors: number) {
   const sizes = Array.from({ length: acceptors }, (_, index) => index + 1);
@@ -11,11 +11,15 @@ function listAllSizes(acceptors: number) {
   );
 }
 
-test.each([...listAllSizes(3), ...everyNth(listAllSizes(4), 9)])(
+// A safe choice for four acceptors can take half a minute. since-2001.slow.test.ts searches one, which is the default.
+const isUnsafe = ({ acceptors, phase1, classic, fast }: ReturnType<typeof listAllSizes>[number]) =>
+  phase1 + classic <= acceptors || phase1 + 2 * fast <= 2 * acceptors;
+const ofFour = listAllSizes(4);
+
+test.each([...listAllSizes(3), ...budget({ ci: everyNth(ofFour.filter(isUnsafe), 7), night: ofFour })])(
   'of $acceptors acceptors, quorums of $phase1 (phase 1), $classic (classic) and $fast (fast) get the predicted verdict',
   async (sizes) => {
-    const { acceptors, phase1, classic, fast } = sizes;
-    const isSafe = phase1 + classic > acceptors && phase1 + 2 * fast > 2 * acceptors;
+    const isSafe = !isUnsafe(sizes);
     const { verdict, counterexample } = await check(fastPaxos.with(sizes), { reduce: true });
     expect(verdict).toBe(isSafe ? 'holds' : 'violated');
     expect(counterexample?.property).toBe(isSafe ? undefined : 'only one value is chosen');

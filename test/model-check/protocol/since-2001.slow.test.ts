@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import viewstampedReplication from '../../../examples/protocols/since-2001/viewstamped-replication.ts';
 import { check, type Design, SystemError, unreached } from '../../../model-check/index.ts';
+import { listWarnings } from '../../../model-check/internal.ts';
 import { listExpectations, nameVariant } from '../../../src/check/variants.ts';
 
 const folder = new URL('../../../examples/protocols/since-2001/', import.meta.url);
@@ -89,6 +90,7 @@ describe.each(protocols)('$file', ({ file, design }) => {
     } else {
       expect(report.verdict).toBe('holds');
       expect(unreached(report)).toEqual([]);
+      if (name === '(default)') expect(listWarnings(report)).toEqual([]);
     }
   });
 });
