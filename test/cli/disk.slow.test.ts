@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { budget } from '../budget.ts';
 import { built, reportIn, start, temporaryFolder, timeless } from './run.ts';
 
 /** Runs the built command, because the TypeScript loader would add to the memory use. */
@@ -7,7 +8,7 @@ const check = (...args: string[]) =>
   start([process.execPath, join(built, 'dist/cli/main.js'), 'check', ...args, '--json']);
 
 test('a search on disk is resumed after Ctrl-C, with the report of a search in memory', async () => {
-  const system = ['paxos', '--ballots', '2', '--crashes', '1'];
+  const system = ['paxos', '--ballots', '2', '--crashes', budget({ ci: '0', night: '1' })];
   const inMemory = reportIn(await check(...system, '--workers', '1').ended);
   // A search uses the disk at 70 % of its limit. A fixed limit would stop being near as the checker improves.
   const memory = ['--memory', `${Math.ceil((1.1 * Number(inMemory.peakMemoryBytes)) / 1e6)}MB`];

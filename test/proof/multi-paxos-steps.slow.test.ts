@@ -28,8 +28,8 @@ const oneReplica = { acceptors: 1, replicas: 1, learning: 'distinguished' } as c
 
 describe('all runs of small configurations', () => {
   const configurations: Bounds[] = [
-    { acceptors: 3, leaders: 2, slots: 1 },
-    { acceptors: 2, leaders: 2, replicas: 1, slots: 1, crashes: 1 },
+    { acceptors: 3, leaders: 2, slots: 1, crashes: 1 },
+    { acceptors: 3, leaders: 1, replicas: 1, slots: 1, crashes: 1 },
     { acceptors: 1, leaders: 2, slots: 2, crashes: 1 },
     { acceptors: 1, leaders: 2, slots: 1, election: 'asynchronous', nacks: true },
     { acceptors: 1, leaders: 2, replicas: 1, slots: 2, snapshots: true },
