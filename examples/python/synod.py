@@ -1,5 +1,6 @@
 """Speaks Synod's protocol, version 1: a line of JSON in, a line of JSON out. Copy it next to your own implementation."""
 
+import copy
 import hashlib
 import json
 import sys
@@ -53,10 +54,35 @@ def stateful(make):
     serve(answer)
 
 
+class Disk(dict):
+    """Saves a copy of each value, so that a later change to the original does not reach the disk by itself."""
+
+    def __setitem__(self, name, value):
+        super().__setitem__(name, copy.deepcopy(value))
+
+    def update(self, *args, **values):
+        super().update(copy.deepcopy(dict(*args, **values)))
+
+    def setdefault(self, name, value=None):
+        if name not in self:
+            self[name] = value
+        return self[name]
+
+
+class FileDisk(Disk):
+    """Also reads a copy, as from a file, so that only an assignment saves anything."""
+
+    def __getitem__(self, name):
+        return copy.deepcopy(super().__getitem__(name))
+
+    def get(self, name, default=None):
+        return self[name] if name in self else default
+
+
 def log_role(start):
     """A role of the log as an object that `start(me, disk)` makes, with `handle`, `state` and, for a replica, `log`.
 
-    `handle` gets a message or another event, and returns the messages to send. Only the dict `disk` survives a crash."""
+    `handle` gets a message or another event, and returns the messages to send. Only `disk`, a `Disk`, survives a crash."""
     actor = me = disk = None
 
     def answer(question):
@@ -66,7 +92,7 @@ def log_role(start):
             case {"type": "hello"}:
                 return {"protocol": 1, "kind": "stateful", "restart": True}
             case {"type": "reset"}:
-                me, disk = question["self"], {}
+                me, disk = question["self"], Disk()
                 actor = start(me, disk)
             case {"type": "restart"}:
                 actor = start(me, disk)
@@ -82,7 +108,7 @@ def log_role(start):
 def raft_server(start):
     """A Raft server as an object that `start(me, disk)` makes, with `time_out`, `command`, `receive`, `state`, `stop` and a list `sent`.
 
-    `disk` is a dict of JSON values, and all that survives a crash."""
+    `disk` is a `FileDisk` of JSON values, and all that survives a crash."""
     server = me = disk = None
 
     def answer(question):
@@ -92,7 +118,7 @@ def raft_server(start):
                 return {"protocol": 1, "kind": "stateful", "restart": True}
             case {"type": "reset" | "restart" as kind}:
                 # Copied first: what a server saves while it shuts down would be lost in a crash.
-                me, disk = (question["self"], {}) if kind == "reset" else (me, json.loads(json.dumps(disk)))
+                me, disk = (question["self"], FileDisk()) if kind == "reset" else (me, FileDisk(json.loads(json.dumps(disk))))
                 if server:
                     server.stop()
                 server = start(me, disk)

@@ -1,5 +1,7 @@
-/** The lemma about the log that a server reads from its disk after a crash. */
-import { selectSent } from '../../../model-check/index.ts';
+/** Judges what a server reads from its disk after a crash. */
+import { isSameJson, selectSent, type Warning } from '../../../model-check/internal.ts';
+import { groupBy } from '../../collections.ts';
+import type { ExternalRole } from '../programs/role.ts';
 import {
   type Cluster,
   entryAt,
@@ -8,7 +10,7 @@ import {
   type ServerProperty,
 } from './cluster.ts';
 import { isSameEntry, showEntry } from './history.ts';
-import { isFilledList } from './recorded-responses.ts';
+import { isFilledList, serverStateOf } from './recorded-responses.ts';
 
 /**
  * A restart may lose entries that the server has not confirmed, and `majority-keeps` notices if it loses others.
@@ -50,3 +52,19 @@ function mayWriteBePending(cluster: Cluster, { actor, before }: ServerLocalStep,
     (confirmed) => confirmed.term === before.state.term && confirmed.index >= index,
   );
 }
+
+/** Warns of programs in which no restart changes anything. That alone is normal for a follower, but not for a leader. */
+export const listRestartWarnings = (roles: readonly ExternalRole[]): Warning[] =>
+  [...groupBy(roles, ({ options }) => options.command)].flatMap(([command, same]): Warning[] => {
+    const restarts = same
+      .flatMap((role) => role.successfulTransitions())
+      .flatMap(({ localState, transition: { input, result } }) =>
+        input === 'restart' && result.kind === 'valid'
+          ? { before: serverStateOf(localState), after: serverStateOf(result.nextState) }
+          : [],
+      );
+    if (!restarts.some(({ before }) => before.role === 'leader')) return [];
+    if (!restarts.every(({ before, after }) => isSameJson(before, after))) return [];
+    const text = `${command} loses nothing in a restart, not even the role of leader, so what it writes to disk is not checked. On "restart", build a new server from its disk alone`;
+    return [{ name: 'ignored-restart', text }];
+  });

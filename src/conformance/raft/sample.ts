@@ -6,6 +6,7 @@ import { createCluster } from './cluster.ts';
 import { describeLimits } from './coverage.ts';
 import type { ServerPrograms } from './programs.ts';
 import { listCapabilityWarnings } from './recorded-responses.ts';
+import { listRestartWarnings } from './restarts.ts';
 import { createUnboundedScenario, DEFAULT_WALKS } from './scenarios.ts';
 import { listRemarks } from './summary.ts';
 import { walkServers } from './walks.ts';
@@ -37,7 +38,11 @@ export function sampleRaftServers(programs: ServerPrograms, options: SampleOptio
       ],
       crashable: roles,
       scope: [describeWalks(result), ...listRemarks([scenario], roles)],
-      warnings: [...((sample.namedWarnings ?? []) as Warning[]), ...listCapabilityWarnings(roles)],
+      warnings: [
+        ...((sample.namedWarnings ?? []) as Warning[]),
+        ...listCapabilityWarnings(roles),
+        ...listRestartWarnings(roles),
+      ],
     };
   };
   return sampleServers({ parts: PARTS, goal: 'committed', callOptions: programs.callOptions, walk }, options);
