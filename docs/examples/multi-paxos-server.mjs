@@ -1,6 +1,14 @@
 // A Multi-Paxos server whose leader counts the votes, and its wrapper. See ../multi-paxos-server.md.
 import { createInterface } from 'node:readline';
 
+class PowerCut extends Error {}
+let writesLeft = Infinity;
+
+/** Precedes each atomic write to the disk. */
+function beforeWrite() {
+  if (writesLeft-- === 0) throw new PowerCut();
+}
+
 class Server {
   outbox = [];
   /** The decided commands that the application has been given. */
@@ -24,6 +32,7 @@ class Server {
   election() {
     const { id, servers } = this.self;
     const ballot = (Math.floor(this.disk.promised / 10) + 1) * 10 + servers.indexOf(id);
+    beforeWrite();
     this.disk.promised = ballot;
     this.term = { ballot, leads: false, promisers: new Set(), reports: [], proposals: [] };
     this.broadcast({ type: 'prepare', ballot });
@@ -49,19 +58,28 @@ class Server {
       reply({ type: 'reject' });
       return;
     }
-    if (ballot > disk.promised) this.term = null;
+    if (ballot > disk.promised) {
+      this.term = null;
+      beforeWrite();
+    }
     disk.promised = ballot;
 
     if (type === 'prepare') reply({ type: 'promise', votes: disk.votes });
     else if (type === 'promise' && this.term?.leads === false) this.countPromise(from, votes);
     else if (type === 'accept') {
+      beforeWrite();
       disk.votes[slot] = { ballot, command };
       reply({ type: 'accepted', slot });
     } else if (type === 'accepted' && this.term?.proposals[slot]) {
       const proposal = this.term.proposals[slot];
-      if (this.isMajority(proposal.voters.add(from))) disk.chosen[slot] = proposal.command;
-    } else if (type === 'learn') Object.assign(disk.chosen, chosen);
+      if (this.isMajority(proposal.voters.add(from))) this.learn({ [slot]: proposal.command });
+    } else if (type === 'learn') this.learn(chosen);
     while (this.applied.length in disk.chosen) this.applied.push(disk.chosen[this.applied.length]);
+  }
+
+  learn(chosen) {
+    beforeWrite();
+    Object.assign(this.disk.chosen, chosen);
   }
 
   countPromise(from, votes) {
@@ -86,13 +104,29 @@ function respond({ type, self, event }) {
   else if (event.type === 'command') server.propose(event.command);
   else if (event.type === 'receive') server.receive(event.message);
   else if (event.name === 'election') server.election();
-  else server.heartbeat();
+  else if (event.name === 'heartbeat') server.heartbeat();
   const leads = server.term?.leads ?? false;
   const timers = [leads ? 'heartbeat' : 'election'];
   return { send: server.outbox.splice(0), decided: [...server.applied.entries()], timers, leads };
 }
 
+/** Adds the timer `power-cut`, after which one more write succeeds, and the next one crashes the server. */
+function respondWithPowerCut(call) {
+  if (call.type === 'reset') writesLeft = Infinity;
+  if (call.event?.name === 'power-cut') writesLeft = 1;
+  try {
+    const response = respond(call);
+    if (writesLeft === Infinity) response.timers?.push('power-cut');
+    return response;
+  } catch (error) {
+    if (!(error instanceof PowerCut)) throw error;
+    const send = server.outbox;
+    return { ...respond({ type: 'restart' }), send };
+  }
+}
+
+const handle = process.argv[2] === 'power-cuts' ? respondWithPowerCut : respond;
 for await (const line of createInterface({ input: process.stdin })) {
   const call = JSON.parse(line);
-  console.log(JSON.stringify({ id: call.id, ...respond(call) }));
+  console.log(JSON.stringify({ id: call.id, ...handle(call) }));
 }

@@ -7,16 +7,18 @@ import { withRemarks } from '../programs/plan/scope.ts';
 import type { Stage } from '../programs/plan/stage.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
-import { DECIDES, LOG_LENGTH_GOALS, LOG_LENGTHS, SAFETY_PROPERTIES } from './properties.ts';
+import { DECIDES, IS_RECOVERING, LOG_LENGTHS, nameLengthGoal, SAFETY_PROPERTIES } from './properties.ts';
 import { RECOVERS } from './recovery.ts';
 import { SEARCHED_SERVERS, searchLogServers } from './search.ts';
 import { type LogServerPrograms, walkCluster } from './walks.ts';
 
 const PARTS = [
-  { servers: 3, walks: 700 },
-  { servers: 4, walks: 100 },
-  { servers: 5, walks: 400 },
+  { servers: 3, walks: 850 },
+  { servers: 4, walks: 50 },
+  { servers: 5, walks: 600 },
 ];
+
+const FEW_RECOVER = 'a server crashes only while a majority of other servers is not recovering';
 
 export const ClusterSize = z.literal([3, 4, 5], { error: 'expected 3, 4 or 5' });
 
@@ -36,7 +38,9 @@ export async function sampleLogServers(
     goal: DECIDES.name,
     callOptions: programs.callOptions,
     async walk(servers, walkOptions) {
-      const result = await walkCluster(servers, programs, walkOptions);
+      // In a small cluster, a single response completes a majority, so a restart may have no count to lose.
+      const testsRestart = servers === kind.parts.at(-1)?.servers;
+      const result = await walkCluster(servers, programs, walkOptions, {}, testsRestart);
       const { report: sample, system, roles } = result;
       canSearch ||= servers === SEARCHED_SERVERS && roles.every(({ reportsState }) => reportsState);
       return {
@@ -55,22 +59,23 @@ export async function sampleLogServers(
       { run: async () => (canSearch ? await searchLogServers(programs, searchOptions, scale) : {}) },
     ],
   };
-  return summarizeLogLengths(await sampleServers(kind, options));
+  return summarizeGoals(await sampleServers(kind, options));
 }
 
-/** Replaces the goals that count long logs by a line on what was sampled, since no server has to reach them. */
-function summarizeLogLengths({ report, system }: SampleResult): SampleResult {
-  const counts = LOG_LENGTH_GOALS.map(
-    (goal) => report.reached.find(({ name }) => name === goal.name)?.walks ?? 0,
-  );
+/** Replaces the goals that only count walks by lines on what was sampled and assumed. */
+function summarizeGoals({ report, system }: SampleResult): SampleResult {
+  const countWalks = (goal: string) => report.reached.find(({ name }) => name === goal)?.walks ?? 0;
+  const counts = LOG_LENGTHS.map((slots) => countWalks(nameLengthGoal(slots)));
   const parts = LOG_LENGTHS.flatMap((slots, index) => {
     const walks = counts[index] as number;
     if (walks > 0) return `at least ${slots} slots in ${formatCount(walks, 'walk')}`;
     return counts[index - 1] === 0 ? [] : `never as many as ${slots} slots`;
   });
   const reached = report.reached.filter(({ name }) => name === DECIDES.name);
+  const sampled = report.walked > 0 ? [`a server decides ${parts.join(', ')}`] : [];
+  const assumed = countWalks(IS_RECOVERING) > 0 ? [FEW_RECOVER] : [];
   return {
     system,
-    report: withRemarks({ ...report, reached }, 'sampled', [`a server decides ${parts.join(', ')}`]),
+    report: withRemarks(withRemarks({ ...report, reached }, 'sampled', sampled), 'assumed', assumed),
   };
 }

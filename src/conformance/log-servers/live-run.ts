@@ -15,9 +15,9 @@ import { ProgramError } from '../programs/protocol-client.ts';
 import { blameProgram, MAX_REPEATED_STEPS } from '../programs/repeat-run.ts';
 import { describeChangedResponse, showRoleInput } from '../programs/show.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
-import type { ServerRun } from './group.ts';
+import { majorityOf, type ServerRun } from './group.ts';
 import type { LiveServer } from './live-server.ts';
-import { DECIDES, LOG_LENGTH_GOALS, type SafetyProperty } from './properties.ts';
+import { GOALS, type SafetyProperty } from './properties.ts';
 import { type ObservedServer, type ServerEvent, toProtocolEvent } from './protocol.ts';
 import { describeServerStep, listEvents } from './system.ts';
 
@@ -38,9 +38,8 @@ export interface LiveCluster {
   readonly onHang: () => void;
 }
 
-const GOALS = [DECIDES, ...LOG_LENGTH_GOALS];
 const RESET_HINT =
-  'Either "reset" leaves something of an earlier run behind, such as the disk or a global variable, or the server depends on the time or on random numbers';
+  'Either "reset" leaves something of an earlier run behind, such as the disk or a global variable, or the server depends on the time, on random numbers, on the order of a map or on threads';
 
 export class LiveRun implements ServerRun {
   readonly actors: ServerRun['actors'];
@@ -87,7 +86,13 @@ export class LiveRun implements ServerRun {
   listOwnEvents(actor: string): RunEvent[] {
     const { servers, crashBudget } = this.cluster;
     const events: RunEvent[] = listEvents(this.names.indexOf(actor), this.stateOf(actor));
-    if (this.crashCount < crashBudget && servers.get(actor)?.hello.restart)
+    // A server without a disk can recover only from a majority that has kept its state.
+    const intact = this.names.filter((name) => name !== actor && !this.stateOf(name).recovering);
+    if (
+      this.crashCount < crashBudget &&
+      servers.get(actor)?.hello.restart &&
+      intact.length >= majorityOf(this)
+    )
       events.push({ type: 'crash', actors: [actor] });
     return events;
   }
@@ -173,6 +178,16 @@ export class LiveRun implements ServerRun {
     return failure && blameProgram(this.describeSteps(again.length), failure.facts);
   }
 
+  /** Gives the servers their inputs again, with a restart after each, and returns whether all responses are the same. */
+  isSameWithRestarts(): boolean {
+    const again = new LiveRun(this.cluster);
+    return this.moves.every(({ actor, event, after, sent }) => {
+      const repeated = again.takeStep(actor, event);
+      again.takeStep(actor, { type: 'crash', actors: [actor] });
+      return !again.isOver && isSameJson([repeated.after, repeated.sent], [after, sent]);
+    });
+  }
+
   private takeStep(actor: string, event: RunEvent, send?: ServerSend): Step {
     const server = this.cluster.servers.get(actor) as LiveServer;
     const before = this.stateOf(actor);
@@ -184,7 +199,8 @@ export class LiveRun implements ServerRun {
     this.firedRules.add(nameRule(event, step.sent));
     const firstSend = this.sends.length;
     for (const message of step.sent) for (const to of message.to) this.addSend(message, to, step, firstSend);
-    if (after.decided !== before.decided || after.revised !== before.revised) this.judge();
+    if (after.decided !== before.decided || after.revised !== before.revised || after.recovering)
+      this.judge();
     return step;
   }
 
@@ -198,7 +214,7 @@ export class LiveRun implements ServerRun {
     if (this.inTransit) getOrAdd(this.inTransit, to, () => []).push(send);
   }
 
-  /** Only a decision can violate a property or reach a goal. */
+  /** Only a decision or a recovery can violate a property or reach a goal. */
   private judge(): void {
     const states = [...this.states.values()];
     for (const goal of GOALS)

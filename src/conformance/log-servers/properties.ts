@@ -30,12 +30,23 @@ export const DECIDES = {
 };
 
 export const LOG_LENGTHS = [3, 10, 30];
-/** These goals only count the walks with long logs, on any number of threads. */
-export const LOG_LENGTH_GOALS = LOG_LENGTHS.map((slots): typeof DECIDES => ({
-  name: `decides-${slots}-slots`,
-  statement: `A server decides ${slots} slots.`,
-  isReached: ({ decided }) => Object.keys(decided).length >= slots,
-}));
+export const nameLengthGoal = (slots: number): string => `decides-${slots}-slots`;
+export const IS_RECOVERING = 'is-recovering';
+
+/** The goals after the first only count walks, on any number of threads. No server has to reach them. */
+export const GOALS = [
+  DECIDES,
+  ...LOG_LENGTHS.map((slots) => ({
+    name: nameLengthGoal(slots),
+    statement: `A server decides ${slots} slots.`,
+    isReached: ({ decided }: ServerView) => Object.keys(decided).length >= slots,
+  })),
+  {
+    name: IS_RECOVERING,
+    statement: 'A server says that it is recovering.',
+    isReached: ({ recovering }: ObservedServer) => recovering === true,
+  },
+];
 
 const findUnsubmitted: SafetyProperty['check'] = (servers, views) => {
   const submitted = new Set<unknown>();

@@ -9,7 +9,14 @@ import type {
 } from '../../../model-check/internal.ts';
 import type { CheckLimits } from '../programs/limits.ts';
 import { RECOVERS_PROPERTY } from '../servers/walks.ts';
-import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
+import {
+  countDecisions,
+  Group,
+  listServers,
+  majorityOf,
+  type ServerRun,
+  sortByLastReceipt,
+} from './group.ts';
 import { listCommands } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';
 
@@ -51,11 +58,13 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   }
 
   finish(run: ServerRun, random: RandomStream, maxSteps = MAX_STEPS): FailedEnding | undefined {
-    const countDecisions = (server: string) => Object.keys(run.stateOf(server).decided).length;
-    const order = random.shuffle(listServers(run));
+    const shuffled = random.shuffle(listServers(run));
+    const order = random.nextChance(0.7) ? sortByLastReceipt(run, shuffled) : shuffled;
     // If a server has decided too early, the servers that know least may now decide something else.
-    if (random.nextChance(0.7)) order.sort((a, b) => countDecisions(a) - countDecisions(b));
-    const members = random.nextChance(0.2) ? order : order.slice(0, majorityOf(run));
+    if (random.nextChance(0.8)) order.sort((a, b) => countDecisions(run, a) - countDecisions(run, b));
+    // A recovering server does not count towards the majority. It is always connected, so that it cannot stay stuck.
+    const leftOut = order.filter((server) => !run.stateOf(server).recovering).slice(majorityOf(run));
+    const members = random.nextChance(0.2) ? order : order.filter((server) => !leftOut.includes(server));
     const countsTicks = !order.some((server) => run.stateOf(server).timers.includes('election'));
     const rounds = countsTicks ? MAX_TICK_ROUNDS : MAX_ROUNDS;
     const maxRounds = this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : rounds;
@@ -82,8 +91,9 @@ function takeRounds(
 ): FailedEnding | undefined {
   const group = new Group(run, members);
   const newCommands = new Set<unknown>();
+  const isRecovering = (server: string) => run.stateOf(server).recovering;
   const isBehind = (server: string) =>
-    !listCommands(run.stateOf(server).decided).some((each) => newCommands.has(each));
+    isRecovering(server) || !listCommands(run.stateOf(server).decided).some((each) => newCommands.has(each));
   const roundStarts: number[] = [];
   // A message from before the end of the faults could do the work of a missing timer.
   run.undelivered.clear();
@@ -102,10 +112,9 @@ function takeRounds(
     }
   }
   const connected = members.toSorted();
-  const failure =
-    newCommands.size === 0
-      ? 'none of them becomes the leader'
-      : `no new command is decided by ${connected.filter(isBehind).join(', ')}`;
+  let failure = `no new command is decided by ${connected.filter(isBehind).join(', ')}`;
+  if (newCommands.size === 0) failure = 'none of them becomes the leader';
+  else if (connected.some(isRecovering)) failure = `${connected.find(isRecovering)} is still recovering`;
   return {
     length: (roundStarts[SHOWN_ROUNDS] as number) - 1,
     recovery: {

@@ -13,6 +13,7 @@ import { formatCount } from '../../words.ts';
 import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
 import { ChildProgram } from '../programs/child.ts';
 import { type CheckLimits, createCheckLimits } from '../programs/limits.ts';
+import type { LocalState } from '../programs/local-state.ts';
 import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
 import type { Evidence } from '../programs/plan/stage.ts';
 import { Repetitions } from '../programs/repetition.ts';
@@ -33,6 +34,10 @@ interface SearchBounds {
   readonly commands: readonly number[];
   /** How often each server fires timers other than `election`. */
   readonly timers: number;
+  /** The further timers of each server that gets a command. A batch or an election by ticks needs them. */
+  readonly extraTimers?: number;
+  /** If there are any, only these timers fire besides `election`. */
+  readonly timerNames?: readonly string[];
   readonly crashes: number;
 }
 
@@ -56,6 +61,13 @@ const TICK_BOUNDS: readonly SearchBounds[] = [
 const MAX_CALLS = 100_000;
 const MAX_STATES_PER_SEARCH = 200_000;
 const MAX_ALTERNATIVE_PATHS = 1000;
+const MAX_EXTRA_TIMERS = 12;
+/** Timers multiply the states, so a search with extra timers has no crashes, and only this share of the limits. */
+const EXTRA_TIMERS_SHARE = 0.6;
+
+const countTimers = ({ timers, commands, extraTimers = 0 }: SearchBounds, server: number): number =>
+  timers + (commands[server] ? extraTimers : 0);
+const decides = ({ reached }: DraftReport): boolean => reached.every((goal) => goal.reached);
 
 /** @param scale multiplies the limits on the work */
 export function searchLogServers(
@@ -85,11 +97,24 @@ export function searchLogServers(
     const repetitions = new Repetitions(limits, MAX_ALTERNATIVE_PATHS);
     const plan = initial.some(({ timers }) => timers.includes('election')) ? ELECTION_BOUNDS : TICK_BOUNDS;
     const canCrash = programs.crashes !== 0 && roles.some(({ hello }) => hello.restart);
-    const finished: SearchScope[] = [];
+    const finished: ScopePart[] = [];
     let stopped = limits.getStopReason();
     for (const planned of plan) {
-      const bounds = canCrash ? planned : { ...planned, crashes: 0 };
-      const { report, isFinished } = await explore(roles, bounds, options, limits, scale);
+      let bounds = canCrash ? planned : { ...planned, crashes: 0 };
+      let { report, isFinished } = await explore(roles, bounds, options, limits, scale);
+      for (
+        let extraTimers = 1;
+        extraTimers <= MAX_EXTRA_TIMERS && isFinished && !decides(report);
+        extraTimers++
+      ) {
+        bounds = {
+          ...bounds,
+          extraTimers,
+          timerNames: bounds.timers > 0 ? [] : listFlushTimers(roles),
+          crashes: 0,
+        };
+        ({ report, isFinished } = await explore(roles, bounds, options, limits, scale * EXTRA_TIMERS_SHARE));
+      }
       const { counterexample } = report;
       const violation = counterexample && (await confirm(counterexample, programs, options));
       if (violation) return violation;
@@ -100,13 +125,27 @@ export function searchLogServers(
       const doubt = roles.flatMap(({ findings }) => findings)[0]?.text ?? counterexample?.facts;
       if (doubt !== undefined) return { warnings: [warnOfIncompleteState(doubt)] };
       if (!isFinished) break;
-      finished.push(describeSearch(bounds, report, roles));
+      finished.push(decides(report) ? describeSearch(bounds, report, roles) : NO_DECISION);
     }
     const searches = plan.map(
-      (_, index): SearchScope => finished[index] ?? { kind: 'search', isFinished: false },
+      (_, index): ScopePart => finished[index] ?? { kind: 'search', isFinished: false },
     );
-    return { scope: [...searches, ...(finished.length > 0 ? [COMPLETE_STATE] : [])], stopped };
+    const hasEvidence = finished.some((part) => part !== NO_DECISION);
+    return { scope: [...searches, ...(hasEvidence ? [COMPLETE_STATE] : [])], stopped };
   });
+}
+
+/** Returns the timers that commands have started so far. A server with batches needs one of them to propose. */
+function listFlushTimers(roles: readonly ExternalRole[]): string[] {
+  const timersOf = ({ state }: LocalState) => (state as { state: SearchedServer }).state.timers;
+  const started = roles
+    .flatMap((role) => role.successfulTransitions())
+    .flatMap(({ localState, transition: { input, result } }) =>
+      Object(input).type === 'command' && result.kind === 'valid'
+        ? timersOf(result.nextState).filter((name) => !timersOf(localState).includes(name))
+        : [],
+    );
+  return [...new Set(started)];
 }
 
 const NO_SEARCH: ScopePart = {
@@ -114,6 +153,12 @@ const NO_SEARCH: ScopePart = {
   heading: 'notChecked',
   text: 'every order of small runs, since nearly every call of a search would need a new process',
   line: 'no search, since nearly every call would need a new process',
+};
+const NO_DECISION: ScopePart = {
+  kind: 'remark',
+  heading: 'notChecked',
+  text: 'some searches, whose bounds are too small for a decision',
+  line: 'not checked: some searches, whose bounds are too small for a decision',
 };
 const COMPLETE_STATE: ScopePart = {
   kind: 'remark',
@@ -151,12 +196,12 @@ async function explore(
     budgets: {
       election: bounds.elections[index] ?? 0,
       command: bounds.commands[index] ?? 0,
-      timer: bounds.timers,
+      timer: countTimers(bounds, index),
       start: Infinity,
     },
   });
   const host = {
-    system: createServerSystem(servers, roles, bounds.crashes),
+    system: createServerSystem(servers, roles, bounds.crashes, bounds.timerNames),
     limits: new Map(servers.map((name, index) => [name, toLimits(index)])),
   };
   const report = await exploreWithinLimits(withPrograms(host, roles), options, limits, [stopSignal]);
@@ -193,10 +238,12 @@ function describeSearch(
   report: DraftReport,
   roles: readonly ExternalRole[],
 ): SearchScope {
-  const { elections, commands, timers, crashes } = bounds;
+  const { elections, commands, crashes } = bounds;
   const listByServer = (counts: readonly number[]) =>
     Array.from({ length: SEARCHED_SERVERS }, (_, index) => counts[index] ?? 0).join(',');
-  const decides = report.reached.every(({ reached }) => reached);
+  const timers = listByServer(
+    Array.from({ length: SEARCHED_SERVERS }, (_, index) => countTimers(bounds, index)),
+  );
   return {
     kind: 'search',
     isFinished: true,
@@ -205,8 +252,8 @@ function describeSearch(
       elections: sumOf(elections, Number),
       commands: sumOf(commands, Number),
     },
-    features: [...(crashes > 0 ? ['crashes'] : []), ...(decides ? [] : ['no decision'])],
+    features: crashes > 0 ? ['crashes'] : [],
     hasOrderedLinks: roles.some(({ hello }) => hello.orderedLinks),
-    line: `a full search of ${SEARCHED_SERVERS} servers, if their reported state is complete: elections ${listByServer(elections)}; commands ${listByServer(commands)}; other timers ${timers}; crashes ${crashes} (${formatCount(report.distinctStates, 'state')}${decides ? '' : ', none with a decision'})`,
+    line: `a full search of ${SEARCHED_SERVERS} servers, if their reported state is complete: elections ${listByServer(elections)}; commands ${listByServer(commands)}; ${bounds.timerNames?.join(' or ') || 'other timers'} ${timers}; crashes ${crashes} (${formatCount(report.distinctStates, 'state')})`,
   };
 }

@@ -19,6 +19,7 @@ export function createServerSystem(
   servers: readonly string[],
   programs: readonly StartedProgram[],
   crashes = MAX_CRASHES,
+  onlyTimers: readonly string[] = [],
 ): OpaqueSystem {
   const isOrdered = programs.some(({ hello }) => hello.orderedLinks);
   const budget = programs.some(({ hello }) => hello.restart) ? crashes : 0;
@@ -48,7 +49,10 @@ export function createServerSystem(
       role: 'server',
       initial: {} as ObservedServer,
       transition: (state) => ({ rule: null, state, send: [] }),
-      internal: (state) => listEvents(index, state),
+      internal: (state) =>
+        listEvents(index, state).filter(
+          (event) => event.type !== 'timer' || onlyTimers.length === 0 || onlyTimers.includes(event.name),
+        ),
     })),
     crashes: { budget },
     ...(isOrdered && { links: createLossyLinks(servers) }),

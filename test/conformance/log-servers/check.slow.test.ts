@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { sampleLogServers } from '../../../src/conformance/log-servers/check.ts';
 import { assertMultiPaxosSample } from '../../../src/index.ts';
 import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
 import { check, dictator, node, python, SMALL, sample, variant } from './servers.ts';
@@ -20,7 +21,7 @@ test.each([
   ['invents', 'validity', '"z9", which nobody has submitted'],
   ['invents stateless', 'validity', '"z9"'],
   ['forgets ordered', 'stability', 'and now decides'],
-  ['needs-order', 'agreement', 'has decided null'],
+  ['needs-order', 'stability', 'and now decides null'],
   ['malformed', 'well-behaved', 'expected [slot, command]'],
 ])('the server "%s" violates %s', async (words, property, facts) => {
   const { status, report } = await sample(dictator(words), '--steps 40');
@@ -63,12 +64,21 @@ test('an accepted sample is never said to hold, and is no error in JUnit', async
 });
 
 test('a sample passes only if it is accepted, is finished, and has a decision', async () => {
-  expect((await check(dictator(), SMALL)).status).toBe(3);
+  expect(await check(dictator(), SMALL)).toMatchObject({
+    status: 3,
+    stdout: expect.stringContaining('add --accept-sampled'),
+  });
   expect((await sample(dictator(), '--walks 1M --time-limit 1s')).status).toBe(3);
   expect(await sample(dictator('idle'))).toMatchObject({
     status: 3,
     warnings: expect.arrayContaining(['unreached-goal']),
   });
+});
+
+test('a sample that stops before its first walk says nothing about the length of logs', async () => {
+  const programs = { commands: [dictator()], callOptions: { timeout: 60, maxDeliveries: 4 } };
+  const { report } = await sampleLogServers(programs, { signal: AbortSignal.abort() });
+  expect([report.walked, report.scope?.sampled]).toEqual([0, []]);
 });
 
 test('a stall fails strict mode, and is a violation that replays if recovers is selected', async () => {

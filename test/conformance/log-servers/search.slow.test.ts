@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { searchLogServers } from '../../../src/conformance/log-servers/search.ts';
 import { describeScope } from '../../../src/conformance/programs/plan/scope.ts';
+import { budget } from '../../budget.ts';
 import { synod, temporaryFile } from '../../cli/run.ts';
-import { dictator, node, python, SMALL, sample, variant } from './servers.ts';
+import { dictator, node, python, SMALL, sample, shiplog, variant } from './servers.ts';
 
 const callOptions = { timeout: 60, maxDeliveries: 4 };
 const search = (command: string, scale: number, options = {}) =>
@@ -21,6 +22,16 @@ test('a search that runs out of calls is not listed as full', python, async () =
   expect(await listCovered(node(), 0.015)).toEqual([
     expect.stringMatching(/^a full search .* elections 1,0,0;/),
     'not searched to their end: 3 of the 4 configurations',
+  ]);
+});
+
+test.runIf(budget({ ci: false, night: true }))('a search fires the timer that flushes a batch', async () => {
+  expect(await search(shiplog('wins-lower-ballot state'), 1)).toHaveProperty('sample.counterexample');
+});
+
+test('a search without a decision is no evidence', async () => {
+  expect(await listCovered(dictator('idle'), 1)).toEqual([
+    expect.stringMatching(/^not checked: .* too small for a decision/),
   ]);
 });
 

@@ -7,6 +7,8 @@ export const python = needsTool('python3');
 export const dictator = (words = '') =>
   `node '${join(root, 'test/fixtures/programs/dictator.mjs')}' ${words}`;
 export const node = (mistake = '') => `python3 '${join(root, 'test/fixtures/programs/node.py')}' ${mistake}`;
+export const shiplog = (words: string) =>
+  `node '${join(root, 'test/fixtures/programs/shiplog.mjs')}' ${words}`;
 export const variant = (words: string) =>
   `python3 '${join(root, 'test/fixtures/programs/node_variants.py')}' ${words}`;
 export const SMALL = '--servers 3 --walks 8 --steps 40';

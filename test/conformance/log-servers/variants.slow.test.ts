@@ -18,8 +18,15 @@ describe('a server in the shape of a real library', python, () => {
     expect(await assertSample(`correct ${shape}`, options)).toMatchObject({ accepted: true });
   });
 
+  test('passes if it needs a majority of other servers after a restart, and says so', async () => {
+    const report = await assertSample('correct Recovers', {});
+    expect(report.scope?.assumed).toEqual([expect.stringContaining('is not recovering')]);
+  });
+
   test.each([
-    ['reuses-slot Leases', 'stability is violated', {}],
+    ['hides-recovery Recovers', 'no-recovery', {}],
+    ['never-recovers Recovers', 'is still recovering', {}],
+    ['reuses-slot Leases', 'agreement is violated', {}],
     ['endless-lease Leases', 'none of them becomes the leader', { walks: 50 }],
     ['cuts-batch Batches', 'agreement is violated', {}],
     ['shifts-snapshot Snapshots', 'agreement is violated', { ...SAFETY, walks: 100 }],

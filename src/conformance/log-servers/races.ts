@@ -1,5 +1,5 @@
 /**
- * A *plot* is a list of turns, in each of which one server leads. The fixed plots are the situations that the rules of
+ * A staged *race* is a list of turns, in each of which one server leads. The races are the situations that the rules of
  * Paxos exist for. They need so many particular choices in a row that independent choices almost never reach them.
  */
 import type { RandomStream } from '../../../model-check/internal.ts';
@@ -9,7 +9,7 @@ const REACHES = ['nobody', 'leader', 'peer', 'minority', 'majority', 'everyone']
 export type Reach = (typeof REACHES)[number];
 
 const LEADERS = ['A', 'B', 'C'] as const;
-const TWISTS = [
+const FAULTS = [
   /** The leader goes on with its earlier ballot, whose delayed proposals now arrive. */
   'resumes',
   /** The leader crashes before its election. */
@@ -29,16 +29,16 @@ export interface Turn {
   readonly leader: (typeof LEADERS)[number];
   /** The reach of each command. The proposals that the leader takes over travel with the first. */
   readonly reaches: readonly Reach[];
-  readonly twist: (typeof TWISTS)[number] | undefined;
+  readonly fault: (typeof FAULTS)[number] | undefined;
 }
 
-const turn = (leader: Turn['leader'], reaches: Reach[], twist?: Turn['twist']): Turn => ({
+const turn = (leader: Turn['leader'], reaches: Reach[], fault?: Turn['fault']): Turn => ({
   leader,
   reaches,
-  twist,
+  fault,
 });
 
-const PLOTS: readonly (readonly Turn[])[] = [
+const RACES: readonly (readonly Turn[])[] = [
   // An old proposal arrives after a newer one, at a server that has missed the newer election.
   [turn('A', ['nobody']), turn('B', ['majority']), turn('A', ['minority'], 'resumes')],
   [turn('A', ['nobody']), turn('B', ['majority']), turn('A', ['everyone'], 'resumes')],
@@ -67,13 +67,11 @@ function drawTurn(random: RandomStream): Turn {
   return turn(
     random.pick(LEADERS) as Turn['leader'],
     Array.from({ length: 1 + random.nextIntBelow(2) }, () => random.pick(REACHES) as Reach),
-    random.nextChance(0.5) ? random.pick(TWISTS) : undefined,
+    random.nextChance(0.5) ? random.pick(FAULTS) : undefined,
   );
 }
 
-/** Returns a random plot, or a fixed plot in which a random turn may replace another. */
-export function drawPlot(random: RandomStream): readonly Turn[] {
-  if (random.nextChance(0.15))
-    return Array.from({ length: 3 + random.nextIntBelow(4) }, () => drawTurn(random));
-  return (random.pick(PLOTS) as Turn[]).map((each) => (random.nextChance(0.05) ? drawTurn(random) : each));
+/** Returns a race in which a random turn may replace another. */
+export function drawRace(random: RandomStream): readonly Turn[] {
+  return (random.pick(RACES) as Turn[]).map((each) => (random.nextChance(0.05) ? drawTurn(random) : each));
 }

@@ -1,0 +1,159 @@
+/**
+ * The moves and faults from which every style of walk is built. They assume nothing about a server's messages, and
+ * nothing about its timers but the name `election`, so that batches and ticks meet the same situations as named timers.
+ */
+import type { RandomStream } from '../../../model-check/internal.ts';
+import { groupBy } from '../../collections.ts';
+import { countDecisions, listServers, type ServerRun, sortByLastReceipt } from './group.ts';
+import type { ServerEvent } from './protocol.ts';
+
+export type Sends = ServerRun['sends'];
+
+/**
+ * The possible probabilities of each choice. A walk draws one from each list, because a fault that one bug needs hides
+ * another bug.
+ */
+const RATES = {
+  /** A message arrives twice in a row. */
+  duplicates: [0, 0, 0, 0, 0.5],
+  /** The next leader or follower is the server that has been left out longest. */
+  prefersLeftOut: [1, 0.9, 0.5],
+  /** After a batch has left, another command stays behind in the next one. */
+  leavesBatch: [0, 0, 0.7],
+  /** A follower fires one of its timers after a message. */
+  firesTimer: [0, 0, 0.3],
+  /** A timer that a message has started, such as one for a write or a snapshot, fires at once. */
+  firesNewTimer: [0, 0, 0.3, 0.9],
+  /** A command that waits in a batch is followed by another command, and not yet by the timer. */
+  fillsBatch: [0, 0, 0.5],
+  /** In an upheaval, a server receives old messages. */
+  hearsOldMessages: [0, 0, 0.8],
+  /** In an upheaval, a server restarts. */
+  restarts: [0, 0, 0.5, 1],
+};
+/** A timeout may last this many ticks. */
+const MAX_SILENT_TICKS = 20;
+const MAX_OLD_MESSAGES = 6;
+
+/** Draws the probabilities of a walk, and returns a function that makes a choice. */
+export function drawRates<Name extends string>(
+  random: RandomStream,
+  table: Readonly<Record<Name, readonly number[]>>,
+): (name: Name) => boolean {
+  const rates = new Map(
+    Object.entries<readonly number[]>(table).map(([name, all]) => [name, random.pick(all)]),
+  );
+  return (name) => random.nextChance(rates.get(name) as number);
+}
+
+/** Tells kinds of messages apart by their keys and words, without the numbers of ballots, slots and commands. */
+const shapeOf = ({ message }: Sends[number]): string =>
+  JSON.stringify(message, (_, value) => (Array.isArray(value) ? value.slice(0, 1) : value)).replace(
+    /"[a-es]\d+"|\d+/g,
+    '',
+  );
+
+export class Nemesis {
+  readonly run: ServerRun;
+  readonly random: RandomStream;
+  readonly maxSteps: number;
+  private readonly happens: (name: keyof typeof RATES) => boolean;
+
+  constructor(run: ServerRun, random: RandomStream, maxSteps: number) {
+    this.run = run;
+    this.random = random;
+    this.maxSteps = maxSteps;
+    this.happens = drawRates(random, RATES);
+  }
+
+  get isOver(): boolean {
+    return this.run.isOver || this.run.length >= this.maxSteps;
+  }
+
+  /** The length of the longest log of decisions. */
+  get decidedCount(): number {
+    return Math.max(...listServers(this.run).map((server) => countDecisions(this.run, server)));
+  }
+
+  /** Orders servers for the choice of a leader or of its followers. */
+  rank(servers: readonly string[]): string[] {
+    return this.happens('prefersLeftOut')
+      ? sortByLastReceipt(this.run, servers)
+      : this.random.shuffle(servers);
+  }
+
+  /** Takes one of a server's events of some type, if there is one, and returns the messages that it sends. */
+  fire(server: string, type: ServerEvent['type'] | 'crash'): Sends {
+    const { run } = this;
+    const sendCount = run.sends.length;
+    const event = this.random.pick(run.listOwnEvents(server).filter((each) => each.type === type));
+    if (event && !this.isOver) run.take(server, event);
+    return run.sends.slice(sendCount);
+  }
+
+  /** Lets time pass for one server alone, until it sends something. A follower then usually is a candidate. */
+  timeOut(server: string): Sends {
+    if (this.run.stateOf(server).timers.includes('election')) return this.fire(server, 'election');
+    return this.tickUntilSent(server);
+  }
+
+  /** Gives a server a command. If the command waits in a batch, timers fire until it leaves. */
+  submit(server: string): Sends {
+    const { run } = this;
+    const { timers, commandCount } = run.stateOf(server);
+    const sendCount = run.sends.length;
+    const isWaiting = () => run.sends.length === sendCount;
+    this.fire(server, 'command');
+    if (!isWaiting() || run.stateOf(server).commandCount === commandCount) return run.sends.slice(sendCount);
+    if (this.happens('fillsBatch')) this.fire(server, 'command');
+    if (isWaiting()) this.fireNewTimers(server, timers);
+    if (isWaiting()) this.tickUntilSent(server);
+    if (this.happens('leavesBatch')) this.fire(server, 'command');
+    return run.sends.slice(sendCount);
+  }
+
+  deliver(send: Sends[number]): void {
+    if (this.isOver) return;
+    const { timers, leads } = this.run.stateOf(send.to);
+    this.run.deliver(send);
+    if (this.happens('duplicates')) this.run.deliver(send);
+    // A new leader's heartbeat would only repeat its proposals.
+    if (this.run.stateOf(send.to).leads === leads && this.happens('firesNewTimer'))
+      this.fireNewTimers(send.to, timers);
+    if (!this.run.stateOf(send.to).leads && this.happens('firesTimer')) this.fire(send.to, 'timer');
+  }
+
+  /** Gives a server late messages and duplicates. They are drawn by shape, or heartbeats would crowd out the rest. */
+  deliverOld(server: string, count = MAX_OLD_MESSAGES): void {
+    const { run, random } = this;
+    const received = run.sends.filter(({ to }) => to === server);
+    const shapes = [...groupBy(received, shapeOf).values()].map((same) => random.shuffle(same));
+    for (let left = Math.min(count, received.length); left > 0; left--)
+      this.deliver(random.pick(shapes.filter(({ length }) => length > 0))?.pop() as Sends[number]);
+  }
+
+  /**
+   * Starts an *upheaval*: the servers that do not know the latest decision receive old messages, or restart. Whatever
+   * they then forget lets them decide otherwise.
+   */
+  upsetUninformed(): void {
+    const { run, decidedCount } = this;
+    const uninformed = listServers(run).filter((server) => countDecisions(run, server) < decidedCount);
+    for (const server of sortByLastReceipt(run, uninformed)) {
+      if (this.happens('hearsOldMessages')) this.deliverOld(server);
+      if (this.happens('restarts')) this.fire(server, 'crash');
+    }
+  }
+
+  private fireNewTimers(server: string, earlier: readonly string[]): void {
+    for (const name of this.run.stateOf(server).timers)
+      if (!earlier.includes(name) && !this.isOver) this.run.take(server, { type: 'timer', name });
+  }
+
+  private tickUntilSent(server: string): Sends {
+    let sends: Sends = [];
+    for (let ticks = 0; ticks < MAX_SILENT_TICKS && sends.length === 0; ticks++)
+      sends = this.fire(server, 'timer');
+    return sends;
+  }
+}

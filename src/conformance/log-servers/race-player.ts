@@ -1,0 +1,164 @@
+/**
+ * Takes the turns of a race, in which each phase of a ballot may reach other servers. Messages are opaque, so the
+ * first round trip of an election counts as phase 1. For a server that works otherwise, the run is still a legal one.
+ */
+import type { RandomStream } from '../../../model-check/internal.ts';
+import { getOrAdd } from '../../collections.ts';
+import { Group, listServers, majorityOf, type ServerRun } from './group.ts';
+import type { Nemesis, Sends } from './nemesis.ts';
+import type { Reach, Turn } from './races.ts';
+
+/** A candidate may have to learn from a refusal how high its ballot must be. */
+const MAX_ELECTION_ATTEMPTS = 3;
+const ROUND_TRIP_HOPS = 2;
+/** Ends an exchange that would go on forever. */
+const MAX_HOPS = 8;
+const MAX_ECHOES = 16;
+const CHANCES = {
+  /** A phase ends at a new decision, so that few servers know of it. */
+  hidesDecision: 0.7,
+  /** A leader whose proposals would reach nobody stays a candidate instead, and overlaps with the next one. */
+  delaysVotes: 0.35,
+};
+
+export class RacePlayer {
+  private readonly run: ServerRun;
+  private readonly random: RandomStream;
+  private readonly nemesis: Nemesis;
+  /** Leaders are taken from the front of this list, and their followers from the back. */
+  private readonly order: readonly string[];
+  /** The probability that phase 2 has the followers of phase 1. */
+  private readonly sameFollowersChance: number;
+  private readonly leaders = new Map<Turn['leader'], string>();
+  /** The first proposals of each leader's latest ballot. */
+  private readonly proposals = new Map<string, Sends>();
+  private readonly delayedVotes = new Map<string, Sends>();
+  /** The first messages of all elections. */
+  private readonly bids: Sends[number][] = [];
+
+  constructor(nemesis: Nemesis) {
+    const { run, random } = nemesis;
+    this.run = run;
+    this.random = random;
+    this.nemesis = nemesis;
+    // Ballots usually rise with the server's name, which lets a later leader win even if it never tries again.
+    this.order = random.nextChance(0.5) ? listServers(run) : random.shuffle(listServers(run));
+    this.sameFollowersChance = random.pick([0, 0, 0.5, 1]) as number;
+  }
+
+  take({ leader: letter, reaches, fault }: Turn): void {
+    const { nemesis, random, leaders } = this;
+    const isUnused = (server: string) => ![...leaders.values()].includes(server);
+    const candidate = getOrAdd(leaders, letter, () => nemesis.rank(this.order.filter(isUnused))[0] as string);
+    const group = [candidate, ...this.drawFollowers(candidate)];
+    if (fault === 'restarts') nemesis.fire(candidate, 'crash');
+    if (fault === 'resumes-after-outage')
+      for (const server of this.order) if (server !== candidate) nemesis.fire(server, 'crash');
+    if (!fault && reaches[0] === 'nobody' && random.nextChance(CHANCES.delaysVotes)) {
+      this.delayedVotes.set(candidate, this.relay(this.bid(candidate), group, 1));
+      return;
+    }
+    const resumed =
+      fault === 'resumes' || fault === 'resumes-after-outage' ? this.resume(candidate) : undefined;
+    const [leader, proposals] = resumed
+      ? [candidate, resumed]
+      : this.startBallot(candidate, group, fault === 'hears-echoes-early');
+    const voters = group.filter((server) => server !== leader);
+    leaders.set(letter, leader);
+    this.proposals.set(leader, proposals);
+    this.delayedVotes.delete(candidate);
+    if (fault === 'voters-restart') for (const voter of voters.filter(isUnused)) nemesis.fire(voter, 'crash');
+
+    for (const [index, reach] of reaches.entries()) {
+      const followers = random.nextChance(this.sameFollowersChance) ? voters : this.drawFollowers(leader);
+      this.relay(
+        index === 0 ? proposals : nemesis.submit(leader),
+        this.listRecipients(reach, leader, followers),
+        MAX_HOPS,
+        random.nextChance(CHANCES.hidesDecision) ? nemesis.decidedCount : Infinity,
+      );
+    }
+    if (fault === 'hears-echoes') this.echo(leader);
+  }
+
+  /** Gives a server the latest messages that were sent to it, and returns its responses. */
+  private echo(server: string): Sends {
+    return this.relay(this.run.sends.filter(({ to }) => to === server).slice(-MAX_ECHOES), [server], 1);
+  }
+
+  /** Returns servers that form a bare majority with the leader. */
+  private drawFollowers(leader: string): string[] {
+    const others = this.order.filter((server) => server !== leader).reverse();
+    return this.nemesis.rank(others).slice(0, majorityOf(this.run) - 1);
+  }
+
+  private bid(candidate: string): Sends {
+    const bids = this.nemesis.timeOut(candidate);
+    this.bids.push(...bids);
+    return bids;
+  }
+
+  /** Returns the proposals of a leader's earlier ballot, whose election may have to end first. */
+  private resume(leader: string): Sends | undefined {
+    const votes = this.delayedVotes.get(leader);
+    if (!votes) return this.proposals.get(leader);
+    const sends = this.relay(votes, [leader], 1);
+    return this.run.stateOf(leader).leads === false ? undefined : [...sends, ...this.nemesis.submit(leader)];
+  }
+
+  /** Takes phase 1, gives the winner a command, and returns the winner and the messages of phase 2. */
+  private startBallot(candidate: string, group: readonly string[], hearsEchoes: boolean): [string, Sends] {
+    const { run, nemesis } = this;
+    const leads = () => run.stateOf(candidate).leads;
+    const hasElection = () => run.stateOf(candidate).timers.includes('election');
+    const ask = (sends: Sends) => [
+      ...(hearsEchoes && sends.length > 0 ? this.echo(candidate) : []),
+      ...this.relay(sends, group, ROUND_TRIP_HOPS),
+    ];
+    if (leads() && !hasElection() && this.proposals.has(candidate)) this.depose(candidate);
+    const greetings = nemesis.fire(candidate, 'start');
+    let sends = ask(greetings);
+    // If a server does not say whether it leads, either a timeout or a command may start its ballot.
+    const timesOut = hasElection() || (leads() === null ? this.random.nextChance(0.5) : !leads());
+    for (let attempt = 0; timesOut && attempt < MAX_ELECTION_ATTEMPTS; attempt++) {
+      sends = ask(this.bid(candidate));
+      // An election may have a second round trip, such as a pre-vote.
+      if (leads() === false) sends = ask(sends);
+      if (leads() !== false) break;
+    }
+    if (leads() === false && !hasElection() && !nemesis.isOver) {
+      run.undelivered.clear();
+      const winner = new Group(run, group).elect(candidate);
+      return [winner, nemesis.submit(winner)];
+    }
+    const isIdle = leads() === null && !hasElection() && sends.length === 0 && greetings.length === 0;
+    return [candidate, isIdle ? ask(nemesis.submit(candidate)) : [...sends, ...nemesis.submit(candidate)]];
+  }
+
+  /** Makes a former leader step down. A heartbeat would do that too, but would also spread its proposals. */
+  private depose(leader: string): void {
+    this.relay(this.bids.filter(({ to }) => to === leader).slice(-1), [leader], 1);
+    if (this.run.stateOf(leader).leads) this.nemesis.fire(leader, 'crash');
+  }
+
+  /** Delivers messages to some servers, then the responses, and so on. Returns the messages of the next hop. */
+  private relay(sends: Sends, recipients: readonly string[], hops: number, maxDecided = Infinity): Sends {
+    const { run } = this;
+    if (hops === 0 || sends.length === 0 || this.nemesis.decidedCount > maxDecided) return sends;
+    const sendCount = run.sends.length;
+    for (const recipient of this.random.shuffle(recipients))
+      for (const send of sends) if (send.to === recipient) this.nemesis.deliver(send);
+    return this.relay(run.sends.slice(sendCount), recipients, hops - 1, maxDecided);
+  }
+
+  private listRecipients(reach: Reach, leader: string, followers: readonly string[]): readonly string[] {
+    return {
+      nobody: [],
+      leader: [leader],
+      peer: followers.slice(0, 1),
+      minority: [leader, ...this.random.shuffle(followers).slice(1)],
+      majority: [leader, ...followers],
+      everyone: this.order,
+    }[reach];
+  }
+}
