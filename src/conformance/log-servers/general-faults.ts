@@ -37,6 +37,7 @@ const RATES = {
   hearsOldAfterStep: [0, 0, 0, 0.2],
   restartsAfterStep: [0, 0, 0.03, 0.1],
 };
+const OTHERS_TICK_CHANCE = 0.25;
 const TURN_COUNTS = [3, 4, 6];
 const MAX_MOVES_PER_TURN = 6;
 /** Ends an exchange that would go on forever. */
@@ -95,7 +96,9 @@ export class GeneralFaults {
           .slice(start)
           .some(({ send }) => send?.to === server && send.message.from !== server);
         if (hasResponse && moves === 0) continue;
-        if (!run.stateOf(server).timers.includes('election') && !isEnded() && random.nextChance(0.7))
+        // Voters that count ticks may refuse or ignore every candidate until their own time has passed.
+        const countsTicks = !run.stateOf(server).timers.includes('election');
+        if (countsTicks && !isEnded() && (hasResponse || random.nextChance(OTHERS_TICK_CHANCE)))
           server = new Group(run, side).elect(server);
         if (run.stateOf(server).leads) continue;
         if (!hasResponse) return;
