@@ -1,6 +1,6 @@
 /**
  * The moves and faults from which every style of walk is built. They assume nothing about a server's messages, and
- * nothing about its timers but the name `election`, so that batches and ticks meet the same situations as named timers.
+ * need no timer of a particular name, so that batches and ticks meet the same situations as named timers.
  */
 import type { RandomStream } from '../../../model-check/internal.ts';
 import { groupBy } from '../../collections.ts';
