@@ -62,7 +62,7 @@ const MAX_CALLS = 100_000;
 const MAX_STATES_PER_SEARCH = 200_000;
 const MAX_ALTERNATIVE_PATHS = 1000;
 const MAX_EXTRA_TIMERS = 12;
-/** Timers multiply the states, so a search with extra timers has no crashes, and only this share of the limits. */
+/** Timers multiply the states, so a search with extra timers has no crashes, and cuts the limits to this share. */
 const EXTRA_TIMERS_SHARE = 0.6;
 
 const countTimers = ({ timers, commands, extraTimers = 0 }: SearchBounds, server: number): number =>
@@ -99,9 +99,10 @@ export function searchLogServers(
     const canCrash = programs.crashes !== 0 && roles.some(({ hello }) => hello.restart);
     const finished: ScopePart[] = [];
     let stopped = limits.getStopReason();
+    let share = 1;
     for (const planned of plan) {
       let bounds = canCrash ? planned : { ...planned, crashes: 0 };
-      let { report, isFinished } = await explore(roles, bounds, options, limits, scale);
+      let { report, isFinished } = await explore(roles, bounds, options, limits, scale * share);
       for (
         let extraTimers = 1;
         extraTimers <= MAX_EXTRA_TIMERS && isFinished && !decides(report);
@@ -113,7 +114,8 @@ export function searchLogServers(
           timerNames: bounds.timers > 0 ? [] : listFlushTimers(roles),
           crashes: 0,
         };
-        ({ report, isFinished } = await explore(roles, bounds, options, limits, scale * EXTRA_TIMERS_SHARE));
+        share = EXTRA_TIMERS_SHARE;
+        ({ report, isFinished } = await explore(roles, bounds, options, limits, scale * share));
       }
       const { counterexample } = report;
       const violation = counterexample && (await confirm(counterexample, programs, options));

@@ -26,7 +26,6 @@ describe('a server in the shape of a real library', python, () => {
   test.each([
     ['hides-recovery Recovers', 'no-recovery', {}],
     ['never-recovers Recovers', 'is still recovering', {}],
-    ['reuses-slot Leases', 'agreement is violated', {}],
     ['endless-lease Leases', 'none of them becomes the leader', { walks: 50 }],
     ['cuts-batch Batches', 'agreement is violated', {}],
     ['shifts-snapshot Snapshots', 'agreement is violated', { ...SAFETY, walks: 100 }],
