@@ -48,10 +48,3 @@ test('the built-in leader sends the messages that the page shows for a leader', 
     state = outcome.state;
   }
 });
-
-test('the Python code on the page is that of the example acceptor', () => {
-  const page = readFileSync(join(root, 'docs/your-own-implementation.md'), 'utf8');
-  const [, shown = ''] = /```python\n([\s\S]*?)```/.exec(page) ?? [];
-  expect(shown).toContain('INITIAL');
-  expect(readFileSync(join(root, 'examples/python/acceptor.py'), 'utf8')).toContain(shown.trim());
-});

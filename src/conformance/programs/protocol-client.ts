@@ -17,6 +17,7 @@ import {
   PROTOCOL_VERSION,
   type Self,
   type SentMessage,
+  usesBuiltInMessages,
 } from './protocol.ts';
 import { SERVER_CAPABILITIES } from './server-state.ts';
 import { LOGGING_HINT, withQuotedStderr } from './stderr.ts';
@@ -129,6 +130,8 @@ export class ProtocolClient {
     const capability = [...SERVER_CAPABILITIES, 'quorums' as const].find((name) => hello[name]);
     if (this.role !== 'server' && capability)
       throw new ProgramError('malformed', `announces ${capability}, but is no Raft server`);
+    if (!usesBuiltInMessages(this.role) && (hello.features || hello.needsProposers))
+      throw new ProgramError('malformed', 'announces features or needsProposers, but is no role of Paxos');
     this.helloResponse = hello;
     this.isOpen = true;
     this.isProcessUsed = false;
@@ -183,7 +186,12 @@ export class ProtocolClient {
   private exchange(calls: readonly Call[], startsNewProcess = false): JsonLine[] {
     const firstId = this.sentLineCount;
     this.sentLineCount += calls.length;
-    const texts = calls.map((call, index) => JSON.stringify({ id: firstId + index, ...call }));
+    // A released wrapper may refuse a field that it does not know.
+    const hideProposers = (call: Call) =>
+      'self' in call && !this.hello.needsProposers && { self: { ...call.self, proposers: undefined } };
+    const texts = calls.map((call, index) =>
+      JSON.stringify({ id: firstId + index, ...call, ...hideProposers(call) }),
+    );
     // If the process exits, hangs or writes unreadable output, `problem` says so, and `lines` has only the
     // responses before that.
     const { lines, problem, readStderr } = this.transport.exchange(texts, startsNewProcess);

@@ -1,6 +1,9 @@
 /** What a report says about the mistakes of an independent port. */
 import { expect, test } from 'vitest';
-import { synod } from '../../cli/run.ts';
+import { majorities } from '../../../spec/index.ts';
+import { describeCause } from '../../../src/conformance/paxos/runs/cause.ts';
+import type { Step } from '../../../src/conformance/paxos/runs/step.ts';
+import { report, synod } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { commandOf } from './port.ts';
 
@@ -38,4 +41,39 @@ test('a step shows a message that the program has sent before', python, async ()
 test('a cause says why its run has unusual rounds and names', python, async () => {
   const report = await printViolation('acceptor/ballots-as-text', '--acceptors', '1', '--quick');
   expect(report).toMatch(/ should .*\n {4}This run has unusual rounds, values and names, because /);
+});
+
+test('a cause in a large run blames the restart that has lost a promise', python, async () => {
+  const command = 'python3 examples/python/acceptor_forgets.py';
+  const found = await report('paxos', '--acceptor', command, '--acceptors', '3', '--quick', '--walks', '300');
+  const [cause] = found.guiltyAnswers?.answers ?? [];
+  expect(found.largeRun).toBeDefined();
+  expect(found.counterexample?.steps[(cause?.step ?? 0) - 1]).toMatchObject({
+    actor: cause?.actor,
+    rule: 'crash',
+  });
+  expect(cause?.text).toMatch(
+    /has forgotten what it must keep on disk: .* because it has promised the higher ballot/,
+  );
+});
+
+test('a cause shows the input of the guilty step, even if that input is about another slot', () => {
+  const quorums = majorities(['a1']);
+  const self = { role: 'leader', id: 'p1', acceptors: ['a1'], quorums, replicas: ['r1'], window: 1 } as const;
+  const steps = [1, 2].map((slot): Step => {
+    const message = { type: 'decision', from: 'r1', to: ['p1'], slot, value: 'x' } as const;
+    return { actor: 'p1', event: { type: 'receive', message }, send: [] };
+  });
+  const cause = { step: steps[1] as Step, slot: 3, did: 'proposes', should: 'wait' };
+  expect(describeCause(cause, steps, [self]).answers[0]?.lines).toEqual([
+    expect.stringMatching(/^p1 receives decision.* 2\b/),
+    'p1 then proposes.',
+    'p1 should wait.',
+  ]);
+});
+
+test('a report says that only a lemma is violated', async () => {
+  const note = 'Only a lemma is violated. The checked requirements hold within these bounds.';
+  expect((await synod('check', 'paxos', '--mutant', 'refusal-forgotten')).stdout).toContain(note);
+  expect((await synod('check', 'paxos', '--mutant', 'own-value')).stdout).not.toContain('lemma');
 });

@@ -2,10 +2,16 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { canonical } from '../../../model-check/internal.ts';
+import type { LogMessage } from '../../../spec/log/message.ts';
+import { logTopologyOf, MultiPaxosConfiguration } from '../../../spec/log/model/configuration.ts';
+import { type LogRoles, logRoles } from '../../../spec/log/model/multi-paxos.ts';
+import { logMutants } from '../../../spec/log/mutants/index.ts';
+import { fire, type Identity, type Role, restart } from '../../../spec/role.ts';
 import { LogVector } from '../../../src/conformance/paxos/vectors/log-format.ts';
 import { folderForAll, refusal, root, synod } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
-import { runPortOnVectors } from './port.ts';
+import { MISTAKES, runPortOnVectors, systemOf } from './port.ts';
 
 const folder = folderForAll();
 beforeAll(async () => {
@@ -73,7 +79,9 @@ test('the Python examples pass only the vectors of their features', needsTool('p
   expect([status, stderr, stdout.match(/\d+(?= vectors passed)/g)]).toEqual([
     0,
     '',
-    ['10', '10', '40', '40', '40'],
+    listFiles(/^(plain|nacks|catch-up)-/).map(
+      (path) => `${readFileSync(path, 'utf8').split('\n').length - 1}`,
+    ),
   ]);
   expect(run(/^reads-leader/)).toMatchObject({
     status: 1,
@@ -81,48 +89,56 @@ test('the Python examples pass only the vectors of their features', needsTool('p
   });
 });
 
-/** The harmful mistakes of the port's log, by the file that finds them. */
-const MISTAKES = {
-  'plain-acceptor': ['nothing-on-disk', 'silent-on-resend', 'slots-as-text', 'report-stops-at-gap'],
-  'plain-leader': [
-    'decision-skips-gap',
-    'drops-reports-beyond-window',
-    'last-report-wins',
-    'round-not-on-disk',
-    'counts-duplicates',
-    'end-from-count',
-    'leaves-gaps',
-    'takes-newest-log',
-  ],
-  'plain-replica': [
-    'applies-one-slot',
-    'half-is-majority',
-    'sessions-not-on-disk',
-    'counts-duplicates',
-    'retry-is-applied',
-    'stops-at-no-op',
-    'votes-by-slot',
-    'votes-by-value',
-  ],
-  'reads-leader': ['reads-at-known-prefix'],
-  'snapshots-acceptor': ['truncation-not-on-disk'],
-};
-
 test(
-  'an independent port passes all vectors, and fails with each of 22 mistakes',
+  'an independent port passes all vectors, and fails with each of its mistakes',
   needsTool('python3'),
   () => {
-    const mistakes = Object.fromEntries(
-      Object.entries(MISTAKES).flatMap(([file, names]) => {
-        const role = file.split('-')[1]?.replace('acceptor', 'log-acceptor');
-        return names.map((name) => [`${role}/${name}`, expect.stringContaining(`${file}.jsonl: line`)]);
-      }),
-    );
-    expect(Object.keys(mistakes)).toHaveLength(22);
-    expect(runPortOnVectors(folder, Object.keys(mistakes))).toEqual({
-      vectors: 210,
+    const mistakes = [
+      ...MISTAKES.filter((name) => systemOf(name.split('/')[0]!) === 'multi-paxos'),
+      'log-acceptor/silent-on-resend',
+      'replica/silent-on-resend',
+    ];
+    expect(mistakes).toHaveLength(30);
+    expect(runPortOnVectors(folder, mistakes)).toEqual({
+      vectors: expect.toSatisfy((count) => count > 500),
       correct: null,
-      mistakes,
+      mistakes: Object.fromEntries(mistakes.map((name) => [name, expect.stringContaining('.jsonl: line')])),
     });
   },
 );
+
+function fails(role: Role<Identity, object, unknown, LogMessage>, { self, steps }: LogVector): boolean {
+  const election = self.role === 'leader' && self.peers && { peers: self.peers, backOff: 0 };
+  const context = { ...self, nacks: true, ...(election && { election }) };
+  let state = role.initial;
+  return steps.some((step) => {
+    if (step.type === 'restart') {
+      state = restart(role, state);
+      return false;
+    }
+    const outcome = fire(role, context, state, step.event);
+    state = outcome.state;
+    const [sent = [], needed = [], optional = []] = [outcome.send, step.send, step.may ?? []].map(
+      (messages) => messages.map(canonical),
+    );
+    return [...sent, ...needed].some(
+      (key) => sent.includes(key) !== needed.includes(key) && !optional.includes(key),
+    );
+  });
+}
+
+test('the mutants without reconfiguration fail, unless they differ only in timing or in an optional message', () => {
+  const vectors = readVectors(/\.jsonl$/);
+  const failsAs = (name: 'acceptor' | 'leader' | 'replica', roles: LogRoles) =>
+    vectors.some((vector) => vector.self.role.endsWith(name) && fails(roles[name] as never, vector));
+  const names = ['acceptor', 'leader', 'replica'] as const;
+  expect(names.filter((name) => failsAs(name, logRoles))).toEqual([]);
+
+  const harmful = logMutants.filter(({ harmless, smallest }) => !harmless && !smallest.reconfigure);
+  const passing = harmful.filter((mutant) => {
+    const roles = mutant.roles(logRoles, logTopologyOf(MultiPaxosConfiguration.parse(mutant.smallest)));
+    return !names.some((name) => roles[name] !== logRoles[name] && failsAs(name, roles));
+  });
+  expect(harmful).toHaveLength(54);
+  expect(passing.map(({ name }) => name)).toEqual(['repetition-refused', 'waits-ever-longer']);
+});

@@ -1,7 +1,9 @@
 /** test/fixtures/programs/port.py, an independent port with switchable mistakes. */
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../cli/run.ts';
+import { expect } from 'vitest';
+import { root, temporaryFile } from '../../cli/run.ts';
 
 interface PortResults {
   readonly vectors: number;
@@ -27,14 +29,17 @@ export const MISTAKES = Object.entries({
   ],
   leader: [
     'counts-duplicates',
+    'counts-old-promises',
     'decision-skips-gap',
     'drops-reports-beyond-window',
     'end-from-count',
     'last-report-wins',
     'last-truncation-wins',
     'leaves-gaps',
+    'nack-only-drops-reports',
     'reads-at-known-prefix',
     'round-not-on-disk',
+    'skips-slot',
     'takes-newest-log',
     'truncation-resets-next',
   ],
@@ -72,6 +77,7 @@ export const MISTAKES = Object.entries({
     'applies-one-slot',
     'counts-duplicates',
     'half-is-majority',
+    'read-is-a-write',
     'retry-is-applied',
     'sessions-not-on-disk',
     'stops-at-no-op',
@@ -82,12 +88,22 @@ export const MISTAKES = Object.entries({
 export const HARMLESS = [
   'leader/begins-with-no-op',
   'log-acceptor/keeps-last-slots',
+  'log-acceptor/votes-only-if-promised',
   'leader/half-is-majority',
   'proposer/half-is-majority',
   'replica/installs-old-snapshot',
 ];
 
 export const commandOf = (mistake: string) =>
-  `MISTAKE=${mistake} python3 '${join(root, 'test/fixtures/programs/port.py')}'`;
+  `MISTAKE=${mistake} python3 -S '${join(root, 'test/fixtures/programs/port.py')}'`;
+/** Returns the command of a port that adds some fields to its response to `hello`. */
+export const announcing = (fields: object, command: string) => `HELLO='${JSON.stringify(fields)}' ${command}`;
+
+export function editPort(from: string, to: string): string {
+  const source = readFileSync(join(root, 'test/fixtures/programs/port.py'), 'utf8');
+  expect(source).toContain(from);
+  return `python3 -S '${temporaryFile('port.py', source.replace(from, to))}'`;
+}
+
 export const systemOf = (role: string) =>
   ['log-acceptor', 'leader', 'replica'].includes(role) ? 'multi-paxos' : 'paxos';

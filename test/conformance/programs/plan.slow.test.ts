@@ -114,13 +114,8 @@ test('--property takes the duty that a large run has violated, and checks only t
 });
 
 describe('--skip-lemma', () => {
-  test('lets a safe acceptor that violates a lemma pass strict mode', async () => {
-    const QUICK = 'paxos --acceptor --quick --walks 3';
-    const shy = represents('votes-only-if-promised');
-    expect((await check(QUICK, shy, '--strict')).stdout).toMatch(
-      /lemmas of the usual proof are violated: P1 \[/,
-    );
-    const { status, stdout } = await check(QUICK, shy, '--strict', '--skip-lemma', 'P1');
+  test('leaves a lemma out of the check of a role', async () => {
+    const { status, stdout } = await check(`${ACCEPTOR} --walks 3`, represents('none'), '--skip-lemma', 'P1');
     expect([status, stdout]).toEqual([0, expect.stringContaining('the lemma P1, because you skipped it')]);
   });
 

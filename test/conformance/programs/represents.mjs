@@ -126,7 +126,7 @@ function applied(log) {
   const [client, number, operation] = entry.value.split(':');
   if (operation === undefined) return applied(next);
   if (has(log.sessions, client) && !(Number(number) > log.sessions[client].number)) return applied(next);
-  const machine = log.machine + operation;
+  const machine = log.machine + operation.replace('?', '');
   const sessions = { ...log.sessions, [client]: { number: Number(number), reply: machine } };
   return applied({ ...next, machine, sessions });
 }

@@ -1,5 +1,6 @@
 /** Says what an actor should have done, given the messages that it had received. Each text follows the word "should". */
 import { compareBallots, showBallot } from '../../../../spec/ballot.ts';
+import { READ } from '../../../../spec/log/model/journal.ts';
 import { decodeCommand } from '../../../../spec/log/state-machine.ts';
 import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
 import { meetsEvery } from '../../../../spec/quorum.ts';
@@ -59,6 +60,8 @@ export function adviseOnMachine(machine: unknown, last: number, { machines, chos
   const expected = machines[last];
   const value = chosen.get(last)?.value ?? '';
   const command = decodeCommand(value);
+  if (command?.operation === READ && machine === `${expected}${READ}`)
+    return `leave its state as it is, because ${value} has the operation ${READ}, which only reads`;
   return command && expected === machines[last - 1] && machine === `${expected}${command.operation}`
     ? `skip ${value}, because the session of ${command.client} must show that this command is not new, also after a restart or a snapshot`
     : `have the state ${JSON.stringify(expected)} after slot ${last}, in which each command has taken effect once`;

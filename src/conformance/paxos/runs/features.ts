@@ -1,20 +1,19 @@
 /**
  * Finds out which optional parts of the protocol a program implements, by giving one of its actors a few inputs. The
- * default check never sends a program an input of a feature that the program lacks.
+ * default check never sends a program an input of a feature that the program lacks. If the program has announced
+ * that feature, the probe is a counterexample.
  */
 import type { Warning } from '../../../../model-check/internal.ts';
 import { Choices } from '../../../../spec/verification/random/choices.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { InputError, previewValue } from '../../../input-error.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
-import type { BuiltInRoleName, HelloResponse } from '../../programs/protocol.ts';
+import type { BuiltInRoleName, Feature, HelloResponse } from '../../programs/protocol.ts';
 import { ProgramError } from '../../programs/protocol-client.ts';
-import { type Cluster, type ClusterOptions, chooseCluster, READERS, WRITERS } from './cluster.ts';
+import { type Cluster, type ClusterOptions, chooseCluster, READERS } from './cluster.ts';
 import { firstSlotOf } from './ledger.ts';
 import type { Processes } from './processes.ts';
-import { type RunEvent, slotOf } from './step.ts';
-
-export type Feature = 'nacks' | 'reads' | 'snapshots' | 'catch-up' | 'heartbeats' | 'resends' | 'replies';
+import { findHighestBallot, type RunEvent, type Step, slotOf } from './step.ts';
 
 /** The feature that each optional type of event or message belongs to. */
 export const FEATURE_BY_INPUT: Readonly<Record<string, Feature>> = {
@@ -41,11 +40,23 @@ export interface ProbedProgram {
   /** The lacking features whose inputs make the program fail. The program ignores the inputs of the others. */
   readonly failsOn: readonly Feature[];
   readonly warnings: readonly Warning[];
+  /** The probe of the first feature that the program announces, but lacks. */
+  readonly failedProbe?: FailedProbe | undefined;
+}
+
+export interface FailedProbe {
+  readonly feature: Feature;
+  readonly cluster: Cluster;
+  readonly steps: readonly Step[];
+  /** How the program has misbehaved in the last step, if it has. */
+  readonly error: ProgramError | undefined;
+  /** Follows the word "should". */
+  readonly should: string;
 }
 
 /** Gives events to a new actor, and returns the messages that it sends for the last of them. */
 type Play = (...events: RunEvent[]) => readonly AnyMessage[];
-type Probes = Partial<Record<Feature, (play: Play) => boolean>>;
+type Probes = Partial<Record<Feature, readonly [should: string, probe: (play: Play) => boolean]>>;
 
 const has = (type: AnyMessage['type'], sent: readonly AnyMessage[]) => selectByType(sent, type).length > 0;
 
@@ -85,11 +96,16 @@ function createInputs({ isLog, acceptors, learners, voteRecipients }: Cluster) {
 function listProbes(inputs: ReturnType<typeof createInputs>): Record<BuiltInRoleName, Probes> {
   const { start, request, prepare, higherPrepare, accept, elect, votes, truncated } = inputs;
   const acceptor: Probes = {
-    nacks: (play) => [prepare, accept].some((stale) => has('nack', play(higherPrepare, stale))),
+    nacks: [
+      'answer a lower ballot with a nack',
+      (play) => [prepare, accept].some((stale) => has('nack', play(higherPrepare, stale))),
+    ],
   };
   const proposer: Probes = {
-    nacks: (play) =>
-      selectByType(play(start, ...inputs.nacks, start), 'prepare').some(({ ballot }) => ballot.round > 2),
+    nacks: [
+      'skip to the round that the nacks report, or beyond',
+      (play) => (findHighestBallot([{ send: play(start, ...inputs.nacks, start) }])?.round ?? 0) > 2,
+    ],
   };
   return {
     acceptor,
@@ -97,30 +113,43 @@ function listProbes(inputs: ReturnType<typeof createInputs>): Record<BuiltInRole
     learner: {},
     'log-acceptor': {
       ...acceptor,
-      reads: (play) => [[prepare], []].some((before) => has('confirmed', play(...before, inputs.confirm))),
+      reads: [
+        'send confirmed',
+        (play) => [[], [prepare]].some((before) => has('confirmed', play(...before, inputs.confirm))),
+      ],
       // An acceptor may keep the last few of the slots that it could discard.
-      snapshots: (play) =>
-        selectByType(
-          [1, 20].flatMap((last) => play(prepare, accept, truncated(last), higherPrepare)),
-          'promise',
-        ).some(
-          (promise) => 'truncated' in promise && (promise.truncated > 0 || promise.accepted.length === 0),
-        ),
+      snapshots: [
+        'report that slot 1 is truncated',
+        (play) =>
+          selectByType(
+            [1, 20].flatMap((last) => play(prepare, accept, truncated(last), higherPrepare)),
+            'promise',
+          ).some((each) => 'truncated' in each && (each.truncated > 0 || each.accepted.length === 0)),
+      ],
     },
     leader: {
       ...proposer,
-      reads: (play) => play(...elect(), inputs.read).some(({ type }) => FEATURE_BY_INPUT[type] === 'reads'),
-      snapshots: (play) =>
-        selectByType(play(truncated(1), start), 'prepare').some((message) => firstSlotOf(message) > 1) ||
-        !play(...elect(/* truncated */ 1), request).some((message) => slotOf(message) === 1),
-      heartbeats: (play) => has('heartbeat', play(...elect(), { type: 'beat' })),
-      resends: (play) => has('accept', play(...elect(), request, { type: 'resend' })),
+      reads: [
+        'send confirm',
+        (play) => play(...elect(), inputs.read).some(({ type }) => FEATURE_BY_INPUT[type] === 'reads'),
+      ],
+      snapshots: [
+        'skip the truncated slot 1',
+        (play) =>
+          selectByType(play(truncated(1), start), 'prepare').some((message) => firstSlotOf(message) > 1) ||
+          !play(...elect(/* truncated */ 1), request).some((message) => slotOf(message) === 1),
+      ],
+      heartbeats: ['send a heartbeat', (play) => has('heartbeat', play(...elect(), { type: 'beat' }))],
+      resends: [
+        'resend its proposal',
+        (play) => has('accept', play(...elect(), request, { type: 'resend' })),
+      ],
     },
     replica: {
-      replies: (play) => repliesToAny(play, [], votes),
-      reads: (play) => has('reply', play(...votes, inputs.readIndex)),
-      snapshots: (play) => play(...votes, { type: 'truncate' }).length > 0,
-      'catch-up': (play) => has('ask', play({ type: 'catch-up' })),
+      replies: ['reply to the decided command', (play) => repliesToAny(play, [], votes)],
+      reads: ['reply to the read', (play) => has('reply', play(...votes, inputs.readIndex))],
+      snapshots: ['send a snapshot', (play) => play(...votes, { type: 'truncate' }).length > 0],
+      'catch-up': ['send ask', (play) => has('ask', play({ type: 'catch-up' }))],
     },
   };
 }
@@ -160,33 +189,49 @@ export function probeProgram(
     chooseCluster(new Choices([]), { ...options, fixed, hasElection: hasElection || options.hasElection });
   const inputs = createInputs(createCluster(false));
 
-  /** Returns the result of a probe, or undefined if the program fails. */
-  function tryProbe(probe: (play: Play) => boolean, hasElection = false): boolean | undefined {
-    const { selves } = createCluster(hasElection);
-    processes.beginRun([...selves.map(({ id }) => id), ...WRITERS, ...READERS]);
-    const self = selves.find((each) => each.role === role)!;
+  /** Returns the result of a probe, with the steps of its last play. */
+  function tryProbe(probe: (play: Play) => boolean, hasElection = false) {
+    const cluster = createCluster(hasElection);
+    processes.beginRun(cluster);
+    const self = cluster.selves.find((each) => each.role === role)!;
+    const steps: Step[] = [];
+    const play: Play = (...events) => {
+      const player = processes.createPlayer(command, self);
+      steps.length = 0;
+      for (const event of events) {
+        // The step is recorded first, so that a report also shows a step in which the program fails.
+        const step = { actor: self.id, event, send: [] };
+        steps.push(step);
+        Object.assign(step, player(event));
+      }
+      return steps.at(-1)?.send ?? [];
+    };
     try {
-      return probe((...events) => events.map(processes.createPlayer(command, self)).at(-1)?.send ?? []);
+      return { cluster, steps, passes: probe(play), error: undefined };
     } catch (error) {
-      if (error instanceof ProgramError) return undefined;
+      if (error instanceof ProgramError) return { cluster, steps, passes: false, error };
       throw error;
     }
   }
 
   const hello = startAgain(role, command, processes);
-  const results = Object.entries(listProbes(inputs)[role]).map(([feature, probe]) => ({
-    feature: feature as Feature,
-    result: tryProbe(probe, feature === 'heartbeats' || feature === 'resends'),
-  }));
+  const failed = Object.entries(listProbes(inputs)[role])
+    .map(([feature, [should, probe]]) => ({
+      feature: feature as Feature,
+      should,
+      ...tryProbe(probe, feature === 'heartbeats' || feature === 'resends'),
+    }))
+    .filter(({ passes }) => !passes);
   const silence = findSilenceProbe(role, inputs);
   return {
     role,
     command,
     hello,
-    lacks: results.filter(({ result }) => !result).map(({ feature }) => feature),
-    failsOn: results.filter(({ result }) => result === undefined).map(({ feature }) => feature),
+    lacks: failed.map(({ feature }) => feature),
+    failsOn: failed.filter(({ error }) => error).map(({ feature }) => feature),
+    failedProbe: failed.find(({ feature }) => hello.features?.includes(feature)),
     warnings:
-      silence && tryProbe(silence.probe)
+      silence && tryProbe(silence.probe).passes
         ? [{ name: 'silent-on-resend', text: `${command} ${silence.text}` }]
         : [],
   };

@@ -3,7 +3,8 @@
  * role: what the other roles rely on. A broken duty shows a mistake long before a random run would choose two values.
  * A duty forbids only what can do harm, so that a program need not behave like Synod's role.
  */
-import { compareBallots, showBallot } from '../../../../spec/ballot.ts';
+import { isSameJson } from '../../../../model-check/internal.ts';
+import { type Ballot, compareBallots, showBallot } from '../../../../spec/ballot.ts';
 import type { Replicated } from '../../../../spec/index.ts';
 import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
@@ -24,6 +25,7 @@ export const STATEMENTS = {
   'reports-votes': "A promise reports the acceptor's vote with the highest ballot.",
   'proposes-safely':
     'A value is proposed only if no other value is chosen, or can still be chosen, in the same or a lower ballot.',
+  'has-features': 'A program implements every feature that it announces.',
 };
 
 export interface Breach {
@@ -47,6 +49,8 @@ export class Judge {
   private readonly steps: readonly Step[];
   /** The latest state of the machine when each read began, by client and number. */
   private readonly machineAtRead = new Map<string, string>();
+  /** The first step in which each acceptor ignores its promise. That may be harmless, but explains a later breach. */
+  private readonly firstLapses = new Map<string, Cause>();
 
   /** @param steps the steps of the run, which must include each step by the time that it is observed */
   constructor(ledger: Ledger, steps: readonly Step[]) {
@@ -58,16 +62,24 @@ export class Judge {
   observe(step: Step): Breach[] {
     const { event, send, log, actor } = step;
     const breaches: Breach[] = [];
+    const toCause = ({ property: _, facts: __, should, ...details }: Fault, message?: AnyMessage) =>
+      should
+        ? { step, did: message ? `sends ${showAnyMessage(message)}` : '', should, ...details }
+        : undefined;
     const add = (fault: Fault | undefined, message?: AnyMessage) => {
       if (!fault) return;
-      const { property, facts, should, ...details } = fault;
-      const did = message ? `sends ${showAnyMessage(message)}` : '';
-      breaches.push({ property, facts, cause: should ? { step, did, should, ...details } : undefined });
+      const { property, facts } = fault;
+      const cause = toCause(fault, message);
+      breaches.push({ property, facts, cause: cause && (this.firstLapses.get(actor) ?? cause) });
     };
     if (event.type === 'start' || event.type === 'request') this.ledger.requested.add(event.value);
     if (log) add(this.judgeLog(actor, log));
     for (const message of send) {
       add(this.judgeMessage(message, step), message);
+      const lapse =
+        (message.type === 'promise' || message.type === 'accepted') && this.judgeAgainstPromises(message);
+      if (lapse && !this.firstLapses.has(actor))
+        this.firstLapses.set(actor, toCause(lapse, message) as Cause);
       this.ledger.record(message, step);
       if (message.type === 'accepted') add(this.judgeChoice(message));
     }
@@ -77,6 +89,16 @@ export class Judge {
   /** Returns the steps of an actor, up to and including the given one. */
   private listHistory(step: Step): Step[] {
     return this.steps.slice(0, this.steps.indexOf(step) + 1).filter(({ actor }) => actor === step.actor);
+  }
+
+  /** Returns the first step in which an actor has sent a message like the given one. */
+  private findSending(actor: string, type: AnyMessage['type'], like: { readonly ballot: Ballot }) {
+    const isAlike = (sent: AnyMessage) =>
+      sent.type === type &&
+      'ballot' in sent &&
+      isSameJson(sent.ballot, like.ballot) &&
+      slotOf(sent) === slotOf(like);
+    return this.steps.find((step) => step.actor === actor && step.send.some(isAlike));
   }
 
   private judgeMessage(message: AnyMessage, step: Step): Fault | undefined {
@@ -137,6 +159,7 @@ export class Judge {
         property: 'reports-votes',
         facts: `${from} does not report ${text}, so ${ballot.proposer} could overwrite a chosen value`,
         slot,
+        since: this.findSending(from, 'accepted', vote.message),
         should: mayBeTruncated ? `report that slot ${slot} is truncated, or else ${text}` : `report ${text}`,
       };
     }
@@ -163,6 +186,7 @@ export class Judge {
           property: 'proposes-safely',
           facts: `${showProposal(other)} and ${showProposal(proposal)} are both proposed${inSlot(proposal)}, so both could be chosen`,
           slot,
+          since: other.step.actor === step.actor ? other.step : undefined,
           should: `propose no second value${inSlot(proposal)} in ballot ${showBallot(other.ballot)}, not even after a restart`,
         };
       if (order < 0 && ledger.canBeChosen(other)) return describeConflict(other, fresh);
@@ -182,13 +206,12 @@ export class Judge {
       };
     const isHarmless =
       tally.voters.includes(vote.from) || this.ledger.chosen.get(slotOf(vote))?.value === vote.value;
-    return isHarmless ? undefined : this.judgeAgainstPromises(vote, slotOf(vote));
+    return isHarmless ? undefined : this.judgeAgainstPromises(vote);
   }
 
-  private judgeAgainstPromises(
-    { from, ballot }: MessageOf<'accepted' | 'confirmed'>,
-    slot?: number,
-  ): Fault | undefined {
+  private judgeAgainstPromises(message: MessageOf<'promise' | 'accepted' | 'confirmed'>): Fault | undefined {
+    const { from, ballot } = message;
+    const slot = message.type === 'accepted' ? slotOf(message) : undefined;
     const promise = this.ledger.findPromiseAbove(from, ballot, slot);
     if (!promise) return undefined;
     const promised = showBallot(promise.ballot);
@@ -196,6 +219,7 @@ export class Judge {
       property: 'keeps-promises',
       facts: `${from} takes part in ballot ${showBallot(ballot)}, although ${promise.ballot.proposer} relies on its promise for ${promised}`,
       ...(slot && { slot }),
+      since: this.findSending(from, 'promise', promise),
       should: `refuse, because it has promised the higher ballot ${promised}`,
     };
   }

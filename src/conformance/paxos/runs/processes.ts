@@ -8,6 +8,8 @@ import { ChildProgram } from '../../programs/child.ts';
 import type { CallOptions } from '../../programs/limits.ts';
 import type { BuiltInRoleName, Call, HelloResponse, Self } from '../../programs/protocol.ts';
 import { type ParsedResponse, ProgramError, ProtocolClient } from '../../programs/protocol-client.ts';
+import { type Cluster, READERS, WRITERS } from './cluster.ts';
+import type { Players } from './run.ts';
 import { type Player, showMessages } from './step.ts';
 
 /** Starting a process counts as this many calls. */
@@ -24,7 +26,7 @@ interface Process {
   latest?: Exchange | undefined;
 }
 
-export class Processes {
+export class Processes implements Players {
   /** The work so far, in calls. */
   cost = 0;
   private readonly options: CallOptions;
@@ -36,14 +38,16 @@ export class Processes {
   private readonly processes = new Map<string, Process>();
   /** The valid recipients of messages in the current run. All clients hold this list. */
   private readonly actorIds: string[] = [];
+  private proposers: readonly string[] = [];
 
   constructor(options: CallOptions, { isSerial }: { readonly isSerial: boolean }) {
     this.options = options;
     this.isSerial = isSerial;
   }
 
-  beginRun(actorIds: readonly string[]): void {
-    this.actorIds.splice(0, Infinity, ...actorIds);
+  beginRun({ selves, proposers }: Cluster): void {
+    this.actorIds.splice(0, Infinity, ...selves.map(({ id }) => id), ...WRITERS, ...READERS);
+    this.proposers = proposers.toSorted();
   }
 
   /** @throws ProgramError if the program does not start */
@@ -53,8 +57,9 @@ export class Processes {
     return client.hello;
   }
 
-  /** Returns an actor in its initial state. Its steps throw a `ProgramError` if the program misbehaves. */
-  createPlayer(command: string, self: Self): Player {
+  /** The actor's steps throw a `ProgramError` if the program misbehaves. */
+  createPlayer(command: string, actor: Self): Player {
+    const self = { ...actor, proposers: this.proposers };
     const role = self.role as BuiltInRoleName;
     const history: Exchange[] = [];
     return (event) => {

@@ -1,6 +1,8 @@
 /** One step of a run of Paxos or Multi-Paxos, as far as it can be seen from outside the actor. */
+import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
 import type { Replicated } from '../../../../spec/index.ts';
 import type { ClientEvent } from '../../../../spec/log/states.ts';
+import { selectByType } from '../../../../spec/verification/random/run.ts';
 import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';
 import { describeRoleEvent, showAnyMessage } from '../../programs/show.ts';
 
@@ -29,6 +31,8 @@ export interface Cause {
   readonly step: Step;
   /** The slot that matters, if the messages of the other slots can be left out of the explanation. */
   readonly slot?: number;
+  /** The step in which the actor took on the duty. A restart in between is then to blame instead of `step`. */
+  readonly since?: Step | undefined;
   readonly did: string;
   /** Follows the word "should". */
   readonly should: string;
@@ -42,7 +46,18 @@ export const inSlot = (message: object): string => ('slot' in message ? ` in slo
 export const listReceived = (steps: readonly Step[]): AnyMessage[] =>
   steps.flatMap(({ event }) => (event.type === 'receive' ? [event.message] : []));
 
-export const listSent = (steps: readonly Step[]): AnyMessage[] => steps.flatMap(({ send }) => send);
+export const listSent = (steps: readonly Outcome[]): AnyMessage[] => steps.flatMap(({ send }) => send);
+
+export function findHighestBallot(steps: readonly Outcome[]): Ballot | null {
+  const ballots = selectByType(listSent(steps), 'prepare').map(({ ballot }) => ballot);
+  return ballots.sort(compareBallots).at(-1) ?? null;
+}
+
+/** Returns the steps of one actor since its last restart. */
+export function listSinceRestart(steps: readonly Step[], actor: string): Step[] {
+  const own = steps.filter((step) => step.actor === actor);
+  return own.slice(own.findLastIndex(({ event }) => event.type === 'crash') + 1);
+}
 
 export const startsBallot = ({ event }: Step): boolean => event.type === 'start' || event.type === 'time-out';
 

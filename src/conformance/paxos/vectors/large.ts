@@ -51,9 +51,13 @@ const LAST_REPORTS = [...RANK_TRIPLES, ...Array.from({ length: 10 }, () => THREE
 const VECTORS_PER_FILE = LAST_REPORTS.length;
 /** A proposer counts up to this round, so that it can get reports of rounds with one digit and with two. */
 const PROPOSER_ROUND = 12;
+const OTHER_LEARNER = 'l0';
 
-/** Returns the samples for the role of a machine. They have crashes only if the configuration has. */
-export function createLargeSamples(machine: MealyMachine, { crashes }: PaxosConfiguration): LargeSample[] {
+/** Returns the samples for the role of a machine. They have crashes and nacks only if the configuration has. */
+export function createLargeSamples(
+  machine: MealyMachine,
+  { crashes, nacks }: PaxosConfiguration,
+): LargeSample[] {
   const { self } = machine;
   const random = new RandomStream(1, 0);
   const sample = (chooseInputs: (choose: Choices, index: number) => PaxosInput[]) =>
@@ -66,16 +70,17 @@ export function createLargeSamples(machine: MealyMachine, { crashes }: PaxosConf
   if (self.role === 'acceptor')
     return [{ label: 'large', machine, inputs: sample((choose) => chooseRequests(choose, self.id)) }];
 
-  return ACCEPTOR_SETS.map((acceptors) => {
+  return ACCEPTOR_SETS.map((acceptors, setIndex) => {
     const [label, quorums] = [`large-${acceptors.length}`, majorities(acceptors)];
     if (self.role === 'learner') {
-      const context = { ...self, quorums };
-      const inputs = sample((choose) => chooseVotes(choose, self.id, acceptors));
+      // The first file has a distinguished learner, and the learners of the other files hear from one.
+      const context = { ...self, quorums, announcesTo: setIndex === 0 ? [OTHER_LEARNER] : [] };
+      const inputs = sample((choose) => chooseVotes(choose, self.id, acceptors, setIndex > 0));
       return { label, machine: createMachine(context, actorOf(paxosRoles.learner, context)), inputs };
     }
     const context = { role: 'proposer' as const, id: self.id, acceptors, quorums };
     const inputs = sample((choose, index) =>
-      choosePromises(choose, LAST_REPORTS[index] as number[], self.id, acceptors),
+      choosePromises(choose, LAST_REPORTS[index] as number[], self.id, acceptors, nacks),
     );
     return { label, machine: createMachine(context, actorOf(paxosRoles.proposer, context)), inputs };
   });
@@ -121,7 +126,12 @@ function chooseRequests(choose: Choices, id: string): PaxosInput[] {
 }
 
 /** Returns votes for a learner: too few in each of several ballots and all in the highest, in any order. */
-function chooseVotes(choose: Choices, id: string, acceptors: readonly string[]): PaxosInput[] {
+function chooseVotes(
+  choose: Choices,
+  id: string,
+  acceptors: readonly string[],
+  isInformed: boolean,
+): PaxosInput[] {
   const proposals = [...new Set(chooseProposals(choose, 6))].sort((a, b) =>
     compareBallots(a.ballot, b.ballot),
   );
@@ -133,18 +143,22 @@ function chooseVotes(choose: Choices, id: string, acceptors: readonly string[]):
   const chosen = proposals.pop() as Proposal;
   const losing = proposals.flatMap((proposal) => votesFor(proposal, acceptors.length / 2));
   const winning = votesFor(chosen, acceptors.length);
-  return choose.shuffle([...losing, ...winning, ...winning.slice(0, 2)]);
+  const decision = receive({ type: 'decision', from: OTHER_LEARNER, to: [id], value: chosen.value });
+  const decisions = isInformed && choose.oneIn(3) ? [decision, decision] : [];
+  return choose.shuffle([...losing, ...winning, ...winning.slice(0, 2), ...decisions]);
 }
 
 /**
- * Returns the starts of a proposer's ballots, and the promises for its last ballot. The promises before the last
- * three of the quorum report at most the middle proposal, and those after the quorum come too late to count.
+ * Returns the starts of a proposer's ballots, and the promises for its first and its last ballot. In the last ballot,
+ * the promises before the last three of the quorum report at most the middle proposal, and those after the quorum come
+ * too late to count. Some promises for the first ballot arrive only during the last.
  */
 function choosePromises(
   choose: Choices,
   lastRanks: readonly number[],
   id: string,
   acceptors: readonly string[],
+  hasNacks: boolean,
 ): PaxosInput[] {
   const [ownValue = '', ...values] = chooseValues(choose);
   const lowerBallots = [2, 9, 10, 11].flatMap((round) =>
@@ -168,10 +182,26 @@ function choosePromises(
       accepted: reports[ranks[position] ?? 3] ?? null,
     });
   });
-  const starts = Array.from(
-    { length: PROPOSER_ROUND },
-    (): PaxosInput => ({ type: 'start', value: ownValue }),
-  );
+  const first = { to: [id], ballot: { round: 1, proposer: id } };
+  const old = choose
+    .shuffle(acceptors)
+    .map((from) => receive({ type: 'promise', from, ...first, accepted: null }));
+  const earlyCount = choose.below(quorumSize + 1);
+  const promised = { round: PROPOSER_ROUND - 3, proposer: 'q1' };
+  const nack = receive({ type: 'nack', from: choose.pick(acceptors), ...first, promised });
+  const isRefused = hasNacks && choose.oneIn(2);
+  const start: PaxosInput = { type: 'start', value: ownValue };
   // A promise that arrives twice must count once.
-  return [...starts, ...promises.slice(0, choose.below(2)), ...promises];
+  const last = [...promises.slice(0, choose.below(2)), ...promises];
+  for (const late of old.slice(earlyCount, earlyCount + choose.below(3)))
+    last.splice(choose.below(quorumSize), 0, late);
+  return [
+    { type: 'start', value: choose.pick(VALUES) },
+    ...old.slice(0, earlyCount),
+    ...(isRefused ? [nack] : []),
+    ...Array<PaxosInput>(PROPOSER_ROUND - 1 - (isRefused ? promised.round : 1)).fill(start),
+    ...(choose.oneIn(4) ? (['restart'] as const) : []),
+    start,
+    ...last,
+  ];
 }

@@ -1,5 +1,5 @@
-/** The roles of the log as actors of a random run, each of which records its steps as a test vector. */
-import { compareBallots } from '../../../../spec/index.ts';
+/** The roles of the log as actors that record their steps as test vectors. */
+import { compareBallots, type Replicated } from '../../../../spec/index.ts';
 import type { LogMessage } from '../../../../spec/log/message.ts';
 import { logRoles } from '../../../../spec/log/model/multi-paxos.ts';
 import type { LeaderState } from '../../../../spec/log/states.ts';
@@ -7,6 +7,7 @@ import { fire, type Identity, type Role, restart } from '../../../../spec/role.t
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { uniqueBy } from '../../../collections.ts';
 import type { Self } from '../../programs/protocol.ts';
+import type { Player } from '../runs/step.ts';
 import type { LogVector } from './log-format.ts';
 
 type SelfOf<R extends Self['role']> = Extract<Self, { role: R }>;
@@ -15,40 +16,54 @@ type VectorEvent = Extract<LogVector['steps'][number], { type: 'step' }>['event'
 /** Where correct implementations of a role differ. Each function gets the state before the step. */
 interface Freedom<S, E> {
   listOptional?(state: S, event: E, sent: readonly LogMessage[]): LogMessage[];
-  /** Whether the network loses a message, because correct implementations would diverge after it. */
-  isLost?(state: S, message: LogMessage): boolean;
+  isAmbiguous?(state: S, message: LogMessage): boolean;
+}
+
+export interface Recorder {
+  readonly vector: LogVector;
+  readonly take: Player;
+  /** Whether correct implementations would diverge after a message, so that no vector may deliver it now. */
+  isAmbiguous(message: LogMessage): boolean;
+}
+
+export function startRecorder(self: Self): Recorder {
+  if (self.role === 'log-acceptor') return startAcceptor(self);
+  if (self.role === 'leader') return startLeader(self);
+  return startRecording(self, logRoles.replica, self as SelfOf<'replica'>);
 }
 
 function startRecording<C extends Identity, S extends object, E extends VectorEvent>(
   self: Self,
   role: Role<C, S, E, LogMessage>,
   context: NoInfer<C>,
-  { listOptional, isLost }: NoInfer<Freedom<S, E>> = {},
-) {
+  { listOptional, isAmbiguous }: NoInfer<Freedom<S, E>> = {},
+): Recorder {
   const vector: LogVector = { self, steps: [] };
-  const actor = {
-    id: self.id,
+  let state = role.initial;
+  function step(event: E): readonly LogMessage[] {
+    const { state: next, send } = fire(role, context, state, event);
+    const may = listOptional?.(state, event, send) ?? [];
+    vector.steps.push({ type: 'step', event, send, ...(may.length > 0 && { may }) });
+    state = next;
+    return send;
+  }
+  function crash(): LogMessage[] {
+    vector.steps.push({ type: 'restart', send: [] });
+    state = restart(role, state);
+    return [];
+  }
+  return {
     vector,
-    state: role.initial,
-    take(event: E): readonly LogMessage[] {
-      const { state, send } = fire(role, context, actor.state, event);
-      const may = listOptional?.(actor.state, event, send) ?? [];
-      vector.steps.push({ type: 'step', event, send, ...(may.length > 0 && { may }) });
-      actor.state = state;
-      return send;
-    },
-    receive: (message: LogMessage): readonly LogMessage[] =>
-      isLost?.(actor.state, message) ? [] : actor.take({ type: 'receive', message } as E),
-    crash(): void {
-      vector.steps.push({ type: 'restart', send: [] });
-      actor.state = restart(role, actor.state);
-    },
+    take: (event) => ({
+      send: event.type === 'crash' ? crash() : step(event as E),
+      log: self.role === 'replica' ? (state as Replicated) : undefined,
+    }),
+    isAmbiguous: (message) => isAmbiguous?.(state, message) ?? false,
   };
-  return actor;
 }
 
 /** As in single-decree Paxos, nacks and repeated promises are optional. */
-export function startAcceptor(self: SelfOf<'log-acceptor'>) {
+function startAcceptor(self: SelfOf<'log-acceptor'>) {
   const context = { ...self, nacks: true };
   return startRecording(self, logRoles.acceptor, context, {
     listOptional(state, event, sent) {
@@ -63,7 +78,8 @@ export function startAcceptor(self: SelfOf<'log-acceptor'>) {
 }
 
 /** A leader may skip a slot that it knows to be decided, or propose the decided value again. */
-export function startLeader(self: SelfOf<'leader'>, { getsNacks }: { readonly getsNacks: boolean }) {
+function startLeader(self: SelfOf<'leader'>) {
+  const reads = new Set<LogMessage>();
   const context = { ...self, election: self.peers && { peers: self.peers, backOff: 0 } };
   return startRecording(self, logRoles.leader, context, {
     listOptional({ ballot, chosen, reported, proposed }, _event, sent) {
@@ -73,7 +89,11 @@ export function startLeader(self: SelfOf<'leader'>, { getsNacks }: { readonly ge
         .filter(({ slot }) => chosen.includes(slot))
         .map(({ slot, value }) => ({ ...request, slot, value }));
     },
-    isLost: (state, message) => (message.type === 'nack' ? !getsNacks : overtakesBallot(state, message)),
+    // A leader may serve a repeated read again, and may serve either of two pending reads of one client.
+    isAmbiguous: (state, message) =>
+      message.type === 'read'
+        ? reads.size === reads.add(message).size || !!state.reads[message.from]?.waiting
+        : overtakesBallot(state, message),
   });
 }
 
@@ -86,8 +106,4 @@ function overtakesBallot({ phase, next }: LeaderState, message: LogMessage): boo
   return message.type === 'decision'
     ? message.slot >= next
     : message.type === 'truncated' && message.last >= next;
-}
-
-export function startReplica(self: SelfOf<'replica'>) {
-  return startRecording(self, logRoles.replica, self);
 }
