@@ -94,4 +94,4 @@ class Leader:
 
 
 if __name__ == "__main__":
-    log_role(Leader)
+    log_role(Leader, features=["nacks"])

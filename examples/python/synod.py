@@ -31,7 +31,7 @@ def stateless(initial, step, restart=None, **capabilities):
     serve(answer)
 
 
-def stateful(make):
+def stateful(make, **capabilities):
     """An implementation as an object that `make(actor)` makes, with `start`, `receive`, `restart`, and `state` to report."""
     actor = None
 
@@ -40,7 +40,7 @@ def stateful(make):
         send = {}
         match question["type"]:
             case "hello":
-                return {"protocol": 1, "kind": "stateful", "restart": True}
+                return {"protocol": 1, "kind": "stateful", "restart": True, **capabilities}
             case "reset":
                 actor = make(question["self"])
             case "restart":
@@ -79,7 +79,7 @@ class FileDisk(Disk):
         return self[name] if name in self else default
 
 
-def log_role(start):
+def log_role(start, **capabilities):
     """A role of the log as an object that `start(me, disk)` makes, with `handle`, `state` and, for a replica, `log`.
 
     `handle` gets a message or another event, and returns the messages to send. Only `disk`, a `Disk`, survives a crash."""
@@ -90,7 +90,7 @@ def log_role(start):
         response = {}
         match question:
             case {"type": "hello"}:
-                return {"protocol": 1, "kind": "stateful", "restart": True}
+                return {"protocol": 1, "kind": "stateful", "restart": True, **capabilities}
             case {"type": "reset"}:
                 me, disk = question["self"], Disk()
                 actor = start(me, disk)
