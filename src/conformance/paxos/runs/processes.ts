@@ -14,6 +14,8 @@ import { type Player, showMessages } from './step.ts';
 
 /** Starting a process counts as this many calls. */
 const COST_OF_A_PROCESS = 150;
+/** A replica reports its whole log in each response, so the slots of a long log count as further calls. */
+const LOG_COST = { freeSlots: 12, perSlot: 0.5 };
 
 interface Exchange {
   readonly call: Call;
@@ -102,6 +104,8 @@ export class Processes implements Players {
         assertSameMessages(responses[index] as ParsedResponse, response);
       process.latest = { call, response: responses.at(-1) as ParsedResponse };
       history.push(process.latest);
+      const slots = process.latest.response.log?.decided.length ?? 0;
+      this.cost += Math.max(0, slots - LOG_COST.freeSlots) * LOG_COST.perSlot;
       return process.latest.response;
     } finally {
       const needsProcess = !client.isOpen || (client.hello.freshProcess && calls[0]?.type === 'reset');
