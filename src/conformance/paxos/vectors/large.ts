@@ -189,6 +189,12 @@ function choosePromises(
   const earlyCount = choose.below(quorumSize + 1);
   const promised = { round: PROPOSER_ROUND - 3, proposer: 'q1' };
   const nack = receive({ type: 'nack', from: choose.pick(acceptors), ...first, promised });
+  const staleNack = receive({
+    type: 'nack',
+    from: acceptors[0] as string,
+    ...first,
+    promised: { ...promised, round: 2 },
+  });
   const isRefused = hasNacks && choose.oneIn(2);
   const start: PaxosInput = { type: 'start', value: ownValue };
   // A promise that arrives twice must count once.
@@ -200,6 +206,7 @@ function choosePromises(
     ...old.slice(0, earlyCount),
     ...(isRefused ? [nack] : []),
     ...Array<PaxosInput>(PROPOSER_ROUND - 1 - (isRefused ? promised.round : 1)).fill(start),
+    ...(hasNacks ? [staleNack] : []),
     ...(choose.oneIn(4) ? (['restart'] as const) : []),
     start,
     ...last,
