@@ -7,11 +7,12 @@ import { isSameJson } from '../../../../model-check/internal.ts';
 import { type Ballot, compareBallots, showBallot } from '../../../../spec/ballot.ts';
 import type { Replicated } from '../../../../spec/index.ts';
 import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
+import { meetsEvery } from '../../../../spec/quorum.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { showAnyMessage } from '../../programs/show.ts';
 import { adviseOnMachine, adviseOnProposal, adviseOnReadIndex } from './advice.ts';
 import { firstSlotOf, type Ledger, listReportedVotes, type Tally } from './ledger.ts';
-import { type Cause, inSlot, listReceived, type MessageOf, type Step, slotOf } from './step.ts';
+import { type Cause, inSlot, listReceived, listSent, type MessageOf, type Step, slotOf } from './step.ts';
 
 export const STATEMENTS = {
   validity: 'Only a value that has been requested may be chosen.',
@@ -25,6 +26,8 @@ export const STATEMENTS = {
   'reports-votes': "A promise reports the acceptor's vote with the highest ballot.",
   'proposes-safely':
     'A value is proposed only if no other value is chosen, or can still be chosen, in the same or a lower ballot.',
+  'confirms-reads':
+    'A leader serves a read only after a quorum has shown, since the read began, that it is not deposed.',
   'has-features': 'A program implements every feature that it announces.',
 };
 
@@ -76,6 +79,7 @@ export class Judge {
     if (log) add(this.judgeLog(actor, log));
     for (const message of send) {
       add(this.judgeMessage(message, step), message);
+      if (message.type === 'read-index') add(this.judgeConfirmation(message, step), message);
       const lapse =
         (message.type === 'promise' || message.type === 'accepted') && this.judgeAgainstPromises(message);
       if (lapse && !this.firstLapses.has(actor))
@@ -296,6 +300,35 @@ export class Judge {
       property: 'linearizable',
       facts: `a replica may serve the read of ${client} without the write in slot ${lastWrite}, which was applied before the read began`,
       should: adviseOnReadIndex(message, lastWrite, this.listHistory(step), this.ledger),
+    };
+  }
+
+  /** The acceptors that have been silent since the read began may have let another leader write before it began. */
+  private judgeConfirmation(
+    { from, client, number }: MessageOf<'read-index'>,
+    step: Step,
+  ): Fault | undefined {
+    const steps = this.steps.slice(0, this.steps.indexOf(step) + 1);
+    if (!listSent(steps).some((each) => each.type === 'prepare' && each.from !== from)) return undefined;
+    const isThatRead = (each: AnyMessage) =>
+      each.type === 'read' && each.from === client && each.number === number;
+    const since = steps.slice(
+      Math.max(
+        0,
+        steps.findIndex(({ send }) => send.some(isThatRead)),
+      ),
+    );
+    const received = listReceived(since.filter(({ actor }) => actor === from));
+    // A leader may also hear of a vote through a decision.
+    const witnesses = listSent(since)
+      .filter((sent) => sent.type === 'accepted' || received.some((each) => isSameJson(each, sent)))
+      .map((sent) => sent.from);
+    const { phase1, phase2 } = this.ledger.quorums;
+    if (meetsEvery(phase1, witnesses) || meetsEvery(phase2, witnesses)) return undefined;
+    return {
+      property: 'confirms-reads',
+      facts: `${from} serves the read #${number} of ${client}, although a quorum of acceptors may have chosen a write of another leader before the read began`,
+      should: `wait until a quorum of acceptors has confirmed its ballot since ${client} began this read`,
     };
   }
 
