@@ -5,8 +5,8 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { PaxosConfiguration, RaftConfiguration } from '../../../spec/index.ts';
+import { generateLogVectors } from '../../conformance/paxos/log-vectors.ts';
 import { VectorLine, VectorManifest } from '../../conformance/paxos/vectors/format.ts';
-import { generateLogVectors } from '../../conformance/paxos/vectors/log.ts';
 import { LogVector } from '../../conformance/paxos/vectors/log-format.ts';
 import { generateVectorFiles } from '../../conformance/paxos/vectors/write.ts';
 import { RaftVector } from '../../conformance/raft/vector-format.ts';

@@ -9,7 +9,7 @@ import type { CallOptions } from '../../programs/limits.ts';
 import type { BuiltInRoleName, Call, HelloResponse, Self } from '../../programs/protocol.ts';
 import { type ParsedResponse, ProgramError, ProtocolClient } from '../../programs/protocol-client.ts';
 import { type Cluster, READERS, WRITERS } from './cluster.ts';
-import type { Players } from './run.ts';
+import type { Players } from './players.ts';
 import { type Player, showMessages } from './step.ts';
 
 /** Starting a process counts as this many calls. */

@@ -7,8 +7,8 @@ import { fire, type Identity, type Role, restart } from '../../../../spec/role.t
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { uniqueBy } from '../../../collections.ts';
 import type { Self } from '../../programs/protocol.ts';
-import type { Player } from '../runs/step.ts';
-import type { LogVector } from './log-format.ts';
+import type { LogVector } from '../vectors/log-format.ts';
+import type { Player } from './step.ts';
 
 type SelfOf<R extends Self['role']> = Extract<Self, { role: R }>;
 type VectorEvent = Extract<LogVector['steps'][number], { type: 'step' }>['event'];

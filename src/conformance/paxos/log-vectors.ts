@@ -2,13 +2,13 @@
  * Generates the test vectors of `synod vectors multi-paxos` (see docs/vectors.md). Each vector is what one of Synod's
  * actors does in a large run of the check, so the vectors have the same faults, and only inputs that are possible.
  */
-import type { LogMessage } from '../../../../spec/log/message.ts';
-import { Feature, HelloResponse, PROTOCOL_VERSION } from '../../programs/protocol.ts';
-import type { ProbedProgram } from '../runs/features.ts';
-import { NumberedRun } from '../runs/numbered-run.ts';
-import type { Players } from '../runs/run.ts';
-import { type Recorder, startRecorder } from './log-actors.ts';
-import type { LogVector } from './log-format.ts';
+import type { LogMessage } from '../../../spec/log/message.ts';
+import { Feature, HelloResponse, PROTOCOL_VERSION } from '../programs/protocol.ts';
+import type { ProbedProgram } from './runs/features.ts';
+import { NumberedRun } from './runs/numbered-run.ts';
+import type { Players } from './runs/players.ts';
+import { type Recorder, startRecorder } from './runs/recorders.ts';
+import type { LogVector } from './vectors/log-format.ts';
 
 interface Sample {
   readonly runs: number;
