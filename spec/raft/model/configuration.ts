@@ -33,7 +33,7 @@ export const RaftConfiguration = z
       .enum(['asynchronous', 'timely'], { error: 'expected asynchronous or timely' })
       .default('asynchronous')
       .describe(
-        'asynchronous: time-outs at any time; timely: only if no leader is alive, and also check that an entry is eventually committed',
+        'asynchronous: timeouts at any time; timely: only if no leader is alive, and also check that an entry is eventually committed',
       ),
     crashes: countSchema('crash', 0, 9).default(0).describe('crashes in one run, of any server'),
     memberships: z
