@@ -7,10 +7,7 @@ import { listWarnings } from '../../../model-check/internal.ts';
 import { listExpectations, nameVariant } from '../../../src/check/variants.ts';
 
 const folder = new URL('../../../examples/protocols/since-2001/', import.meta.url);
-const lesson = readFileSync(
-  new URL('../../../examples/protocols/since-2001/README.md', import.meta.url),
-  'utf8',
-);
+const lesson = readFileSync(new URL('README.md', folder), 'utf8');
 
 const protocols = await Promise.all(
   readdirSync(folder)
@@ -19,7 +16,7 @@ const protocols = await Promise.all(
 );
 
 const findSection = (file: string): string =>
-  lesson.split('\n## ').find((text) => text.includes(`/${file})`)) ?? '';
+  lesson.split('\n## ').find((text) => text.includes(`](${file})`)) ?? '';
 
 /** Returns the verdicts that the lesson's section on a file states, keyed by the names of the variants. */
 function readVerdicts(file: string): Record<string, string> {
@@ -28,7 +25,7 @@ function readVerdicts(file: string): Record<string, string> {
 }
 
 test('the lesson describes exactly the files of the folder', () => {
-  const linked = [...lesson.matchAll(/\/([\w-]+\.ts)\)/g)].map(([, file]) => file);
+  const linked = [...lesson.matchAll(/\]\(([\w-]+\.ts)\)/g)].map(([, file]) => file);
   expect(linked.length).toBeGreaterThan(0);
   expect(new Set(linked)).toEqual(new Set(protocols.map(({ file }) => file)));
 });
