@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { searchLogServers } from '../../../src/conformance/log-servers/search.ts';
 import { describeScope } from '../../../src/conformance/programs/plan/scope.ts';
-import { budget } from '../../budget.ts';
 import { synod, temporaryFile } from '../../cli/run.ts';
 import { dictator, node, python, SMALL, sample, shiplog, variant } from './servers.ts';
 
@@ -25,7 +24,7 @@ test('a search that runs out of calls is not listed as full', python, async () =
   ]);
 });
 
-test.runIf(budget({ ci: false, night: true }))('a search fires the timer that flushes a batch', async () => {
+test('a search fires the timer that flushes a batch', async () => {
   expect(await search(shiplog('wins-lower-ballot state'), 1)).toHaveProperty('sample.counterexample');
 });
 
