@@ -25,7 +25,7 @@ const PROGRAMS = {
     'paxos',
     '--acceptor',
     python(fault, 'acceptor.py'),
-    ...'--acceptors 2 --ballots 1 --crashes 1 --quick'.split(' '),
+    ...'--acceptors 2 --ballots 1 --crashes 1 --quick --walks 1'.split(' '),
   ],
   'Raft servers': (fault: Fault) => [
     'raft',

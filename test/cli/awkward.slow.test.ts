@@ -193,6 +193,8 @@ test('refuses special characters in options and files with a one-line message', 
 });
 
 test('shows special characters in a history as plain text on its HTML page', async () => {
+  // Each check starts a worker thread, so CI tries most words only together. An object inherits the three names.
+  const texts = budget({ ci: [words.join(''), '__proto__', 'constructor', 'toString', 'a'], night: words });
   const pages: { readonly text: string; readonly page: string }[] = [];
   await fc.assert(
     fc.asyncProperty(awkward, async (text) => {
@@ -215,7 +217,7 @@ test('shows special characters in a history as plain text on its HTML page', asy
       terminal(stdout);
       pages.push({ text: unescaped(text), page: readFileSync(at('page.html'), 'utf8') });
     }),
-    { ...always, numRuns: words.length + RANDOM, seed: 4 },
+    { examples: texts.map((text) => [text]), numRuns: texts.length + RANDOM, seed: 4 },
   );
   const read = htmlTexts(pages.map(({ page }) => page));
   const { tags } = read[pages.findIndex(({ text }) => text === 'a')]!;

@@ -6,6 +6,8 @@ import { refusal, reportIn, root, synod, temporaryFile, temporaryFolder, timeles
 
 const program = (kind: string, how = 'not') =>
   `${process.execPath} ${root}/test/conformance/programs/misbehaving.mjs ${kind} '${how}'`;
+/** A lock file spares only the searches, so one large run is enough here. */
+const QUICK = ['--quick', '--walks', '1'];
 const check = (lock: string, acceptor: string, ...args: readonly string[]) =>
   synod(
     'check',
@@ -13,7 +15,7 @@ const check = (lock: string, acceptor: string, ...args: readonly string[]) =>
     '1',
     '--crashes',
     '1',
-    '--quick',
+    ...QUICK,
     '--acceptor',
     acceptor,
     '--lock',
@@ -55,7 +57,7 @@ test('a reused report names the current programs, also if there are fewer', asyn
     '2',
     '--proposers',
     '1',
-    '--quick',
+    ...QUICK,
     '--json',
     '--acceptor',
     acceptor,

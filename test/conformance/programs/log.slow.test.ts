@@ -77,7 +77,7 @@ test('the command line accepts programs for the roles of multi-paxos and refuses
   const program = ours('none', 'stateless', configuration);
   const bounds = ['multi-paxos', '--acceptors', '1', '--leaders', '1', '--replicas', '1', '--slots', '1'];
   const programs = ['--acceptor', program, '--leader', program, '--replica', program, '--quick'];
-  const { status, stdout } = await synod('check', ...bounds, ...programs, '--verbose');
+  const { status, stdout } = await synod('check', ...bounds, ...programs, '--walks', '1', '--verbose');
   expect(status).toBe(0);
   for (const actor of ['a1', 'p1', 'r1']) expect(stdout).toContain(`${actor} is ${program}, stateless`);
   expect(stdout).toContain('p1 may receive any command at any time');

@@ -28,8 +28,8 @@ test('reports a harmless difference under other labels without a violation', asy
 
 test('a lock file does not hide a response that depends on labels', async () => {
   const lock = join(temporaryFolder(), 'answers.lock');
-  const check = (mistake: string) =>
-    synod('check', 'paxos', '--acceptor', mistaken(mistake), '--acceptors', '1', '--quick', '--lock', lock);
+  const options = ['--acceptors', '1', '--quick', '--walks', '1', '--lock', lock];
+  const check = (mistake: string) => synod('check', 'paxos', '--acceptor', mistaken(mistake), ...options);
   expect((await check('none')).status).toBe(0);
   expect((await check('empty-is-none')).status).toBe(1);
 });

@@ -100,7 +100,7 @@ describe('the report', needsTool('python3'), () => {
   });
 
   test('counts the configurations, and adds up their states', async () => {
-    const { status, stdout, stderr } = await runCheck(example('raft'), '--quick --verbose');
+    const { status, stdout, stderr } = await runCheck(example('raft'), '--quick --verbose --walks 2');
     const lines = [...stderr.matchAll(/^(\d+) of (\d+): .*: no violation \(([\d,]+) states/gm)];
     expect([status, lines.at(-1)?.[1], lines.at(-1)?.[2]]).toEqual([0, `${lines.length}`, `${lines.length}`]);
     const total = lines.reduce((sum, [, , , states = '']) => sum + Number(states.replaceAll(',', '')), 0);
