@@ -2,10 +2,11 @@
 
 parts=(specification engine commands programs node manual package)
 
-# tests_of PART: lists the test files of a part, relative to the current checkout.
+# tests_of PART [SHARD]: lists the test files of a part, relative to the current checkout. The shard 1/3 has every
+# third file, starting with the first.
 tests_of() {
-  local file owner
-  find test -name '*.test.ts' -not -path 'test/fixtures/*' | sort | while read -r file; do
+  local shard="${2:-1/1}" file owner
+  find test -name '*.test.ts' -not -path 'test/fixtures/*' | LC_ALL=C sort | while read -r file; do
     case "${file#test/}" in
       spec/* | proof/* | assurance/* | mutation/* | cross-checks/*) owner=specification ;;
       model-check/* | runs/* | bench/* | examples/*) owner=engine ;;
@@ -16,5 +17,5 @@ tests_of() {
       *) owner=package ;;
     esac
     if [[ "$owner" == "$1" ]]; then echo "$file"; fi
-  done
+  done | awk -v k="${shard%/*}" -v n="${shard#*/}" 'NR % n == k % n'
 }

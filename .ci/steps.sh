@@ -30,8 +30,9 @@ suite() {
 
 run_vitest() {
   local report="$1" status=0
-  "${@:2}" --reporter=default --reporter=json --outputFile.json="$report" || status=1
-  node "$root/.ci/count-tests.mjs" "$report" >>"$counts" 2>>"$notes" || status=1
+  "${@:2}" --allowOnly=false --reporter=default --reporter=json --outputFile.json="$report" || status=1
+  if [[ -f "$report" ]]; then node "$root/.ci/count-tests.mjs" "$report" >>"$counts" 2>>"$notes" || return; fi
+  ((status == 0)) || echo 'failed: vitest has failed outside of any test; see its output above' >>"$notes"
   return "$status"
 }
 
@@ -48,7 +49,7 @@ summarize() {
     passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   done <"$counts"
   echo
-  node "$root/.ci/longest-files.mjs" "$work"/reports/{fast,slow}' tests.json'
+  find "$work/reports" -name '*tests.json' -exec node "$root/.ci/longest-files.mjs" {} +
   echo "CI took $SECONDS s."
   cat "$notes"
   echo "$passed passed, $failed failed, $skipped skipped"

@@ -1,5 +1,5 @@
 /**
- * The replies of Redis 8.8 to the commands that the store shares with it. `REDIS_PORT=6379 npx vitest run test/store/resp/redis.slow.test.ts` sends them
+ * The replies of Redis 8.8 to the commands that the store shares with it. `REDIS_PORT=6379 npm run test:slow -- test/store/resp/redis` sends them
  * to another server on this machine, to check or extend the list; its database 0 has to be empty.
  */
 import { readFileSync } from 'node:fs';
