@@ -30,9 +30,11 @@ describe('mutants have equally long counterexamples as external programs and in 
   const ofLeaders = ['hole-filled-with-nothing', 'phase-1-skipped', 'phase-1-for-one-slot'];
   const ofReplicas = ['gap-applied', 'sessions-not-durable', 'answered-before-applied'];
 
-  // The mutants in `leading` violate properties of a leader's internal state.
+  // The mutants in `leading` violate properties of a leader's internal state. Programs cannot be checked with
+  // `--recovery`: progress.slow.test.ts has their stalls.
   const tested = logMutants.filter(
-    (mutant) => !OTHERS.includes(mutant.name) && !leadingMutants.includes(mutant),
+    (mutant) =>
+      !OTHERS.includes(mutant.name) && !leadingMutants.includes(mutant) && !mutant.smallest.recovery,
   );
 
   test.each([

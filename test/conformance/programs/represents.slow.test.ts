@@ -5,7 +5,7 @@ import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import type { BuiltInRoleName } from '../../../src/conformance/programs/protocol.ts';
 import { budget, everyNth } from '../../budget.ts';
-import { synod, temporaryFolder } from '../../cli/run.ts';
+import { report as reportOfCheck, synod, temporaryFolder } from '../../cli/run.ts';
 import { ours } from './external.ts';
 import { plays } from './log.ts';
 import { found, mistaken, reportOn } from './represents.ts';
@@ -44,22 +44,21 @@ test('diff shows a response that depends on labels', async () => {
   );
 });
 
-/** Mistakes in how a program represents ballots, values or names, with the expected result for each role. */
+/** Mistakes in how a program represents ballots, values or names, with the result of `--quick` for each role. */
 const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string, string>>>>> = {
   acceptor: {
     text: 'agreement',
     'sorted-as-text': 'agreement',
     padded: 'makes-progress',
     modulo: 'agreement',
-    'modulo-10': 'makes-progress',
+    'modulo-10': 'agreement',
     'int-32': 'agreement',
     'uint-16': 'agreement',
     'names-by-length': 'agreement',
     'names-as-numbers': 'agreement',
     'empty-is-none': 'agreement',
-    'zero-is-none': 'agreement',
+    'zero-is-none': 'reports-votes',
     'null-is-none': 'agreement',
-    'false-is-none': 'agreement',
     // An acceptor has no dictionary keyed by name.
     'inherited-names': 'holds',
   },
@@ -73,15 +72,14 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
     'inherited-names': 'makes-progress',
   },
   proposer: {
-    text: 'agreement',
-    modulo: 'agreement',
-    'zero-is-none': 'agreement',
+    text: 'proposes-safely',
+    'zero-is-none': 'proposes-safely',
     'null-is-none': 'agreement',
     'inherited-names': 'makes-progress',
   },
   'log-acceptor': { text: 'agreement', 'int-32': 'agreement', 'empty-is-none': 'agreement' },
-  leader: { text: 'agreement', 'inherited-names': 'makes-progress' },
-  replica: { text: 'makes-progress', 'inherited-names': 'makes-progress' },
+  leader: { 'inherited-names': 'makes-progress' },
+  replica: { 'inherited-names': 'makes-progress' },
 };
 
 const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
@@ -97,6 +95,23 @@ test.each(budget({ ci: sample, night: rows }))(
   'the %s with the mistake %s gives the result %s',
   async (role, mistake, verdict) => {
     expect(found(await reportOn(role, mistaken(mistake)))).toBe(verdict);
+  },
+);
+
+test.each(
+  everyNth(
+    [
+      ['paxos', 'acceptor', 'false-is-none', 'agreement'],
+      ['paxos', 'proposer', 'modulo', 'agreement'],
+      ['multi-paxos', 'leader', 'text', 'proposes-safely'],
+      ['multi-paxos', 'replica', 'text', 'makes-progress'],
+    ] as const,
+    3,
+  ),
+)(
+  'beyond --quick, the default check of %s finds that the %s with the mistake %s violates %s',
+  async (system, role, mistake, property) => {
+    expect(found(await reportOfCheck(system, `--${role}`, mistaken(mistake), '--strict'))).toBe(property);
   },
 );
 
