@@ -1,6 +1,6 @@
 /** The random checks can fail, and explain a failure. `npm run check` runs them on the shipped roles. */
 import { describe, expect, test } from 'vitest';
-import { logTopologyOf, topologyOf } from '../../spec/index.ts';
+import { fire, logTopologyOf, topologyOf } from '../../spec/index.ts';
 import { leaseClockMutants } from '../../spec/log/lease-clock/mutants.ts';
 import { logMutants } from '../../spec/log/mutants/index.ts';
 import type { StateMachine } from '../../spec/log/state-machine.ts';
@@ -17,11 +17,42 @@ type CheckName = keyof typeof randomStatements;
 const { paxos, log } = shippedSubjects;
 
 /** Returns the subjects with one more rule in a role, which is tried first. */
-function withFirstRule(system: 'paxos' | 'log', roleName: string, rule: (...inputs: never[]) => unknown) {
+function withFirstRule(
+  system: 'paxos' | 'log' | 'plainLog',
+  roleName: string,
+  rule: (...inputs: never[]) => unknown,
+) {
   const roles = shippedSubjects[system] as unknown as Record<string, { rules: object }>;
   const role = { ...roles[roleName], rules: { planted: rule, ...roles[roleName]?.rules } };
   return { [system]: { ...roles, [roleName]: role } };
 }
+
+/** Returns the subjects with a plain role that changes or drops its messages of one type. */
+function withPlainMessage(
+  roleName: keyof Subjects['plainLog'],
+  type: string,
+  change: (message: Any) => object | null,
+) {
+  return withFirstRule('plainLog', roleName, (context: Any, state: Any, event: Any) => {
+    const outcome = fire(shippedSubjects.plainLog[roleName] as Any, context, state, event);
+    const send = outcome.send.flatMap((message) => {
+      const fields = message.type === type ? change(message) : {};
+      return fields ? { ...message, ...fields } : [];
+    });
+    return { ...outcome, send };
+  });
+}
+
+/** Returns the subjects with a plain role that gets a wrong context or state. */
+const withPlainInput = (roleName: keyof Subjects['plainLog'], wrong: { context?: object; state?: object }) =>
+  withFirstRule('plainLog', roleName, (context: Any, state: Any, event: Any) =>
+    fire(
+      shippedSubjects.plainLog[roleName] as Any,
+      { ...context, ...wrong.context },
+      { ...state, ...wrong.state },
+      event,
+    ),
+  );
 
 type Result = ReturnType<StateMachine['apply']>;
 
@@ -63,6 +94,22 @@ const faults: Record<string, Partial<Subjects>> = Object.fromEntries([
     'silent-learner': withFirstRule('paxos', 'learner', (context: never, state: never, event: never) =>
       paxos.learner.rules['learn']?.({ ...(context as object), announcesTo: [] } as never, state, event),
     ),
+    'plain-promise-capped': withPlainMessage('acceptor', 'promise', ({ accepted }) => ({
+      accepted: accepted.slice(0, 1000),
+    })),
+    'plain-promise-empty': withPlainMessage('acceptor', 'promise', () => ({ accepted: [] })),
+    'plain-vote-to-one': withPlainMessage('acceptor', 'accepted', ({ to }) => ({ to: to.slice(0, 1) })),
+    'plain-prepare-to-five': withPlainMessage('leader', 'prepare', ({ to }) => ({ to: to.slice(0, 5) })),
+    'plain-proposal-changed': withPlainMessage('leader', 'accept', ({ value }) => ({ value: `${value}!` })),
+    'plain-proposal-dropped': withPlainMessage('leader', 'accept', () => null),
+    'plain-window-ignored': withPlainInput('leader', { context: { window: 1000 } }),
+    'plain-promises-forgotten': withPlainInput('leader', { state: { promisedBy: [] } }),
+    'plain-votes-forgotten': withPlainInput('replica', { state: { votes: [] } }),
+    'plain-machine-forgotten': withPlainInput('replica', { state: { machine: '' } }),
+    'plain-reply-changed': withPlainMessage('replica', 'reply', () => ({ reply: 'ok' })),
+    'plain-decision-changed': withPlainMessage('replica', 'decision', () => ({ value: 'no-op' })),
+    'plain-decision-dropped': withPlainMessage('replica', 'decision', () => null),
+    'plain-ask-dropped': withPlainMessage('replica', 'ask', () => null),
     'null-state-ignored': withResult(({ state, reply }, before) => ({ state: state ?? before, reply })),
     'reply-trimmed': withResult(({ state, reply }) => ({ state, reply: reply.trim() })),
     'lease-ends-early': withLockCommand(({ passed }) => (passed > 10_000 ? { passed: passed + 1 } : {})),
@@ -165,6 +212,30 @@ const faultsByLemma: Record<CheckName, Record<string, string>> = {
     'in-order': 'machine-not-durable',
     linearizable: 'read-not-confirmed',
     'eventually-applied': 'phase-1-skipped',
+  },
+  plainAcceptor: { 'promise-is-phase-1b': 'plain-promise-capped', 'vote-is-phase-2b': 'plain-vote-to-one' },
+  plainLeader: {
+    'ballot-is-new': 'plain-prepare-to-five',
+    'proposal-is-phase-2a': 'plain-proposal-changed',
+    'within-window': 'plain-window-ignored',
+    'no-hole-left': 'plain-proposal-dropped',
+    'leads-when-elected': 'plain-promises-forgotten',
+  },
+  plainReplica: {
+    'knows-what-is-decided': 'plain-votes-forgotten',
+    'applies-the-log': 'plain-machine-forgotten',
+    'replica-answers': 'plain-reply-changed',
+    'tells-the-truth': 'plain-decision-changed',
+    'replica-announces': 'plain-decision-dropped',
+    'catches-up': 'plain-ask-dropped',
+  },
+  plainLogRuns: {
+    validity: 'plain-proposal-changed',
+    agreement: 'plain-promise-empty',
+    'learned-is-chosen': 'plain-decision-changed',
+    'in-order': 'plain-machine-forgotten',
+    linearizable: 'plain-reply-changed',
+    'eventually-applied': 'plain-votes-forgotten',
   },
 };
 

@@ -9,6 +9,7 @@ import type { Command, Replicated } from '../../log/state-machine.ts';
 import type { Value } from '../../proposal.ts';
 import { Choices, CLIENT_NAMES, type Scenario } from './choices.ts';
 import { chooseAcceptors, createMajorityElectorate, type Electorate } from './definitions.ts';
+import type { LogKind } from './run.ts';
 import { showElectorate } from './text.ts';
 
 export interface Entry {
@@ -138,11 +139,11 @@ function applyCommand(before: Outcome, { client, number, operation }: Command): 
 const MAX_OPERATION_CHARACTERS = 1100;
 
 /** Returns the log that a scenario selects: commands, retries, other values, and changes of the acceptors. */
-export function chooseLog(setup: Choices, scenario: Scenario): ChosenLog {
+export function chooseLog(setup: Choices, scenario: Scenario, logKind: LogKind): ChosenLog {
   const { names, electorate } = chooseAcceptors(setup, scenario);
   const window = setup.oneIn(4) ? 1 + setup.below(400) : setup.count(20);
-  const changesAfter = setup.oneIn(2) ? window + setup.count(4) - 1 : undefined;
-  const skipped = setup.oneIn(3) ? setup.above(setup.above(0)) : 0;
+  const changesAfter = logKind === 'full' && setup.oneIn(2) ? window + setup.count(4) - 1 : undefined;
+  const skipped = logKind === 'full' && setup.oneIn(3) ? setup.above(setup.above(0)) : 0;
   const log = new ChosenLog({ electorate, window, changesAfter, skipped });
   // The roles list the majorities of every change in many steps, which takes long for large sets.
   const maxMembers = setup.oneIn(6) ? names.length : 5;

@@ -17,10 +17,10 @@ import {
   isQuorum,
   isSameBallot,
 } from './definitions.ts';
-import { type Run, selectByType } from './run.ts';
+import { type LogKind, type Run, selectByType } from './run.ts';
 import { showData } from './text.ts';
 
-export const LEADER_LEMMAS = {
+export const PLAIN_LEADER_LEMMAS = {
   'ballot-is-new':
     'On a time-out, a leader starts a ballot of its own, above all that it has started, followed or been refused for. It asks the acceptors of its whole window, from the first slot that it does not know to be decided.',
   'proposal-is-phase-2a':
@@ -29,13 +29,16 @@ export const LEADER_LEMMAS = {
     'A leader proposes in slot i only if it knows that all slots up to i - window are decided.',
   'no-hole-left':
     'As soon as its window and its promises allow, a leader proposes in each slot up to the last reported one. After that, it proposes each request in the next slot.',
+  'leads-when-elected':
+    'A candidate leads as soon as a quorum of each set of acceptors that it asked has promised, if it knows the changes in the truncated slots. It steps down for a heartbeat of a higher ballot, or a refusal by an acceptor of its window. Only a leader sends heartbeats.',
+};
+export const LEADER_LEMMAS = {
+  ...PLAIN_LEADER_LEMMAS,
   'asks-again': 'A leader resends its prepare request, or each proposal that it does not know to be decided.',
   'read-index-covers-decisions':
     'A leader forwards a read only with an index that covers each slot that was reported or proposed when the read arrived. In the next slot, a quorum has promised, and a member of every quorum has since confirmed the leader for that read.',
   'reads-served':
     'A leader asks for confirmations of each new read, unless a change of the acceptors is in the way. It forwards the read once it has enough of them, with an index no higher than the last slot that it knew of.',
-  'leads-when-elected':
-    'A candidate leads as soon as a quorum of each set of acceptors that it asked has promised, if it knows the changes in the truncated slots. It steps down for a heartbeat of a higher ballot, or a refusal by an acceptor of its window. Only a leader sends heartbeats.',
   'backs-off': 'The election time-out doubles with each failed attempt, up to the limit.',
 };
 export type LeaderLemma = keyof typeof LEADER_LEMMAS;
@@ -75,8 +78,16 @@ export class LeaderJudge {
   private readonly run: Run<LeaderLemma>;
   private readonly log: ChosenLog;
   private readonly context: LeaderContext;
+  private readonly kind: LogKind;
 
-  constructor(run: Run<LeaderLemma>, log: ChosenLog, context: LeaderContext, stored: Ballot | null) {
+  constructor(
+    run: Run<LeaderLemma>,
+    log: ChosenLog,
+    context: LeaderContext,
+    stored: Ballot | null,
+    kind: LogKind,
+  ) {
+    this.kind = kind;
     this.run = run;
     this.log = log;
     this.context = context;
@@ -88,8 +99,7 @@ export class LeaderJudge {
     [this.term, this.following, this.refusedFor, this.failedAttempts] = [undefined, null, null, 0];
   }
 
-  /** Checks one step. `timeoutFactor` is the factor of the election time-out after the step. */
-  judge(event: LeaderEvent, sent: readonly LogMessage[], state: LeaderState, timeoutFactor: number): void {
+  judge(event: LeaderEvent, sent: readonly LogMessage[], state: LeaderState): void {
     const input = event.type === 'receive' ? event.message : event;
     if (event.type === 'receive') this.recordReceived(event.message);
     this.judgePrepares(input.type, selectByType(sent, 'prepare'));
@@ -107,8 +117,11 @@ export class LeaderJudge {
         ? [{ type: 'heartbeat', from, to: election.peers, ballot: term.prepare.ballot }]
         : [];
     run.expectEqual('leads-when-elected', 'heartbeats', selectByType(sent, 'heartbeat'), heartbeats);
-    const doublings = Math.min(this.failedAttempts, election?.backOff ?? 0);
-    run.expectEqual('backs-off', 'the factor of the time-out', timeoutFactor, 2 ** doublings);
+  }
+
+  judgeTimeout(timeoutFactor: number): void {
+    const doublings = Math.min(this.failedAttempts, this.context.election?.backOff ?? 0);
+    this.run.expectEqual('backs-off', 'the factor of the time-out', timeoutFactor, 2 ** doublings);
   }
 
   private recordReceived(message: LogMessage): void {
@@ -134,6 +147,8 @@ export class LeaderJudge {
 
   private recordPromise(term: Term, { from, truncated, accepted }: MessageOf<'promise'>): void {
     const { promises, prepare, lastAskedSlot } = term;
+    // A plain leader cannot skip the slots that an acceptor has truncated.
+    if (this.kind === 'plain' && truncated >= prepare.first) return;
     promises.set(from, { truncated, accepted: new Map(accepted.map((vote) => [vote.slot, vote])) });
     term.lastUsedSlot = Math.max(term.lastUsedSlot, truncated);
     term.lastReportedSlot = Math.max(term.lastReportedSlot, accepted.at(-1)?.slot ?? 0);

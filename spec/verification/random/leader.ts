@@ -10,8 +10,15 @@ import type { Value } from '../../proposal.ts';
 import { Choices, CLIENT_NAMES, listLookalikes, PROPOSER_NAMES } from './choices.ts';
 import { type ChosenLog, chooseLog } from './chosen-log.ts';
 import { chooseBallotAbove, chooseBallotsBelow, chooseStoredBallot } from './definitions.ts';
-import { LEADER_LEMMAS, LeaderJudge, type LeaderLemma } from './leader-lemmas.ts';
-import { playMoves, type RandomCheck, selectByType } from './run.ts';
+import { LEADER_LEMMAS, LeaderJudge, type LeaderLemma, PLAIN_LEADER_LEMMAS } from './leader-lemmas.ts';
+import {
+  type LogKind,
+  playMoves,
+  type RandomCheck,
+  selectByType,
+  selectLogRoles,
+  weightIfFull,
+} from './run.ts';
 
 type Prepare = Extract<LogMessage, { type: 'prepare' }>;
 
@@ -43,19 +50,23 @@ function choosePromises(
   });
 }
 
-export const leaderCheck: RandomCheck<LeaderLemma> = {
-  lemmas: LEADER_LEMMAS,
+export const createLeaderCheck = (kind: LogKind): RandomCheck<LeaderLemma> => ({
+  lemmas: kind === 'plain' ? PLAIN_LEADER_LEMMAS : LEADER_LEMMAS,
   goals: [
     'a leader proposes in more than 256 slots',
-    'a leader proposes after five changes',
-    'more than 128 proposals are resent',
-    'phase 1 spans three sets of acceptors',
-    'a read is forwarded after five confirmations',
+    ...(kind === 'full'
+      ? [
+          'a leader proposes after five changes',
+          'more than 128 proposals are resent',
+          'phase 1 spans three sets of acceptors',
+          'a read is forwarded after five confirmations',
+        ]
+      : []),
   ],
   play(run, scenario, subjects) {
     const { values, moves } = scenario;
     const setup = new Choices(scenario.setup);
-    const log = chooseLog(setup, scenario);
+    const log = chooseLog(setup, scenario, kind);
     const { electorate, window, changesAfter, skipped } = log.settings;
     const id = setup.pick(PROPOSER_NAMES);
     const peers = PROPOSER_NAMES.filter((name) => name !== id).sort();
@@ -70,8 +81,8 @@ export const leaderCheck: RandomCheck<LeaderLemma> = {
     };
     const stored = chooseStoredBallot(setup, id);
     run.settings.push(...log.describe());
-    const leader = run.start(subjects.log.leader, context, stored);
-    const judge = new LeaderJudge(run, log, context, stored);
+    const leader = run.start(selectLogRoles(subjects, kind).leader, context, stored);
+    const judge = new LeaderJudge(run, log, context, stored, kind);
 
     const prepares: { prepare: Prepare; promises?: LogMessage[] }[] = [];
     const confirms: Extract<LogMessage, { type: 'confirm' }>[] = [];
@@ -80,7 +91,8 @@ export const leaderCheck: RandomCheck<LeaderLemma> = {
 
     function take(event: LeaderEvent): void {
       const sent = leader.take(event);
-      judge.judge(event, sent, leader.state, subjects.electionTimeoutFactor(leader.state));
+      judge.judge(event, sent, leader.state);
+      if (kind === 'full') judge.judgeTimeout(subjects.electionTimeoutFactor(leader.state));
       if (event.type === 'time-out') prepares.push({ prepare: selectByType(sent, 'prepare')[0] as Prepare });
       confirms.push(...selectByType(sent, 'confirm'));
     }
@@ -198,16 +210,16 @@ export const leaderCheck: RandomCheck<LeaderLemma> = {
       [5, promise],
       [5, request],
       [4, announceDecisions],
-      [2, truncate],
-      [10, read],
-      [6, confirm],
-      [3, () => take({ type: 'resend' })],
-      [1, () => take({ type: 'beat' })],
+      [weightIfFull(kind, 2), truncate],
+      [weightIfFull(kind, 10), read],
+      [weightIfFull(kind, 6), confirm],
+      [weightIfFull(kind, 3), () => take({ type: 'resend' })],
+      [weightIfFull(kind, 1), () => take({ type: 'beat' })],
 
       [2, refuse],
-      [2, sendHeartbeats],
+      [weightIfFull(kind, 2), sendHeartbeats],
       [1, timeOut],
       [1, crash],
     ]);
   },
-};
+});

@@ -1,31 +1,40 @@
 /** The lemmas of the log's acceptor, with its random environment. In each slot they are Lamport's actions. */
 import type { Ballot } from '../../ballot.ts';
 import type { Slot, SlotProposal } from '../../log/entry.ts';
+import type { LogMessage } from '../../log/message.ts';
 import { BATCH_CHARACTERS, Choices, CLIENT_NAMES } from './choices.ts';
 import { isAbove, isAtLeast, isSameBallot } from './definitions.ts';
-import type { RandomCheck } from './run.ts';
-import { playMoves } from './run.ts';
+import { type LogKind, playMoves, type RandomCheck, selectLogRoles, weightIfFull } from './run.ts';
 
-const LEMMAS = {
+const PLAIN_LEMMAS = {
   'promise-is-phase-1b':
     'An acceptor promises a ballot exactly if it is above all that the acceptor has promised or voted in. It reports how far it has truncated the log, and its last vote in each later slot that it is asked about. It refuses a lower ballot.',
   'vote-is-phase-2b':
     'An acceptor votes for a proposal exactly if it has not truncated the slot, and has neither promised nor voted in a higher ballot in any slot. It refuses a lower ballot.',
+};
+const LEMMAS = {
+  ...PLAIN_LEMMAS,
   'confirms-no-deposed-leader':
     'An acceptor confirms a leader for a read exactly if it has neither promised nor voted in a higher ballot. Otherwise it refuses the leader.',
 };
 
-export const logAcceptorCheck: RandomCheck<keyof typeof LEMMAS> = {
-  lemmas: LEMMAS,
+/** A plain acceptor reports its votes in no particular order. */
+function sortReports(message: LogMessage): LogMessage {
+  if (message.type !== 'promise') return message;
+  return { ...message, accepted: message.accepted.toSorted((a, b) => a.slot - b.slot) };
+}
+
+export const createLogAcceptorCheck = (kind: LogKind): RandomCheck<keyof typeof LEMMAS> => ({
+  lemmas: kind === 'plain' ? PLAIN_LEMMAS : LEMMAS,
   goals: [
     'a promise reports more than 1024 slots',
     'a slot above 2^32 is reported',
     'a value larger than a batch is reported',
   ],
-  play(run, { setup, values, moves }, { log }) {
+  play(run, { setup, values, moves }, subjects) {
     const nacks = !new Choices(setup).oneIn(4);
     const [id, replicas] = ['a1', ['r1', 'r2']];
-    const acceptor = run.start(log.acceptor, { id, tells: replicas, nacks });
+    const acceptor = run.start(selectLogRoles(subjects, kind).acceptor, { id, tells: replicas, nacks });
     let promised: Ballot | null = null;
     let truncated = 0;
     const votes = new Map<Slot, SlotProposal>();
@@ -48,7 +57,12 @@ export const logAcceptorCheck: RandomCheck<keyof typeof LEMMAS> = {
         .filter(({ slot }) => promises && slot >= first && slot > truncated)
         .sort((a, b) => a.slot - b.slot);
       const promise = { type: 'promise', ...response(ballot), first, accepted, truncated };
-      run.expectEqual('promise-is-phase-1b', 'sent', sent, promises ? [promise] : refusal(ballot));
+      run.expectEqual(
+        'promise-is-phase-1b',
+        'sent',
+        kind === 'plain' ? sent.map(sortReports) : sent,
+        promises ? [promise] : refusal(ballot),
+      );
       if (promises) promised = ballot;
       run.reach('a promise reports more than 1024 slots', accepted.length > 1024);
       run.reach(
@@ -92,9 +106,9 @@ export const logAcceptorCheck: RandomCheck<keyof typeof LEMMAS> = {
     playMoves(moves, [
       [6, prepare],
       [4, accept],
-      [4, confirm],
-      [1, truncate],
+      [weightIfFull(kind, 4), confirm],
+      [weightIfFull(kind, 1), truncate],
       [1, acceptor.crash],
     ]);
   },
-};
+});

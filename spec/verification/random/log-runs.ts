@@ -9,28 +9,31 @@ import { ChosenLog, createChangeEntry, createCommandEntry, type Entry } from './
 import { chooseAcceptors, chooseStoredBallot } from './definitions.ts';
 import { LOG_REQUIREMENTS, LogJudge, type LogRequirement } from './log-requirements.ts';
 import { Network } from './network.ts';
-import type { RandomCheck } from './run.ts';
-import { playMoves } from './run.ts';
+import { type LogKind, playMoves, type RandomCheck, selectLogRoles, weightIfFull } from './run.ts';
 
 const REPLICAS = ['r1', 'r2'];
 const CLIENTS = ['c1', 'c2', 'isPrototypeOf'];
 /** A leader needs a new ballot after a refusal and after each change, and a replica catches up in batches. */
 const MAX_FINAL_ATTEMPTS = 40;
 
-export const logRunsCheck: RandomCheck<LogRequirement> = {
+export const createLogRunsCheck = (kind: LogKind): RandomCheck<LogRequirement> => ({
   lemmas: LOG_REQUIREMENTS,
-  goals: [
-    'a log of more than 256 slots changes its acceptors three times',
-    'a read is served after a change',
-    'the acceptors change while the window is below α',
-  ],
-  play(run, scenario, { log: roles, listQuorums }) {
+  goals:
+    kind === 'plain'
+      ? ['a log has more than 256 slots']
+      : [
+          'a log of more than 256 slots changes its acceptors three times',
+          'a read is served after a change',
+          'the acceptors change while the window is below α',
+        ],
+  play(run, scenario, subjects) {
+    const roles = selectLogRoles(subjects, kind);
     const setup = new Choices(scenario.setup);
     const { names, electorate } = chooseAcceptors(setup, scenario);
-    const quorums = listQuorums(electorate);
+    const quorums = subjects.listQuorums(electorate);
     const window = setup.count(8);
     // The leaders' window is α, or two slots less.
-    const changesAfter = [undefined, window, window + 2][setup.below(3)];
+    const changesAfter = kind === 'plain' ? undefined : [undefined, window, window + 2][setup.below(3)];
     const maxRequestsInARow = setup.oneIn(4) ? 400 : 8;
     const log = new ChosenLog({ electorate, window, changesAfter, skipped: 0 });
     const judge = new LogJudge(run, log);
@@ -106,6 +109,7 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
     function catchUp({ replica }: Node): void {
       network.trigger(replica, { type: 'catch-up' });
       network.flush();
+      if (kind === 'plain') return;
       network.trigger(replica, { type: 'truncate' });
       network.flush();
     }
@@ -168,14 +172,14 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
     function invoke(choose: Choices): void {
       for (const client of choose.some(clients)) {
         if (pending.has(client.id)) client.crash();
-        const kind = choose.pick(['command', 'query'] as const);
-        const operation = kind === 'query' ? '?' : choose.pick([...'abc']);
+        const asked = kind === 'plain' ? 'command' : choose.pick(['command', 'query'] as const);
+        const operation = asked === 'query' ? '?' : choose.pick([...'abc']);
         const number = client.state.number + 1;
-        if (kind === 'command')
+        if (asked === 'command')
           judge.recordRequest(createCommandEntry({ client: client.id, number, operation }));
         judge.recordInvocation(client.id);
-        pending.set(client.id, kind);
-        network.trigger(client, { type: 'invoke', kind, operation });
+        pending.set(client.id, asked);
+        network.trigger(client, { type: 'invoke', kind: asked, operation });
         if (!choose.oneIn(4)) network.flush(choose);
       }
     }
@@ -186,14 +190,15 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
       [5, failOver],
       [3, () => network.partition([])],
       [6, invoke],
-      [7, reconfigure],
+      [weightIfFull(kind, 7), reconfigure],
       [2, (choose) => catchUp(choose.pick(nodes))],
       [
-        2,
+        weightIfFull(kind, 2),
         (choose) => network.trigger(choose.pick(leaders), { type: choose.pick(['resend', 'beat'] as const) }),
       ],
       ...network.listFaults([...acceptors, ...leaders, ...replicas]),
     ]);
+    run.reach('a log has more than 256 slots', log.lastSlot > 256);
     run.reach(
       'a log of more than 256 slots changes its acceptors three times',
       log.lastSlot > 256 && log.electorates.length > 3,
@@ -218,4 +223,4 @@ export const logRunsCheck: RandomCheck<LogRequirement> = {
     if (!isApplied())
       run.fail('eventually-applied', 'all messages arrive, but a replica does not apply the command');
   },
-};
+});

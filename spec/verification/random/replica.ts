@@ -10,21 +10,24 @@ import { Choices, CLIENT_NAMES, listLookalikes } from './choices.ts';
 import { chooseLog, createCommandEntry } from './chosen-log.ts';
 import { chooseBallotAbove, chooseBallotsBelow, isQuorum } from './definitions.ts';
 import { REPLICA_LEMMAS, ReplicaJudge, type ReplicaLemma } from './replica-lemmas.ts';
-import type { RandomCheck } from './run.ts';
-import { playMoves } from './run.ts';
+import { type LogKind, playMoves, type RandomCheck, selectLogRoles, weightIfFull } from './run.ts';
 
-export const replicaCheck: RandomCheck<ReplicaLemma> = {
+export const createReplicaCheck = (kind: LogKind): RandomCheck<ReplicaLemma> => ({
   lemmas: REPLICA_LEMMAS,
   goals: [
     'more than 128 slots are applied in one step',
-    'waiting votes decide three slots at once',
-    'a snapshot has more than 64 sessions',
-    'a snapshot has nine changes',
+    ...(kind === 'full'
+      ? [
+          'waiting votes decide three slots at once',
+          'a snapshot has more than 64 sessions',
+          'a snapshot has nine changes',
+        ]
+      : []),
   ],
   play(run, scenario, subjects) {
     const { values, moves } = scenario;
     const setup = new Choices(scenario.setup);
-    const log = chooseLog(setup, scenario);
+    const log = chooseLog(setup, scenario, kind);
     const { electorate, changesAfter, skipped } = log.settings;
     const context = {
       id: 'r1',
@@ -36,7 +39,7 @@ export const replicaCheck: RandomCheck<ReplicaLemma> = {
       acceptors: electorate.acceptors,
     };
     run.settings.push(...log.describe());
-    const replica = run.start(subjects.log.replica, context);
+    const replica = run.start(selectLogRoles(subjects, kind).replica, context);
     const judge = new ReplicaJudge(run, log, context);
     const { known } = judge;
     const to = [context.id];
@@ -122,14 +125,15 @@ export const replicaCheck: RandomCheck<ReplicaLemma> = {
       [4, announceDecisions],
       [6, voteForChosen],
       [2, voteInVain],
-      [2, (choose) => sendSnapshot(chooseNextSlot(choose) + choose.count(100) - 1)],
-      [2, () => take({ type: 'truncate' })],
-      [4, read],
+      [weightIfFull(kind, 2), (choose) => sendSnapshot(chooseNextSlot(choose) + choose.count(100) - 1)],
+      [weightIfFull(kind, 2), () => take({ type: 'truncate' })],
+      [weightIfFull(kind, 4), read],
       [4, (choose) => receive({ type: 'ask', from: 'r2', to, after: chooseSlotAround(choose) })],
       [1, () => take({ type: 'catch-up' })],
       [1, crash],
     ]);
 
+    if (kind === 'plain') return;
     // The snapshot is beyond all votes and decisions, so that the replica applies nothing after it.
     const last = Math.max(known.prefix, ...known.beyondPrefix) + 1000;
     const sessions = Object.fromEntries(CLIENT_NAMES.map((client) => [client, { number: 1, reply: '' }]));
@@ -140,4 +144,4 @@ export const replicaCheck: RandomCheck<ReplicaLemma> = {
     const forgotten = CLIENT_NAMES.filter((client) => !Object.hasOwn(replica.state.sessions, client));
     run.expectEqual('applies-the-log', 'forgotten sessions', forgotten, []);
   },
-};
+});

@@ -6,6 +6,7 @@ import { type LeaseClockRules, leaseClockRules } from '../../log/lease-clock/rul
 import { execute as executeLockCommand } from '../../log/locks/machine.ts';
 import type { LogMessage } from '../../log/message.ts';
 import { type LogRoles, logRoles } from '../../log/model/multi-paxos.ts';
+import { plainRoles } from '../../log/model/plain-multi-paxos.ts';
 import { type ReplicaRole, replicaOf } from '../../log/replica.ts';
 import type { StateMachine } from '../../log/state-machine.ts';
 import type { Message } from '../../message.ts';
@@ -24,6 +25,7 @@ import { describeDifference, type RecordedStep } from './text.ts';
 export interface Subjects {
   readonly paxos: Roles;
   readonly log: LogRoles;
+  readonly plainLog: typeof plainRoles;
   readonly replicaOf: (machine: StateMachine) => ReplicaRole;
   readonly leaseClock: LeaseClockRules;
   readonly executeLockCommand: typeof executeLockCommand;
@@ -37,6 +39,7 @@ export interface Subjects {
 export const shippedSubjects: Subjects = {
   paxos: paxosRoles,
   log: logRoles,
+  plainLog: plainRoles,
   replicaOf,
   leaseClock: leaseClockRules,
   executeLockCommand,
@@ -52,10 +55,21 @@ export const shippedSubjects: Subjects = {
       : majorities(acceptors),
 };
 
+/** The plain roles of the log get the same runs as the full ones, without the features that they lack. */
+export type LogKind = 'plain' | 'full';
+
+/** The environments read only the fields that both kinds of roles have, and give each kind only its own events. */
+export function selectLogRoles({ log, plainLog }: Subjects, kind: LogKind): LogRoles {
+  return kind === 'full' ? log : ({ ...log, ...plainLog } as unknown as LogRoles);
+}
+
+/** Returns the weight of an action that only the full roles understand. */
+export const weightIfFull = (kind: LogKind, weight: number): number => (kind === 'full' ? weight : 0);
+
 /** Lemmas or requirements, and the random runs in which they are checked. */
 export interface RandomCheck<Lemma extends string = string> {
   /** The statement of each lemma, by its name. */
-  readonly lemmas: Readonly<Record<Lemma, string>>;
+  readonly lemmas: Readonly<Partial<Record<Lemma, string>>>;
   /** The situations that some run must reach, besides firing each rule. */
   readonly goals: readonly string[];
   /** @throws LemmaError if the run violates a lemma */

@@ -96,8 +96,7 @@ export const paxosRunsCheck: RandomCheck<keyof typeof REQUIREMENTS> = {
       ...network.listFaults([...acceptors, ...proposers, ...learners]),
     ]);
 
-    // A lost announcement is not sent again, so only the learners that count votes must learn the value.
-    const isLearned = () => learners.slice(0, 2).every(({ state }) => state.learned !== null);
+    const isLearned = () => learners.every(({ state }) => state.learned !== null);
     network.partition([]);
     network.flush();
     // Each refusal raises the proposer above the promise of at least one more acceptor.

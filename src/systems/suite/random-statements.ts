@@ -1,13 +1,13 @@
 /** The statements of `synod suite` that are checked by random runs, at sizes beyond any exhaustive search. */
 import { clientCheck } from '../../../spec/verification/random/client.ts';
 import { keyValueCheck } from '../../../spec/verification/random/key-value.ts';
-import { leaderCheck } from '../../../spec/verification/random/leader.ts';
+import { createLeaderCheck } from '../../../spec/verification/random/leader.ts';
 import { leaseClockCheck } from '../../../spec/verification/random/lease-clock.ts';
 import { lockCheck } from '../../../spec/verification/random/lock.ts';
-import { logAcceptorCheck } from '../../../spec/verification/random/log-acceptor.ts';
-import { logRunsCheck } from '../../../spec/verification/random/log-runs.ts';
+import { createLogAcceptorCheck } from '../../../spec/verification/random/log-acceptor.ts';
+import { createLogRunsCheck } from '../../../spec/verification/random/log-runs.ts';
 import { raftRunsCheck } from '../../../spec/verification/random/raft-runs.ts';
-import { replicaCheck } from '../../../spec/verification/random/replica.ts';
+import { createReplicaCheck } from '../../../spec/verification/random/replica.ts';
 import type { RandomCheck } from '../../../spec/verification/random/run.ts';
 import {
   acceptorCheck,
@@ -60,9 +60,14 @@ export const randomStatements = {
   acceptor: createStatement(keepsLemmas('an acceptor'), acceptorCheck, 300, 60),
   proposer: createStatement(keepsLemmas('a proposer'), proposerCheck, 500, 40, ONE_TO_NINE),
   learner: createStatement(keepsLemmas('a learner'), learnerCheck, 600, 30, ONE_TO_NINE),
-  logAcceptor: createStatement(keepsLemmas('an acceptor of the log'), logAcceptorCheck, 100, 80),
-  leader: createStatement(keepsLemmas('a leader'), leaderCheck, 300, 80, ONE_TO_NINE),
-  replica: createStatement(keepsLemmas('a replica'), replicaCheck, 150, 40, ONE_TO_NINE),
+  logAcceptor: createStatement(
+    keepsLemmas('an acceptor of the log'),
+    createLogAcceptorCheck('full'),
+    100,
+    80,
+  ),
+  leader: createStatement(keepsLemmas('a leader'), createLeaderCheck('full'), 300, 80, ONE_TO_NINE),
+  replica: createStatement(keepsLemmas('a replica'), createReplicaCheck('full'), 150, 40, ONE_TO_NINE),
   stateMachine: createStatement(
     'a replica keeps its lemmas with random state machines',
     stateMachineCheck,
@@ -89,9 +94,31 @@ export const randomStatements = {
   ),
   logRuns: createStatement(
     'the log keeps its requirements in long random runs of five and seven acceptors',
-    logRunsCheck,
+    createLogRunsCheck('full'),
     50,
     80,
+    [5, 7],
+  ),
+  plainAcceptor: createStatement(keepsLemmas('a plain acceptor'), createLogAcceptorCheck('plain'), 40, 30),
+  plainLeader: createStatement(
+    keepsLemmas('a plain leader'),
+    createLeaderCheck('plain'),
+    200,
+    50,
+    ONE_TO_NINE,
+  ),
+  plainReplica: createStatement(
+    keepsLemmas('a plain replica'),
+    createReplicaCheck('plain'),
+    60,
+    30,
+    ONE_TO_NINE,
+  ),
+  plainLogRuns: createStatement(
+    'the plain log keeps its requirements in long random runs of five and seven acceptors',
+    createLogRunsCheck('plain'),
+    25,
+    60,
     [5, 7],
   ),
 };
