@@ -25,7 +25,12 @@ const RANDOM_CHECKS_OF_THE_LOG = [
   'leader',
   'logRuns',
 ] as const;
-const RANDOM_CHECKS_OF_PAXOS = ['acceptor', 'proposer', 'learner', 'paxosRuns'] as const;
+const RANDOM_CHECKS_BY_AREA = {
+  paxos: ['acceptor', 'proposer', 'learner', 'paxosRuns', ...RANDOM_CHECKS_OF_THE_LOG],
+  'plain-log': ['plainLeader', 'plainReplica', 'plainAcceptor', 'plainLogRuns'],
+  log: RANDOM_CHECKS_OF_THE_LOG,
+  'lease-clock': ['leaseClock'],
+} as const;
 
 /** Returns the first violation in the random runs of the suite, or in the given share of those runs. */
 export function findBrokenLemmaInRandomRuns(
@@ -70,7 +75,6 @@ export function findBrokenLemma(edit: Edit): LemmaCheckResult['broken'] {
       checkOpenActors(openNodes()).broken ?? checkOpenActors(openClients()).broken ?? runManyLeases().broken
     );
   }
-  const names = [...(name === 'paxos' ? RANDOM_CHECKS_OF_PAXOS : []), ...RANDOM_CHECKS_OF_THE_LOG];
   // Most edits fail in the first few runs of one check, so those runs come first.
-  return findBrokenLemmaInRandomRuns(edit, names, [0.05, 1]);
+  return findBrokenLemmaInRandomRuns(edit, RANDOM_CHECKS_BY_AREA[name], [0.05, 1]);
 }

@@ -32,6 +32,7 @@ const samples = [
       holds('paxos', { acceptors: 3, proposers: 2, ballots: 1 }),
     ],
   },
+  { file: 'spec/multi-paxos/leader.ts', entries: [] },
   {
     file: 'spec/log/acceptor.ts',
     entries: [
@@ -41,6 +42,7 @@ const samples = [
   },
   { file: 'spec/raft/election.ts', entries: [] },
   { file: 'spec/log/locks/machine.ts', entries: [] },
+  { file: 'spec/log/lease-clock/rules.ts', entries: [] },
 ];
 
 const EDITS_PER_FILE = 8;
@@ -63,14 +65,12 @@ test('each area has a sample', () => {
   expect(samples.map(({ file }) => areaOf(file))).toEqual(ruleAreas);
 });
 
-test('each file with a rule of Raft is edited', () => {
-  const sources = ['spec/raft', 'spec/raft/extensions'].flatMap((folder) =>
-    readdirSync(folder)
-      .filter((name) => name.endsWith('.ts'))
-      .map((name) => `${folder}/${name}`),
-  );
-  const withRules = sources.filter((file) => /: ServerRule =/.test(readFileSync(file, 'utf8')));
-  expect(withRules.length).toBeGreaterThan(5);
+test('each file with a rule is edited', () => {
+  const sources = readdirSync('spec', { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts') && !/mutant|model/.test(name))
+    .map((name) => `spec/${name}`);
+  const withRules = sources.filter((file) => /: \w*Rules?(<.*>)? =/.test(readFileSync(file, 'utf8')));
+  expect(withRules.length).toBeGreaterThan(20);
   expect(ruleFiles).toEqual(expect.arrayContaining(withRules));
 });
 
