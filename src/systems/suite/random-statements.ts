@@ -99,7 +99,7 @@ export const randomStatements = {
     80,
     [5, 7],
   ),
-  plainAcceptor: createStatement(keepsLemmas('a plain acceptor'), createLogAcceptorCheck('plain'), 40, 30),
+  plainAcceptor: createStatement(keepsLemmas('a plain acceptor'), createLogAcceptorCheck('plain'), 50, 40),
   plainLeader: createStatement(
     keepsLemmas('a plain leader'),
     createLeaderCheck('plain'),
