@@ -12,7 +12,8 @@ class Leader:
         self.me, self.disk = me, disk
         disk.setdefault("round", 0)
         self.seen_round = 0  # The round that a nack has reported.
-        self.decided = set()  # The slots that replicas have announced.
+        self.chosen_up_to = 0  # All slots up to this one are decided.
+        self.chosen = set()  # The later slots that are decided.
         self.step_down()
 
     def step_down(self):
@@ -30,8 +31,11 @@ class Leader:
             case "request" if self.may_propose():  # Rule propose. A client retries a request that is dropped.
                 return [self.propose(event["value"])]
             case "decision":  # Rule decided.
-                self.decided.add(event["slot"])
-                return self.propose_reported()
+                self.chosen.add(event["slot"])
+                return self.move_window()
+            case "ask" if event["after"] > self.chosen_up_to:  # Rule skip. The replica on this server has applied these slots.
+                self.chosen_up_to = event["after"]
+                return self.move_window()
             case "nack" if self.phase != "idle" and event["ballot"] == self.ballot():  # Rule preempted.
                 self.seen_round = event["promised"]["round"]
                 self.step_down()
@@ -41,7 +45,7 @@ class Leader:
         """Rule 1a. The round is stored first, because a ballot that is used twice could get two values in a slot."""
         self.step_down()
         self.disk["round"] = max(self.disk["round"], self.seen_round) + 1
-        self.phase, self.next_slot, self.seen_round = "prepare", self.first_undecided(), 0
+        self.phase, self.next_slot, self.seen_round = "prepare", self.chosen_up_to + 1, 0
         return [{"type": "prepare", "ballot": self.ballot(), "first": self.next_slot}]
 
     def collect(self, promise):
@@ -55,10 +59,19 @@ class Leader:
             self.phase, self.promised_by = "lead", set()
         return self.propose_reported()
 
+    def move_window(self):
+        while self.chosen_up_to + 1 in self.chosen:
+            self.chosen_up_to += 1
+        self.chosen = {slot for slot in self.chosen if slot > self.chosen_up_to}
+        return self.propose_reported()
+
     def propose_reported(self):
         """Proposes the reported values, and no-ops between them. Reports beyond the window wait until it moves.
 
         So whenever the window has room for a new command, no report is left."""
+        if self.phase == "lead" and self.reported and self.next_slot <= self.chosen_up_to:
+            self.next_slot = self.chosen_up_to + 1
+            self.reported = {slot: report for slot, report in self.reported.items() if slot >= self.next_slot}
         sent = []
         while self.reported and self.may_propose():
             report = self.reported.pop(self.next_slot, None)
@@ -66,18 +79,12 @@ class Leader:
         return sent
 
     def may_propose(self):
-        return self.phase == "lead" and self.next_slot < self.first_undecided() + self.me["window"]
+        return self.phase == "lead" and self.next_slot <= self.chosen_up_to + self.me["window"]
 
     def propose(self, value):
         slot = self.next_slot
         self.next_slot += 1
         return {"type": "accept", "ballot": self.ballot(), "slot": slot, "value": value}
-
-    def first_undecided(self):
-        slot = 1
-        while slot in self.decided:
-            slot += 1
-        return slot
 
     def ballot(self):
         return {"round": self.disk["round"], "proposer": self.me["id"]}
@@ -89,7 +96,8 @@ class Leader:
             "seen_round": self.seen_round,
             "promised_by": sorted(self.promised_by),
             "reported": self.reported,
-            "decided": sorted(self.decided),
+            "chosen_up_to": self.chosen_up_to,
+            "chosen": sorted(self.chosen),
         }
 
 

@@ -6,6 +6,7 @@ from synod import key, log_role, quorum
 
 NO_OP = "no-op"
 READ = "?"
+MAX_SLOTS_PER_ANSWER = 1000
 
 
 class Replica:
@@ -28,7 +29,8 @@ class Replica:
             case "catch-up":  # Rule ask.
                 return [{"type": "ask", "after": self.disk["applied"]}]
             case "ask":  # Rule supply.
-                missed = [entry for entry in self.log()["decided"] if entry["slot"] > message["after"]]
+                slots = range(message["after"] + 1, message["after"] + 1 + MAX_SLOTS_PER_ANSWER)
+                missed = [entry for entry in self.log()["decided"] if entry["slot"] in slots]
                 return [{"type": "decision", "to": [message["from"]], **entry} for entry in missed]
         return []
 

@@ -24,8 +24,9 @@ test.each(['acceptor', 'leader', 'replica'] as const)(
     const inFull = (names: string[]) =>
       names.map((each) => (each === 'promisedBy' ? 'promises' : each)).sort();
     const splitOff = name === 'replica' ? ['count'] : [];
+    const onlyPlain = name === 'leader' ? ['skip'] : [];
     expect([...listNames(ofRole.map(({ rules }) => rules)), ...splitOff].sort()).toEqual(
-      Object.keys(logRoles[name].rules).sort(),
+      [...Object.keys(logRoles[name].rules), ...onlyPlain].sort(),
     );
     expect(inFull(listNames(ofRole.map(({ fields }) => fields)))).toEqual(
       Object.keys(logRoles[name].initial).sort(),

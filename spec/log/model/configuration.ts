@@ -186,6 +186,8 @@ export interface LogTopology {
   readonly election: 'asynchronous' | 'timely' | undefined;
   /** Whether replicas ask each other for missing slots. */
   readonly catchUp: boolean;
+  /** Whether a replica's `ask` also goes to the leaders that the replica informs. Only plain leaders use it. */
+  readonly skip?: boolean;
   /** The maximum number of crashes in one run. */
   readonly crashes: number;
   /** How clients' reads are served: at a read index, or through the log. */

@@ -51,13 +51,15 @@ export function leaderContext(topology: LogTopology, id: ActorId): LeaderContext
 }
 
 export function replicaContext(topology: LogTopology, id: ActorId): ReplicaContext {
-  const { acceptors, quorums, replicas, clients } = topology;
+  const { acceptors, quorums, leaders, replicas, clients } = topology;
+  const announcesTo = recipientsOfDecisionsFrom(topology, id);
+  const askedLeaders = topology.skip ? leaders.filter((leader) => announcesTo.includes(leader)) : [];
   return {
     id,
     quorums,
-    announcesTo: recipientsOfDecisionsFrom(topology, id),
+    announcesTo,
     replies: clients.length > 0,
-    peers: allExcept(replicas, id),
+    peers: [...askedLeaders, ...allExcept(replicas, id)],
     acceptors,
     changesAfter: reconfigurationDelayOf(topology),
   };

@@ -61,7 +61,7 @@ export function logIdleRules(
     follow: (topology.election === undefined && noHeartbeats) || (leaders < 2 && 'only one leader'),
     heartbeat: topology.election === undefined && noHeartbeats,
     resend: topology.election === undefined && 'requests are resent only if there are heartbeats',
-    ask: !topology.catchUp && 'catch-up is off',
+    ask: !topology.catchUp && !topology.skip && 'catch-up is off',
     supply: !topology.catchUp && 'catch-up is off',
     truncate: !topology.snapshots && 'the log is not truncated',
     install: (!topology.snapshots && 'the log is not truncated') || (replicas < 2 && 'only one replica'),

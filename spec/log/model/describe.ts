@@ -100,6 +100,7 @@ function describeReceive({ actor, role, rule, before, after }: LogStep, message:
     case 'install':
       return `replica ${actor} installs the ${showLogMessage(message)} from ${from}`;
     case 'decided':
+    case 'skip':
       return `leader ${actor} learns from ${from} that ${describeNews(message)}`;
     case 'count':
       return `replica ${actor} receives ${describeVote(message)}`;
@@ -139,6 +140,7 @@ function describeVote(message: LogMessage): string {
 /** Describes what a `decision` or `truncated` message says, as a clause that can follow "learns that". */
 function describeNews(message: LogMessage): string {
   if (message.type === 'decision') return `${showValue(message.value)} is chosen in slot ${message.slot}`;
+  if (message.type === 'ask') return `the log is applied up to slot ${message.after}`;
   if (message.type === 'truncated') return `the log is truncated up to slot ${message.last}`;
   return `it sent "${showLogMessage(message)}"`;
 }

@@ -167,13 +167,18 @@ function knownIsChosenClause(
   return clause([takenForDecided(slot), chosen(slot)], check);
 }
 
+/** Returns the slots that a message names as decided. */
+function listAnnouncedSlots(message: LogMessage | undefined): number[] {
+  if (message?.type === 'decision') return [message.slot];
+  if (message?.type === 'truncated') return [message.last];
+  return message?.type === 'ask' ? [message.after] : [];
+}
+
 function checkDecisionsKnown({ slots }: LogTopology, step: LogStep): string | undefined {
   const before = asLeaderState(step.before.state);
   const after = asLeaderState(step.after.state);
   if (!before || !after || step.event.type === 'crash') return undefined;
-  const message = receivedMessage(step);
-  const truncatedSlots = message?.type === 'truncated' ? [message.last] : [];
-  const announcedSlots = message?.type === 'decision' ? [message.slot] : truncatedSlots;
+  const announcedSlots = listAnnouncedSlots(receivedMessage(step));
   const forgottenSlot = [before.chosenUpTo, ...before.chosen, ...announcedSlots].find(
     (slot) => !isKnownDecided(after, slot),
   );

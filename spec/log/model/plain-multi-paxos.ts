@@ -41,13 +41,18 @@ export const PlainMultiPaxosConfiguration = z
     window,
     requests,
     catchUp,
+    skip: z
+      .boolean()
+      .optional()
+      .describe('replicas catch up, and their leaders skip the slots that they have applied'),
     crashes,
     learning,
     nacks,
   })
   .check(({ value, issues }) => {
     if (issues.length > 0) return;
-    for (const { path, message } of MultiPaxosConfiguration.safeParse(value).error?.issues ?? [])
+    const { skip: _skip, ...sharedBounds } = value;
+    for (const { path, message } of MultiPaxosConfiguration.safeParse(sharedBounds).error?.issues ?? [])
       issues.push({ code: 'custom', path, input: value[path[0] as keyof typeof value], message });
   });
 
@@ -60,6 +65,8 @@ const PROPERTIES = [
   ...['prefix', 'no-gap', 'in-order', 'at-most-once', 'same-replies'],
   ...['decisions-kept', 'decisions-announced', 'votes-counted', 'answer-suffices'],
 ];
+/** The option `skip` adds the properties of a leader's window. */
+const WINDOW_PROPERTIES = ['known-is-chosen', 'decisions-known', 'reports-proposed', 'within-window'];
 const COVERAGE_GOALS = [
   'chosen',
   'pipelined',
@@ -78,8 +85,14 @@ export function plainMultiPaxos(
   roles: typeof plainRoles = plainRoles,
 ): MultiPaxosSystem {
   const bounds = parse(PlainMultiPaxosConfiguration, options);
-  const configuration = parse(MultiPaxosConfiguration, { ...bounds, recovery: true });
-  const topology = logTopologyOf(configuration);
+  const { skip = false, ...sharedBounds } = bounds;
+  const asksReplicas = bounds.catchUp || (skip && bounds.replicas > 1);
+  const configuration = parse(MultiPaxosConfiguration, {
+    ...sharedBounds,
+    catchUp: asksReplicas,
+    recovery: true,
+  });
+  const topology = { ...logTopologyOf(configuration), skip };
   const facts = logFactsOf(topology);
   const actors = [
     ...topology.leaders.map((id) => ({
@@ -90,16 +103,19 @@ export function plainMultiPaxos(
     ...topology.replicas.map((id) => ({
       ...actorOf(roles.replica, replicaContext(topology, id)),
       internal: ({ applied }: ReplicaState) =>
-        bounds.catchUp && applied < bounds.slots ? [{ type: 'catch-up' }] : [],
+        skip || (bounds.catchUp && applied < bounds.slots) ? [{ type: 'catch-up' }] : [],
     })),
   ];
   const rules = [...Object.values(plainRoles).flatMap((role) => Object.keys(role.rules)), 'crash'];
   const idleRules = Object.entries(logIdleRules(configuration, topology));
+  if (!skip) idleRules.push(['skip', 'no leader receives the catch-up requests of a replica']);
+  const propertyNames = skip ? [...PROPERTIES, ...WINDOW_PROPERTIES] : PROPERTIES;
   return addFormerNames({
     name: 'plain-multi-paxos',
     bounds,
     covers: [
       ...logCoverage(configuration, topology),
+      ...(skip ? ['a replica may tell its leader at any time how far it has applied the log'] : []),
       'the lists of promises and votes in a state are kept sorted',
     ],
     // The selected properties read no field in which the plain states differ from the full ones.
@@ -107,7 +123,7 @@ export function plainMultiPaxos(
     crashes: { budget: bounds.crashes },
     symmetry: createRenamingSymmetries(quorumSymmetries(topology.acceptors, topology.quorums), sortLists),
     properties: [
-      ...logPropertiesOf(topology, facts).filter(({ name }) => PROPERTIES.includes(name)),
+      ...logPropertiesOf(topology, facts).filter(({ name }) => propertyNames.includes(name)),
       logRecovery(topology, roles),
     ],
     coverageGoals: logCoverageGoalsOf(topology, facts).filter(({ name }) => COVERAGE_GOALS.includes(name)),

@@ -264,6 +264,8 @@ export const correctEntries: readonly SuiteEntry[] = [
   { ...expectHolds('plain-multi-paxos', {}), symmetry: true },
   expectHolds('plain-multi-paxos', { leaders: 1, crashes: 1 }),
   expectHolds('plain-multi-paxos', { acceptors: 1, slots: 2, ballots: [2, 1] }),
+  expectHolds('plain-multi-paxos', { acceptors: 1, slots: 2, window: 1, crashes: 1, skip: true }),
+  expectHolds('plain-multi-paxos', { acceptors: 1, replicas: 2, skip: true }),
   expectHolds('plain-multi-paxos', {
     acceptors: 1,
     replicas: 2,

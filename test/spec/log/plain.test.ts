@@ -13,14 +13,20 @@ const LEADERS = ['p1', 'p2'];
 const REPLICAS = ['r1', 'r2'];
 
 /** Two servers with a leader and a replica each, and three acceptors. */
-function createCluster(roles: Any, window: number) {
+function createCluster(roles: Any, window: number, { asksLeader = false } = {}) {
   const members = { acceptors: ACCEPTORS, quorums: QUORUMS };
   const entries = [
     ...ACCEPTORS.map((id) => [roles.acceptor, { id, tells: REPLICAS, nacks: true }]),
     ...LEADERS.map((id) => [roles.leader, { id, ...members, replicas: [], window }]),
     ...REPLICAS.map((id, index) => [
       roles.replica,
-      { id, ...members, announcesTo: [LEADERS[index]], peers: [REPLICAS[1 - index]], replies: true },
+      {
+        id,
+        ...members,
+        announcesTo: [LEADERS[index]],
+        peers: [REPLICAS[1 - index], ...(asksLeader ? [LEADERS[index]] : [])],
+        replies: true,
+      },
     ]),
   ];
   const actors: Any = Object.fromEntries(
@@ -35,9 +41,14 @@ function createCluster(roles: Any, window: number) {
   }
   function run(id: string, event: object, isLost = (_: LogMessage) => false) {
     const queue: [string, object][] = [[id, event]];
-    for (const next of queue)
-      for (const message of take(...next))
+    const sent: LogMessage[] = [];
+    for (const next of queue) {
+      for (const message of take(...next)) {
+        sent.push(message);
         if (!isLost(message)) for (const to of message.to) queue.push([to, receive(message)]);
+      }
+    }
+    return sent;
   }
   const crash = (id: string) => {
     actors[id].state = restart(actors[id].role, actors[id].state);
@@ -76,6 +87,38 @@ test('a duplicate promise does not grow the state of a plain leader', () => {
   take('p1', timeOut);
   for (let copy = 0; copy < 3; copy++) take('p1', receive(promise('a1', '1.p1', 1, '1.p0 1 c1:1:x')));
   expect(actors.p1.state).toMatchObject({ phase: 'prepare', promisedBy: ['a1'], reported: [{ slot: 1 }] });
+});
+
+describe.each([
+  ['hears', true, 0],
+  ['does not hear', false, 20],
+])("a plain leader that %s its replica's ask", (_, asksLeader, repeatedSlots) => {
+  test.each(['restarted', 'missed the first decision'])(
+    `runs phase 1 for ${repeatedSlots} of 20 applied slots after it has %s`,
+    (fault) => {
+      const { actors, run, crash } = createCluster(plainRoles, 2, { asksLeader });
+      const isLost = ({ type, to }: LogMessage) =>
+        fault !== 'restarted' && type === 'decision' && to.includes('p2');
+      run('p1', timeOut);
+      run('p1', request('c1:1:x'), isLost);
+      for (let number = 2; number <= 20; number++) run('p1', request(`c1:${number}:x`));
+      if (fault === 'restarted') crash('p2');
+
+      run('r2', { type: 'catch-up' });
+      const promise = run('p2', timeOut).find((message) => message.type === 'promise');
+      expect(promise?.accepted).toHaveLength(repeatedSlots);
+      run('p2', request('c1:21:y'));
+      expect(actors.r2.state).toMatchObject({ applied: 21, machine: `${'x'.repeat(20)}y` });
+    },
+  );
+});
+
+test('a plain replica answers an ask with the next 1,000 slots', () => {
+  const { actors, take } = createCluster(plainRoles, 1);
+  const decided = Array.from({ length: 1100 }, (_, index) => ({ slot: index + 1, value: 'no-op' }));
+  actors.r1.state = { ...actors.r1.state, decided, applied: 1100 };
+  const answer = take('r1', receive({ type: 'ask', from: 'r2', to: ['r1'], after: 7 }));
+  expect(answer).toMatchObject(decided.slice(7, 1007));
 });
 
 /** Plays the same random run with both kinds of roles, and returns the types of the messages that were compared. */
