@@ -26,7 +26,7 @@ export const PLAIN_LEADER_LEMMAS = {
   'proposal-is-phase-2a':
     "A leader proposes one value in a ballot and slot, to the slot's acceptors, after a quorum of them has promised and reported on the slot. The value is that of the highest-numbered report. Without a report, it is the requested value, or the no-op in a hole.",
   'within-window':
-    'A leader proposes in slot i only if it knows that all slots up to i - window are decided.',
+    'A leader proposes in slot i only if it knows that all slots up to i - window are decided. It lists no decided slot twice.',
   'no-hole-left':
     'As soon as its window and its promises allow, a leader proposes in each slot up to the last reported one. After that, it proposes each request in the next slot.',
   'leads-when-elected':
@@ -111,6 +111,7 @@ export class LeaderJudge {
     const { run, term, context } = this;
     const phase = term ? (term.isElected ? 'lead' : 'prepare') : 'idle';
     run.expectEqual('leads-when-elected', 'phase', state.phase, phase);
+    run.expectEqual('within-window', 'the length of chosen', state.chosen.length, new Set(state.chosen).size);
     const { id: from, election } = context;
     const heartbeats =
       input.type === 'beat' && term?.isElected && election
@@ -128,6 +129,7 @@ export class LeaderJudge {
     const { known, term, log, context } = this;
     if (message.type === 'decision') known.add(message.slot);
     if (message.type === 'truncated') known.addUpTo(message.last);
+    if (message.type === 'ask') known.addUpTo(message.after);
     if (message.type === 'heartbeat') {
       const { ballot } = message;
       if (isAbove(ballot, this.highestStarted) && isAtLeast(ballot, this.following))

@@ -131,6 +131,15 @@ export const createLeaderCheck = (kind: LogKind): RandomCheck<LeaderLemma> => ({
       for (const slot of choose.range(first, 200)) decide(slot);
     }
 
+    function announceApplied(choose: Choices): void {
+      receive({
+        type: 'ask',
+        from: 'r1',
+        to,
+        after: Math.max(0, judge.known.prefix - 3 + choose.count(100)),
+      });
+    }
+
     /** Stopping right after a change makes the next ballot span several sets of acceptors. */
     function truncate(choose: Choices): void {
       const changeSlots = log.changes.map(({ slot }) => slot);
@@ -210,6 +219,7 @@ export const createLeaderCheck = (kind: LogKind): RandomCheck<LeaderLemma> => ({
       [5, promise],
       [5, request],
       [4, announceDecisions],
+      [kind === 'plain' ? 2 : 0, announceApplied],
       [weightIfFull(kind, 2), truncate],
       [weightIfFull(kind, 10), read],
       [weightIfFull(kind, 6), confirm],

@@ -81,7 +81,7 @@ export const createLogRunsCheck = (kind: LogKind): RandomCheck<LogRequirement> =
         changesAfter,
         announcesTo,
         replies: true,
-        peers,
+        peers: kind === 'plain' ? [...announcesTo, ...peers] : peers,
         acceptors: acceptorIds,
         snapshots: true,
       };
