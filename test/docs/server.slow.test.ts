@@ -1,4 +1,4 @@
-/** The server of spec/README.md: it stops without the events that the page asks for. Its output is compared in commands.slow.test.ts. */
+/** The simulated server of spec/README.md: it stops without the events that the page asks for. Its output is compared in commands.slow.test.ts. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,9 +16,8 @@ function run(text: string, steps: number): string {
   return execFileSync('node', ['--import', './register.mjs', file], { cwd: root, encoding: 'utf8' });
 }
 
-test.each(['server.ts', 'replicate.ts'])('%s imports only the package, so users can copy it', (name) => {
-  const code = readFileSync(join(root, 'docs/examples', name), 'utf8');
-  expect(code.match(/ from '[^']+';/g)).toEqual([" from 'synod/spec';"]);
+test('server.ts imports only the package, so users can copy it', () => {
+  expect(program.match(/ from '[^']+';/g)).toEqual([" from 'synod/spec';"]);
 });
 
 test.each(['time-out', 'resend'])('without the event %s the log stops', (event) => {

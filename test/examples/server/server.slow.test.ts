@@ -1,0 +1,181 @@
+/** The server in examples/server. Its demo runs as a transcript of spec/README.md. */
+import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import type { LogMessage } from '../../../spec/index.ts';
+import { root } from '../../cli/run.ts';
+import { type Cluster, createCluster, type Mistake } from './cluster.ts';
+
+const SERVERS = [1, 2, 3];
+const range = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
+const deposits = (count: number) => range(count).map(() => '+1');
+const toLines = (...values: unknown[]) => values.map((value) => `${JSON.stringify(value)}\n`).join('');
+const request = (value: string): LogMessage => ({ type: 'request', from: 'ann', to: ['p1'], value });
+const forgets = (change: string): Mistake => ['server.ts', `disk.append({ ${change}:`, `void ({ ${change}:`];
+
+test('the example imports only synod/spec and Node', () => {
+  const folder = join(root, 'examples/server');
+  const code = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
+  expect(new Set(code.join().match(/(?<= from ')(?!node:|\.\/)[^']+/g))).toEqual(new Set(['synod/spec']));
+});
+
+test('no acknowledged command is lost or repeated when the leader and then all servers are killed under load', async () => {
+  const cluster = await createCluster(3);
+  const servers = await Promise.all(SERVERS.map(cluster.startServer));
+  const outputs: string[][] = [];
+  let isLoaded = true;
+  const load = range(3).map(async () => {
+    while (isLoaded) {
+      const client = cluster.spawnClient(deposits(200));
+      outputs.push(client.lines);
+      expect(await client.ended).toMatchObject({ status: 0 });
+    }
+  });
+  const countReplies = () => outputs.flat().length;
+  const waitForReplies = () => expect.poll(countReplies).toBeGreaterThan(countReplies() + 50);
+
+  await waitForReplies();
+  const lastVote = servers
+    .flatMap(({ listSent }) => listSent())
+    .findLast((message) => message.type === 'accepted');
+  const leader = Number(lastVote?.ballot.proposer.slice(1));
+  await servers[leader - 1]!.kill();
+  await waitForReplies();
+  servers[leader - 1] = await cluster.startServer(leader);
+  await waitForReplies();
+  await Promise.all(servers.map(({ kill }) => kill()));
+  await Promise.all(SERVERS.map(cluster.startServer));
+  await waitForReplies();
+  isLoaded = false;
+  await Promise.all(load);
+
+  const total = 200 * outputs.length;
+  const balances = outputs.flat().map((line) => Number(line.split(' ').at(-1)));
+  expect(balances.sort((a, b) => a - b)).toEqual(range(total));
+  expect(await cluster.submit('+0')).toBe(`+0: balance ${total}`);
+});
+
+test.each([
+  ['survives', undefined, '+0: balance 100'],
+  ['is lost by a server that does not save its votes', forgets('voted'), '+0: balance 0'],
+])('an acknowledged command of which only one vote is left %s', async (_, mistake, reply) => {
+  const cluster = await createCluster(3, mistake);
+  const voters = await Promise.all([1, 2].map(cluster.startServer));
+  expect(await cluster.submit('+100')).toBe('+100: balance 100');
+  await Promise.all(voters.map(({ kill }) => kill()));
+  // This is the file of a server that has died before it heard the other vote.
+  writeFileSync(
+    cluster.fileOf(2),
+    readFileSync(cluster.fileOf(2), 'utf8').replaceAll(/^\{"decided".*\n/gm, ''),
+  );
+  await Promise.all([2, 3].map(cluster.startServer));
+  expect(await cluster.submit('+0')).toBe(reply);
+});
+
+describe('after a power failure at the moment of sending', () => {
+  const fromP2 = (round: number) => ({ from: 'p2', to: ['a1'], ballot: { round, proposer: 'p2' } });
+  const prepare = (round: number) => toLines({ type: 'prepare', ...fromP2(round), first: 1 });
+  const accept = toLines({ type: 'accept', ...fromP2(5), slot: 1, value: 'x' });
+  const retry = toLines(request('ann:1:+1'), request('ann:1:+1'));
+
+  /** Starts server 1, and returns its response. The file then loses all that was not synced before that response. */
+  async function respondAndFail(cluster: Cluster, input: string) {
+    const server = await cluster.startServer(1);
+    await cluster.sendToFirst(input);
+    const index = await server.waitFor('"ballot"');
+    await server.kill();
+    const lastSync = server.lines.slice(0, index).findLast((line) => line.startsWith('synced '));
+    truncateSync(cluster.fileOf(1), Number(lastSync?.split(' ')[1]));
+    return server.listSent().find((message) => 'ballot' in message);
+  }
+
+  const noSync: Mistake = ['disk.ts', /(appendFileSync\(.*)\s+fsyncSync\(file\);/, '$1'];
+  const lateSync: Mistake = ['server.ts', 'disk.sync();', 'queueMicrotask(disk.sync);'];
+  const noPromiseInVote: Mistake = ['disk.ts', 'acceptor.promised = vote.ballot;', ''];
+
+  test.each<[string, string, string, object, Mistake[]]>([
+    ['promise', prepare(5), prepare(4), { type: 'nack' }, [forgets('promised')]],
+    ['vote', accept, prepare(6), { accepted: [{ value: 'x' }] }, [noSync, lateSync]],
+    ['vote as a promise', accept, prepare(4), { type: 'nack' }, [noPromiseInVote]],
+    ['ballot', retry, retry, { ballot: { round: 2 } }, [forgets('started')]],
+  ])(
+    'the server remembers its %s, and a faulty server does not',
+    async (_, before, after, expected, mistakes) => {
+      const respondAfterFailure = async (mistake?: Mistake) => {
+        const cluster = await createCluster(3, mistake);
+        await respondAndFail(cluster, before);
+        return await respondAndFail(cluster, after);
+      };
+      expect(await respondAfterFailure()).toMatchObject(expected);
+      for (const mistake of mistakes) expect(await respondAfterFailure(mistake)).not.toMatchObject(expected);
+    },
+  );
+});
+
+test('malformed messages and operations neither end the server nor change the account', async () => {
+  const cluster = await createCluster(1);
+  await cluster.startServer(1);
+  await cluster.submit('+1');
+  for (const data of [
+    'GET / HTTP/1.1\r\n\r\n',
+    '{"type":"accept"',
+    Buffer.from([0xff, 0xfe, 0, 10]),
+    Buffer.alloc(65_000_000, 'x'),
+    toLines(null, [], { type: 'accept', to: ['a1'] }, { ...request('ann:1:+1'), to: 'p1' }),
+    toLines(...['no command', '__proto__:1:+1', 'acceptors=a9', 'ann:1:1e999'].map(request)),
+    toLines(request(`ann:2:+1${' '.repeat(10_000)}`)),
+  ])
+    await cluster.sendToFirst(data);
+  expect(await cluster.submit('ten', '+1')).toBe('+1: balance 2');
+});
+
+test('a torn last line loses nothing, and other damage stops the server', async () => {
+  const cluster = await createCluster(1);
+  const file = cluster.fileOf(1);
+  for (const balance of range(3)) {
+    const server = await cluster.startServer(1);
+    expect(await cluster.submit('zwölf €', '+1')).toBe(`+1: balance ${balance}`);
+    await server.kill();
+    appendFileSync(file, '{"voted":{"slot":');
+  }
+  const damaged = readFileSync(file, 'utf8').replace('"promised"', '"promisee"');
+  writeFileSync(file, damaged);
+  expect(await cluster.spawnServer(1).ended).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('1.jsonl: line 2 is damaged'),
+  });
+  expect(readFileSync(file, 'utf8')).toBe(damaged);
+});
+
+describe('after a restart with a long log', () => {
+  /** Counts per vote, because the number of retries depends on the speed of the machine. */
+  async function measure(commands: number, mistake?: Mistake) {
+    const cluster = await createCluster(3, mistake);
+    const ballot = { round: 1, proposer: 'p1' };
+    const entries = range(commands).map((slot) => ({ slot, value: `ann:${slot}:+1` }));
+    const changes = entries.map((entry) => toLines({ voted: { ...entry, ballot } }, { decided: entry }));
+    const saved = toLines({ promised: ballot }) + changes.join('');
+    writeFileSync(cluster.fileOf(2), saved);
+    writeFileSync(cluster.fileOf(3), saved);
+    const servers = await Promise.all([2, 3].map(cluster.startServer));
+    expect(await cluster.submit(...deposits(20))).toBe(`+1: balance ${commands + 20}`);
+    const sent = servers.flatMap(({ listSent }) => listSent());
+    const file = readFileSync(cluster.fileOf(2), 'utf8');
+    const appended = file.slice(saved.length);
+    return {
+      messagesAboutOldSlots: sent.filter((message) => JSON.stringify(message).includes('ann:')).length,
+      bytesPerVote: appended.length / appended.match(/"voted"/g)!.length,
+    };
+  }
+
+  test.each([1000, 10_000])('none of %d old commands is sent or written again', async (commands) => {
+    const { messagesAboutOldSlots, bytesPerVote } = await measure(commands);
+    expect(messagesAboutOldSlots).toBe(0);
+    expect(bytesPerVote).toBeLessThan(250);
+  });
+
+  test("a leader that is not among its replica's peers sends the old commands again", async () => {
+    const { messagesAboutOldSlots } = await measure(100, ['server.ts', 'peers: [leader.id, ', 'peers: [']);
+    expect(messagesAboutOldSlots).toBeGreaterThan(100);
+  });
+});
