@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Draft } from '../../src/node/embedded/draft.ts';
 import { MachineHost } from '../../src/node/embedded/machine-host.ts';
 import { Warnings } from '../../src/node/embedded/warnings.ts';
 import { StepInterrupted } from '../../src/node/runtime/user-machine.ts';
@@ -136,70 +135,15 @@ test('a node warns while its state is beyond the practical limit', () => {
   expect(host.warnings()).toEqual([expect.stringContaining('practical limit of 10 MB')]);
 });
 
-test.each(['before it reads', 'after it reads', 'after it writes'])(
-  'commands that fail %s do not repeat the log each',
-  (when) => {
-    let calls = 0;
-    const host = hostOf({
-      initial: { jobs: [], padding: 'x'.repeat(1e6) },
-      apply(state: Any, command: string) {
-        calls++;
-        if (command === 'before it reads' || (state.jobs && command === 'after it reads'))
-          throw new Error(command);
-        state.jobs.push(command);
-        if (command === 'after it writes') throw new Error(command);
-        return { state, reply: `${state.jobs.length}` };
-      },
-    });
-    host.submit(...Array(1000).fill('good'));
-    calls = 0;
-    for (let count = 1; count <= 50; count++)
-      expect([...host.submit(when), ...host.submit('good')]).toMatchObject([
-        { reason: 'machine-failed' },
-        `${1000 + count}`,
-      ]);
-    // A pause of this process ends the rehearsals early, which costs one more repetition.
-    expect(calls).toBeLessThan(when === 'before it reads' ? 200 : 10_000);
-  },
-);
-
-test('a draft behaves like the state, and leaves the state as it was', () => {
-  const edits: ((state: Any) => unknown)[] = [
-    ({ list }) => list.push({ id: list.length }),
-    ({ list }) => list.shift(),
-    ({ list }) => list.reverse().length,
-    ({ list }) => list.splice(1, 1, { id: 9 }),
-    ({ list }) => list.sort((a: Any, b: Any) => a.id - b.id),
-    ({ list }) => (list.length = 1),
-    ({ list }) => list[0].id++,
-    ({ list, byName }) => (byName.first = list[0]),
-    ({ list, byName }) => list.indexOf(byName.first),
-    ({ list }, added = { id: 7 }) => list.push(added) && list.includes(added),
-    ({ byName }) => delete byName.a,
-    ({ byName }) => (byName.a = { id: 5 }),
-    ({ byName }) => [Object.keys(byName), 'a' in byName, { ...byName }],
-    ({ frozen }) => [Array.isArray(frozen), Object.entries(frozen), frozen[0].id++],
-  ];
-  const create = () => ({
-    list: [{ id: 2 }, { id: 1 }],
-    byName: { a: { id: 3 }, b: null },
-    frozen: Object.freeze([{ id: 4 }]),
-  });
-  const attempt = (edit: (typeof edits)[number], state: unknown) => {
+test('a query that wraps its errors can clone the state', () => {
+  const query = (state: unknown) => {
     try {
-      return JSON.stringify([edit(state), state]);
-    } catch (error) {
-      return String(error);
+      return JSON.stringify(structuredClone(state));
+    } catch (cause) {
+      throw new Error('cannot list the items', { cause });
     }
   };
-  fc.assert(
-    fc.property(fc.array(fc.constantFrom(...edits)), (sequence) => {
-      const [original, plain] = [create(), create()];
-      const draft = new Draft(original, 'writable');
-      for (const edit of sequence) expect(attempt(edit, draft.state)).toBe(attempt(edit, plain));
-      expect(original).toEqual(create());
-    }),
-  );
+  expect(hostOf({ initial: [[1]], query }).read()).toBe('[[1]]');
 });
 
 test('a query can clone a part of the state, and still cannot change the state', () => {

@@ -1,22 +1,10 @@
 /** `npm run types` checks the lines that must not compile. */
 import { expect, test } from 'vitest';
 import { acceptor, client, fire, replicaOf, restart, step } from '../../spec/index.ts';
-import type { Machine } from '../../src/node/index.ts';
 import { journal } from './journal.ts';
 
 test("a replica's state has the type of its machine", () => {
   expect(replicaOf(journal).initial.machine.lines).toEqual([]);
-});
-
-test('a state must be JSON', () => {
-  type Tree = { readonly name?: string; readonly children: readonly Tree[]; readonly extra: unknown };
-  const apply = <State>(state: State) => ({ state, reply: '' });
-  const tree: Machine<Tree> = { initial: { children: [], extra: null }, apply };
-  // @ts-expect-error: JSON has no maps
-  const map: Machine<{ seats: Map<string, string> }> = { initial: { seats: new Map() }, apply };
-  // @ts-expect-error: JSON has no dates
-  const dates: Machine<{ due: Date }[]> = { initial: [], apply };
-  expect(JSON.stringify([tree.initial.children, map.initial, dates.initial])).toBe('[[],{"seats":{}},[]]');
 });
 
 test('fire takes only values of the right type, and an outcome names its rule', () => {

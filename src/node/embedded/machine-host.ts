@@ -8,7 +8,7 @@ import { describeThrownValue } from '../../input-error.ts';
 import { UnsupportedVersion } from '../../node-protocol.ts';
 import type { StoredMachine } from '../../stored-machine.ts';
 import { StepInterrupted, type UserMachine } from '../runtime/user-machine.ts';
-import { callApply, callQuery, type MachineReply, rehearseApply } from './machine-calls.ts';
+import { callApply, callQuery, type MachineReply } from './machine-calls.ts';
 import { diffRows, type SavedState, withBase, withCommand, withRows } from './saved-state.ts';
 import { findJsonProblems } from './state-guards.ts';
 import type { Warnings } from './warnings.ts';
@@ -33,8 +33,6 @@ interface Live<State> {
   /** The weight of the commands since the base, and the weight at which the next base is due. */
   weight: number;
   dueWeight: number;
-  /** The time that computing `state` has taken, and that computing it again would take. */
-  costMs: number;
 }
 
 /** A batch that the current step of the replica has applied, entirely or in part. */
@@ -58,11 +56,6 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   private batches: BatchProgress[] = [];
   private isTurnOver = () => false;
   private hasWorkedInStep = false;
-  /**
-   * A failed command may have changed the state in part, so the state must be computed again. To avoid that for the next
-   * failures, commands are first tried on a draft, until good commands have spent as much time on drafts as that costs.
-   */
-  private rehearsalBudgetMs = 0;
 
   constructor(
     machine: StateMachine<State>,
@@ -123,7 +116,6 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
       const [command, digest] = JSON.parse(row);
       const reply = this.applyToLive(live, command);
       if (typeof reply !== 'string') {
-        this.live = undefined;
         throw new UnsupportedVersion(
           `a command that was applied before now fails (${reply.text}): the data is intact, so start the node with a machine that accepts the command`,
         );
@@ -139,18 +131,9 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   }
 
   private parseBase(saved: SavedState): Live<State> {
-    const startedAt = performance.now();
     const json = saved.base.join('') || this.initialJson;
     this.checkSize(json.length);
-    const state = JSON.parse(json);
-    return {
-      saved,
-      state,
-      count: 0,
-      weight: 0,
-      dueWeight: json.length,
-      costMs: performance.now() - startedAt,
-    };
+    return { saved, state: JSON.parse(json), count: 0, weight: 0, dueWeight: json.length };
   }
 
   /** Each step gets one command further at least. */
@@ -162,7 +145,7 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   private applyInBatch(progress: BatchProgress, command: string): MachineReply {
     const live = this.load(progress.saved);
     this.interruptIfDue();
-    const reply = this.applyOrUndo(live, command);
+    const reply = this.applyToLive(live, command);
     if (typeof reply !== 'string') {
       this.warnings.add(
         'skipped-command',
@@ -182,31 +165,15 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
     return reply;
   }
 
-  private applyOrUndo(live: Live<State>, command: string): MachineReply {
-    if (this.rehearsalBudgetMs > 0) {
-      const startedAt = performance.now();
-      const { failure } = rehearseApply(this.machine, live.state, command) ?? {};
-      this.rehearsalBudgetMs = failure
-        ? Math.max(this.rehearsalBudgetMs, live.costMs)
-        : this.rehearsalBudgetMs - (performance.now() - startedAt);
-      if (failure) return failure;
-    }
-    const reply = this.applyToLive(live, command);
-    // A command that fails before it looks at the state, as malformed input does, has changed nothing.
-    if (typeof reply !== 'string' && rehearseApply(this.machine, live.state, command)?.usesState !== false) {
-      this.rehearsalBudgetMs = live.costMs;
-      this.live = undefined;
-    }
-    return reply;
-  }
-
   private applyToLive(live: Live<State>, command: string): MachineReply {
-    const startedAt = performance.now();
     const result = callApply(this.machine, live.state, command);
-    if ('reason' in result) return { reason: result.reason, text: result.text };
+    if ('reason' in result) {
+      // The command may have changed the state before it failed, so `load` must compute the state again.
+      this.live = undefined;
+      return result;
+    }
     live.state = result.state;
     live.count++;
-    live.costMs += performance.now() - startedAt;
     return result.reply;
   }
 
