@@ -58,6 +58,14 @@ test('a renewal that the peers would refuse is not used', () => {
   expectUnusable(stranger);
 });
 
+test('a start with a certificate that is not yet valid gets a warning until the certificate is valid', () => {
+  const { files } = renewWith({}, /* now */ 0);
+  const started = new CertificateFiles(files);
+  expect(started.listWarnings()).toEqual([expect.stringMatching(/will refuse this node: .*valid only from/)]);
+  vi.advanceTimersByTime(vi.getRealSystemTime());
+  expect(started.listWarnings()).toEqual([]);
+});
+
 describe(
   'with a certificate that expires in two days',
   needsTool('openssl', has('openssl', 'version')),

@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { Server } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { built, root, temporaryFolder } from '../cli/run.ts';
@@ -150,6 +151,27 @@ test(
   },
 );
 
+test.each(['EAFNOSUPPORT', 'EPERM'])('a node starts where a Unix socket fails with %s', async (code) => {
+  const listen = vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server) {
+    process.nextTick(() => this.emit('error', Object.assign(new Error(code), { code })));
+    return this;
+  });
+  onTestFinished(() => listen.mockRestore());
+  const folder = temporaryFolder();
+  const node = await start({ folder });
+  await node.submit('a');
+  await expect(start({ folder })).rejects.toThrow('already has it open');
+  await node.stop();
+  expect(await (await start({ folder })).read('')).toBe('a');
+});
+
+test('a heartbeat above the election timeout gets a warning at the start', async () => {
+  const node = await start({ folder: temporaryFolder(), settings: { heartbeat: 2000 } });
+  const expected = [expect.stringContaining('heartbeat: 2000: expected much less than election (500)')];
+  expect(node.logged).toEqual(expected);
+  expect(node.status().warnings).toEqual(expected);
+});
+
 test('a node stops acknowledging commands once its folder is deleted', async () => {
   const folder = temporaryFolder();
   const node = await start({ folder });
@@ -175,7 +197,10 @@ test(
     copyFileSync(valid.ca, own.ca);
     const node = await startPeer('n1', { tls: own });
     await startPeer('n2', { tls: valid });
-    expect(node.status().warnings).toEqual([expect.stringContaining('node.pem expires at')]);
+    expect(node.status().warnings).toEqual([
+      expect.stringContaining('node.pem expires at'),
+      expect.stringMatching(/will refuse this node: .*not signed by an authority/),
+    ]);
 
     writeFileSync(own.cert, 'half a file');
     await expect.poll(() => node.status().warnings.join()).toContain('the previous certificate stays in use');

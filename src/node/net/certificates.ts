@@ -24,6 +24,8 @@ export class CertificateFiles<T extends Pem> {
   private contents: T;
   private readAtMs = performance.now();
   private problem: string | undefined;
+  /** Why the other end would refuse the certificate that is in use. */
+  private trustProblem: string | undefined;
   /** Parsing a long file of authorities is too slow to repeat for each status. */
   private expiries: { readonly cert: number; readonly ca: number };
 
@@ -32,6 +34,7 @@ export class CertificateFiles<T extends Pem> {
     this.files = files;
     this.contents = readCertificates(files);
     this.expiries = findExpiries(this.contents);
+    this.trustProblem = findTrustProblem(files, this.contents);
   }
 
   get credentials(): T & Renewable {
@@ -40,17 +43,22 @@ export class CertificateFiles<T extends Pem> {
 
   listWarnings(now: number = Date.now()): string[] {
     this.refresh();
-    const expiring = (['cert', 'ca'] as const).flatMap((name) => {
+    const warnings = (['cert', 'ca'] as const).flatMap((name) => {
       const expiry = this.expiries[name];
       if (expiry - now > EXPIRY_WARNING_MS) return [];
       return `the certificate ${this.files[name]} ${expiry < now ? 'expired' : 'expires'} at ${new Date(expiry).toISOString()}: replace the file`;
     });
-    return this.problem ? [...expiring, `the previous certificate stays in use: ${this.problem}`] : expiring;
+    if (this.trustProblem && this.files.ca !== undefined)
+      warnings.push(`peers with the same authorities will refuse this node: ${this.trustProblem}`);
+    if (this.problem) warnings.push(`the previous certificate stays in use: ${this.problem}`);
+    return warnings;
   }
 
   private refresh(): T {
     if (performance.now() - this.readAtMs < READ_INTERVAL_MS) return this.contents;
     this.readAtMs = performance.now();
+    // A certificate that was not yet valid may be valid by now.
+    this.trustProblem &&= findTrustProblem(this.files, this.contents);
     try {
       if (!isDeepStrictEqual(mapValues<string, string>(this.files, readText), this.contents)) {
         const renewed = readCertificates(this.files);
@@ -58,6 +66,7 @@ export class CertificateFiles<T extends Pem> {
         const problem = findTrustProblem(this.files, renewed);
         if (problem && !findTrustProblem(this.files, this.contents)) throw new InputError(problem);
         this.contents = renewed;
+        this.trustProblem = problem;
         this.expiries = findExpiries(renewed);
       }
       this.problem = undefined;

@@ -65,3 +65,11 @@ export const Settings = z.strictObject({
   keptSlots: count.default(1000),
 });
 export type Settings = z.infer<typeof Settings>;
+
+/** Describes the settings that are valid, but keep a cluster from working well. */
+export function listSettingsWarnings({ heartbeat, election }: Settings): string[] {
+  if (heartbeat < election) return [];
+  return [
+    `settings: heartbeat: ${heartbeat}: expected much less than election (${election}), or the nodes keep replacing their leader`,
+  ];
+}

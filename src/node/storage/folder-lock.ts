@@ -28,20 +28,18 @@ export async function lockFolder(folder: string): Promise<() => void> {
       `${folder}: this process already has it open; wait until the other node has stopped, or give each node its own data folder`,
     );
   lockedFolders.add(realPath);
-  try {
-    const release = await takeSystemLock(realPath);
-    return () => {
-      release();
-      lockedFolders.delete(realPath);
-    };
-  } catch (error) {
+  const release = await takeSystemLock(realPath).catch(({ code }: NodeJS.ErrnoException) => {
+    // A sandbox may forbid Unix sockets, and a file system may lack `flock`. LevelDB's own lock then has to do.
+    if (code !== 'EADDRINUSE' && code !== 'EAGAIN') return undefined;
     lockedFolders.delete(realPath);
-    const { code } = error as NodeJS.ErrnoException;
-    if (code !== 'EADDRINUSE' && code !== 'EAGAIN') throw error;
     throw new StorageUnavailable(
       `${folder}: another process has it open, or another thread of this process; each node needs its own data folder`,
     );
-  }
+  });
+  return () => {
+    release?.();
+    lockedFolders.delete(realPath);
+  };
 }
 
 async function takeSystemLock(folder: string): Promise<() => void> {
@@ -61,11 +59,13 @@ async function takeSystemLock(folder: string): Promise<() => void> {
     server.close();
     closeSync(descriptor);
   };
-  // Without `exclusive`, the workers of `node:cluster` would share the socket.
-  await once(server.listen({ path, exclusive: true }), 'listening').catch((error) => {
+  try {
+    // Without `exclusive`, the workers of `node:cluster` would share the socket.
+    await once(server.listen({ path, exclusive: true }), 'listening');
+  } catch (error) {
     release();
     throw error;
-  });
+  }
   server.on('error', () => {});
   return release;
 }
