@@ -62,6 +62,8 @@ export class Link {
   protocol = PROTOCOL;
   /** Why the peer has refused the latest attempt to connect, unless the next attempt is likely to succeed. */
   refusal: string | undefined;
+  /** The bytes that this link has queued. The transport adds the bytes that arrive from the same peer. */
+  trafficBytes = 0;
   private readonly options: TransportOptions;
   private readonly peer: NodeId;
   private readonly address: Address;
@@ -237,6 +239,7 @@ export class Link {
       this.counts.lost += messages.length;
       return;
     }
+    this.trafficBytes += body.length;
     this.counts.sent += messages.length;
     (socket as Socket).write(encodeFrame((authenticator as FrameAuthenticator).sign(body)));
   }

@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { LogMessage, LogSnapshot } from '../../../spec/log/message.ts';
 import type { PeerMessage } from '../ports/interfaces.ts';
 import { getPayloadStrings } from '../ports/payload.ts';
+import { Probe } from '../ports/probe.ts';
 import { Pulse } from '../ports/pulse.ts';
 import { SnapshotFetch, SnapshotOffer, SnapshotPiece } from '../ports/snapshot-messages.ts';
 import { FIRST_PROTOCOL } from './handshake.ts';
@@ -33,7 +34,14 @@ export function createMessageDecoder(
   wholeState: z.ZodType = z.never(),
 ): MessageDecoder {
   const firstProtocolFrame = createFrameSchema(LogSnapshot.extend({ machine: wholeState }));
-  const frame = createFrameSchema(SnapshotOffer, SnapshotFetch, SnapshotPiece, Pulse, ...serviceMessages);
+  const frame = createFrameSchema(
+    SnapshotOffer,
+    SnapshotFetch,
+    SnapshotPiece,
+    Pulse,
+    Probe,
+    ...serviceMessages,
+  );
   return (protocol, bytes) =>
     protocol === FIRST_PROTOCOL
       ? firstProtocolFrame.parse(JSON.parse(bytes.toString()))

@@ -5,6 +5,7 @@
  */
 import { z } from 'zod';
 import type { LogMessage } from '../../../spec/log/message.ts';
+import type { Probe } from './probe.ts';
 import type { Pulse } from './pulse.ts';
 import type { TransferMessage } from './snapshot-messages.ts';
 
@@ -74,7 +75,7 @@ export interface ServiceMessages {}
 export type ServiceMessage = ServiceMessages[keyof ServiceMessages];
 
 /** A message between nodes: for a role of the replicated log, for the transfer of a snapshot, for flow control, or for the service. */
-export type PeerMessage = LogMessage | TransferMessage | Pulse | ServiceMessage;
+export type PeerMessage = LogMessage | TransferMessage | Pulse | Probe | ServiceMessage;
 
 /**
  * The network between nodes. It may lose, delay, duplicate and reorder messages without notice. Received
@@ -100,6 +101,8 @@ export interface Transport {
   pieceSize(peer: NodeId): number | null;
   /** Returns the version of the protocol in which messages are sent to a peer. */
   protocolOf(peer: NodeId): number;
+  /** Returns the total of the bytes that have arrived from a peer, and that were queued for that peer. */
+  countTraffic(peer: NodeId): number;
   /** Sets the nodes to communicate with. A node's addresses are null if the replicated log lacks them. */
   setNodes(nodes: ReadonlyMap<NodeId, Addresses | null>): void;
 }

@@ -42,11 +42,24 @@ export class Liveness {
     const { flow, roles, router } = this.parts;
     const { self, nodes } = router.actors;
     if (roles.leader.state.phase === 'prepare') return nodes.some((id) => id !== self && flow.isSlow(id));
+    const { candidate } = this;
+    if (candidate !== null && flow.isSlow(candidate)) return true;
+    return router.leader !== null && router.leader !== self && flow.isBusy(router.leader);
+  }
+
+  /** The other node whose heartbeats this node is waiting for. */
+  get awaitedLeader(): NodeId | null {
+    const { roles, router } = this.parts;
+    return roles.leader.state.phase === 'idle' ? (this.candidate ?? router.leader) : null;
+  }
+
+  /** The other node that has this node's promise, but has not yet sent a heartbeat in that ballot. */
+  private get candidate(): NodeId | null {
+    const { roles, router } = this.parts;
     const { promised } = roles.acceptor.state;
     const isNewBallot = promised && compareBallots(promised, roles.leader.state.following) > 0;
-    const candidate = isNewBallot ? nodeOf(promised.proposer) : null;
-    if (candidate !== null && candidate !== self && flow.isSlow(candidate)) return true;
-    return router.leader !== null && router.leader !== self && flow.isBusy(router.leader);
+    const node = isNewBallot ? nodeOf(promised.proposer) : null;
+    return node === router.actors.self ? null : node;
   }
 
   /** Returns whether a majority would have responded by now to the leader's requests of that time. */

@@ -32,6 +32,8 @@ export interface HostEnvironment {
   /** Returns the options with which a node starts. Called again for each restart. */
   getNodeOptions(node: NodeId): Omit<NodeOptions, 'id' | 'failed'>;
   send(from: NodeId, to: NodeId, messages: readonly PeerMessage[]): void;
+  /** See `Transport.countTraffic`. Only a network of limited bandwidth needs to count. */
+  countTraffic?(node: NodeId, peer: NodeId): number;
   /**
    * Adds an event to the simulation's digest, the hash of all events that shows whether two runs are equal.
    */
@@ -263,6 +265,7 @@ export class Host<Node = Runtime> {
         setNodes: () => {},
         pieceSize: () => this.environment.pieceBytes ?? 300,
         protocolOf: () => this.environment.protocol ?? PROTOCOL,
+        countTraffic: (peer) => this.environment.countTraffic?.(this.id, peer) ?? 0,
         send: (to, messages) => {
           // Pulses are so frequent that most crashes would hit them instead of a write.
           const isAlive =

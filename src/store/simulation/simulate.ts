@@ -139,6 +139,7 @@ class Simulation {
         ...(mutant?.roles ? { roles: mutant.roles } : {}),
       }),
       send: (from, to, messages) => this.network.send(from, to, JSON.stringify(messages)),
+      countTraffic: (node, peer) => this.network.countTraffic(node, peer),
       recordEvent: hashEvent,
       countEffect: count,
       onNodeDied: (node) => this.handleNodeDeath(node),

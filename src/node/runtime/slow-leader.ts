@@ -1,0 +1,174 @@
+/**
+ * Ends a follower's patience with a leader whose links alone are slow. A time limit cannot do that well: if all links
+ * are slow, an election only throws away the transfer in progress. So a follower whose leader lags sends probes to the
+ * other voters, and starts a ballot only if it reaches a majority much faster than it reaches the leader.
+ */
+import { PROBE_PROTOCOL } from '../../node-protocol.ts';
+import type { Clock, NodeId, Transport } from '../ports/interfaces.ts';
+import type { Probe } from '../ports/probe.ts';
+import { type FlowControl, MAX_ECHO_HEARTBEATS } from './flow-control.ts';
+import type { Settings } from './settings.ts';
+
+/** A leader that lags at this speed has too much work, and another leader would have the same work. */
+const FAST_LINK_BYTES_PER_MS = 1000;
+const REQUIRED_SPEEDUP = 4;
+/** Probes start at this size and double, so that a slow link fails the test before the probes clog the link. */
+const FIRST_PROBE_BYTES = 8 * 1024;
+/** A throttled link may let a burst through at full speed, so a single probe proves nothing. */
+const PROBES_PER_TEST = 12;
+const MAX_PROBE_BYTES = 1024 * 1024;
+/** A probe may take this share of the leader's lag, so that distant voters also pass the test in the end. */
+const PROBE_TIMEOUT_PER_LAG = 1 / 32;
+/** The pause after a test, as a multiple of the probes' timeout. */
+const PAUSE_TIMEOUTS = 20;
+/** Time without a lag makes up for this share of as much time with a lag, so that a stream of short lags adds up. */
+const RECOVERY_RATE = 1 / 4;
+/** Earlier ballots are forgotten after this time without a lag. */
+const CALM_MS = 30_000;
+
+interface SlowLeaderParts {
+  readonly id: NodeId;
+  readonly flow: FlowControl;
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly settings: Pick<Settings, 'heartbeat' | 'election'>;
+}
+
+/** The bytes that this node had exchanged with the leader up to some time. */
+interface TrafficSample {
+  readonly at: number;
+  readonly bytes: number;
+}
+
+interface Lag {
+  readonly durationMs: number;
+  /** The highest speed that the link can have had during the lag. */
+  readonly bytesPerMs: number;
+}
+
+/** A voter passes a test by returning `PROBES_PER_TEST` probes in a row, each within the timeout. */
+interface SpeedTest {
+  readonly timeoutMs: number;
+  readonly maxProbeBytes: number;
+  /** The probe that each voter has yet to return. */
+  readonly pending: Map<NodeId, { readonly at: number; readonly index: number }>;
+  passedCount: number;
+}
+
+export class SlowLeaderDetector {
+  private readonly parts: SlowLeaderParts;
+  private leader: NodeId | null = null;
+  /** One sample for each tick that the leader has not yet echoed. The age of the first sample is the leader's *lag*. */
+  private samples: TrafficSample[] = [];
+  private laggingMs = 0;
+  private lastLagAt = Number.NEGATIVE_INFINITY;
+  private test: SpeedTest | undefined;
+  private nextTestAt = Number.NEGATIVE_INFINITY;
+  /** Each ballot doubles the pause after a test, so that even misleading probes leave time for any transfer. */
+  private ballotCount = 0;
+
+  constructor(parts: SlowLeaderParts) {
+    this.parts = parts;
+  }
+
+  /**
+   * Returns whether this node should start a ballot now.
+   *
+   * @param leader the leader or candidate that this node is waiting for
+   */
+  poll(now: number, leader: NodeId | null, voters: readonly NodeId[]): boolean {
+    const { id, settings } = this.parts;
+    const elapsedMs = now - (this.samples.at(-1)?.at ?? now);
+    // A node that was blocked itself cannot tell whether its leader has lagged meanwhile.
+    if (leader !== this.leader || elapsedMs > settings.election) this.watch(leader);
+    if (leader === null || !voters.includes(id)) return false;
+
+    if (now - this.lastLagAt > CALM_MS) this.ballotCount = 0;
+    const lag = this.measureLag(now, leader);
+    if (lag) {
+      this.lastLagAt = now;
+      this.laggingMs = Math.min(this.laggingMs + elapsedMs, settings.election);
+    } else this.laggingMs = Math.max(this.laggingMs - RECOVERY_RATE * elapsedMs, 0);
+
+    if (this.test) return this.judgeTest(now, this.test, voters.length);
+    if (lag && this.laggingMs === settings.election && now >= this.nextTestAt) this.startTest(lag, voters);
+    return false;
+  }
+
+  handleProbe(from: NodeId, probe: Probe): void {
+    const { transport, clock } = this.parts;
+    if (!probe.isResponse) {
+      if (transport.protocolOf(from) >= PROBE_PROTOCOL)
+        transport.send(from, [{ ...probe, isResponse: true }]);
+      return;
+    }
+    const { test } = this;
+    const sent = test?.pending.get(from);
+    if (!test || sent?.at !== probe.at || clock.now() - sent.at > test.timeoutMs) return;
+    test.pending.delete(from);
+    if (sent.index + 1 === PROBES_PER_TEST) test.passedCount++;
+    else this.sendProbe(test, from, sent.index + 1);
+  }
+
+  private watch(leader: NodeId | null): void {
+    this.leader = leader;
+    this.samples = [];
+    this.laggingMs = 0;
+    this.test = undefined;
+  }
+
+  /** Returns the leader's lag and the speed of its link, if the lag is long and the link may be the cause. */
+  private measureLag(now: number, leader: NodeId): Lag | undefined {
+    const { flow, transport, settings } = this.parts;
+    const latest = { at: now, bytes: transport.countTraffic(leader) };
+    while (this.samples[0] && !flow.isBehind(leader, this.samples[0].at)) this.samples.shift();
+    const [oldest = latest] = this.samples;
+    this.samples.push(latest);
+
+    const durationMs = now - oldest.at;
+    if (durationMs <= MAX_ECHO_HEARTBEATS * settings.heartbeat + settings.election) return undefined;
+    const bytesPerMs = (latest.bytes - oldest.bytes) / durationMs;
+    if (bytesPerMs >= FAST_LINK_BYTES_PER_MS || flow.mayBeBlocked(leader)) return undefined;
+    return { durationMs, bytesPerMs };
+  }
+
+  private startTest({ durationMs, bytesPerMs }: Lag, voters: readonly NodeId[]): void {
+    const { id, flow, transport, settings } = this.parts;
+    // A link that is carrying much data would fail the test, and the probes would only delay that data.
+    const peers = voters
+      .filter((voter) => voter !== id && voter !== this.leader)
+      .filter((voter) => transport.protocolOf(voter) >= PROBE_PROTOCOL && !flow.isSlow(voter));
+    if (!isMajorityWithSelf(peers.length, voters.length)) return;
+
+    const timeoutMs = Math.max(settings.election / 2, PROBE_TIMEOUT_PER_LAG * durationMs);
+    // A probe crosses its link twice.
+    const neededBytes = Math.ceil((REQUIRED_SPEEDUP * bytesPerMs * timeoutMs) / 2);
+    const maxProbeBytes = Math.min(Math.max(neededBytes, FIRST_PROBE_BYTES), MAX_PROBE_BYTES);
+    this.test = { timeoutMs, maxProbeBytes, pending: new Map(), passedCount: 0 };
+    for (const peer of peers) this.sendProbe(this.test, peer, 0);
+  }
+
+  private sendProbe({ pending, maxProbeBytes }: SpeedTest, to: NodeId, index: number): void {
+    const at = this.parts.clock.now();
+    const padding = '.'.repeat(Math.min(FIRST_PROBE_BYTES * 2 ** index, maxProbeBytes));
+    pending.set(to, { at, index });
+    this.parts.transport.send(to, [{ type: 'probe', at, isResponse: false, padding }]);
+  }
+
+  /** Returns whether a majority has passed the test, and ends the test once its result is certain. */
+  private judgeTest(
+    now: number,
+    { pending, passedCount, timeoutMs }: SpeedTest,
+    voterCount: number,
+  ): boolean {
+    const hasPassed = isMajorityWithSelf(passedCount, voterCount);
+    if (!hasPassed && [...pending.values()].some(({ at }) => now - at <= timeoutMs)) return false;
+    this.test = undefined;
+    this.nextTestAt = now + PAUSE_TIMEOUTS * timeoutMs * 2 ** this.ballotCount;
+    if (hasPassed) this.ballotCount++;
+    return hasPassed;
+  }
+}
+
+const isMajorityWithSelf = (peerCount: number, voterCount: number): boolean =>
+  2 * (peerCount + 1) > voterCount;
