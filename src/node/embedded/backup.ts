@@ -1,22 +1,26 @@
 /** Saves the state of a user's machine as a JSON file, which can be the initial state of a new cluster. */
-import { realpathSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep, setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { InputError } from '../../input-error.ts';
 import { StorageError } from '../ports/interfaces.ts';
 import { StepInterrupted } from '../runtime/user-machine.ts';
 import { readIdentity } from '../storage/identity.ts';
-import { openStorage } from '../storage/open.ts';
-import { replaceFile } from '../storage/replace-file.ts';
+import { OUTVOTED_FILE, openStorage } from '../storage/open.ts';
 import { parseDurableState } from '../storage/rows.ts';
+import { writeBackupFile } from './backup-file.ts';
 import { serializeInitialState } from './initial-state.ts';
 import { MachineHost } from './machine-host.ts';
+import { isMarkedOutvoted } from './majority.ts';
 import { describeMachine, type Machine } from './options.ts';
+import { sendRequest } from './requests.ts';
+import type { MachineRuntime } from './runtime.ts';
 import type { SavedState } from './saved-state.ts';
 import { findJsonProblems } from './state-guards.ts';
 import { Warnings } from './warnings.ts';
 
 const TURN_MS = 10;
+/** Peers that are down, or that have an earlier protocol, never send the digests for which a backup waits. */
+const MAX_COMPARISON_TURNS = 200;
 
 /** The state of a replica after a slot. */
 export interface BackupSource {
@@ -28,7 +32,25 @@ export interface BackupSource {
   readonly announceWork?: (chars: number) => void;
 }
 
-/** @throws StorageError if the folder is in use, is damaged, or belongs to another machine */
+/** @throws StorageError if the node is outvoted */
+export async function readRunningNode(
+  machine: Machine<unknown>,
+  folder: string,
+  runtime: MachineRuntime,
+): Promise<BackupSource> {
+  await sendRequest(runtime, { kind: 'query', text: null });
+  const { savedState: saved } = runtime;
+  const { applied: slot } = runtime.status();
+  // The last command may have made this node differ, and the peers' digests of its slot are still to come.
+  for (let turn = 0; turn < MAX_COMPARISON_TURNS && !runtime.hasCompared(slot); turn++) await sleep(TURN_MS);
+  if (runtime.isOutvoted)
+    throw new StorageError(
+      `backup: the state of ${runtime.id} differs from that of a majority: back up another node`,
+    );
+  return { machine, folder, saved, slot, announceWork: (chars) => runtime.announceWork(chars) };
+}
+
+/** @throws StorageError if the folder is in use, is damaged, or belongs to another machine or an outvoted node */
 export async function readStoppedNode(machine: Machine<unknown>, folder: string): Promise<BackupSource> {
   const identity = readIdentity(folder);
   if (!identity) throw new StorageError(`${folder} has no data of a node`);
@@ -36,6 +58,10 @@ export async function readStoppedNode(machine: Machine<unknown>, folder: string)
   const name = describeMachine(machine, initialJson);
   if (!identity.cluster.startsWith(name))
     throw new StorageError(`${folder}: data of cluster ${identity.cluster}; expected ${name}`);
+  if (isMarkedOutvoted(folder))
+    throw new StorageError(
+      `backup: the state of ${identity.node} differs from that of a majority: back up another node, or delete ${join(folder, OUTVOTED_FILE)} to save this state anyway`,
+    );
   const storage = await openStorage({
     folder,
     cluster: identity.cluster,
@@ -57,8 +83,6 @@ export async function writeBackup(
   { machine, folder, saved, announceWork }: BackupSource,
   file: string,
 ): Promise<void> {
-  if (`${realpathSync(dirname(resolve(file)))}${sep}`.startsWith(`${realpathSync(folder)}${sep}`))
-    throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
   const initialJson = serializeInitialState(folder, machine.initial);
   const warnings = new Warnings(() => {});
   const host = new MachineHost(machine, warnings, initialJson);
@@ -73,7 +97,7 @@ export async function writeBackup(
   announceWork?.(chars);
   const { notJson } = findJsonProblems(state, 'state');
   if (notJson) throw new InputError(`backup: ${notJson}`);
-  replaceFile(file, `${JSON.stringify(state)}\n`);
+  writeBackupFile(file, { folder, initialJson, stateJson: JSON.stringify(state) });
 }
 
 async function loadInTurns(host: MachineHost<unknown>, saved: SavedState): Promise<unknown> {

@@ -11,7 +11,9 @@ import type { SavedState } from './saved-state.ts';
 import type { Warnings } from './warnings.ts';
 
 const KEPT_SLOTS = 4096;
-const MAX_SLOTS_PER_MESSAGE = 64;
+/** A message has the latest slots, and a sample of the earlier ones, so that busy peers have some slots in common. */
+const LATEST_SLOTS_PER_MESSAGE = 64;
+const SAMPLED_SLOT_INTERVAL = 7;
 const DIGEST_CHARS = 12;
 
 /** `replies` is null if the node has applied several slots in one step, or has not applied this slot itself. */
@@ -47,7 +49,7 @@ export class DigestHistory {
     this.warnings = warnings;
   }
 
-  record(replica: Applied): void {
+  record(replica: Applied): SlotDigest {
     const { previous } = this;
     this.previous = replica;
     const digest = {
@@ -59,11 +61,15 @@ export class DigestHistory {
     if (this.bySlot.size >= 2 * KEPT_SLOTS)
       for (const slot of [...this.bySlot.keys()].slice(0, KEPT_SLOTS)) this.bySlot.delete(slot);
     this.unsent.push(digest);
+    return digest;
   }
 
   /** Returns the digests since the last message. The latest digest is repeated, for peers that were behind or down. */
   createMessage(): Digests {
-    const slots = this.unsent.slice(-MAX_SLOTS_PER_MESSAGE);
+    const latestFrom = this.unsent.length - LATEST_SLOTS_PER_MESSAGE;
+    const slots = this.unsent.filter(
+      ({ slot }, index) => index >= latestFrom || slot % SAMPLED_SLOT_INTERVAL === 0,
+    );
     this.unsent = slots.slice(-1);
     return { type: 'digests', slots };
   }

@@ -24,7 +24,7 @@ export const Identity = z.object({ format: z.int(), cluster: z.string(), node: N
 export type Identity = z.infer<typeof Identity>;
 type Owner = Omit<Identity, 'format'> & { readonly explainOtherCluster?: OtherClusterExplainer };
 
-const identityPath = (folder: string): string => join(folder, 'identity.json');
+export const identityPath = (folder: string): string => join(folder, 'identity.json');
 
 /**
  * Reads and checks the identity of a folder. Returns null if the folder has no identity.json.

@@ -1,0 +1,72 @@
+/**
+ * A node is *outvoted* if a majority of the voters agree on a state that differs from its own. Such a node must give
+ * its state to nobody. The node stays outvoted while those voters are down, because that is when they fall behind and
+ * will need a snapshot.
+ */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { getOrAdd } from '../../collections.ts';
+import { toStorageError } from '../ports/disk-error.ts';
+import type { NodeId } from '../ports/interfaces.ts';
+import { OUTVOTED_FILE } from '../storage/open.ts';
+import { replaceFile } from '../storage/replace-file.ts';
+
+const MAX_OPEN_SLOTS = 8192;
+
+export class MajorityTally {
+  isOutvoted: boolean;
+  /** The latest slot whose digests have shown whether this node is outvoted. */
+  judgedSlot = -1;
+  private readonly self: NodeId;
+  /** The digest of each node's state, for the slots after `judgedSlot`. A peer may be ahead of this node. */
+  private readonly openSlots = new Map<number, Map<NodeId, string>>();
+
+  constructor(self: NodeId, wasOutvoted: boolean) {
+    this.self = self;
+    this.isOutvoted = wasOutvoted;
+  }
+
+  add(node: NodeId, slot: number, digest: string, voters: readonly NodeId[]): void {
+    if (slot <= this.judgedSlot) return;
+    if (this.openSlots.size >= MAX_OPEN_SLOTS) this.openSlots.clear();
+    const digests = getOrAdd(this.openSlots, slot, () => new Map<NodeId, string>()).set(node, digest);
+    const isOutvoted = this.judge(digests, voters);
+    if (isOutvoted === undefined) return;
+    this.isOutvoted = isOutvoted;
+    this.judgedSlot = slot;
+    for (const open of this.openSlots.keys()) {
+      if (open > slot) break;
+      this.openSlots.delete(open);
+    }
+  }
+
+  /** Returns whether the digests of one slot outvote this node, or undefined if they leave that open. */
+  private judge(digests: ReadonlyMap<NodeId, string>, voters: readonly NodeId[]): boolean | undefined {
+    const own = digests.get(this.self);
+    if (own === undefined) return undefined;
+    const votes = voters.map((voter) => digests.get(voter));
+    const countVotes = (digest: string | undefined) => votes.filter((vote) => vote === digest).length;
+    const isMajority = (count: number) => 2 * count > voters.length;
+    if (isMajority(countVotes(own))) return false;
+
+    const rivals = [...new Set(votes)].filter((vote) => vote !== undefined && vote !== own);
+    const rivalCount = Math.max(0, ...rivals.map(countVotes));
+    if (isMajority(rivalCount)) return true;
+    // A tie with a single rival, as while a lost voter is being replaced, does not show that this node is right again.
+    const areRivalsSplit = rivals.length > 1 && !isMajority(rivalCount + countVotes(undefined));
+    return areRivalsSplit ? false : undefined;
+  }
+}
+
+export const isMarkedOutvoted = (folder: string): boolean => existsSync(join(folder, OUTVOTED_FILE));
+
+/** Records the verdict in the node's folder, for the next start and for a backup of the stopped node. */
+export function markOutvoted(folder: string, isOutvoted: boolean): void {
+  const file = join(folder, OUTVOTED_FILE);
+  try {
+    if (isOutvoted) replaceFile(file, 'The state of this node differs from that of a majority.\n');
+    else rmSync(file, { force: true });
+  } catch (error) {
+    throw toStorageError(folder, error as Error);
+  }
+}
