@@ -6,7 +6,7 @@
 import { PROBE_PROTOCOL } from '../../node-protocol.ts';
 import type { Clock, NodeId, Transport } from '../ports/interfaces.ts';
 import type { Probe } from '../ports/probe.ts';
-import { type FlowControl, MAX_ECHO_HEARTBEATS } from './flow-control.ts';
+import type { FlowControl, Lag } from './flow-control.ts';
 import type { Settings } from './settings.ts';
 
 /** A leader that lags at this speed has too much work, and another leader would have the same work. */
@@ -23,27 +23,17 @@ const PROBE_TIMEOUT_PER_LAG = 1 / 32;
 const PAUSE_TIMEOUTS = 20;
 /** Time without a lag makes up for this share of as much time with a lag, so that a stream of short lags adds up. */
 const RECOVERY_RATE = 1 / 4;
-/** Earlier ballots are forgotten after this time without a lag. */
+/** Earlier ballots are forgotten once this node has followed for so long without a lag. */
 const CALM_MS = 30_000;
+/** Without this pause, the two ends of a single slow link would keep replacing each other. */
+const PAUSE_AFTER_LEADING_MS = 20_000;
 
 interface SlowLeaderParts {
   readonly id: NodeId;
   readonly flow: FlowControl;
   readonly transport: Transport;
   readonly clock: Clock;
-  readonly settings: Pick<Settings, 'heartbeat' | 'election'>;
-}
-
-/** The bytes that this node had exchanged with the leader up to some time. */
-interface TrafficSample {
-  readonly at: number;
-  readonly bytes: number;
-}
-
-interface Lag {
-  readonly durationMs: number;
-  /** The highest speed that the link can have had during the lag. */
-  readonly bytesPerMs: number;
+  readonly settings: Pick<Settings, 'election'>;
 }
 
 /** A voter passes a test by returning `PROBES_PER_TEST` probes in a row, each within the timeout. */
@@ -58,13 +48,12 @@ interface SpeedTest {
 export class SlowLeaderDetector {
   private readonly parts: SlowLeaderParts;
   private leader: NodeId | null = null;
-  /** One sample for each tick that the leader has not yet echoed. The age of the first sample is the leader's *lag*. */
-  private samples: TrafficSample[] = [];
+  private lastPollAt = Number.NEGATIVE_INFINITY;
   private laggingMs = 0;
-  private lastLagAt = Number.NEGATIVE_INFINITY;
+  private calmSince = Number.NEGATIVE_INFINITY;
   private test: SpeedTest | undefined;
   private nextTestAt = Number.NEGATIVE_INFINITY;
-  /** Each ballot doubles the pause after a test, so that even misleading probes leave time for any transfer. */
+  /** Each ballot doubles the pauses, so that even misleading probes leave time for any transfer. */
   private ballotCount = 0;
 
   constructor(parts: SlowLeaderParts) {
@@ -74,24 +63,37 @@ export class SlowLeaderDetector {
   /**
    * Returns whether this node should start a ballot now.
    *
-   * @param leader the leader or candidate that this node is waiting for
+   * @param leader the leader or candidate that this node is waiting for, or this node if it leads
    */
   poll(now: number, leader: NodeId | null, voters: readonly NodeId[]): boolean {
-    const { id, settings } = this.parts;
-    const elapsedMs = now - (this.samples.at(-1)?.at ?? now);
+    const { id, flow, settings } = this.parts;
+    const elapsedMs = now - this.lastPollAt;
+    this.lastPollAt = now;
     // A node that was blocked itself cannot tell whether its leader has lagged meanwhile.
-    if (leader !== this.leader || elapsedMs > settings.election) this.watch(leader);
+    if (leader !== this.leader || elapsedMs > settings.election) {
+      this.leader = leader;
+      this.laggingMs = 0;
+      this.test = undefined;
+      return false;
+    }
     if (leader === null || !voters.includes(id)) return false;
+    if (leader === id) {
+      this.calmSince = now;
+      this.nextTestAt = now + PAUSE_AFTER_LEADING_MS * 2 ** this.ballotCount;
+      return false;
+    }
 
-    if (now - this.lastLagAt > CALM_MS) this.ballotCount = 0;
-    const lag = this.measureLag(now, leader);
-    if (lag) {
-      this.lastLagAt = now;
+    if (now - this.calmSince > CALM_MS) this.ballotCount = 0;
+    const lag = flow.measureLag(leader, now);
+    const isLinkSlow = lag !== undefined && lag.bytesPerMs < FAST_LINK_BYTES_PER_MS;
+    if (isLinkSlow) {
+      this.calmSince = now;
       this.laggingMs = Math.min(this.laggingMs + elapsedMs, settings.election);
     } else this.laggingMs = Math.max(this.laggingMs - RECOVERY_RATE * elapsedMs, 0);
 
     if (this.test) return this.judgeTest(now, this.test, voters.length);
-    if (lag && this.laggingMs === settings.election && now >= this.nextTestAt) this.startTest(lag, voters);
+    if (isLinkSlow && this.laggingMs === settings.election && now >= this.nextTestAt)
+      this.startTest(lag, voters);
     return false;
   }
 
@@ -108,28 +110,6 @@ export class SlowLeaderDetector {
     test.pending.delete(from);
     if (sent.index + 1 === PROBES_PER_TEST) test.passedCount++;
     else this.sendProbe(test, from, sent.index + 1);
-  }
-
-  private watch(leader: NodeId | null): void {
-    this.leader = leader;
-    this.samples = [];
-    this.laggingMs = 0;
-    this.test = undefined;
-  }
-
-  /** Returns the leader's lag and the speed of its link, if the lag is long and the link may be the cause. */
-  private measureLag(now: number, leader: NodeId): Lag | undefined {
-    const { flow, transport, settings } = this.parts;
-    const latest = { at: now, bytes: transport.countTraffic(leader) };
-    while (this.samples[0] && !flow.isBehind(leader, this.samples[0].at)) this.samples.shift();
-    const [oldest = latest] = this.samples;
-    this.samples.push(latest);
-
-    const durationMs = now - oldest.at;
-    if (durationMs <= MAX_ECHO_HEARTBEATS * settings.heartbeat + settings.election) return undefined;
-    const bytesPerMs = (latest.bytes - oldest.bytes) / durationMs;
-    if (bytesPerMs >= FAST_LINK_BYTES_PER_MS || flow.mayBeBlocked(leader)) return undefined;
-    return { durationMs, bytesPerMs };
   }
 
   private startTest({ durationMs, bytesPerMs }: Lag, voters: readonly NodeId[]): void {
