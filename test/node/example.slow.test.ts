@@ -2,12 +2,25 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { budget } from '../budget.ts';
-import { built, root } from '../cli/run.ts';
+import { built, root, temporaryFolder } from '../cli/run.ts';
 import { needsPosix } from '../needs.ts';
+import { start } from './cluster.ts';
 import { readExample, startJobQueue } from './job-queue.ts';
 
 test.each(['queue.mjs', 'single.mjs', 'cluster.mjs'])('the guide shows %s', (name) => {
   expect(readFileSync(join(root, 'docs/your-own-server.md'), 'utf8')).toContain(readExample(name));
+});
+
+test("a rollback to the guide's queue is refused instead of losing a newer command", async () => {
+  const { queue } = await import(join(root, 'docs/examples/job-queue/queue.mjs'));
+  const apply = (state: object, command: string) =>
+    command === 'clear' ? { state: { ...state, jobs: {} }, reply: 'ok' } : queue.apply(state, command);
+  const newer = { folder: temporaryFolder(), machine: { ...queue, apply } };
+  const node = await start(newer);
+  for (const command of [`add ${'x'.repeat(2000)}`, 'clear']) await node.submit(command);
+  await node.stop();
+  await expect(start({ ...newer, machine: queue })).rejects.toThrow(/unknown command.*the data is intact/);
+  expect(await (await start(newer)).read('list')).toBe('[]');
 });
 
 test('no acknowledged job is lost or repeated through kills and pauses', needsPosix, async () => {

@@ -35,11 +35,11 @@ test('the folders that 0.3.0 has written open whole, at other addresses', async 
   }
 });
 
-test(
-  'a rolling upgrade from 0.3.0 under load, with a rollback halfway, loses no job',
+test.for([RELEASES.embedded, RELEASES.protocol5])(
+  'a rolling upgrade from %s under load, with a rollback halfway, loses no job',
   skipUnless(hasHistory, 'the git history is missing'),
-  async () => {
-    const released = dirname(dirname(dirname(buildRelease(RELEASES.embedded, temporaryFolder()))));
+  async (commit) => {
+    const released = dirname(dirname(dirname(buildRelease(commit, temporaryFolder()))));
     const queue = await startJobQueue(released);
     const steps = [
       [0, built],

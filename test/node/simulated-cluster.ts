@@ -43,6 +43,7 @@ export async function startCluster(options: ClusterOptions = {}) {
     hosts[nodes.indexOf(to)]?.deliver(from, text),
   );
   let sentChars = 0;
+  let pieceCount = 0;
   const environment: HostEnvironment = {
     scheduler,
     seed,
@@ -53,6 +54,7 @@ export async function startCluster(options: ClusterOptions = {}) {
     getNodeOptions: () => ({ nodes, settings: Settings.parse(settings) }),
     send(from, to, messages) {
       const text = JSON.stringify(messages);
+      pieceCount += messages.filter(({ type }) => type === 'snapshot-piece').length;
       sentChars += text.length;
       network.send(from, to, text);
     },
@@ -109,5 +111,6 @@ export async function startCluster(options: ClusterOptions = {}) {
     statuses,
     countBallots,
     countCopies,
+    countPieces: () => pieceCount,
   };
 }

@@ -177,7 +177,7 @@ test('a node stops acknowledging commands once its folder is deleted', async () 
   const node = await start({ folder });
   await node.submit('a');
   rmSync(folder, { recursive: true });
-  await vi.waitFor(() => expect(node.submit('b')).rejects.toThrow(), 60_000);
+  await vi.waitFor(() => expect(node.submit('b')).rejects.toThrow('the node has stopped'), 60_000);
   expect((await node.stopped)?.message).toContain('was deleted');
 });
 

@@ -14,7 +14,7 @@ test('fire takes only values of the right type, and an outcome names its rule', 
     message: { type: 'prepare', from: 'p1', to: ['a1'], ballot: { round: 1, proposer: 'p1' } },
   };
   // @ts-expect-error: the type is misspelt
-  expect(() => fire(acceptor, context, acceptor.initial, { type: 'recieve' })).toThrow();
+  expect(() => fire(acceptor, context, acceptor.initial, { type: 'recieve' })).toThrow(TypeError);
   const { rule } = step(acceptor, context, acceptor.initial, event);
   // @ts-expect-error: the acceptor has no such rule
   expect([rule === '1b', rule === 'folow']).toEqual([true, false]);

@@ -19,7 +19,7 @@ test('requests reach ports that fetch refuses', async () => {
   }
   const { port } = server.address() as { port: number };
   const url = `http://127.0.0.1:${port}/`;
-  await expect(fetch(url)).rejects.toThrow();
+  await expect(fetch(url)).rejects.toMatchObject({ cause: { message: 'bad port' } });
   const options = { method: 'POST', headers: { authorization: 'me' }, body: 'ü' } as const;
   const answer = await fetchFromNode(url, options);
   expect([answer.status, answer.ok, answer.headers.get('x-own')]).toEqual([409, false, 'a']);

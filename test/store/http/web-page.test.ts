@@ -59,8 +59,8 @@ describe('an HTTP request with commands in its body', () => {
     'executes nothing and logs one warning if the method is %s',
     async (method) => {
       const { port, executed, warnings } = await serve();
-      await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow();
-      await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow();
+      await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow('fetch failed');
+      await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow('fetch failed');
       expect(executed).toEqual([]);
       expect(warnings).toEqual([expect.stringMatching(/^closed a connection that sent an HTTP request/)]);
     },

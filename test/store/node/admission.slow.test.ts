@@ -177,6 +177,6 @@ test.each([
   const sendAll = async () => {
     for (const request of [...requests, ['PING']]) await client.send(...request);
   };
-  await expect(sendAll()).rejects.toThrow();
+  await expect(sendAll()).rejects.toThrow(/the connection is closed|ECONNRESET|EPIPE/);
   expect(server.warnings).toEqual([expect.stringMatching(/^clients hold more memory/)]);
 });

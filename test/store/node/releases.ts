@@ -10,6 +10,7 @@ export const RELEASES = {
   protocol3: '53038f0',
   protocol4: '0bf596a',
   embedded: '03144a9',
+  protocol5: '1b0eff8',
 } as const;
 
 /** False in a shallow clone or an unpacked archive. */

@@ -37,7 +37,7 @@ test('with TLS, nodes connect to each other and serve only clients that complete
   await client.close();
   const plain = createClient({ url: `redis://${address}`, socket: { reconnectStrategy: false } });
   plain.on('error', () => {});
-  await expect(plain.connect()).rejects.toThrow();
+  await expect(plain.connect()).rejects.toThrow(/Socket closed unexpectedly|ECONNRESET/);
   const stranger = readFileSync(fixture('stranger.pem'), 'utf8');
   const wary = createClient({
     url: `rediss://${address}`,

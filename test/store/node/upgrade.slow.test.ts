@@ -101,7 +101,10 @@ describe('with released versions', skipUnless(hasHistory, 'the git history is mi
     }
   });
 
-  const lastReleases = budget({ ci: [RELEASES.embedded], night: [RELEASES.protocol4, RELEASES.embedded] });
+  const lastReleases = budget({
+    ci: [RELEASES.embedded, RELEASES.protocol5],
+    night: [RELEASES.protocol4, RELEASES.embedded, RELEASES.protocol5],
+  });
   test.each(lastReleases)(
     'a rolling upgrade from %s under load loses nothing, and the replicas agree',
     async (commit) => {

@@ -20,3 +20,21 @@ test('replaceFile writes the whole text although each write takes only one byte'
   replaceFile(file, '{"node":"n1"}');
   expect(fs.readFileSync(file, 'utf8')).toBe('{"node":"n1"}');
 });
+
+test('replaceFile keeps the old file, and leaves no other file, if the disk is full', () => {
+  const folder = temporaryFolder();
+  const file = join(folder, 'state.json');
+  replaceFile(file, 'old');
+  const spy = vi.spyOn(fs, 'fsyncSync').mockImplementation(() => {
+    throw new Error('ENOSPC');
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+
+  expect(() => replaceFile(file, 'new')).toThrow('ENOSPC');
+  expect(fs.readdirSync(folder)).toEqual(['state.json']);
+  expect(fs.readFileSync(file, 'utf8')).toBe('old');
+});

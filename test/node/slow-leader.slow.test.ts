@@ -1,0 +1,97 @@
+/** Both sides of a follower's patience: a leader is replaced if only its links are slow, and stays otherwise. */
+import { expect, test } from 'vitest';
+import { startCluster } from './simulated-cluster.ts';
+
+const PACKET_CHARS = 1400;
+const HUGE = 'x'.repeat(800_000);
+const counter = { initial: 0, apply: (count: number) => ({ state: count + 1, reply: '' }) };
+
+async function startWithSlowLinks(
+  slow: 'leader' | 'follower' | 'all',
+  { size = 3, direction = 'both', charsPerMs = 10 },
+  more = {},
+) {
+  const cluster = await startCluster({ size, machine: counter, ...more });
+  const { network, hosts, leader, followers } = cluster;
+  network.partChars = PACKET_CHARS;
+  for (const node of { leader: [leader], follower: [followers[1]], all: hosts }[slow]) {
+    for (const peer of hosts) {
+      if (direction !== 'incoming') network.limitBandwidth(node.id, peer.id, charsPerMs);
+      if (direction !== 'outgoing') network.limitBandwidth(peer.id, node.id, charsPerMs);
+    }
+  }
+  const ballotsBefore = cluster.countBallots();
+  /** Returns how long a follower takes for the commands, one after the other. */
+  const measure = async (commands: readonly string[]) => {
+    const startedAt = cluster.scheduler.now;
+    for (const text of commands)
+      expect(await cluster.settle(cluster.send(followers[0], text))).toEqual(['ok']);
+    return cluster.scheduler.now - startedAt;
+  };
+  return { ...cluster, measure, countNewBallots: () => cluster.countBallots() - ballotsBefore };
+}
+
+const links = [
+  { direction: 'outgoing' },
+  { direction: 'incoming' },
+  { direction: 'both', charsPerMs: 100 },
+  { direction: 'outgoing', size: 5 },
+];
+
+test.each(links)('one large command replaces a leader with slow links: %j', async (given) => {
+  const { measure, advance, followers, countNewBallots } = await startWithSlowLinks('leader', given);
+  expect(await measure([HUGE, 'small'])).toBeLessThan(3000);
+  const ballots = countNewBallots();
+  advance(10_000);
+  expect(followers.filter(({ runtime }) => runtime?.status().leads)).toHaveLength(1);
+  expect(countNewBallots()).toBe(ballots);
+});
+
+test.each([8000, 60_000])('a stream of commands of %i characters replaces a slow leader', async (chars) => {
+  const { measure } = await startWithSlowLinks('leader', { direction: 'outgoing' });
+  expect(await measure(Array(20).fill('x'.repeat(chars)))).toBeLessThan(6000);
+});
+
+test('a majority with a long round trip also replaces a slow leader', async () => {
+  const { network, measure } = await startWithSlowLinks('leader', { direction: 'outgoing' });
+  network.delay = 200;
+  expect(await measure([HUGE, 'small'])).toBeLessThan(30_000);
+});
+
+test('without probes, the slow leader stays', async () => {
+  const cluster = await startWithSlowLinks('leader', { direction: 'outgoing' }, { protocol: 5 });
+  void cluster.send(cluster.followers[0], HUGE);
+  cluster.advance(10_000);
+  expect(cluster.countNewBallots()).toBe(0);
+});
+
+test.each([{ charsPerMs: 50 }, { charsPerMs: 400 }, { charsPerMs: 200, size: 5 }])(
+  'if all links are slow, a large command and a stream get through, and the leader stays: %j',
+  async (given) => {
+    const { measure, countNewBallots } = await startWithSlowLinks('all', given);
+    // The request, the proposal and the votes cross one link each.
+    expect(await measure([HUGE])).toBeLessThan((3.2 * HUGE.length) / given.charsPerMs);
+    await measure(Array(4).fill('x'.repeat(60_000)));
+    expect(countNewBallots()).toBe(0);
+  },
+);
+
+test.each(['outgoing', 'incoming'])('a follower with slow %s links starts no ballot', async (direction) => {
+  const cluster = await startWithSlowLinks('follower', { direction, charsPerMs: 100 });
+  expect(await cluster.measure([HUGE, 'small'])).toBeLessThan(500);
+  cluster.advance(20_000);
+  expect(cluster.countNewBallots()).toBe(0);
+});
+
+test('the two ends of a single slow link do not keep replacing each other', async () => {
+  const { network, leader, followers, send, settle, advance, countBallots } = await startCluster({
+    machine: counter,
+  });
+  network.partChars = PACKET_CHARS;
+  network.limitBandwidth(leader.id, followers[0].id, 40);
+  network.limitBandwidth(followers[0].id, leader.id, 40);
+  const ballots = countBallots();
+  expect(await settle(send(followers[1], HUGE))).toEqual(['ok']);
+  advance(20_000);
+  expect(countBallots() - ballots).toBe(1);
+});
