@@ -7,7 +7,7 @@ export const queue = {
       state.jobs[id] = { id, body: command.slice(4) };
       return { state, reply: String(id) };
     }
-    if (command !== 'take') return { state, reply: 'unknown command' };
+    if (command !== 'take') throw new Error('unknown command');
     const job = state.jobs[state.firstId] ?? null;
     if (job) delete state.jobs[state.firstId++];
     return { state, reply: JSON.stringify(job) };
