@@ -58,6 +58,13 @@ test('a majority with a long round trip also replaces a slow leader', async () =
   expect(await measure([HUGE, 'small'])).toBeLessThan(30_000);
 });
 
+test('followers without clients replace a slow leader too', async () => {
+  const { leader, send, advance } = await startWithSlowLinks('leader', { direction: 'outgoing' });
+  void send(leader, HUGE);
+  advance(3000);
+  expect(leader.runtime?.status().leads).toBe(false);
+});
+
 test('without probes, the slow leader stays', async () => {
   const cluster = await startWithSlowLinks('leader', { direction: 'outgoing' }, { protocol: 5 });
   void cluster.send(cluster.followers[0], HUGE);
@@ -83,7 +90,7 @@ test.each(['outgoing', 'incoming'])('a follower with slow %s links starts no bal
   expect(cluster.countNewBallots()).toBe(0);
 });
 
-test('the two ends of a single slow link do not keep replacing each other', async () => {
+test('a leader stays if only one of its links is slow, and the cluster works', async () => {
   const { network, leader, followers, send, settle, advance, countBallots } = await startCluster({
     machine: counter,
   });
@@ -93,5 +100,5 @@ test('the two ends of a single slow link do not keep replacing each other', asyn
   const ballots = countBallots();
   expect(await settle(send(followers[1], HUGE))).toEqual(['ok']);
   advance(20_000);
-  expect(countBallots() - ballots).toBe(1);
+  expect(countBallots() - ballots).toBe(0);
 });

@@ -6,6 +6,8 @@ export const Probe = z.strictObject({
   /** The time at which the request was sent, on its sender's clock. */
   at: z.number(),
   isResponse: z.boolean(),
+  /** Whether the clients of the requesting node are waiting while the log stands still. */
+  isStalled: z.boolean(),
   padding: z.string(),
 });
 export type Probe = z.infer<typeof Probe>;

@@ -47,10 +47,10 @@ export class Liveness {
     return router.leader !== null && router.leader !== self && flow.isBusy(router.leader);
   }
 
-  /** The node whose heartbeats this node is waiting for, or this node itself if it leads. */
+  /** The other node whose heartbeats this node is waiting for. */
   get awaitedLeader(): NodeId | null {
     const { roles, router } = this.parts;
-    return roles.leader.state.phase === 'idle' ? (this.candidate ?? router.leader) : router.leader;
+    return roles.leader.state.phase === 'idle' ? (this.candidate ?? router.leader) : null;
   }
 
   /** The other node that has this node's promise, but has not yet sent a heartbeat in that ballot. */

@@ -23,10 +23,8 @@ const PROBE_TIMEOUT_PER_LAG = 1 / 32;
 const PAUSE_TIMEOUTS = 20;
 /** Time without a lag makes up for this share of as much time with a lag, so that a stream of short lags adds up. */
 const RECOVERY_RATE = 1 / 4;
-/** Earlier ballots are forgotten once this node has followed for so long without a lag. */
+/** Earlier ballots are forgotten after this time without a lag. */
 const CALM_MS = 30_000;
-/** Without this pause, the two ends of a single slow link would keep replacing each other. */
-const PAUSE_AFTER_LEADING_MS = 20_000;
 
 interface SlowLeaderParts {
   readonly id: NodeId;
@@ -34,6 +32,14 @@ interface SlowLeaderParts {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly settings: Pick<Settings, 'election'>;
+}
+
+interface FollowerView {
+  /** The leader or candidate that this node is waiting for. */
+  readonly leader: NodeId | null;
+  readonly voters: readonly NodeId[];
+  readonly applied: number;
+  readonly hasWaitingClients: boolean;
 }
 
 /** A voter passes a test by returning `PROBES_PER_TEST` probes in a row, each within the timeout. */
@@ -49,26 +55,26 @@ export class SlowLeaderDetector {
   private readonly parts: SlowLeaderParts;
   private leader: NodeId | null = null;
   private lastPollAt = Number.NEGATIVE_INFINITY;
+  private lastApplied = 0;
+  private stalledMs = 0;
   private laggingMs = 0;
   private calmSince = Number.NEGATIVE_INFINITY;
   private test: SpeedTest | undefined;
   private nextTestAt = Number.NEGATIVE_INFINITY;
-  /** Each ballot doubles the pauses, so that even misleading probes leave time for any transfer. */
+  /** Each ballot doubles the pause after a test, so that even misleading probes leave time for any transfer. */
   private ballotCount = 0;
 
   constructor(parts: SlowLeaderParts) {
     this.parts = parts;
   }
 
-  /**
-   * Returns whether this node should start a ballot now.
-   *
-   * @param leader the leader or candidate that this node is waiting for, or this node if it leads
-   */
-  poll(now: number, leader: NodeId | null, voters: readonly NodeId[]): boolean {
+  /** Returns whether this node should start a ballot now. */
+  poll(now: number, { leader, voters, applied, hasWaitingClients }: FollowerView): boolean {
     const { id, flow, settings } = this.parts;
     const elapsedMs = now - this.lastPollAt;
     this.lastPollAt = now;
+    this.stalledMs = hasWaitingClients && applied === this.lastApplied ? this.stalledMs + elapsedMs : 0;
+    this.lastApplied = applied;
     // A node that was blocked itself cannot tell whether its leader has lagged meanwhile.
     if (leader !== this.leader || elapsedMs > settings.election) {
       this.leader = leader;
@@ -77,11 +83,6 @@ export class SlowLeaderDetector {
       return false;
     }
     if (leader === null || !voters.includes(id)) return false;
-    if (leader === id) {
-      this.calmSince = now;
-      this.nextTestAt = now + PAUSE_AFTER_LEADING_MS * 2 ** this.ballotCount;
-      return false;
-    }
 
     if (now - this.calmSince > CALM_MS) this.ballotCount = 0;
     const lag = flow.measureLag(leader, now);
@@ -100,7 +101,9 @@ export class SlowLeaderDetector {
   handleProbe(from: NodeId, probe: Probe): void {
     const { transport, clock } = this.parts;
     if (!probe.isResponse) {
-      if (transport.protocolOf(from) >= PROBE_PROTOCOL)
+      // If only the sender's link is slow and the cluster works, an election would just move the problem to other clients.
+      const mayElectionHelp = this.laggingMs > 0 || probe.isStalled;
+      if (mayElectionHelp && transport.protocolOf(from) >= PROBE_PROTOCOL)
         transport.send(from, [{ ...probe, isResponse: true }]);
       return;
     }
@@ -131,8 +134,9 @@ export class SlowLeaderDetector {
   private sendProbe({ pending, maxProbeBytes }: SpeedTest, to: NodeId, index: number): void {
     const at = this.parts.clock.now();
     const padding = '.'.repeat(Math.min(FIRST_PROBE_BYTES * 2 ** index, maxProbeBytes));
+    const isStalled = this.stalledMs > this.parts.settings.election;
     pending.set(to, { at, index });
-    this.parts.transport.send(to, [{ type: 'probe', at, isResponse: false, padding }]);
+    this.parts.transport.send(to, [{ type: 'probe', at, isResponse: false, isStalled, padding }]);
   }
 
   /** Returns whether a majority has passed the test, and ends the test once its result is certain. */
