@@ -12,6 +12,7 @@ export class BallotTimer {
     this.startBallot = startBallot;
   }
 
+  /** A first request is no sign of trouble, because it may arrive after its command has been applied. */
   onRequest(command: string): void {
     const isRetry = this.requestsSinceProgress.has(command);
     this.requestsSinceProgress.add(command);

@@ -15,6 +15,14 @@ if (!ports || operations.length === 0) {
 
 // A name and a number must never stand for two commands. With a new name at each start, a client needs no disk.
 const client = randomUUID();
+const commands = operations.map((operation, index) =>
+  encodeCommand({ client, number: index + 1, operation }),
+);
+if (commands.some((command) => command.length > MAX_COMMAND_LENGTH)) {
+  console.error(`Nothing was submitted, because a command is longer than ${MAX_COMMAND_LENGTH} characters.`);
+  process.exit(2);
+}
+
 const leaders = [...ports.keys()].map((id) => `p${id}`);
 const links = [...ports.values()].map((port) => connectTo(port, receive));
 let number = 1;
@@ -23,10 +31,8 @@ submit(MIN_RETRY_MS);
 
 /** Sends the current command to all leaders. A retry has the same number, so the command takes effect only once. */
 function submit(retryMs: number): void {
-  const operation = operations[number - 1];
-  if (operation === undefined) return;
-  const value = encodeCommand({ client, number, operation });
-  if (value.length > MAX_COMMAND_LENGTH) throw new Error(`operation ${number} is too long`);
+  const value = commands[number - 1];
+  if (value === undefined) return;
   for (const send of links) send({ type: 'request', from: client, to: leaders, value });
   retryTimer = setTimeout(() => submit(Math.min(2 * retryMs, MAX_RETRY_MS)), retryMs);
 }

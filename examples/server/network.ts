@@ -53,18 +53,23 @@ function write(socket: Socket, message: LogMessage): void {
     socket.write(`${JSON.stringify(message)}\n`);
 }
 
-/** Validates each message once, on arrival. Bad input never reaches a role. */
+/** Validates each message once, on arrival. Bad input ends its connection, and never reaches a role. */
 function readMessages(socket: Socket, receive: Handler): void {
   let unfinishedLine = '';
+  const refuse = () => {
+    console.error('closed a connection after a message that is malformed or too long');
+    socket.destroy();
+  };
   socket.on('error', () => socket.destroy());
   socket.setEncoding('utf8').on('data', (chunk: string) => {
     const lines = chunk.split('\n');
     lines[0] = unfinishedLine + lines[0];
     unfinishedLine = lines.pop() ?? '';
-    if (unfinishedLine.length > MAX_LINE_LENGTH) socket.destroy();
-    for (const message of lines.map(parseMessage)) {
-      if (message) receive(message);
-      else console.error('ignored a message that is malformed or too long');
+    if (unfinishedLine.length > MAX_LINE_LENGTH) return refuse();
+    for (const line of lines) {
+      const message = parseMessage(line);
+      if (!message) return refuse();
+      receive(message);
     }
   });
 }

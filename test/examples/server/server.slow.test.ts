@@ -121,12 +121,32 @@ test('malformed messages and operations neither end the server nor change the ac
     '{"type":"accept"',
     Buffer.from([0xff, 0xfe, 0, 10]),
     Buffer.alloc(65_000_000, 'x'),
-    toLines(null, [], { type: 'accept', to: ['a1'] }, { ...request('ann:1:+1'), to: 'p1' }),
+    ...[null, [], { type: 'accept', to: ['a1'] }, { ...request('ann:1:+1'), to: 'p1' }].map((value) =>
+      toLines(value),
+    ),
     toLines(...['no command', '__proto__:1:+1', 'acceptors=a9', 'ann:1:1e999'].map(request)),
     toLines(request(`ann:2:+1${' '.repeat(10_000)}`)),
   ])
     await cluster.sendToFirst(data);
-  expect(await cluster.submit('ten', '+1')).toBe('+1: balance 2');
+  expect(await cluster.submit('ten', '0x10', '+1')).toBe('+1: balance 2');
+});
+
+test('a flood of malformed lines is reported once', async () => {
+  const cluster = await createCluster(1);
+  const server = await cluster.startServer(1);
+  await cluster.sendToFirst('\n'.repeat(100_000));
+  await server.kill();
+  expect((await server.ended).stderr.match(/malformed/g)).toHaveLength(1);
+});
+
+test('the client submits nothing if one of its operations is too long', async () => {
+  const cluster = await createCluster(1);
+  await cluster.startServer(1);
+  expect(await cluster.spawnClient(['+1', 'x'.repeat(10_000)]).ended).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('longer than 10000 characters'),
+  });
+  expect(await cluster.submit('+0')).toBe('+0: balance 0');
 });
 
 test('a torn last line loses nothing, and other damage stops the server', async () => {
