@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { MachineHost } from '../../src/node/embedded/machine-host.ts';
 import { Warnings } from '../../src/node/embedded/warnings.ts';
 import { StepInterrupted } from '../../src/node/runtime/user-machine.ts';
@@ -133,6 +133,12 @@ test('a node warns while its state is beyond the practical limit', () => {
   });
   host.submit('x'.repeat(1000));
   expect(host.warnings()).toEqual([expect.stringContaining('practical limit of 10 MB')]);
+});
+
+test('a query that throws for a missing key runs once', () => {
+  const query = vi.fn((users: Any, id: string) => users[id].name);
+  expect(hostOf({ initial: {}, query }).read('nobody').reason).toBe('machine-failed');
+  expect(query).toHaveBeenCalledTimes(1);
 });
 
 test('a query that wraps its errors can clone the state', () => {

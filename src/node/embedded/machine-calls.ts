@@ -1,7 +1,7 @@
 /** Calls the functions of a user's machine, and turns their faults into replies. */
 import type { StateMachine } from '../../../spec/log/state-machine.ts';
 import { describeThrownValue } from '../../input-error.ts';
-import { copyLazily, createReadOnlyView, ReadOnlyError } from './read-only.ts';
+import { copyLazily, createReadOnlyView, isCloneError } from './read-only.ts';
 
 export interface MachineFailure {
   readonly reason: 'machine-failed' | 'reply-too-long';
@@ -38,8 +38,8 @@ export function callQuery<State>(machine: StateMachine<State>, state: State, que
     try {
       return run(createReadOnlyView(state));
     } catch (error) {
-      if (error instanceof ReadOnlyError) throw error;
-      // The view itself may be the cause: `structuredClone`, for example, refuses a proxy.
+      // A proxy cannot be cloned. Other errors get no second run, which would copy a whole table for one missing key.
+      if (!isCloneError(error)) throw error;
       return run(copyLazily(state));
     }
   } catch (error) {

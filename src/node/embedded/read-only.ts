@@ -4,10 +4,10 @@ import { isPlain } from './state-guards.ts';
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-export class ReadOnlyError extends TypeError {}
+const MAX_ERROR_CAUSES = 8;
 
 function refuseChange(): never {
-  throw new ReadOnlyError('a query must not change the state');
+  throw new TypeError('a query must not change the state');
 }
 
 /** Returns a proxy that throws on any change. Unlike a copy, the proxy costs nothing for the parts that are not read. */
@@ -39,6 +39,12 @@ function createProxy(original: object, viewOf: (part: unknown) => unknown): obje
     preventExtensions: refuseChange,
     setPrototypeOf: refuseChange,
   });
+}
+
+/** Returns whether an error or one of its causes says that `structuredClone` or `v8.serialize` has refused a value. */
+export function isCloneError(error: unknown, causesLeft = MAX_ERROR_CAUSES): boolean {
+  const { message, cause } = Object(error);
+  return /could not be cloned/.test(message) || (causesLeft > 0 && isCloneError(cause, causesLeft - 1));
 }
 
 /** Returns a frozen copy without proxies. Each of its objects is copied when it is first read. */
