@@ -3,6 +3,7 @@ import { DigestHistory } from '../../src/node/embedded/digests.ts';
 import { MajorityTally } from '../../src/node/embedded/majority.ts';
 import { withBase } from '../../src/node/embedded/saved-state.ts';
 import { Warnings } from '../../src/node/embedded/warnings.ts';
+import { startCluster } from './simulated-cluster.ts';
 
 // A word has the digests of n1, n2 and so on for one slot. A dash stands for a voter that is silent.
 test.each([
@@ -48,4 +49,12 @@ test('busy nodes that send their digests at different times have slots in common
   };
   const later = listSentSlots(400);
   expect(listSentSlots(200).filter((slot) => later.includes(slot))).not.toEqual([]);
+});
+
+test.each([
+  { protocol: 4, waits: false },
+  { protocol: 5, waits: true },
+])('a backup waits only for peers that send digests: %j', async ({ protocol, waits }) => {
+  const { leader } = await startCluster({ protocol });
+  expect(leader.runtime?.awaitsDigests(1)).toBe(waits);
 });

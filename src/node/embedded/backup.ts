@@ -19,7 +19,7 @@ import { findJsonProblems } from './state-guards.ts';
 import { Warnings } from './warnings.ts';
 
 const TURN_MS = 10;
-/** Peers that are down, or that have an earlier protocol, never send the digests for which a backup waits. */
+/** Peers that are down never send the digests for which a backup waits. */
 const MAX_COMPARISON_TURNS = 200;
 
 /** The state of a replica after a slot. */
@@ -42,7 +42,7 @@ export async function readRunningNode(
   const { savedState: saved } = runtime;
   const { applied: slot } = runtime.status();
   // The last command may have made this node differ, and the peers' digests of its slot are still to come.
-  for (let turn = 0; turn < MAX_COMPARISON_TURNS && !runtime.hasCompared(slot); turn++) await sleep(TURN_MS);
+  for (let turn = 0; turn < MAX_COMPARISON_TURNS && runtime.awaitsDigests(slot); turn++) await sleep(TURN_MS);
   if (runtime.isOutvoted)
     throw new StorageError(
       `backup: the state of ${runtime.id} differs from that of a majority: back up another node`,
