@@ -18,6 +18,8 @@ interface ClusterOptions {
   readonly size?: number;
   readonly seed?: number;
   readonly protocol?: number;
+  /** The protocols of single nodes, which a test may change at any time. */
+  readonly protocolByNode?: ReadonlyMap<string, number>;
   readonly settings?: Partial<Settings>;
   readonly machine?: Machine<Any>;
   readonly onWarning?: (text: string) => void;
@@ -33,6 +35,7 @@ export async function startCluster(options: ClusterOptions = {}) {
     size = 3,
     seed = 1,
     protocol,
+    protocolByNode,
     settings = {},
     machine = journal,
     onWarning = refuseWarning,
@@ -70,7 +73,13 @@ export async function startCluster(options: ClusterOptions = {}) {
   };
   const createMachine = () => new MachineHost(machine, new Warnings(onWarning));
   const hosts = nodes.map(
-    (id) => new Host(id, environment, (...args) => startMachineRuntime(createMachine(), ...args)),
+    (id) =>
+      new Host(id, environment, (nodeOptions, ports) => {
+        const protocolOf = (peer: string) =>
+          protocolByNode?.get(id) ?? protocolByNode?.get(peer) ?? ports.transport.protocolOf(peer);
+        const transport = { ...ports.transport, protocolOf };
+        return startMachineRuntime(createMachine(), nodeOptions, { ...ports, transport });
+      }),
   );
   type Node = Host<MachineRuntime>;
   const advance = (milliseconds: number) => scheduler.runUntil(scheduler.now + milliseconds);

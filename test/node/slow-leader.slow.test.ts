@@ -58,12 +58,46 @@ test('a majority with a long round trip also replaces a slow leader', async () =
   expect(await measure([HUGE, 'small'])).toBeLessThan(30_000);
 });
 
-test('followers without clients replace a slow leader too', async () => {
-  const { leader, send, advance } = await startWithSlowLinks('leader', { direction: 'outgoing' });
-  void send(leader, HUGE);
-  advance(3000);
-  expect(leader.runtime?.status().leads).toBe(false);
+test('a slow leader stays while only its own clients wait', async () => {
+  const cluster = await startWithSlowLinks('leader', { direction: 'outgoing', charsPerMs: 40 });
+  const { leader, send, settle, countNewBallots } = cluster;
+  for (const text of [HUGE, 'small']) expect(await settle(send(leader, text))).toEqual(['ok']);
+  expect(countNewBallots()).toBe(0);
 });
+
+test.each([
+  { direction: 'outgoing', crossings: 1 },
+  { direction: 'both', crossings: 2 },
+])(
+  "an election neither delays nor repeats the slow leader's own large command: %j",
+  async ({ direction, crossings }) => {
+    const charsPerMs = 40;
+    const cluster = await startWithSlowLinks('leader', { direction, charsPerMs });
+    const { leader, send, settle, advance, measure, scheduler, statuses } = cluster;
+    const startedAt = scheduler.now;
+    const large = send(leader, HUGE);
+    advance(300);
+    expect(await measure(['small'])).toBeLessThan(3000);
+    expect(await settle(large)).toEqual(['ok']);
+    expect(scheduler.now - startedAt).toBeLessThan((1.1 * crossings * HUGE.length) / charsPerMs);
+    advance(70_000);
+    expect(statuses().map((status) => status?.applied)).toEqual([2, 2, 2]);
+  },
+);
+
+test.each([
+  { slow: 'leader', charsPerMs: 10, isReplaced: true },
+  { slow: 'all', charsPerMs: 400, isReplaced: false },
+] as const)(
+  'a leader without pulses gets the same patience: %j',
+  async ({ slow, charsPerMs, isReplaced }) => {
+    const protocolByNode = new Map<string, number>();
+    const cluster = await startWithSlowLinks(slow, { direction: 'outgoing', charsPerMs }, { protocolByNode });
+    protocolByNode.set(cluster.leader.id, 4);
+    expect(await cluster.measure([HUGE])).toBeLessThan(10_000);
+    expect(cluster.countNewBallots() > 0).toBe(isReplaced);
+  },
+);
 
 test('without probes, the slow leader stays', async () => {
   const cluster = await startWithSlowLinks('leader', { direction: 'outgoing' }, { protocol: 5 });

@@ -1,5 +1,8 @@
 import type { PeerMessage } from './interfaces.ts';
 
+/** A smaller message costs so little that a second copy does no harm. */
+export const LARGE_MESSAGE_CHARS = 16 * 1024;
+
 /** Returns the strings of a message that may be long, because they hold client data. */
 export function getPayloadStrings(message: PeerMessage): readonly string[] {
   switch (message.type) {

@@ -3,8 +3,10 @@ import { isPhase1Complete, mayPropose, needsNewBallot } from '../../../spec/log/
 import type { LogMessage, LogReceive } from '../../../spec/log/message.ts';
 import { mayRead } from '../../../spec/log/reads.ts';
 import { changesIn, effectiveChanges } from '../../../spec/log/reconfiguration.ts';
+import { decodeCommand } from '../../../spec/log/state-machine.ts';
 import type { LeaderEvent } from '../../../spec/log/states.ts';
 import type { Clock, NodeId } from '../ports/interfaces.ts';
+import { LARGE_MESSAGE_CHARS } from '../ports/payload.ts';
 import { nodeOf } from './actors.ts';
 import type { Membership } from './membership.ts';
 import type { MessageRouter } from './message-router.ts';
@@ -96,6 +98,19 @@ export class LeaderDriver {
       return;
     if (this.canPropose()) router.route(leader.handle(event));
     else this.park(this.parkedRequests, message);
+  }
+
+  /**
+   * Treats a deposed leader's large proposal for one of its own clients as that client's request. The command may have
+   * taken long to cross a slow link, and the client would otherwise have to send it over the same link again.
+   */
+  adoptProposal({ from, value }: Extract<LogMessage, { type: 'accept' }>): void {
+    const { id, router } = this.parts;
+    if (value.length < LARGE_MESSAGE_CHARS || router.leader !== id || nodeOf(from) === id) return;
+    const client = decodeCommand(value)?.client;
+    if (client === undefined || nodeOf(client) !== nodeOf(from)) return;
+    const message = { type: 'request' as const, from: client, to: router.actors.leaders, value };
+    this.handleRequest({ type: 'receive', message });
   }
 
   /** Returns whether the leader may propose one more command. */

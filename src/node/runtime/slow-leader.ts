@@ -93,8 +93,9 @@ export class SlowLeaderDetector {
     } else this.laggingMs = Math.max(this.laggingMs - RECOVERY_RATE * elapsedMs, 0);
 
     if (this.test) return this.judgeTest(now, this.test, voters.length);
-    if (isLinkSlow && this.laggingMs === settings.election && now >= this.nextTestAt)
-      this.startTest(lag, voters);
+    const isPatienceOver = isLinkSlow && this.laggingMs === settings.election;
+    // An election cannot help the leader's own clients, whose commands must cross the slow links under any leader.
+    if (isPatienceOver && hasWaitingClients && now >= this.nextTestAt) this.startTest(lag, voters);
     return false;
   }
 
