@@ -14,7 +14,7 @@ import { buildProofQueries, limitToSmallExamples, type Query } from '../spec/ver
 import { raft } from '../spec/verification/proofs/raft.ts';
 import { raftControls } from '../spec/verification/proofs/raft-controls.ts';
 import { formatCount } from '../src/words.ts';
-import { multiPaxosProtocol } from './proof/multi-paxos.ts';
+import { fullLogProtocol, plainLogProtocol } from './proof/multi-paxos.ts';
 import { paxosProtocol } from './proof/paxos.ts';
 import type { Protocol } from './proof/protocol.ts';
 import { proveRole } from './proof/prover.ts';
@@ -26,14 +26,14 @@ const proofs = [
     name: 'paxos',
     theory: paxos,
     controls: paxosControls,
-    protocol: paxosProtocol,
+    protocols: [paxosProtocol],
     unbounded: 'acceptors, ballots and values',
   },
   {
     name: 'multi-paxos',
     theory: multiPaxos,
     controls: multiPaxosControls,
-    protocol: multiPaxosProtocol,
+    protocols: [plainLogProtocol, fullLogProtocol],
     unbounded: 'acceptors, replicas, ballots, slots, reads and membership changes',
   },
   { name: 'raft', theory: raft, controls: raftControls, unbounded: 'servers, terms and entries' },
@@ -84,9 +84,8 @@ async function refute({ broken, theory, from, claim }: Control) {
 async function proveCode(protocol: Protocol) {
   const read = createReader(fileURLToPath(new URL('..', import.meta.url)));
   for (const role of protocol.roles) {
-    const { claims, possiblePaths, deadPaths, failure } = await proveRole(protocol, role, read, solve);
-    const paths = `${formatCount(possiblePaths, 'path')} possible, ${deadPaths} dead`;
-    print(failure ? `✗ ${failure}` : `✓ ${role.file}: ${formatCount(claims, 'claim')} proved; ${paths}`);
+    const { summary, failure } = await proveRole(protocol, role, read, solve);
+    print(failure ? `✗ ${failure}` : `✓ ${role.file}: ${summary}`);
     if (failure) failureCount += 1;
   }
 }
@@ -97,14 +96,15 @@ print(`The model, for any number of ${proof.unbounded}, and any quorums that int
 await prove(buildProofQueries(proof.theory));
 print('\nThe proof must fail with each of these deliberate mistakes:\n');
 for (const control of proof.controls) await refute(control);
-if (proof.protocol) {
+if (proof.protocols) {
   print('\nThe code takes only steps of the model, from any state and for any event:\n');
-  await proveCode(proof.protocol);
+  for (const protocol of proof.protocols) await proveCode(protocol);
 }
 if (failureCount > 0) {
   print(`\n✗ not proved: ${formatCount(failureCount, 'failure')}`);
   process.exit(1);
 }
 print(`\n✓ proved of the model: ${joinWithAnd(Object.keys(proof.theory.requirements))}`);
-if (proof.protocol) print(`✓ proved of the code: ${joinWithAnd(proof.protocol.theorem)}`);
+const theorem = new Set(proof.protocols?.flatMap((protocol) => protocol.theorem));
+if (theorem.size > 0) print(`✓ proved of the code: ${joinWithAnd([...theorem])}`);
 process.exit(0);

@@ -16,6 +16,7 @@ const isChosen = (value: string) =>
 const acceptor: RoleProof = {
   file: 'spec/acceptor.ts',
   name: 'acceptor',
+  describedIn: 'scripts/proof/paxos.ts',
   context: ['id', 'tells', 'nacks'],
   owns: { 'Phase 1b': '(= A id)', 'Phase 2b': '(= A id)' },
   couple(state) {
@@ -42,6 +43,7 @@ const acceptor: RoleProof = {
 const proposer: RoleProof = {
   file: 'spec/proposer.ts',
   name: 'proposer',
+  describedIn: 'scripts/proof/paxos.ts',
   context: ['id', 'acceptors', 'quorums'],
   owns: { 'Phase 2a': '(= (proposer N) id)' },
   counters: ['ballot'],
@@ -76,6 +78,7 @@ const proposer: RoleProof = {
 const learner: RoleProof = {
   file: 'spec/learner.ts',
   name: 'learner',
+  describedIn: 'scripts/proof/paxos.ts',
   context: ['id', 'quorums', 'announcesTo'],
   owns: {},
   couple: (state, paths) => ({
@@ -92,7 +95,9 @@ const learner: RoleProof = {
 export const paxosProtocol: Protocol = {
   theory: paxos,
   theorem: ['only a proposed value is chosen', 'only one value is chosen', 'only a chosen value is learned'],
-  definitions: { nothing: '(declare-const nothing Value)' },
+  symbols: { nothing: '() Value' },
+  definitions: {},
+  lemmas: {},
   assumedAxioms: ['quorums meet'],
   usedConjuncts: [],
   alwaysHolds: 'true',

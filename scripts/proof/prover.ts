@@ -1,19 +1,21 @@
 /** Gives the obligations of a role to the solver. Any answer but the expected one fails the proof, even "unknown". */
+
+import { formatCount } from '../../src/words.ts';
 import type { Solve } from '../solver.ts';
 import { Example } from './example.ts';
-import { type Obligation, Obligations } from './obligations.ts';
-import type { Protocol, RoleProof } from './protocol.ts';
+import { type Obligation, Obligations, type PathQuestion } from './obligations.ts';
+import { get, type Protocol, type RoleProof } from './protocol.ts';
 import { createScript } from './script.ts';
 import type { ReadFile } from './translator/source.ts';
-import { Unsupported } from './translator/values.ts';
+import { literalOf, Outdated, Unsupported } from './translator/values.ts';
+import { checkWitness } from './witnesses.ts';
 
-export interface RoleResult {
-  claims: number;
-  possiblePaths: number;
-  deadPaths: number;
-  /** Describes the first failure, after which the proof of the role stops. */
-  failure?: string;
-}
+/** Describes either what was proved, or the first failure, after which the proof of the role stops. */
+export type RoleResult =
+  | { readonly summary: string; readonly failure?: never }
+  | { readonly summary?: never; readonly failure: string };
+
+const SUBSET = 'spec/verification/proofs/README.md#the-subset';
 
 export async function proveRole(
   protocol: Protocol,
@@ -21,46 +23,83 @@ export async function proveRole(
   read: ReadFile,
   solve: Solve,
 ): Promise<RoleResult> {
-  const result: RoleResult = { claims: 0, possiblePaths: 0, deadPaths: 0 };
-  const fail = (failure: string) => ({ ...result, failure });
   let obligations: Obligations;
   try {
     obligations = new Obligations(protocol, role, read);
   } catch (error) {
     if (!(error instanceof Unsupported)) throw error;
-    return fail(`${error.place ?? role.file}\n  The proof does not understand this code: ${error.message}.`);
+    return { failure: describeRefusal(error, role) };
   }
 
-  const proved = new Set<string>();
-  for (const obligation of obligations.claims) {
-    const script = createScript(obligations, obligation.lines);
-    if (proved.has(script)) continue;
-    const answer = await decide(obligations, obligation, solve);
-    if (answer !== 'unsat') {
-      const example = await findExample(obligations, obligation, solve);
-      const reason = answer === 'sat' || example ? 'The solver has a counterexample' : 'The solver gave up';
-      const inputs = example ? `:\n${example.replace(/^/gm, '    ')}` : '.';
-      return fail(
-        `${role.file}, ${obligation.occasion}\n  Not proved: ${obligation.claim}.\n  ${reason}${inputs}`,
-      );
-    }
-    result.claims = proved.add(script).size;
+  const claims = new Map(obligations.claims.map((claim) => [createScript(obligations, claim.lines), claim]));
+  for (const [script, claim] of claims) {
+    const { result } = await solve(script, 'code');
+    if (result === 'unsat') continue;
+    const example = await findExample(obligations, claim, solve);
+    const reason = result === 'sat' || example ? 'The solver has a counterexample' : 'The solver gave up';
+    const advice = `If the code is safe, ${role.describedIn} may have to say more about the role's state.`;
+    const details = example ? `:\n${example.replace(/^/gm, '    ')}` : `. ${advice}`;
+    return {
+      failure: `${role.file}, ${claim.occasion}\n  Not proved: ${claim.claim}.\n  ${reason}${details}`,
+    };
   }
 
-  // Contradictory assumptions would make every claim true, and every path dead.
-  const idleRules = new Set(obligations.rules);
-  for (const path of obligations.questions) {
+  // Contradictory assumptions would make every claim true, so each rule must also be possible.
+  const { witnesses } = protocol;
+  const result = await (witnesses
+    ? checkWitnesses(obligations, witnesses, solve)
+    : findPossiblePaths(obligations, solve));
+  return result.failure
+    ? result
+    : { summary: `${formatCount(claims.size, 'claim')} proved; ${result.summary}` };
+}
+
+/** A refusal without a place comes from the description of the role, which has not found what it expects. */
+function describeRefusal(error: Unsupported, role: RoleProof): string {
+  const isOutdated = error instanceof Outdated || error.place === undefined;
+  const file = (error instanceof Outdated && error.file) || role.describedIn;
+  const advice = isOutdated
+    ? `Update ${file} to match the code.`
+    : `The code may be right, but must stay within ${SUBSET}.`;
+  return `${error.place ?? role.file}\n  The proof does not understand this code: ${error.message}.\n  ${advice}`;
+}
+
+export async function checkWitnesses(
+  obligations: Obligations,
+  { file, play }: NonNullable<Protocol['witnesses']>,
+  solve: Solve,
+): Promise<RoleResult> {
+  const { code, role, rules } = obligations;
+  const steps = play().filter((step) => step.role === literalOf(get(code.role, 'name')));
+  for (const rule of rules) {
+    // The last step has the longest history.
+    const step = steps.findLast(({ outcome }) => outcome.rule === rule);
+    const problem = step
+      ? await checkWitness(obligations, step, solve)
+      : `The rule does not fire in the run of ${file}.`;
+    if (problem) return { failure: `${role.file}, rule ${rule}\n  ${problem}` };
+  }
+  return { summary: `each of ${formatCount(rules.length, 'rule')} has a witness` };
+}
+
+async function findPossiblePaths(obligations: Obligations, solve: Solve): Promise<RoleResult> {
+  const { role, rules, questions } = obligations;
+  const possible: PathQuestion[] = [];
+  for (const path of questions) {
     const hasExample = (await findExample(obligations, path, solve)) !== undefined;
     const answer = hasExample ? 'sat' : await decide(obligations, path, solve);
     if (answer === 'unknown')
-      return fail(
-        `${role.file}, ${path.occasion}\n  The solver cannot tell whether a path is possible or dead.`,
-      );
-    result[answer === 'sat' ? 'possiblePaths' : 'deadPaths'] += 1;
-    if (answer === 'sat') idleRules.delete(path.rule);
+      return {
+        failure: `${role.file}, ${path.occasion}\n  The solver cannot tell whether a path is possible or dead.`,
+      };
+    if (answer === 'sat') possible.push(path);
   }
-  const [idleRule] = idleRules;
-  return idleRule === undefined ? result : fail(`${role.file}, rule ${idleRule}\n  The rule can never fire.`);
+  const idleRule = rules.find((rule) => !possible.some((path) => path.rule === rule));
+  if (idleRule !== undefined)
+    return { failure: `${role.file}, rule ${idleRule}\n  The rule can never fire.` };
+  return {
+    summary: `${formatCount(possible.length, 'path')} possible, ${questions.length - possible.length} dead`,
+  };
 }
 
 /** Returns "unsat" if a claim holds, or if a path is dead. */
@@ -77,7 +116,7 @@ export async function findExample(
   for (const maxElements of [1, 2]) {
     const example = new Example(obligations.code.paths, inputs, lines.join('\n'), maxElements);
     const { result, values } = await solve(
-      createScript(obligations, [...lines, ...example.lines], true),
+      createScript(obligations, [...lines, ...example.lines], { isSmall: true }),
       'code',
     );
     if (result === 'sat') return example.print(values);

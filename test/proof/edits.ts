@@ -1,5 +1,14 @@
 /** Edits of the proved files. Each replaces a text that occurs once. */
 import { readFileSync } from 'node:fs';
+import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
+import { paxosProtocol } from '../../scripts/proof/paxos.ts';
+
+export function findProof(name: string) {
+  const protocol = [paxosProtocol, plainLogProtocol, fullLogProtocol].find(({ roles }) =>
+    roles.some((role) => role.name === name),
+  )!;
+  return [protocol, protocol.roles.find((role) => role.name === name)!] as const;
+}
 
 export type Edit = readonly [file: string, before: string, after: string];
 
@@ -27,6 +36,7 @@ export const inRole = inFile('spec/role.ts');
 export const inPlainAcceptor = inFile('spec/multi-paxos/acceptor.ts');
 export const inLeader = inFile('spec/multi-paxos/leader.ts');
 export const inReplica = inFile('spec/multi-paxos/replica.ts');
+const inMachine = inFile('spec/log/state-machine.ts');
 export const inFullAcceptor = inFile('spec/log/acceptor.ts');
 
 const IS_TOO_LOW = 'compareBallots(message.ballot, state.promised) < 0)';
@@ -96,13 +106,20 @@ export const HARMFUL_EDITS: Record<string, [name: string, edit: Edit, claim: str
     ['the ballot is not durable', inLeader('.pick({ ballot: true })', '.pick({})'), 'a crash: the leader has used no higher ballot, and no slot from `next` on in this one'],
   ],
   plainReplicaOf: [
-    ['votes of different ballots add up', inReplica(' && compareBallots(proposal.ballot, ballot) === 0', ''), 'rule learn, given accepted: only chosen values are learned'],
-    ['votes of different slots add up', inReplica('proposal.slot === slot && ', ''), 'rule learn, given accepted: only chosen values are learned'],
+    ['votes of different ballots add up', inReplica(' && compareBallots(proposal.ballot, ballot) === 0', ''), 'given accepted: only chosen values are learned'],
+    ['votes of different slots add up', inReplica('proposal.slot === slot && ', ''), 'given accepted: only chosen values are learned'],
     ['a reminder announces the value of the vote', inReplica('decisions(id, announcesTo, [entry])', 'decisions(id, announcesTo, [{ slot, value: event.message.value }])'), 'rule remind, given accepted: the decision message is genuine'],
-    ['a decision is recorded in the next slot', inReplica('slot: event.message.slot,', 'slot: event.message.slot + 1,'), 'rule learn-decision, given decision: only chosen values are learned'],
-    ['the replica skips a slot', inReplica('{ ...after, votes }', '{ ...after, applied: after.applied + 1, votes }'), 'rule learn, given accepted: only `decide` changes the log and the machine'],
+    ['a decision is recorded in the next slot', inReplica('slot: event.message.slot,', 'slot: event.message.slot + 1,'), 'given decision: only chosen values are learned'],
+    ['the replica skips a slot', inReplica('{ ...after, votes }', '{ ...after, applied: after.applied + 1, votes }'), 'rule learn, given accepted: the machine results from the chosen commands, in order'],
+    ['an empty reply is replaced', inReplica('to: [client], number, reply }', "to: [client], number, reply: reply || 'OK' }"), 'rule learn, given accepted: the reply message is genuine'],
+    ['the sessions are not durable', inReplica(', sessions: true', ''), 'a crash: the sessions result from the chosen commands'],
+    ['a gap is skipped', inMachine('slot !== current.applied + 1', 'slot <= current.applied'), 'the function applyReady: the machine results from the chosen commands, in order'],
+    ['an old command runs again', inMachine('last.number > number', 'last.number === number + 1'), 'the function applyReady: the machine results from the chosen commands, in order'],
+    ['a new session displaces the others', inMachine('...state.sessions, ', ''), 'the function applyReady: the sessions result from the chosen commands'],
   ],
   logAcceptor: [
+    ['a promise starts one slot late', inFullAcceptor('const { ballot, first } = message;', 'const { ballot } = message; const first = message.first + 1;'), "rule 1b, given prepare: a promise repeats the request's `first`"],
+    ['a deposed leader is confirmed', ['spec/log/reads.ts', ...acceptsAlso('state.accepted.length > 4096')], 'rule confirm, given confirm: the model allows "Confirm a read"'],
     ['votes over 64 KiB are not reported', inFullAcceptor('({ slot }) => slot >= first', '({ slot, value }) => slot >= first && value.length <= 65_536'), 'rule 1b, given prepare: the promise message is genuine'],
     ['a promise hides the truncation', inFullAcceptor('accepted, truncated }]', 'accepted, truncated: 0 }]'), 'rule 1b, given prepare: the promise message is genuine'],
     ['the truncation is not durable', inFullAcceptor(', truncated: true', ''), 'a crash: the acceptor knows what it has truncated'],
@@ -120,6 +137,11 @@ const afterPhase1b = (code: string) => inAcceptor('send: [promise] };', `send: [
 // biome-ignore format: one edit on each line
 export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: string][] = [
   ['rounds in 32 bits', 'acceptor', inBallot('return a.round - b.round;', 'return (a.round - b.round) | 0;'), 'the operator |'],
+  ['a loop over the keys of an input', 'acceptor', inBallot('  if (a.round !== b.round)', '  for (const name in a) if (a[name] < b[name]) return -1;\n  if (a.round !== b.round)'), 'whose order is unknown'],
+  ['a session that may be inherited', 'plainReplicaOf', inMachine('Object.hasOwn(state.sessions, client)', 'Object.hasOwn(state.sessions, operation)'), 'Object.hasOwn has not found'],
+  ['a large number where sums must be exact', 'plainReplicaOf', inMachine('applied: slot', 'applied: slot + 9007199254740991 - 9007199254740991'), 'could reach 2^53'],
+  ['a sum with Infinity', 'leader', ['spec/log/leader.ts', 'state.next > lastCoveredSlot(context, state)', 'state.next - lastCoveredSlot(context, state) > 0'], 'but found limit'],
+  ['a default under a field that may be absent', 'logAcceptor', ['spec/log/snapshots.ts', 'truncated } = message', 'truncated } = { changes: [], ...message }'], 'may or may not replace'],
   ['a loose comparison', 'learner', inLearner('a.value === b.value', 'a.value == b.value'), 'the operator =='],
   ['a comparison of identities', 'learner', inLearner('compareBallots(a.ballot, b.ballot) === 0', 'a.ballot === b.ballot'), 'a comparison of objects'],
   ['a statement at the top level', 'acceptor', atTheTop('Math.max = Math.min;'), 'a statement that is not'],
@@ -152,7 +174,7 @@ export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: str
   ['a `step` that forgets', 'acceptor', inRole('parse(role.state, after)', 'role.initial'), 'has changed'],
   ['a `parse` that changes values', 'acceptor', ['spec/parse.ts', 'entry.compiled.parse(value) as T', 'value as T'], 'has changed'],
   ['a helper of `decide` that records another slot', 'plainReplicaOf', ['spec/log/reconfiguration.ts', 'withEntry(decided, entry);', 'withEntry(decided, { ...entry, slot: 1 });'], 'has changed'],
-  ['another machine for `decide`', 'plainReplicaOf', inReplica('decide(machine, state', 'decide({ initial: 0, apply: () => state.votes.pop() }, state'), 'these arguments of decide'],
+  ['another machine for `decide`', 'plainReplicaOf', inReplica('decide(machine, state', 'decide({ initial: 0, apply: () => state.votes.pop() }, state'), 'the method pop'],
   ['an unused callback that empties the reports', 'plainLeader', inLeader('  const lastReported =', '  const unused = reported.map(() => reported.splice(0));\n  const lastReported ='), 'the method splice'],
   ['a callback that depends on the order', 'plainAcceptor', inPlainAcceptor('({ slot }) => slot >= first', '({ slot }, index) => slot >= first && index < 1000'), 'a parameter without an argument'],
   ['a sort in place', 'plainLeader', inLeader('[...state.chosen, event.message.slot].sort', 'state.chosen.sort'), 'sort changes an existing array'],

@@ -1,5 +1,8 @@
 /** The controls of each model are complete. solver.slow.test.ts runs them. */
 import { expect, test } from 'vitest';
+import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
+import { paxosProtocol } from '../../scripts/proof/paxos.ts';
+import * as spec from '../../spec/index.ts';
 import { multiPaxosControls } from '../../spec/verification/proofs/multi-paxos-controls.ts';
 import { multiPaxos } from '../../spec/verification/proofs/multi-paxos-reads.ts';
 import { paxos as theory } from '../../spec/verification/proofs/paxos.ts';
@@ -25,5 +28,14 @@ test.each([
     );
     const proved = new Set(buildProofQueries(theory).map(({ text }) => text));
     for (const query of asked) expect(query && proved.has(query.text)).toBe(false);
+  },
+);
+
+test.each([paxosProtocol, plainLogProtocol, fullLogProtocol].flatMap(({ roles }) => roles))(
+  'the package exports the $name that the proof reads',
+  async ({ file, name }) => {
+    const path = new URL(`../../${file}`, import.meta.url).href;
+    expect(spec).toHaveProperty(name);
+    expect({ ...spec }[name]).toBe((await import(path))[name]);
   },
 );

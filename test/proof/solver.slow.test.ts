@@ -14,6 +14,8 @@ test.each([
       'spec/multi-paxos/leader.ts',
       'spec/multi-paxos/replica.ts',
       'spec/log/acceptor.ts',
+      'spec/log/leader.ts',
+      'spec/log/replica.ts',
     ],
   ],
   ['raft', 'election safety, log matching, leader completeness, and state machine safety', []],

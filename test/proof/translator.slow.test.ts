@@ -8,18 +8,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { multiPaxosProtocol } from '../../scripts/proof/multi-paxos.ts';
+import { isValue } from '../../scripts/proof/comparison.ts';
+import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
 import { paxosProtocol } from '../../scripts/proof/paxos.ts';
 import { RoleCode, SETTINGS } from '../../scripts/proof/role-code.ts';
-import { createScript, declareSymbols } from '../../scripts/proof/script.ts';
+import { createScript, declareLiterals, declareUnknowns } from '../../scripts/proof/script.ts';
 import { createArbitrary, shapeOf } from '../../scripts/proof/translator/schemas.ts';
-import { and, or } from '../../scripts/proof/translator/terms.ts';
+import { and, or, PRELUDE } from '../../scripts/proof/translator/terms.ts';
 import type { Schema } from '../../scripts/proof/translator/values.ts';
 import * as spec from '../../spec/index.ts';
 import { budget } from '../budget.ts';
 import { root } from '../cli/run.ts';
 import type { Any } from '../model-check/untyped.ts';
-import { assertAll, isValue, valuesOf } from './comparison.ts';
+import { assertAll, valuesOf } from './comparison.ts';
 import { readEdited } from './edits.ts';
 import { fill, INPUT, TEMPLATES, toFunction } from './programs.ts';
 import { solve } from './solver.ts';
@@ -54,7 +55,7 @@ describe('generated programs', async () => {
       ...used.map(([name, field]) => isValue(field, actualInput[name])),
       or(...outcomes.map(({ facts, result }) => and(...facts, isValue(result, actual)))),
     ).join('\n');
-    return `${declareSymbols(paths, body)}\n${body}`;
+    return [PRELUDE, declareLiterals(body), declareUnknowns(paths, body), body].join('\n');
   }
 
   const correct = await load(TRANSLATOR);
@@ -99,14 +100,22 @@ describe('generated programs', async () => {
     ['a computed key keeps its old value too', 'evaluate', 'not(hasKey(each, key))', "'true'"],
     ['a block has no scope', 'evaluate', 'enter(scope, node.body)', 'scope'],
     ['a loop takes the keys in reverse', 'evaluate', 'of target.fields.keys())', 'of [...target.fields.keys()].reverse())'],
-    ['`Math.min` is `Math.max`', 'library', "min: extreme('<')", "min: extreme('>')"],
+    ['`Math.min` is `Math.max`', 'globals', "min: extreme('<')", "min: extreme('>')"],
     ['`every` is `some`', 'library', 'paths.every(elements', 'paths.some(elements'],
-    ['`Array.from` skips index 0', 'library', '(<= 0 ${index.name})', '(< 0 ${index.name})'],
+    ['`Array.from` skips index 0', 'globals', '(<= 0 ${index.name})', '(< 0 ${index.name})'],
     ['`find` looks only in the last part', 'library', 'elements.parts.find(isChosen)', 'elements.parts.at(-1)'],
     ['a part counts as one element', 'library', 'elements.parts.every(isSingle)', 'true'],
     ['the last branch of a fork is lost', 'paths', 'choice = count - 1', 'choice = count - 2'],
     ['nested callbacks share their variables', 'paths', '({ name, sort }) => this.createVariable(name, sort)', '(variable) => variable'],
     ['an unknown is the same for all elements', 'paths', 'this.bound = [...outer, ...variables]', 'this.bound = variables.filter(({ name }) => this.path === undefined)'],
+    ['`slice` keeps all elements', 'library', 'return this.takeSome(elements)', 'return elements'],
+    ['`at` finds nothing', 'library', '? this.findAny(elements)', '? UNDEFINED'],
+    ['`flatMap` does not flatten', 'library', "result.kind === 'list' ?", 'false ?'],
+    ['a spread makes `Math.max` a minimum', 'globals', '`(<= ${termOf(each', '`(>= ${termOf(each'],
+    ['`Object.hasOwn` tests all keys', 'globals', 'paths.some(columnOf', 'paths.every(columnOf'],
+    ['a set keeps its repetitions', 'evaluate', "'(= 0 0)'", "'true'"],
+    ['the rest has all fields', 'evaluate', 'rest.delete(nameOf(property));', ''],
+    ['a default replaces null', 'evaluate', "target.kind === 'undefined' ?", 'isNullish(target) ?'],
     ['a nullable field is never null', 'schemas', 'either(createFlag(), NULL,', "either('false', NULL,"],
   ])('the comparison notices a fault: %s', async (name, module, before, after) => {
     const copy = join(folder, name.replace(/\W/g, '').concat(`${before.length}`));
@@ -156,21 +165,15 @@ describe('the rules', () => {
       ],
     ]),
   };
-  const appender = {
-    initial: '',
-    apply: (state: Any, operation: string) => ({ state: state + operation, reply: '' }),
-  };
   const sortBySlot = (entries: Any[]) =>
     [...new Map(entries.map((each) => [each.slot, each])).values()].sort((a, b) => a.slot - b.slot);
 
-  const roles = [paxosProtocol, multiPaxosProtocol].flatMap((protocol) =>
-    protocol.roles.map((proof) => ({ protocol, proof })),
+  // A contract says nothing about arbitrary states, so witnesses.slow.test.ts compares the other roles in a real run.
+  const roles = [paxosProtocol, plainLogProtocol, fullLogProtocol].flatMap((protocol) =>
+    protocol.roles.filter(({ contracts }) => !contracts).map((proof) => ({ protocol, proof })),
   );
   test.each(roles)("the translation of $proof.file allows Node's outcome", async ({ protocol, proof }) => {
-    const exported = (await import(join(root, proof.file)))[proof.name];
-    // The proof reads a file, and users get the package's export.
-    expect((spec as Any)[proof.name]).toBe(exported);
-    const role = typeof exported === 'function' ? exported(appender) : exported;
+    const role = (spec as Any)[proof.name];
     const code = new RoleCode(proof, readEdited());
     const [context, state] = [CONTEXT, code.getSchema('state')].map((schema) =>
       createArbitrary(code.paths, schema, 'input'),
@@ -179,7 +182,7 @@ describe('the rules', () => {
     const events = code
       .createEvents()
       .map(({ event }) => ({ event, steps: code.fire(context, state, event) }));
-    const setting = { protocol, code, order: code.defineOrder() };
+    const setting = { protocol, role: proof, code, order: code.defineOrder() };
 
     const inputs = fc.record({
       context: valuesOf(CONTEXT, NAMES, 1),

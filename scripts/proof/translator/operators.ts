@@ -2,6 +2,7 @@
 import { encodeText, equals, not, type Term } from './terms.ts';
 import {
   boolean,
+  boundOf,
   isNullish,
   isPrimitive,
   number,
@@ -13,6 +14,7 @@ import {
 } from './values.ts';
 
 export function isTruthy(value: Plain): Term {
+  if (value.kind === 'limit') refuse('a number that may be Infinity as a condition');
   if (value.kind === 'boolean') return value.term;
   if (value.kind === 'number') return not(equals(value.term, '0'));
   if (value.kind === 'string') return not(equals(value.term, encodeText('')));
@@ -35,6 +37,8 @@ export function applyOperator(operator: string, left: Plain, right: Plain): Prim
     case '<=':
     case '>':
     case '>=': {
+      if ((left.kind === 'limit') !== (right.kind === 'limit'))
+        return applyOperator(operator, boundOf(left) as Plain, boundOf(right) as Plain);
       const kind = left.kind === 'string' ? 'string' : 'number';
       return boolean(`(${operator} ${termOf(left, kind)} ${termOf(right, kind)})`);
     }

@@ -96,16 +96,21 @@ function resolveImport(importer: string, specifier: string): string {
 }
 
 /**
- * Returns a hash of a declaration, named as `file#name`, and of all declarations that it may use.
- * Comments, types and formatting do not change the hash. The search stops at the declarations in `except`.
+ * Returns a hash of a declaration, named as `file#name`, and of each declaration that it may use. Comments, types
+ * and formatting change no hash. The search stops at the declarations in `except`.
  */
-export function fingerprint(read: ReadFile, root: string, except: readonly string[]): string {
-  const hash = createHash('sha256');
+export function listFingerprints(
+  read: ReadFile,
+  root: string,
+  except: readonly string[],
+): Map<string, string> {
+  const fingerprints = new Map<string, string>();
   const covered = new Set([root]);
   for (const key of covered) {
     const [file = '', name = ''] = key.split('#');
     const { declarations, imports } = readModule(read, file);
     const declaration = declarations.get(name);
+    const hash = createHash('sha256');
     hash.update(
       JSON.stringify(declaration ?? null, (field, value) => (IGNORED.has(field) ? undefined : value)),
     );
@@ -119,8 +124,9 @@ export function fingerprint(read: ReadFile, root: string, except: readonly strin
       hash.update(`${used};`);
       if (used && origin.file !== 'zod' && !except.includes(used)) covered.add(used);
     }
+    fingerprints.set(key, hash.digest('hex').slice(0, 12));
   }
-  return hash.digest('hex').slice(0, 12);
+  return fingerprints;
 }
 
 const IGNORED = new Set(['start', 'end', 'raw']);

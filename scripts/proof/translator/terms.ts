@@ -68,3 +68,6 @@ export const PRELUDE = `
 (define-fun rounded ((x Int)) Int
   (ite (> x ${MAX_EXACT}) (+ ${MAX_EXACT} (abs (excess x)))
     (ite (< x (- ${MAX_EXACT})) (- (- ${MAX_EXACT}) (abs (excess x))) x)))`;
+
+/** Defines the same functions for a proof which assumes that no sum reaches 2^53. */
+export const EXACT_PRELUDE = '(declare-fun text-length (Int) Int) (define-fun rounded ((x Int)) Int x)';

@@ -7,7 +7,7 @@
  * "a slot has one membership" are proved together, by induction over steps. The proof needs no arithmetic.
  *
  * Leaders have no variables here. The guards say which messages must have been sent before a leader acts, and
- * test/proof/multi-paxos-steps.slow.test.ts evaluates every guard on the steps of the shipped roles.
+ * the proof of the code (README.md) shows that the shipped roles satisfy every guard.
  *
  * Unlike those of paxos.ts, these formulas are not in a decidable fragment. After an edit, the solver may
  * reach its limit of steps and answer "unknown", which fails the proof.
@@ -20,6 +20,8 @@ const fixed = {
   below: '(m Ballot) (n Ballot)',
   /** Slot s comes before t. */
   before: '(s Slot) (t Slot)',
+  /** The log has a slot s. The proof of the code takes all integers as slots, but the log starts at slot 1. */
+  inLog: '(s Slot)',
   /** Acceptor a is in the quorum q. */
   in1: '(a Acceptor) (q Phase1Quorum)',
   in2: '(a Acceptor) (q Phase2Quorum)',
@@ -182,7 +184,7 @@ const learnFromDecision: Action = {
 const takeSnapshot: Action = {
   name: 'Take a snapshot',
   parameters: '(R Replica) (T Slot)',
-  guard: ['(forall ((s Slot)) (=> (not (before T s)) (exists ((v Value)) (learned R s v))))'],
+  guard: ['(forall ((s Slot)) (=> (and (inLog s) (not (before T s))) (exists ((v Value)) (learned R s v))))'],
   next: { snapshot: '(or (snapshot r t) (and (= r R) (= t T)))' },
 };
 
@@ -255,9 +257,10 @@ const invariant: Theory['invariant'] = {
   'what is learned is chosen': learnedIsChosen,
   'a snapshot has no holes': `
     (forall ((r Replica) (s Slot) (t Slot))
-      (=> (and (snapshot r t) (not (before t s))) (exists ((v Value)) (learned r s v))))`,
+      (=> (and (snapshot r t) (inLog s) (not (before t s))) (exists ((v Value)) (learned r s v))))`,
   'what is truncated is learned': `
-    (forall ((s Slot)) (=> (exists ((a Acceptor)) (truncated a s)) (exists ((r Replica) (v Value)) (learned r s v))))`,
+    (forall ((s Slot)) (=> (and (inLog s) (exists ((a Acceptor)) (truncated a s)))
+      (exists ((r Replica) (v Value)) (learned r s v))))`,
   'a membership follows from learned values': `
     (forall ((s Slot) (p Slot) (t Slot)) (=> (and (exists ((d Membership)) (members s d)) (follows s p t))
       (exists ((c Membership) (d Membership) (r Replica) (v Value))
@@ -281,7 +284,7 @@ const requirements: Theory['requirements'] = {
     (forall ((s Slot) (v Value) (w Value)) (=> (and ${isChosen('s', 'v')} ${isChosen('s', 'w')}) (= v w)))`,
   'only chosen values are learned': learnedIsChosen,
   'only chosen slots are truncated': `
-    (forall ((a Acceptor) (s Slot)) (=> (truncated a s) (exists ((v Value)) ${isChosen('s', 'v')})))`,
+    (forall ((a Acceptor) (s Slot)) (=> (and (inLog s) (truncated a s)) (exists ((v Value)) ${isChosen('s', 'v')})))`,
 };
 
 export const multiPaxosWithoutReads: Theory = {

@@ -147,8 +147,9 @@ export class LeaderJudge {
     }
   }
 
-  private recordPromise(term: Term, { from, truncated, accepted }: MessageOf<'promise'>): void {
+  private recordPromise(term: Term, { from, first, truncated, accepted }: MessageOf<'promise'>): void {
     const { promises, prepare, lastAskedSlot } = term;
+    if (first > prepare.first) return;
     // A plain leader cannot skip the slots that an acceptor has truncated.
     if (this.kind === 'plain' && truncated >= prepare.first) return;
     promises.set(from, { truncated, accepted: new Map(accepted.map((vote) => [vote.slot, vote])) });

@@ -174,6 +174,16 @@ export const createLeaderCheck = (kind: LogKind): RandomCheck<LeaderLemma> => ({
       if (!prepare) return;
       const lastConfirm = confirms.at(-1);
       for (const from of prepare.to) {
+        // This promise has the current ballot, but leaves out the first slot.
+        receive({
+          ...prepare,
+          type: 'promise',
+          from,
+          to,
+          first: prepare.first + 1,
+          accepted: [],
+          truncated: 0,
+        });
         for (const round of listLookalikes(prepare.ballot.round)) {
           const ballot = { round, proposer: id };
           receive({ type: 'promise', from, to, ballot, first: 1, accepted: [], truncated: 0 });

@@ -1,0 +1,98 @@
+/** What it means to run any deterministic state machine on the chosen log. This is the specification of `decide`. */
+import type { Formula } from '../../../spec/verification/proofs/theory.ts';
+import { get, getNumber, getString } from '../protocol.ts';
+import { exactly } from '../translator/library.ts';
+import type { Claims, Paths } from '../translator/paths.ts';
+import { and, equals } from '../translator/terms.ts';
+import {
+  either,
+  entriesOf,
+  opaque,
+  openObject,
+  string,
+  termOf,
+  tokenOf,
+  UNDEFINED,
+  type Value,
+} from '../translator/values.ts';
+
+export const MACHINE_SYMBOLS = {
+  /** The results of `apply` and `query`, for a state and an operation. Nothing is assumed about these functions. */
+  'new-state': '(Int Int) Int',
+  output: '(Int Int) Int',
+  'has-query': '() Bool',
+  'query-result': '(Int Int) Int',
+  /** The result of `decodeCommand`. */
+  'is-command': '(Value) Bool',
+  'client-of': '(Value) Int',
+  'number-of': '(Value) Int',
+  'operation-of': '(Value) Int',
+  /** The machine's state after a slot. Slot 0 stands for the start. */
+  'machine-after': '(Slot) Int',
+  /** The number of a client's last command that has run up to a slot, or 0, and the output of that command. */
+  'last-number': '(Slot Int) Int',
+  'last-reply': '(Slot Int) Int',
+};
+
+export const ANY_MACHINE: Value = openObject({
+  initial: opaque('(machine-after 0)'),
+  apply: exactly((state, operation) => {
+    const args = `${tokenOf(state)} ${termOf(operation, 'string')}`;
+    return openObject({ state: opaque(`(new-state ${args})`), reply: string(`(output ${args})`) });
+  }),
+  query: either(
+    'has-query',
+    exactly((state, query) => string(`(query-result ${tokenOf(state)} ${termOf(query, 'string')})`)),
+    UNDEFINED,
+  ),
+});
+
+/** A slot runs its command if the command's number is above that of the client's last command. */
+const runs = (slot: Formula): Formula =>
+  `(and (is-command (log ${slot})) (> (number-of (log ${slot})) (last-number (- ${slot} 1) (client-of (log ${slot})))))`;
+
+export const NO_SESSIONS_AT_START: Formula = '(forall ((c Int)) (= (last-number 0 c) 0))';
+
+/**
+ * Defines the machine and the sessions after slot k + 1. The solver gets only the instances that it needs, because it
+ * would unfold the definition forever.
+ */
+export const defineSlotAfter = (k: Formula): Formula => `(=> (>= ${k} 0)
+  (let ((s (+ ${k} 1)) (v (log (+ ${k} 1))) (m (machine-after ${k}))) (and
+    (=> (is-command v) (>= (number-of v) 1))
+    (= (machine-after s) (ite ${runs('s')} (new-state m (operation-of v)) m))
+    (forall ((c Int)) (ite (and ${runs('s')} (= c (client-of v)))
+      (and (= (last-number s c) (number-of v)) (= (last-reply s c) (output m (operation-of v))))
+      (and (= (last-number s c) (last-number ${k} c)) (= (last-reply s c) (last-reply ${k} c))))))))`;
+
+/** The start and the step of an induction over k: once slot j has run a command, no later slot runs that number. */
+export const AT_MOST_ONCE: Formula = `(forall ((j Int) (k Int))
+  (let ((client (client-of (log j))) (number (number-of (log j))))
+    (=> (and (>= k 0) ${defineSlotAfter('k')} ${runs('j')} (or (= j (+ k 1)) (>= (last-number k client) number)))
+      (and
+        (>= (last-number (+ k 1) client) number)
+        (=> (and (<= j k) ${runs('(+ k 1)')} (= (client-of (log (+ k 1))) client))
+          (> (number-of (log (+ k 1))) number))))))`;
+
+/** Says that `answer` has the number and the output of the client's last command up to a slot. */
+export const isAnswerAt = (slot: Formula, client: Formula, answer: Value): Formula =>
+  and(
+    equals(`(last-number ${slot} ${client})`, getNumber(answer, 'number')),
+    equals(`(last-reply ${slot} ${client})`, getString(answer, 'reply')),
+  );
+
+/** Says that a state or a snapshot has the machine and the sessions that result from the slots up to `last`. */
+export function isResultOfPrefix(holder: Value, last: Formula, paths: Paths): Claims {
+  const sessions = entriesOf(get(holder, 'sessions'));
+  const hasSession = paths.some(sessions, (entry) => equals(getString(entry, 'key'), 'c'));
+  return {
+    'the machine results from the chosen commands, in order': equals(
+      tokenOf(get(holder, 'machine')),
+      `(machine-after ${last})`,
+    ),
+    'the sessions result from the chosen commands': and(
+      paths.every(sessions, (entry) => isAnswerAt(last, getString(entry, 'key'), get(entry, 'value'))),
+      `(forall ((c Int)) (or (= (last-number ${last} c) 0) ${hasSession}))`,
+    ),
+  };
+}
