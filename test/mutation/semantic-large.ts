@@ -159,14 +159,9 @@ export const largeEdits: readonly LargeEdit[] = [
   },
   {
     name: 'reported-slots-sorted-as-text',
-    harm: 'Read index 9 misses the chosen slot 10.',
-    file: 'spec/log/leader.ts',
-    changes: [
-      [
-        '.filter(({ slot }) => slot >= first).sort(compareSlotProposals);',
-        '.filter(({ slot }) => slot >= first).sort((a, b) => (`${a.slot}` < `${b.slot}` ? -1 : 1));',
-      ],
-    ],
+    harm: 'The leader takes slot 9 for the last reported one, and leaves slot 10 empty.',
+    file: 'spec/log/entry.ts',
+    changes: [['.sort(([a], [b]) => a - b)', '.sort(([a], [b]) => (`${a}` < `${b}` ? -1 : 1))']],
     check: 'leader',
   },
   {
