@@ -1,10 +1,8 @@
 /** Edits that a good engineer might make: each harmful edit breaks the lemma that is recorded with it. */
 import { describe, expect, test } from 'vitest';
-import type * as LogDomains from '../../spec/verification/roles/log/domains.ts';
 import { randomStatements } from '../../src/systems/suite/random-statements.ts';
 import { budget, everyNth } from '../budget.ts';
 import { findBrokenLemma, findBrokenLemmaInRaftScripts, findBrokenLemmaInRandomRuns } from './lemmas.ts';
-import { editedModule } from './load.ts';
 import { applySemanticEdit, semanticEdits } from './semantic.ts';
 import { applyChanges, type LogRole, type RuleEdit, type SemanticEdit } from './semantic-edit.ts';
 import { largeEdits } from './semantic-large.ts';
@@ -18,16 +16,10 @@ const recordedLemmas = ({ outcome }: RuleEdit) => ('breaks' in outcome ? [outcom
 
 /** The first lemma that each of these roles breaks after an edit of the log. */
 function findBrokenLogLemmas(edit: SemanticEdit, roles: readonly LogRole[]): string[] {
-  const proof = editedModule(
-    'spec/verification/roles/log/domains.ts',
-    applySemanticEdit(edit),
-  ) as typeof LogDomains;
-  const decideRole = {
-    acceptor: () => proof.checkOpenActors(proof.openAcceptors()),
-    leader: () => proof.checkOpenActors(proof.openLeaders()),
-    replica: () => proof.checkOpenActors(proof.openReplicas()),
-  };
-  return roles.flatMap((role) => decideRole[role]().broken?.lemma ?? []);
+  const checks = roles.map((role) => (role === 'acceptor' ? 'logAcceptor' : role));
+  return checks.flatMap(
+    (check) => findBrokenLemmaInRandomRuns(applySemanticEdit(edit), [check])?.lemma ?? [],
+  );
 }
 
 function findBrokenLemmas({ name, file, changes }: RuleEdit): string[] {

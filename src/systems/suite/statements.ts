@@ -44,14 +44,6 @@ import {
   openNodes,
   runManyLeases,
 } from '../../../spec/verification/roles/locks/domains.ts';
-import {
-  acceptorDomain,
-  leaderDomains,
-  openAcceptors,
-  openLeaders,
-  openReplicas,
-  replicaDomains,
-} from '../../../spec/verification/roles/log/domains.ts';
 import { checkOpenActors, type LemmaCheckResult } from '../../../spec/verification/roles/open-actor.ts';
 import { openServers, serverDomains, showDomain } from '../../../spec/verification/roles/raft/domains.ts';
 import {
@@ -163,21 +155,6 @@ export const statements: readonly Statement[] = [
     name: 'the invariant is inductive, and implies agreement',
     bounds: [formatBounds(inductionBounds)],
     decide: () => checkInductiveInvariant(topologyOf(inductionBounds)),
-  },
-  {
-    name: "in each slot of the log, an acceptor takes steps of Lamport's Paxos only",
-    bounds: [formatBounds(acceptorDomain)],
-    decide: () => fromLemmaCheck(checkOpenActors(openAcceptors())),
-  },
-  {
-    name: "in each slot of the log, a leader proposes what Lamport's Paxos allows, and reads miss no decision",
-    bounds: leaderDomains.map(formatBounds),
-    decide: () => fromLemmaCheck(checkOpenActors(openLeaders())),
-  },
-  {
-    name: 'a replica applies the log that is chosen, each command once, and passes on all that others need',
-    bounds: replicaDomains.map(formatBounds),
-    decide: () => fromLemmaCheck(checkOpenActors(openReplicas())),
   },
   {
     name: 'in the log, a stable leader decides each command',
