@@ -129,7 +129,10 @@ export class LeaderJudge {
     const { known, term, log, context } = this;
     if (message.type === 'decision') known.add(message.slot);
     if (message.type === 'truncated') known.addUpTo(message.last);
-    if (message.type === 'ask') known.addUpTo(message.after);
+    if (message.type === 'ask' && message.to.includes(context.id)) {
+      const otherServers = context.acceptors.filter((name) => name !== context.id);
+      if (!otherServers.includes(message.from)) known.addUpTo(message.after);
+    }
     if (message.type === 'heartbeat') {
       const { ballot } = message;
       if (isAbove(ballot, this.highestStarted) && isAtLeast(ballot, this.following))

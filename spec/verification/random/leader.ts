@@ -134,8 +134,8 @@ export const createLeaderCheck = (kind: LogKind): RandomCheck<LeaderLemma> => ({
     function announceApplied(choose: Choices): void {
       receive({
         type: 'ask',
-        from: 'r1',
-        to,
+        from: choose.pick(['r1', 'r1', choose.pick(context.acceptors)]),
+        to: choose.pick([to, to, ['r2']]),
         after: Math.max(0, judge.known.prefix - 3 + choose.count(100)),
       });
     }

@@ -113,6 +113,18 @@ describe.each([
   );
 });
 
+test.each([
+  ['its own replica', 'p1', 'r1', ['p1', 'r2'], 5],
+  ['another replica, which its server hands to all roles', 'p1', 'r2', ['r1'], 0],
+  ['its own server, whose roles share a name', 'a1', 'a1', ACCEPTORS, 5],
+  ['another server, whose roles share a name', 'a1', 'a2', ACCEPTORS, 0],
+])('a plain leader skips only what its server knows, given an ask of %s', (_, id, from, to, chosenUpTo) => {
+  const { leader } = plainRoles;
+  const context = { id, acceptors: ACCEPTORS, quorums: QUORUMS, window: 1 };
+  const { state } = step(leader, context, leader.initial, receive({ type: 'ask', from, to, after: 5 }));
+  expect(state.chosenUpTo).toBe(chosenUpTo);
+});
+
 test('a plain replica answers an ask with the next 1,000 slots', () => {
   const { actors, take } = createCluster(plainRoles, 1);
   const decided = Array.from({ length: 1100 }, (_, index) => ({ slot: index + 1, value: 'no-op' }));
