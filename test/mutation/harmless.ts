@@ -40,6 +40,15 @@ export const largerConfigurations: readonly SuiteEntry[] = [
 
 const editsByReason: Readonly<Record<string, readonly string[]>> = {
   'The edit sends or keeps more than is needed, and recipients ignore what they already know.': [
+    'spec/log/leader.ts markChosenUpTo: slot > upTo -> slot >= upTo',
+    'spec/multi-paxos/replica.ts supply: slot > after && slot <= after + MAX_SLOTS_PER_ANSWER -> slot <= after + MAX_SLOTS_PER_ANSWER',
+    'spec/multi-paxos/replica.ts supply: slot > after && slot <= after + MAX_SLOTS_PER_ANSWER -> slot > after',
+    'spec/multi-paxos/leader.ts moveWindow: chosen -> ...{}',
+    'spec/multi-paxos/leader.ts moveWindow: slot > chosenUpTo -> slot >= chosenUpTo',
+    'spec/multi-paxos/leader.ts moveWindow: state.chosen.filter((slot) => slot > chosenUpTo) -> state.chosen',
+    'spec/log/catch-up.ts ask: !effect || !snapshots -> !effect',
+    'spec/log/catch-up.ts ask: state.truncated > 0 -> state.truncated >= 0',
+    'spec/multi-paxos/replica.ts supply: slot > after -> slot >= after',
     'spec/log/reads.ts answer: !replies || !machine.query -> !machine.query',
     'spec/log/snapshots.ts truncate: decided -> ...{}',
     'spec/log/snapshots.ts forget: accepted -> ...{}',
@@ -75,7 +84,6 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   'Two proposals with the same ballot and slot have the same value, so either can be taken.': [
     'spec/proposal.ts highest: compareBallots(next.ballot, best?.ballot ?? null) > 0 -> compareBallots(next.ballot, best?.ballot ?? null) >= 0',
     'spec/learner.ts equal: compareBallots(a.ballot, b.ballot) === 0 && a.value === b.value -> compareBallots(a.ballot, b.ballot) === 0',
-    'spec/log/leader.ts highestReported: compareBallots(proposal.ballot, known?.ballot ?? null) > 0 -> compareBallots(proposal.ballot, known?.ballot ?? null) >= 0',
     'spec/log/leader.ts proposeReported: find -> findLast',
     'spec/log/replica.ts learnPendingSlots: find -> findLast',
     'spec/log/replica.ts isSameSlotProposal: a.slot === b.slot && compareBallots(a.ballot, b.ballot) === 0 && a.value === b.value -> a.slot === b.slot && compareBallots(a.ballot, b.ballot) === 0',
@@ -97,6 +105,10 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     "spec/log/acceptor.ts nack: message.type === 'prepare' || message.type === 'accept' -> message.type === 'accept'",
   ],
   'Any round above the used ones will do, and skipping rounds costs nothing.': [
+    'spec/multi-paxos/leader.ts preempted: event.message.promised.round -> (event.message.promised.round) + 1',
+    'spec/multi-paxos/leader.ts phase1a: seenRound: 0 -> seenRound: (0) + 1',
+    'spec/multi-paxos/leader.ts phase1a: seenRound: 0 -> ...{}',
+    'spec/multi-paxos/leader.ts phase1a: Math.max(state.ballot?.round ?? 0, state.seenRound) + 1 -> (Math.max(state.ballot?.round ?? 0, state.seenRound) + 1) + 1',
     'spec/proposer.ts phase1a: seenRound: 0 -> seenRound: state.seenRound',
     'spec/proposer.ts phase1a: nextRound(state) -> (nextRound(state)) + 1',
     'spec/proposer.ts phase1a: seenRound: 0 -> seenRound: (0) + 1',
@@ -106,6 +118,8 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     "spec/log/leader.ts preempted: event.type !== 'receive' || event.message.type !== 'nack' || state.phase === 'idle' -> event.type !== 'receive' || event.message.type !== 'nack'",
   ],
   'The field is not read in the following phase, and is overwritten before its next use.': [
+    'spec/multi-paxos/leader.ts IDLE: next: 1 -> next: (1) + 1',
+    'spec/multi-paxos/leader.ts phase2a: promisedBy: [] -> ...{}',
     'spec/proposer.ts phase2a: value -> ...{}',
     'spec/proposer.ts preempted: value: null -> ...{}',
     'spec/proposer.ts preempted: promises: {} -> ...{}',
@@ -125,6 +139,8 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   ],
   'More state survives a crash than necessary. That state is still true after the crash, or is overwritten before its next use.':
     [
+      'spec/multi-paxos/replica.ts plainReplicaOf: { decided: true, applied: true, machine: true, sessions: true } -> { decided: true, applied: true, machine: true, sessions: true, truncated: true }',
+      'spec/multi-paxos/leader.ts plainLeader: { ballot: true } -> { ballot: true, seenRound: true }',
       'spec/proposer.ts proposer: { ballot: true } -> { ballot: true, value: true }',
       'spec/proposer.ts proposer: { ballot: true } -> { ballot: true, promises: true }',
       'spec/proposer.ts proposer: { ballot: true } -> { ballot: true, seenRound: true }',
@@ -144,6 +160,9 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   'A learner can learn the value again, since the votes can still be received. Only a client itself reads its sequence number, and clients do not crash in the checker.':
     ['spec/learner.ts learner: learned: true -> ...{}', 'spec/log/client.ts client: number: true -> ...{}'],
   'An actor processes a decision that it already knows, and by agreement the value is the same.': [
+    'spec/multi-paxos/leader.ts skip: event.message.after <= state.chosenUpTo -> event.message.after < state.chosenUpTo',
+    'spec/multi-paxos/leader.ts decided: event.message.slot <= state.chosenUpTo -> event.message.slot < state.chosenUpTo',
+    'spec/multi-paxos/leader.ts decided: event.message.slot <= state.chosenUpTo || state.chosen.includes(event.message.slot) -> state.chosen.includes(event.message.slot)',
     "spec/learner.ts votesWith: message.type !== 'accepted' || state.learned !== null -> message.type !== 'accepted'",
     'spec/log/leader.ts learnFromMessage: message.last > state.chosenUpTo ? { ...markChosenUpTo(state, message.last), ...changed(message.changes ?? []) } : undefined -> { ...markChosenUpTo(state, message.last), ...changed(message.changes ?? []) }',
     'spec/log/leader.ts learnFromMessage: message.last > state.chosenUpTo -> message.last >= state.chosenUpTo',
@@ -155,10 +174,19 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     'spec/log/snapshots.ts forget: message.last <= state.truncated -> message.last < state.truncated',
   ],
   'A message without recipients changes nothing, and neither does a rule that fires without an effect.': [
+    'spec/log/snapshots.ts decidedPrefix: announcesTo.length === 0 || last === 0 -> last === 0',
+    'spec/log/catch-up.ts remind: context.announcesTo.length === 0 || !isDecided(state, slot) -> !isDecided(state, slot)',
+    'spec/log/catch-up.ts remind: context.announcesTo.length === 0 || !isDecided(state, slot) -> context.announcesTo.length === 0',
+    'spec/log/catch-up.ts remind: context.announcesTo.length === 0 || !isDecided(state, slot) -> false',
+    "spec/multi-paxos/replica.ts decisions: to.length === 0 ? [] : entries.map(({ slot, value }) => ({ type: 'decision', from, to, slot, value })) -> entries.map(({ slot, value }) => ({ type: 'decision', from, to, slot, value }))",
+    "spec/multi-paxos/leader.ts proposeReported: state.phase !== 'lead' || ballot === null || reported.length === 0 -> state.phase !== 'lead' || ballot === null",
     "spec/learner.ts learns: announcesTo.length === 0 ? [] : [{ type: 'decision' as const, from: id, to: announcesTo, value }] -> [{ type: 'decision' as const, from: id, to: announcesTo, value }]",
     'spec/log/catch-up.ts supply: send.length === 0 ? undefined : { state, send } -> { state, send }',
   ],
   'The list is sorted only so that equal sets are equal lists, and any order will do.': [
+    'spec/log/entry.ts compareSlotProposals: a.slot - b.slot -> a.slot',
+    'spec/log/entry.ts compareSlotProposals: a.slot - b.slot || compareBallots(a.ballot, b.ballot) -> compareBallots(a.ballot, b.ballot)',
+    'spec/log/entry.ts compareSlotProposals: a.slot - b.slot || compareBallots(a.ballot, b.ballot) || (a.value < b.value ? -1 : 1) -> (a.value < b.value ? -1 : 1)',
     'spec/log/replica.ts compareLogVotes: isSameSlotProposal(a.proposal, b.proposal) ? a.acceptor < b.acceptor ? -1 : 1 : compareSlotProposals(a.proposal, b.proposal) -> a.acceptor < b.acceptor ? -1 : 1',
     'spec/log/entry.ts compareSlotProposals: a.slot - b.slot || compareBallots(a.ballot, b.ballot) -> a.slot - b.slot',
     'spec/learner.ts votesWith: [...others, vote].sort(inOrder) -> [...others, vote]',
@@ -183,11 +211,12 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     'spec/log/entry.ts compareSlotProposals: a.value < b.value -> a.value <= b.value',
     'spec/log/entry.ts compareSlotProposals: a.value < b.value -> a.value > b.value',
   ],
-  'The field `first` of a promise is only for people who read traces; no rule reads it.': [
-    'spec/log/acceptor.ts phase1b: first -> first: first + 1',
-  ],
   'It is harmless for a leader to repeat its request for a decided slot: the acceptors have promised, and vote for the same value.':
     [
+      'spec/log/leader.ts proposeReported: Math.max(first, last + 1) -> last + 1',
+      'spec/multi-paxos/leader.ts proposeReported: Math.max(first, Math.min(lastReported, chosenUpTo + context.window) + 1) -> Math.min(lastReported, chosenUpTo + context.window) + 1',
+      'spec/multi-paxos/leader.ts proposeReported: chosenUpTo + 1 -> chosenUpTo',
+      'spec/multi-paxos/leader.ts proposeReported: Math.max(state.next, chosenUpTo + 1) -> state.next',
       'spec/log/leader.ts decided: proposed -> ...{}',
       'spec/log/leader.ts proposeReported: Math.max(state.next, chosenUpTo + 1) -> state.next',
       'spec/log/leader.ts proposeReported: chosenUpTo + 1 -> chosenUpTo',
@@ -237,10 +266,14 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     "spec/learner.ts learnFromDecision: message.type !== 'decision' || state.learned !== null -> message.type !== 'decision'",
   ],
   'Reported proposals wait only if their slots are beyond the window or beyond the acceptors that phase 1 covered, where nothing can be proposed anyway.':
-    ["spec/log/leader.ts mayPropose: phase === 'lead' && reported.length === 0 -> phase === 'lead'"],
+    [
+      'spec/multi-paxos/leader.ts propose: state.reported.length > 0 -> state.reported.length < 0',
+      'spec/multi-paxos/leader.ts propose: state.reported.length > 0 || next > state.chosenUpTo + context.window -> next > state.chosenUpTo + context.window',
+      "spec/log/leader.ts mayPropose: phase === 'lead' && reported.length === 0 -> phase === 'lead'",
+    ],
   'Only an active leader holds reported proposals, and its first proposal drops those for slots before its first slot.':
     [
-      'spec/log/leader.ts highestReported: [...best.values()].filter(({ slot }) => slot >= first) -> [...best.values()]',
+      'spec/log/leader.ts highestReported: votes.filter(({ slot }) => slot >= first) -> votes',
       "spec/log/leader.ts proposeReported: phase !== 'lead' || ballot === null -> ballot === null",
     ],
   "The checker's configurations have no back-off. (test/spec/log/roles.test.ts tests that the time-out grows.)":
@@ -261,6 +294,25 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   ],
   "The checker's configurations change the acceptors only once. (test/spec/log/reconfiguration.slow.test.ts tests successive changes.)":
     ['spec/log/reconfiguration.ts effectiveChanges: isEffective -> false'],
+  'An acceptor may repeat its promise, as the network may.': [
+    'spec/multi-paxos/acceptor.ts phase1b: compareBallots(message.ballot, state.promised) <= 0 -> compareBallots(message.ballot, state.promised) < 0',
+  ],
+  'A new leader may fill its whole window with no-ops, which only wastes slots.': [
+    'spec/multi-paxos/leader.ts proposeReported: Math.min(lastReported, chosenUpTo + context.window) -> chosenUpTo + context.window',
+  ],
+  'A replica has one entry for each slot.': ['spec/multi-paxos/replica.ts remind: findLast -> find'],
+  'A leader that shares its name with its acceptor skips nothing, and proposes again instead. (test/spec/log/plain.test.ts tests that it skips.)':
+    [
+      'spec/multi-paxos/leader.ts skip: from !== context.id && context.acceptors.includes(from) -> context.acceptors.includes(from)',
+    ],
+  'An answer is one slot shorter, and the replica asks again for the rest.': [
+    'spec/multi-paxos/replica.ts supply: slot <= after + MAX_SLOTS_PER_ANSWER -> slot < after + MAX_SLOTS_PER_ANSWER',
+  ],
+  'The list is already sorted by slot. The code does not rely on that, because the proof ignores the order of lists.':
+    [
+      'spec/log/reconfiguration.ts effectiveChanges: a.slot - b.slot -> a.slot',
+      'spec/log/reads.ts highestKnownSlot: Math.max(last, slot) -> slot',
+    ],
 };
 
 const reasonByEdit = new Map(
