@@ -37,7 +37,7 @@ export async function proveRole(
     if (result === 'unsat') continue;
     const example = await findExample(obligations, claim, solve);
     const reason = result === 'sat' || example ? 'The solver has a counterexample' : 'The solver gave up';
-    const advice = `If the code is safe, ${role.describedIn} may have to say more about the role's state.`;
+    const advice = `If the code is safe, update ${role.describedIn}, which says what the state means and which rules take an action.`;
     const details = example ? `:\n${example.replace(/^/gm, '    ')}` : `. ${advice}`;
     return {
       failure: `${role.file}, ${claim.occasion}\n  Not proved: ${claim.claim}.\n  ${reason}${details}`,

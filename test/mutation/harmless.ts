@@ -313,6 +313,11 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
       'spec/log/reconfiguration.ts effectiveChanges: a.slot - b.slot -> a.slot',
       'spec/log/reads.ts highestKnownSlot: Math.max(last, slot) -> slot',
     ],
+  'The shortcut only saves time, and the test after it gives the same result.': [
+    'spec/log/reads.ts mayRead: (state.reported.at(-1)?.slot ?? 0) >= lastAsked -> false',
+    'spec/log/reads.ts mayRead: (state.reported.at(-1)?.slot ?? 0) >= lastAsked -> (state.reported.at(-1)?.slot ?? 0) > lastAsked',
+    'spec/log/reads.ts mayRead: state.reported.at(-1)?.slot ?? 0 -> 0',
+  ],
 };
 
 const reasonByEdit = new Map(

@@ -370,4 +370,11 @@ export const largeEdits: readonly LargeEdit[] = [
     ],
     check: 'stateMachine',
   },
+  {
+    name: 'one-vote-without-changes',
+    harm: 'Without `changesAfter`, which the proof assumes, a replica learns a value that is not chosen.',
+    file: 'spec/log/replica.ts',
+    changes: [['undefined) return quorums;', 'undefined) return { ...quorums, phase2: [[]] };']],
+    check: 'replica',
+  },
 ];

@@ -50,7 +50,7 @@ test.each([
 
   const program = new Program({
     read: () => `export ${source}`,
-    contracts: { 'test.ts#bound': describeBound },
+    contracts: { file: 'this test', functions: { 'test.ts#bound': describeBound } },
   });
   const { paths } = program;
   paths.explore(() =>

@@ -54,14 +54,19 @@ export const TEMPLATES: Record<keyof typeof LEAVES, string[]> = {
     'Object.values({ ...byInt, [j]: #int })', 'Object.values({ ...byName, [#text]: #int })', 'nested.map((inner) => inner.length)',
   ],
   pairs: ['#pairs.filter((p) => #any)', '#ints.map((i) => #pair)', '[#pair, ...#pairs]'],
-  any: ['(#any && #any)', '(#any || #any)', '(#any ?? #any)', '#maybe?.s.length', '#pair.missing', '({ ...byInt, [j]: #int })',
-    '#ints.at(-1)', '#ints.slice(#int)', '#pairs.slice(#int, #int)', '#ints.findLastIndex((i) => #bool)',
-    '#ints.flatMap((i) => (#bool ? [i, #int] : #int))', 'nested.flatMap((inner) => inner)',
-    'pairs.flatMap((a) => pairs.find((b) => b.k > a.k) ?? [])', 'Math.max(#int, ...#ints)', '[...new Set(#ints)].sort()',
-    '[...new Set([i, i, #int])].length', '(({ k, ...rest }) => rest)(#pair)', '(({ x = #int }) => x)({ x: #maybe })',
-    '(({ x = 1 }) => x)({ x: null })', '(({ x = 1 }) => x)(p)', 'Object.hasOwn(byName, #text)',
-    '((table) => (Object.hasOwn(table, s) ? table[s] : null))({ ...byName, [#text]: #int })'],
+  any: ['(#any && #any)', '(#any || #any)', '(#any ?? #any)', '#maybe?.s.length', '#pair.missing', '({ ...byInt, [j]: #int })'],
 };
+
+/** These templates are tried only as whole programs, and fill no holes. */
+// biome-ignore format: related templates share a line
+export const OUTER_TEMPLATES = [
+  '#ints.at(-1)', '#ints.slice(#int)', '#pairs.slice(#int, #int)', '#ints.findLastIndex((i) => #bool)',
+  '#ints.flatMap((i) => (#bool ? [i, #int] : #int))', 'nested.flatMap((inner) => inner)',
+  'pairs.flatMap((a) => pairs.find((b) => b.k > a.k) ?? [])', 'Math.max(#int, ...#ints)', '[...new Set(#ints)].sort()',
+  '[...new Set([i, i, #int])].length', '(({ k, ...rest }) => rest)(#pair)', '(({ x = #int }) => x)({ x: #maybe })',
+  '(({ x = 1 }) => x)({ x: null })', '(({ x = 1 }) => x)(p)', 'Object.hasOwn(byName, #text)',
+  '((table) => (Object.hasOwn(table, s) ? table[s] : null))({ ...byName, [#text]: #int })',
+];
 
 const HOLE = /#(\w+)/g;
 

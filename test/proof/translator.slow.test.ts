@@ -11,8 +11,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { isValue } from '../../scripts/proof/comparison.ts';
 import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
 import { paxosProtocol } from '../../scripts/proof/paxos.ts';
-import { RoleCode, SETTINGS } from '../../scripts/proof/role-code.ts';
+import { RoleCode } from '../../scripts/proof/role-code.ts';
 import { createScript, declareLiterals, declareUnknowns } from '../../scripts/proof/script.ts';
+import { SETTINGS } from '../../scripts/proof/settings.ts';
 import { createArbitrary, shapeOf } from '../../scripts/proof/translator/schemas.ts';
 import { and, or, PRELUDE } from '../../scripts/proof/translator/terms.ts';
 import type { Schema } from '../../scripts/proof/translator/values.ts';
@@ -22,7 +23,7 @@ import { root } from '../cli/run.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { assertAll, valuesOf } from './comparison.ts';
 import { readEdited } from './edits.ts';
-import { fill, INPUT, TEMPLATES, toFunction } from './programs.ts';
+import { fill, INPUT, OUTER_TEMPLATES, TEMPLATES, toFunction } from './programs.ts';
 import { solve } from './solver.ts';
 
 const TRANSLATOR = join(root, 'scripts/proof/translator');
@@ -65,11 +66,9 @@ describe('generated programs', async () => {
     { depth: 0, numRuns: budget({ ci: 5, night: 30 }) },
     { depth: 2, numRuns: budget({ ci: 1, night: 30 }) },
   ].flatMap(({ depth, numRuns }) =>
-    Object.values(TEMPLATES)
-      .flat()
-      .flatMap((template, index) =>
-        fc.sample(fc.tuple(fill(template, depth), inputs), { numRuns, seed: SEED + index, unbiased: true }),
-      ),
+    [...Object.values(TEMPLATES).flat(), ...OUTER_TEMPLATES].flatMap((template, index) =>
+      fc.sample(fc.tuple(fill(template, depth), inputs), { numRuns, seed: SEED + index, unbiased: true }),
+    ),
   );
   const correctScripts = new Set(cases.map((each) => compare(correct, each)));
 

@@ -97,7 +97,10 @@ function describeHighestKnownSlot(program: Program): Contract {
 }
 
 export const LEADER_CONTRACTS: RoleProof['contracts'] = {
-  'spec/log/leader.ts#highestReported': describeHighestReported,
-  'spec/log/leader.ts#markChosenUpTo': describeMarkChosenUpTo,
-  'spec/log/reads.ts#highestKnownSlot': describeHighestKnownSlot,
+  file: 'scripts/proof/log/leader-contracts.ts',
+  functions: {
+    'spec/log/leader.ts#highestReported': describeHighestReported,
+    'spec/log/leader.ts#markChosenUpTo': describeMarkChosenUpTo,
+    'spec/log/reads.ts#highestKnownSlot': describeHighestKnownSlot,
+  },
 };

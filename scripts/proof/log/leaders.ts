@@ -175,7 +175,7 @@ export const fullLeader: RoleProof = {
   createSettings: (paths) => ({ ...createMembership(paths), window: number('window') }),
   hasExactSums: true,
   contracts: LEADER_CONTRACTS,
-  background: ['(<= 1 window alpha)', FRONTIER, GHOST_HAS_DERIVED, ERAS],
+  background: ['(<= 1 alpha)', '(<= window alpha)', FRONTIER, GHOST_HAS_DERIVED, ERAS],
   owns: { ...plainLeader.owns, 'Start a read': IS_OWN_READ, 'Forward a read': IS_OWN_READ },
   couple: (state, paths) => ({
     ...coupleBallot(state, paths),

@@ -116,17 +116,22 @@ const describeHasEntry = (): Contract => ({
   ensures: () => ({}),
 });
 
+const FILE = 'scripts/proof/log/replicas.ts';
+
 export const plainReplica: RoleProof = {
   file: 'spec/multi-paxos/replica.ts',
   name: 'plainReplicaOf',
-  describedIn: 'scripts/proof/log/replicas.ts',
+  describedIn: FILE,
   machine: ANY_MACHINE,
   context: ['id', 'quorums', 'announcesTo', 'replies', 'peers'],
   hasExactSums: true,
   contracts: {
-    'spec/log/entry.ts#hasEntry': describeHasEntry,
-    'spec/log/state-machine.ts#applyReady': (program) =>
-      describeApplyReady(program, program.import('spec/multi-paxos/replica.ts', 'ReplicaState')),
+    file: FILE,
+    functions: {
+      'spec/log/entry.ts#hasEntry': describeHasEntry,
+      'spec/log/state-machine.ts#applyReady': (program) =>
+        describeApplyReady(program, program.import('spec/multi-paxos/replica.ts', 'ReplicaState')),
+    },
   },
   background: [NO_SESSIONS_AT_START, GHOST_HAS_LEARNED],
   owns: {},
@@ -143,10 +148,13 @@ export const fullReplica: RoleProof = {
   context: [...plainReplica.context, 'acceptors', 'changesAfter', 'snapshots'],
   createSettings: createMembership,
   contracts: {
-    'spec/log/entry.ts#hasEntry': describeHasEntry,
-    'spec/log/state-machine.ts#applyReady': (program) =>
-      describeApplyReady(program, program.import('spec/log/state-machine.ts', 'Replicated')),
-    'spec/log/replica.ts#learnPendingSlots': describeLearnPendingSlots,
+    file: FILE,
+    functions: {
+      'spec/log/entry.ts#hasEntry': describeHasEntry,
+      'spec/log/state-machine.ts#applyReady': (program) =>
+        describeApplyReady(program, program.import('spec/log/state-machine.ts', 'Replicated')),
+      'spec/log/replica.ts#learnPendingSlots': describeLearnPendingSlots,
+    },
   },
   background: [
     NO_SESSIONS_AT_START,

@@ -7,8 +7,10 @@ import { and, equals } from '../translator/terms.ts';
 import {
   either,
   entriesOf,
+  native,
   opaque,
   openObject,
+  refuse,
   string,
   termOf,
   tokenOf,
@@ -34,18 +36,26 @@ export const MACHINE_SYMBOLS = {
   'last-reply': '(Slot Int) Int',
 };
 
-export const ANY_MACHINE: Value = openObject({
-  initial: opaque('(machine-after 0)'),
-  apply: exactly((state, operation) => {
-    const args = `${tokenOf(state)} ${termOf(operation, 'string')}`;
-    return openObject({ state: opaque(`(new-state ${args})`), reply: string(`(output ${args})`) });
-  }),
-  query: either(
-    'has-query',
-    exactly((state, query) => string(`(query-result ${tokenOf(state)} ${termOf(query, 'string')})`)),
-    UNDEFINED,
-  ),
+const apply = exactly((state, operation) => {
+  const args = `${tokenOf(state)} ${termOf(operation, 'string')}`;
+  return openObject({ state: opaque(`(new-state ${args})`), reply: string(`(output ${args})`) });
 });
+const query = exactly((state, text) => string(`(query-result ${tokenOf(state)} ${termOf(text, 'string')})`));
+
+/** The machine's methods may use `this`. */
+const detached = native(() => refuse('a method of the machine that is not called on the machine'));
+
+export const ANY_MACHINE: Value = {
+  ...openObject({
+    initial: opaque('(machine-after 0)'),
+    apply: detached,
+    query: either('has-query', detached, UNDEFINED),
+  }),
+  methods: new Map([
+    ['apply', apply],
+    ['query', either('has-query', query, UNDEFINED)],
+  ]),
+};
 
 /** A slot runs its command if the command's number is above that of the client's last command. */
 const runs = (slot: Formula): Formula =>

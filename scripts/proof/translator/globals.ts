@@ -9,7 +9,6 @@ import {
   type Callable,
   columnOf,
   either,
-  fieldOf,
   type List,
   list,
   native,
@@ -64,7 +63,7 @@ export function createGlobals(paths: Paths, library: Library, namesExtremes: boo
   const from = exactly((source, callback) => {
     checkCallback(callback);
     if (source.kind !== 'object') refuse('Array.from of anything but { length }');
-    const length = termOf(fieldOf(source, 'length'), 'number');
+    const length = termOf(source.fields.get('length') ?? UNDEFINED, 'number');
     const index = paths.createVariable('index');
     const guard = `(and (<= 0 ${index.name}) (< ${index.name} ${length}) (<= ${length} ${MAX_ARRAY_LENGTH}))`;
     const indexes = list([{ variables: [index], guard, element: number(index.name) }]);

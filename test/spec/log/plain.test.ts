@@ -189,3 +189,24 @@ test('that comparison notices a leader that ignores the reported votes', () => {
     }),
   );
 });
+
+test('a full replica keeps a change once if a snapshot ends at that change', () => {
+  const { actors, take } = createCluster(logRoles, 1);
+  const [envelope, change] = [
+    { from: 'r2', to: ['r1'] },
+    { slot: 2, value: 'acceptors=a1' },
+  ];
+  take('r1', receive({ type: 'decision', ...envelope, ...change }));
+  take(
+    'r1',
+    receive({
+      type: 'snapshot',
+      ...envelope,
+      last: 2,
+      machine: '',
+      sessions: {},
+      changes: [{ slot: 2, acceptors: ['a1'] }],
+    }),
+  );
+  expect(actors.r1.state.decided).toEqual([change]);
+});
