@@ -2,7 +2,7 @@
  * The lemmas of the lease clock on one node, with many epochs, large times, and checkpoints that arrive late
  * or twice. The model in ../log/lease-clock/ shows that rules of this kind end no lease early.
  */
-import { INITIAL_LEASE_CLOCK, type LeaseClock } from '../../log/lease-clock/rules.ts';
+import type { LeaseClock } from '../../log/lease-clock/rules.ts';
 import type { Choices } from './choices.ts';
 import type { RandomCheck } from './run.ts';
 import { playMoves } from './run.ts';
@@ -23,9 +23,9 @@ export const leaseClockCheck: RandomCheck<keyof typeof LEMMAS> = {
     'a reading is above 2^32',
     'a checkpoint is overtaken in its epoch',
   ],
-  play(run, { moves }, { leaseClock: rules }) {
+  play(run, { moves }, { leaseClock: rules, initialLeaseClock }) {
     let clock: LeaseClock = { epoch: 0, time: 0, horizon: 0 };
-    run.expectEqual('checkpoint-is-kept', 'the initial clock', INITIAL_LEASE_CLOCK, clock);
+    run.expectEqual('checkpoint-is-kept', 'the initial clock', initialLeaseClock, clock);
     let reading = 0;
     const checkpoints: LeaseClock[] = [];
     const record = (type: string, fields: object = {}) =>

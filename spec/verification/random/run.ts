@@ -2,7 +2,12 @@
 import type { Ballot } from '../../ballot.ts';
 import { electionTimeoutFactor } from '../../log/election.ts';
 import { keyValue } from '../../log/key-value.ts';
-import { type LeaseClockRules, leaseClockRules } from '../../log/lease-clock/rules.ts';
+import {
+  INITIAL_LEASE_CLOCK,
+  type LeaseClock,
+  type LeaseClockRules,
+  leaseClockRules,
+} from '../../log/lease-clock/rules.ts';
 import { execute as executeLockCommand } from '../../log/locks/machine.ts';
 import type { LogMessage } from '../../log/message.ts';
 import { type LogRoles, logRoles } from '../../log/model/multi-paxos.ts';
@@ -28,6 +33,7 @@ export interface Subjects {
   readonly plainLog: typeof plainRoles;
   readonly replicaOf: (machine: StateMachine) => ReplicaRole;
   readonly leaseClock: LeaseClockRules;
+  readonly initialLeaseClock: LeaseClock;
   readonly executeLockCommand: typeof executeLockCommand;
   readonly keyValue: typeof keyValue;
   readonly raftServer: typeof server;
@@ -42,6 +48,7 @@ export const shippedSubjects: Subjects = {
   plainLog: plainRoles,
   replicaOf,
   leaseClock: leaseClockRules,
+  initialLeaseClock: INITIAL_LEASE_CLOCK,
   executeLockCommand,
   keyValue,
   raftServer: server,
