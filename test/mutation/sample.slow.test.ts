@@ -69,7 +69,9 @@ test('each file with a rule is edited', () => {
   const sources = readdirSync('spec', { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts') && !/mutant|model/.test(name))
     .map((name) => `spec/${name}`);
-  const withRules = sources.filter((file) => /: \w*Rules?(<.*>)? =/.test(readFileSync(file, 'utf8')));
+  const withRules = sources.filter((file) =>
+    /^(export )?const \w+: \w*Rules?(<.*>)? =/m.test(readFileSync(file, 'utf8')),
+  );
   expect(withRules.length).toBeGreaterThan(20);
   expect(ruleFiles).toEqual(expect.arrayContaining(withRules));
 });
