@@ -58,7 +58,22 @@ test('a majority with a long round trip also replaces a slow leader', async () =
   expect(await measure([HUGE, 'small'])).toBeLessThan(30_000);
 });
 
-test('a slow leader stays while only its own clients wait', async () => {
+test.each([
+  { chars: HUGE.length },
+  { chars: HUGE.length, size: 5 },
+  { chars: HUGE.length, charsPerMs: 4 },
+  { chars: 8000 },
+])('followers without clients replace a slow leader too: %j', async ({ chars, ...given }) => {
+  const cluster = await startWithSlowLinks('leader', { direction: 'outgoing', ...given });
+  const { leader, followers, send, settle, advance, scheduler } = cluster;
+  const startedAt = scheduler.now;
+  while (scheduler.now - startedAt < 59_000) await settle(send(leader, 'x'.repeat(chars)));
+  void send(leader, 'x'.repeat(chars));
+  advance(5000);
+  expect(followers.filter(({ runtime }) => runtime?.status().leads)).toHaveLength(1);
+});
+
+test('a slow leader stays for a minute while only its own clients wait', async () => {
   const cluster = await startWithSlowLinks('leader', { direction: 'outgoing', charsPerMs: 40 });
   const { leader, send, settle, countNewBallots } = cluster;
   for (const text of [HUGE, 'small']) expect(await settle(send(leader, text))).toEqual(['ok']);
@@ -113,6 +128,16 @@ test.each([{ charsPerMs: 50 }, { charsPerMs: 400 }, { charsPerMs: 200, size: 5 }
     // The request, the proposal and the votes cross one link each.
     expect(await measure([HUGE])).toBeLessThan((3.2 * HUGE.length) / given.charsPerMs);
     await measure(Array(4).fill('x'.repeat(60_000)));
+    expect(countNewBallots()).toBe(0);
+  },
+);
+
+test.each(['all', 'follower'] as const)(
+  'idle followers keep a leader if no other is faster: %s',
+  async (slow) => {
+    const { leader, send, advance, countNewBallots } = await startWithSlowLinks(slow, {});
+    void send(leader, HUGE);
+    advance(100_000);
     expect(countNewBallots()).toBe(0);
   },
 );

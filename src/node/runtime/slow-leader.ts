@@ -23,6 +23,11 @@ const PROBE_TIMEOUT_PER_LAG = 1 / 32;
 const PAUSE_TIMEOUTS = 20;
 /** Time without a lag makes up for this share of as much time with a lag, so that a stream of short lags adds up. */
 const RECOVERY_RATE = 1 / 4;
+/**
+ * The patience of a follower without waiting clients. An election puts more copies of a command on the slow links, so the
+ * leader's own clients first get the longest time that a request may take by default.
+ */
+const IDLE_PATIENCE_MS = 60_000;
 /** Earlier ballots are forgotten after this time without a lag. */
 const CALM_MS = 30_000;
 
@@ -57,7 +62,9 @@ export class SlowLeaderDetector {
   private lastPollAt = Number.NEGATIVE_INFINITY;
   private lastApplied = 0;
   private stalledMs = 0;
+  /** The time for which the leader has lagged, counted up to an election timeout and up to `IDLE_PATIENCE_MS`. */
   private laggingMs = 0;
+  private longLaggingMs = 0;
   private calmSince = Number.NEGATIVE_INFINITY;
   private test: SpeedTest | undefined;
   private nextTestAt = Number.NEGATIVE_INFINITY;
@@ -75,6 +82,7 @@ export class SlowLeaderDetector {
     this.lastPollAt = now;
     this.stalledMs = hasWaitingClients && applied === this.lastApplied ? this.stalledMs + elapsedMs : 0;
     this.lastApplied = applied;
+    if (leader !== this.leader) this.longLaggingMs = 0;
     // A node that was blocked itself cannot tell whether its leader has lagged meanwhile.
     if (leader !== this.leader || elapsedMs > settings.election) {
       this.leader = leader;
@@ -87,15 +95,15 @@ export class SlowLeaderDetector {
     if (now - this.calmSince > CALM_MS) this.ballotCount = 0;
     const lag = flow.measureLag(leader, now);
     const isLinkSlow = lag !== undefined && lag.bytesPerMs < FAST_LINK_BYTES_PER_MS;
-    if (isLinkSlow) {
-      this.calmSince = now;
-      this.laggingMs = Math.min(this.laggingMs + elapsedMs, settings.election);
-    } else this.laggingMs = Math.max(this.laggingMs - RECOVERY_RATE * elapsedMs, 0);
+    if (isLinkSlow) this.calmSince = now;
+    const changeMs = isLinkSlow ? elapsedMs : -RECOVERY_RATE * elapsedMs;
+    this.laggingMs = clamp(this.laggingMs + changeMs, settings.election);
+    this.longLaggingMs = clamp(this.longLaggingMs + changeMs, IDLE_PATIENCE_MS);
 
     if (this.test) return this.judgeTest(now, this.test, voters.length);
-    const isPatienceOver = isLinkSlow && this.laggingMs === settings.election;
-    // An election cannot help the leader's own clients, whose commands must cross the slow links under any leader.
-    if (isPatienceOver && hasWaitingClients && now >= this.nextTestAt) this.startTest(lag, voters);
+    const isPatienceOver =
+      (hasWaitingClients && this.laggingMs === settings.election) || this.longLaggingMs === IDLE_PATIENCE_MS;
+    if (isLinkSlow && isPatienceOver && now >= this.nextTestAt) this.startTest(lag, voters);
     return false;
   }
 
@@ -154,6 +162,8 @@ export class SlowLeaderDetector {
     return hasPassed;
   }
 }
+
+const clamp = (value: number, max: number): number => Math.min(Math.max(value, 0), max);
 
 const isMajorityWithSelf = (peerCount: number, voterCount: number): boolean =>
   2 * (peerCount + 1) > voterCount;
