@@ -3,12 +3,14 @@
 import { availableParallelism, totalmem } from 'node:os';
 import type { CheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
 import { withoutUndefined } from '../collections.ts';
+import type { Status } from '../conformance/programs/limits.ts';
 import type { WalkThreads } from '../conformance/servers/walk-pool.ts';
 import { describeWalkProgress, withInterruptibleProgress } from '../report/progress.ts';
 import { printToStderr } from '../report/terminal.ts';
 import type { BuiltSystem } from '../systems/registry.ts';
 import { formatInteger } from '../words.ts';
 import { withWorkerPool } from '../workers/worker-pool.ts';
+import { startLoopWatchdog } from './loop-watchdog.ts';
 import type { CheckRequest } from './request.ts';
 import type { RunOptions } from './run-options.ts';
 import { createReduceSuggester } from './suggest-reduce.ts';
@@ -32,17 +34,23 @@ const suggestReduce = createReduceSuggester();
 export function withWalkOptions<T>(
   configuration: BuiltSystem['configuration'],
   request: CheckRequest,
-  walk: (options: SimulationOptions) => Promise<T>,
+  walk: (options: SimulationOptions, status: Status) => Promise<T>,
 ): Promise<T> {
   const { seed, shard, walks, steps, episodes } = request.run;
-  return withInterruptibleProgress(request.run, (signal, statusLine) =>
-    walk({
-      ...getCommonOptions({ configuration }, request),
-      ...withoutUndefined({ seed, shard, walks, steps }),
-      ...(episodes && { episodes }),
-      signal,
-      onProgress: (progress) => statusLine.note(describeWalkProgress(progress)),
-    }),
+  return withInterruptibleProgress(
+    request.run,
+    (signal, statusLine) =>
+      walk(
+        {
+          ...getCommonOptions({ configuration }, request),
+          ...withoutUndefined({ seed, shard, walks, steps }),
+          ...(episodes && { episodes }),
+          signal,
+          onProgress: (progress) => statusLine.note(describeWalkProgress(progress)),
+        },
+        statusLine,
+      ),
+    { onListening: startLoopWatchdog },
   );
 }
 
@@ -56,7 +64,7 @@ const MANY_INITIAL_STATES = 50_000;
 export async function withSearchOptions<T>(
   built: BuiltSystem,
   request: CheckRequest,
-  search: (options: CheckOptions) => Promise<T>,
+  search: (options: CheckOptions, status: Status) => Promise<T>,
 ): Promise<T> {
   const { workers, reduce, symmetry, deriveReceiveOnly, memory, maxStates, ...runOptions } = request.run;
   const disk = new TemporaryDisk();
@@ -67,51 +75,54 @@ export async function withSearchOptions<T>(
     return withInterruptibleProgress(
       runOptions,
       (signal, statusLine) =>
-        search({
-          ...getCommonOptions(built, request),
-          ...(reduce && { reduce }),
-          // Only an explicit `off` rules a reduction out under `reduce`. `passive` derives the receive-only actors.
-          ...(symmetry && { symmetry: symmetry === 'on' }),
-          ...(deriveReceiveOnly && { passive: deriveReceiveOnly === 'on' }),
-          ...withoutUndefined({ workers: pool, maxMemory: memory, maxStates }),
-          onSingleThread: (reason) => {
-            if (workers !== undefined && !runOptions.quiet)
-              process.stderr.write(`continuing with one thread: ${reason}\n`);
-          },
-          spill: {
-            disk,
-            // `constrainedMemory` is the limit of a container, or 0 if there is none.
-            memory: memory ?? Math.min(totalmem(), process.constrainedMemory() || Infinity),
-            onStart: (states) => {
-              statusLine.end();
-              if (!runOptions.quiet)
-                printToStderr(
-                  `memory is short at ${formatInteger(states)} states: continuing on disk, in ${disk.folder}`,
-                );
+        search(
+          {
+            ...getCommonOptions(built, request),
+            ...(reduce && { reduce }),
+            // Only an explicit `off` rules a reduction out under `reduce`. `passive` derives the receive-only actors.
+            ...(symmetry && { symmetry: symmetry === 'on' }),
+            ...(deriveReceiveOnly && { passive: deriveReceiveOnly === 'on' }),
+            ...withoutUndefined({ workers: pool, maxMemory: memory, maxStates }),
+            onSingleThread: (reason) => {
+              if (workers !== undefined && !runOptions.quiet)
+                process.stderr.write(`continuing with one thread: ${reason}\n`);
             },
-            onSkip: (obstacle) => {
-              statusLine.end();
-              const reason =
-                obstacle.kind === 'no-room'
-                  ? disk.explainLackOfRoom(obstacle.neededBytes)
-                  : 'an always-reachable property needs all states in memory (select the others with --property)';
-              if (!runOptions.quiet)
-                printToStderr(`memory is short, and the search cannot continue on disk: ${reason}`);
+            spill: {
+              disk,
+              // `constrainedMemory` is the limit of a container, or 0 if there is none.
+              memory: memory ?? Math.min(totalmem(), process.constrainedMemory() || Infinity),
+              onStart: (states) => {
+                statusLine.end();
+                if (!runOptions.quiet)
+                  printToStderr(
+                    `memory is short at ${formatInteger(states)} states: continuing on disk, in ${disk.folder}`,
+                  );
+              },
+              onSkip: (obstacle) => {
+                statusLine.end();
+                const reason =
+                  obstacle.kind === 'no-room'
+                    ? disk.explainLackOfRoom(obstacle.neededBytes)
+                    : 'an always-reachable property needs all states in memory (select the others with --property)';
+                if (!runOptions.quiet)
+                  printToStderr(`memory is short, and the search cannot continue on disk: ${reason}`);
+              },
+            },
+            // `paths` reports how many states the kernel has expanded, and how many TypeScript has.
+            paths: runOptions.json || runOptions.verbose,
+            signal,
+            onProgress: (progress) => {
+              const suggestion = suggestReduce(built.system, request.run, progress);
+              if (suggestion) {
+                statusLine.end();
+                printToStderr(suggestion);
+              }
+              statusLine.show(progress);
             },
           },
-          // `paths` reports how many states the kernel has expanded, and how many TypeScript has.
-          paths: runOptions.json || runOptions.verbose,
-          signal,
-          onProgress: (progress) => {
-            const suggestion = suggestReduce(built.system, request.run, progress);
-            if (suggestion) {
-              statusLine.end();
-              printToStderr(suggestion);
-            }
-            statusLine.show(progress);
-          },
-        }),
-      hasLongSetUp,
+          statusLine,
+        ),
+      { hasLongSetUp, onListening: startLoopWatchdog },
     );
   }).finally(() => disk.close());
 }

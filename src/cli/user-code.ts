@@ -3,7 +3,7 @@
  * caller catches. None of that may look like a verdict, or like a bug in Synod.
  */
 import { existsSync, realpathSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describeThrownValue, InputError, previewValue } from '../input-error.ts';
 
@@ -31,13 +31,18 @@ interface Frame {
   readonly line: string;
 }
 
+const isOwn = ({ file }: Frame) => OWN_CODE.some((folder) => file.startsWith(folder));
+
 /** Returns the frames of a stack trace that lie in files, the innermost first. */
 function listFrames(error: Error): Frame[] {
   return (error.stack ?? '').split('\n').flatMap((text) => {
     const [, name, place, line = ''] = /^ +at (?:(?:async )?(.+?) \()?(.+?):(\d+):\d+\)?$/.exec(text) ?? [];
     if (!place || place.startsWith('node:')) return [];
     return {
-      name: name?.split('.').at(-1),
+      name: name
+        ?.replace(/ \[as .*/, '')
+        .split('.')
+        .at(-1),
       file: place.startsWith('file:') ? fileURLToPath(place) : place,
       line,
     };
@@ -56,7 +61,6 @@ function locate(error: unknown): string {
 export function blameUserCode(error: unknown, isRejection: boolean): unknown {
   if (!loaded) return error;
   const frames = error instanceof Error ? listFrames(error) : [];
-  const isOwn = ({ file }: Frame) => OWN_CODE.some((folder) => file.startsWith(folder));
   if (frames.length > 0 && frames.every(isOwn)) return error;
   const deed = isRejection
     ? 'leaves work to a promise, which is rejected with'
@@ -72,4 +76,13 @@ export function explainEarlyExit(): string {
   return here.stack?.includes('process.exit')
     ? `${locate(here)} ends the process before the check has a verdict: expected no call of process.exit`
     : `${loaded?.path}: the module waits for a promise that nothing can settle, so the check has no verdict`;
+}
+
+/** Names the user's function on the current stack, or returns undefined if only Synod's code is running. */
+export function locateRunningUserCode(): string | undefined {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = Infinity;
+  const here = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return listFrames(here).some((frame) => isAbsolute(frame.file) && !isOwn(frame)) ? locate(here) : undefined;
 }

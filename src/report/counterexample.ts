@@ -102,6 +102,10 @@ export function formatCounterexampleLines(
   const numberWidth = String(length).length;
   const captions = listCaptions(counterexample);
   const { failure, stderrLines } = splitQuotedStderr(facts);
+  // In a design, the failed call of a program looks like a step that ignores its event.
+  const hasFailedCall = property === 'well-behaved' && system.describeMessage && steps.at(-1)?.rule === null;
+  const failedStep = hasFailedCall ? length : undefined;
+  const formatRemark = (remark: string) => remark && pc.yellow(remark);
 
   return [
     `${pc.bold(pc.red(`${property} is violated`))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
@@ -112,7 +116,7 @@ export function formatCounterexampleLines(
         ...captions
           .filter(({ start }) => start === number)
           .map((caption) => `  ${pc.yellow(`-- ${caption.text} --`)}`),
-        `  ${String(number).padStart(numberWidth)}  ${text}${remark && pc.yellow(remark)}`,
+        `  ${String(number).padStart(numberWidth)}  ${text}${formatRemark(number === failedStep ? ' (gives no valid response)' : remark)}`,
         ...details.map((detail) => pc.dim(`  ${' '.repeat(numberWidth)}    ${detail}`)),
       ],
     ),

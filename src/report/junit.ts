@@ -1,9 +1,11 @@
 /** Renders results as JUnit XML (`--junit`), which CI systems display as a list of tests. */
+
 import { escapeXml } from '../escape.ts';
 import { formatAssumptions, formatWarnings } from './caveats.ts';
 import { formatCounterexampleLines, type PrintedSystem } from './counterexample.ts';
 import { formatReportHeading } from './print.ts';
 import { type AnyReport, buildPropertyRows } from './rows.ts';
+import { formatScope } from './scope.ts';
 import { renderWithoutColors } from './terminal.ts';
 
 /** One `<testcase>` element. */
@@ -81,11 +83,16 @@ export function reportToTestCases(report: AnyReport, system: PrintedSystem): Tes
   ];
 }
 
-/** Lists the assumptions and warnings of a report, which a list of test results would otherwise hide. */
+/** Lists the scope, the assumptions and the warnings of a report, which a list of test results would otherwise hide. */
 export const listReportNotes = (report: AnyReport): string[] => [
+  ...(report.verdict === 'violated' ? [] : [nameScope(report), ...formatScope(report, /* verbose */ false)]),
   ...formatAssumptions(report),
   ...formatWarnings(report),
 ];
+
+function nameScope({ scope, verdict, failedByWarnings }: AnyReport): string {
+  return scope || verdict === 'holds' || failedByWarnings ? 'Scope:' : 'Covered only in part:';
+}
 
 const markSkipped = (message: string): Pick<TestCase, 'problem'> => ({
   problem: { kind: 'skipped' as const, message },

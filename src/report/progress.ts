@@ -8,6 +8,9 @@ export interface OutputOptions {
   readonly quiet?: boolean;
 }
 
+/** Frequent updates are written at most this often. */
+const UPDATE_INTERVAL_MS = 200;
+
 type ProgressLine = ReturnType<typeof createProgressLine>;
 
 /**
@@ -22,11 +25,26 @@ export function createProgressLine(quiet: boolean) {
     // erased.
     if (!isSilent) stream.write(`\r\x1b[2K${renderForTerminal(text).slice(0, (stream.columns || 80) - 1)}`);
   };
+  let stagePrefix = '';
+  let updatedAt = -Infinity;
+  const note = (text: string) => write(stagePrefix + text);
   return {
     /** Shows the progress of a search. */
-    show: (progress: Progress) => write(describeProgress(progress)),
+    show: (progress: Progress) => note(describeProgress(progress, stagePrefix !== '')),
     /** Shows any text. */
-    note: write,
+    note,
+    /** Puts the name of a stage before all later texts. */
+    beginStage(name: string) {
+      stagePrefix = `${name}: `;
+      updatedAt = -Infinity;
+      write(name);
+    },
+    /** Like `note`, for a text that changes many times in a second. */
+    update(text: string) {
+      if (isSilent || performance.now() - updatedAt < UPDATE_INTERVAL_MS) return;
+      updatedAt = performance.now();
+      note(text);
+    },
     /** Erases the line. A later update shows the line again. */
     end: () => write(''),
   };
@@ -41,26 +59,36 @@ export function withProgress<T>(
   return task(line).finally(line.end);
 }
 
-/**
- * Runs a task with a progress line, and with a signal that is aborted on SIGINT or SIGTERM.
- *
- * @param hasLongSetUp whether the task computes for seconds before it first yields. A handler could not run in that
- *   time, so until then a signal keeps its default effect and ends the process at once.
- */
+interface SignalOptions {
+  /**
+   * Whether the task computes for seconds before it first yields. A listener could not run in that time, so until then
+   * a signal keeps its default effect and ends the process at once.
+   */
+  readonly hasLongSetUp?: boolean;
+  /** Called when the signals lose their default effect. Returns a function that is called when the task has ended. */
+  readonly onListening?: (signal: AbortSignal) => () => void;
+}
+
+/** Runs a task with a progress line, and with a signal that is aborted on SIGINT or SIGTERM. */
 export async function withInterruptibleProgress<T>(
   options: OutputOptions,
   task: (signal: AbortSignal, line: ProgressLine) => Promise<T>,
-  hasLongSetUp = false,
+  { hasLongSetUp = false, onListening }: SignalOptions = {},
 ): Promise<T> {
   const controller = new AbortController();
   const abort = () => controller.abort();
-  const listen = () => process.once('SIGINT', abort).once('SIGTERM', abort);
+  let onEnd: (() => void) | undefined;
+  const listen = () => {
+    onEnd = onListening?.(controller.signal);
+    process.once('SIGINT', abort).once('SIGTERM', abort);
+  };
   const afterSetUp = hasLongSetUp ? setImmediate(listen) : undefined;
   if (!hasLongSetUp) listen();
   try {
     return await withProgress(options, async (line) => task(controller.signal, line));
   } finally {
     clearImmediate(afterSetUp);
+    onEnd?.();
     process.off('SIGINT', abort).off('SIGTERM', abort);
   }
 }
@@ -69,11 +97,14 @@ export async function withInterruptibleProgress<T>(
  * Describes the progress of a search, with an estimate of the remaining time. The least important part comes
  * last, because the line may be truncated.
  */
-export function describeProgress(progress: Progress): string {
+export function describeProgress(progress: Progress, isStage = false): string {
   const { states, depth, frontier, seconds, statesPerSecond } = progress;
+  const timeLeft = describeTimeLeft(progress);
+  if (isStage)
+    return `${formatInteger(states)} states${timeLeft && `${timeLeft} in this search`}, depth ${depth}`;
   return (
     `${formatInteger(states)} states, depth ${depth}, frontier ${formatInteger(frontier)}, ${Math.round(seconds)} s` +
-    `${describeTimeLeft(progress)}, ${formatInteger(statesPerSecond)} states/s`
+    `${timeLeft}, ${formatInteger(statesPerSecond)} states/s`
   );
 }
 

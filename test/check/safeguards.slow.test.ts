@@ -250,6 +250,21 @@ describe.each(Object.entries(PROGRAMS))('%s', (_, toArguments) => {
   });
 });
 
+describe.each([
+  ['paxos', '--acceptor', 'acceptor.py', '--crashes 1'],
+  ['raft', '--server', 'raft.py', '--campaigns 1,0,0 --crashes 1'],
+])('--random-walks of %s programs', (system, flag, file, bounds) => {
+  test.each<[Fault, Outcome]>([
+    [{}, [3, /^(?!.*warning).*no violation in 10 walks/s]],
+    [{ program: 'no-restart' }, [3, /\[no-restart\]/]],
+    [{ program: 'unrepeatable' }, [3, /\[unrepeated-walk\]/]],
+    [{ program: 'changes-its-mind' }, [1, /violated: well-behaved/]],
+  ])('with the fault %j', needsTool('python3'), async (fault, outcome) => {
+    const options = `${bounds} --random-walks --walks 10 --steps 30`.split(' ');
+    expectOutcome(await synod('check', system, flag, python(fault, file), ...options), outcome);
+  });
+});
+
 test.each(['--reduce', '--random-walks --walks 5'])(
   'the fresh realm runs beside a program with %s',
   async (options) => {

@@ -88,6 +88,30 @@ describe('SIGINT', () => {
   });
 });
 
+test.each([
+  ['SIGINT', '--strict'],
+  ['SIGTERM', '--random-walks'],
+] as const)('%s ends a check with %s whose handler loops, and names the handler', async (signal, option) => {
+  const path = join(temporaryFolder(), 'loops.mjs');
+  writeFileSync(
+    path,
+    `function spin(state) {
+      if (state === 2) process.kill(process.pid, '${signal}');
+      while (state === 2) {}
+      return { rule: 'count', state: state + 1, send: [] };
+    }
+    export default {
+      name: 'loops',
+      covers: [],
+      actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'count' }], transition: spin }],
+      properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
+    };`,
+  );
+  const { child, ended } = start([...command, 'check', path, option]);
+  expect((await ended).stderr).toMatch(/^\nsynod: .*loops\.mjs: line 3: spin is still running.*\n$/);
+  expect(child.signalCode).toBe(signal);
+});
+
 describe('SIGTERM in a system with very many initial states', () => {
   /** Checks a system that sends the signal to its own process in the first call of `view`, or in a late call of `internal`. */
   function checkWithSignalIn(sender: 'view' | 'internal'): Promise<Ended> {

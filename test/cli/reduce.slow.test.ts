@@ -85,6 +85,12 @@ describe('the suggestion of --reduce', () => {
     expect(suggestions).toEqual([undefined, expect.stringContaining('--reduce'), undefined]);
   });
 
+  test('comes for programs only if the states, and not the calls, take the time', () => {
+    const run = RunOptions.parse({ acceptor: './acceptor' });
+    const suggestAt = (states: number) => createReduceSuggester()(buildPaxos(), run, { seconds: 11, states });
+    expect([500_000, 5_000_000].map(suggestAt)).toEqual([undefined, expect.stringContaining('--reduce')]);
+  });
+
   test('does not come if the switch is given, refused or useless, or the run is quiet', () => {
     const paxos = buildPaxos();
     for (const options of [{ reduce: true }, { quiet: true }, { checkpoint: 'saved' }, { resume: 'saved' }])

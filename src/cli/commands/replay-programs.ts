@@ -1,4 +1,5 @@
 /** `synod replay` for the report of a check of external programs. A command in a report is never run. */
+
 import { z } from 'zod';
 import {
   type Counterexample,
@@ -13,8 +14,9 @@ import { replayLogServers } from '../../conformance/log-servers/walks.ts';
 import { replayLargeRun } from '../../conformance/paxos/large-runs.ts';
 import { createScenario } from '../../conformance/paxos/plan.ts';
 import { toCluster } from '../../conformance/paxos/runs/cluster.ts';
-import { PROGRESS_PROPERTY } from '../../conformance/paxos/runs/recovery.ts';
+import { PROGRESS_PROPERTY } from '../../conformance/paxos/runs/fair-rounds.ts';
 import { toCounterexample } from '../../conformance/paxos/runs/report.ts';
+import { withAnyValue } from '../../conformance/paxos/setup/setup.ts';
 import { withStartedRoles } from '../../conformance/paxos/startup.ts';
 import { DEFAULT_CALL_LIMITS } from '../../conformance/programs/limits.ts';
 import { withNestedChanges } from '../../conformance/programs/nested-changes.ts';
@@ -112,13 +114,15 @@ export function replayReport(
     .filter((each) =>
       counterexample.steps.every(({ actor }) => each.system.actors.some(({ name }) => name === actor)),
     );
-  return replayOnAny([setup, ...relabelled], (candidate) =>
-    withStartedRoles(candidate, commands, callOptions, async (roles) => {
-      const replay = replayOnPrograms(withPrograms(candidate, roles), roles, counterexample);
-      const { replayed } = replay;
-      return replayed
-        ? { ...replay, replayed: withNestedChanges({ counterexample: replayed }).counterexample }
-        : replay;
-    }),
+  return replayOnAny(
+    [setup, ...relabelled, ...('proposer' in commands ? [withAnyValue(setup)] : [])],
+    (candidate) =>
+      withStartedRoles(candidate, commands, callOptions, async (roles) => {
+        const replay = replayOnPrograms(withPrograms(candidate, roles), roles, counterexample);
+        const { replayed } = replay;
+        return replayed
+          ? { ...replay, replayed: withNestedChanges({ counterexample: replayed }).counterexample }
+          : replay;
+      }),
   );
 }

@@ -8,7 +8,7 @@ import {
   selectExpectedProperty,
   type VariantResult,
 } from '../../check/variants.ts';
-import { renderJunitXml, type TestCase, withFailingWarnings } from '../../report/junit.ts';
+import { listReportNotes, renderJunitXml, type TestCase, withFailingWarnings } from '../../report/junit.ts';
 import { getSummaryBudgetBytes, renderTextSummary } from '../../report/markdown.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { appendToOutputFile, writeOutputFile } from '../files.ts';
@@ -39,7 +39,10 @@ export async function runVariants(request: CheckRequest): Promise<number> {
   if (run.junit !== undefined) {
     const seconds = results.reduce((sum, { report }) => sum + report.seconds, 0);
     const cases = results.map((result) => toTestCase(design.name, result));
-    writeOutputFile(run.junit, renderJunitXml(design.name, seconds, cases));
+    const notes = results.flatMap((result) =>
+      listReportNotes(result.report).map((line) => `${nameVariant(result)}: ${line}`),
+    );
+    writeOutputFile(run.junit, renderJunitXml(design.name, seconds, cases, notes));
   }
 
   const outcomes = results.map(judgeVariant);

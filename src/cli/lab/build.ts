@@ -20,6 +20,8 @@ const PROBE_TIMEOUT_MS = 120_000;
 export const SERVER_COMMAND = '"$SYNOD_LAB/server"';
 /** Starts the server in the adapter's mode for walks. See src/cli/lab/go/walks.go. */
 export const WALK_COMMAND = `SYNOD_LAB_WALK=on ${SERVER_COMMAND}`;
+/** The mode for walks in which no two runs share a state. It is slower, but works with any hidden state. */
+export const EXACT_WALK_COMMAND = `SYNOD_LAB_HISTORY=exact ${WALK_COMMAND}`;
 
 /**
  * Returns the script behind `SERVER_COMMAND`. The adapter responds on file descriptor 3. The solution's own output is

@@ -9,7 +9,7 @@ import { printToStderr } from '../../report/terminal.ts';
 import { formatInteger } from '../../words.ts';
 import { hasExplicitBounds, runServers } from '../commands/servers.ts';
 import type { CheckRequest } from '../request.ts';
-import { type BuiltServer, WALK_COMMAND } from './build.ts';
+import { type BuiltServer, EXACT_WALK_COMMAND, WALK_COMMAND } from './build.ts';
 import {
   describeAssumptions,
   describeSearchAssumptions,
@@ -42,10 +42,10 @@ export async function checkSolution(
   const walks = Object.entries(walkCounts).map(
     ([servers, count]): WalkPlan => ({ scenario: createUnboundedScenario(Number(servers)), walks: count }),
   );
-  const check = (checked: CheckRequest, limits: readonly string[]) =>
+  const check = (checked: CheckRequest, limits: readonly string[], walkCommand = WALK_COMMAND) =>
     runServers(checked, {
       walks,
-      walkCommands: [WALK_COMMAND],
+      walkCommands: [walkCommand],
       review(report, findings) {
         assertNoProblem();
         const difference = findings.find(({ kind }) => kind === 'differs');
@@ -58,10 +58,12 @@ export async function checkSolution(
       throw error;
     });
 
+  const isOnlyWalked = run.episodes && !hasExplicitBounds(request);
   try {
-    const isOnlyWalked = run.episodes && !hasExplicitBounds(request);
     return await check(request, isOnlyWalked ? [] : describeSearchAssumptions(probe, run.quick === true));
   } catch (error) {
+    if (error instanceof HiddenStateError && isOnlyWalked)
+      return await check(request, [], EXACT_WALK_COMMAND);
     const isDefaultCheck = !hasExplicitBounds(request) && !run.randomWalks && run.lock === undefined;
     if (!(error instanceof HiddenStateError) || !isDefaultCheck) throw error;
     if (run.verbose)
@@ -72,8 +74,10 @@ export async function checkSolution(
       walks: run.walks ?? walkCounts[3],
       steps: MAX_WALK_STEPS,
     };
-    return await check({ ...request, run: { ...run, ...onlyWalks } }, [
-      `no search, because ${error.explanation}`,
-    ]);
+    return await check(
+      { ...request, run: { ...run, ...onlyWalks } },
+      [`no search, because ${error.explanation}`],
+      EXACT_WALK_COMMAND,
+    );
   }
 }

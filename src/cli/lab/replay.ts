@@ -16,7 +16,7 @@ import { findScenario } from '../../conformance/raft/replay.ts';
 import type { ServerScenario } from '../../conformance/raft/scenarios.ts';
 import { createExternalRaftSystem } from '../../conformance/raft/system.ts';
 import { findViolationAfterStep, followRecordedSteps } from '../../runs/follow.ts';
-import { SERVER_COMMAND, WALK_COMMAND } from './build.ts';
+import { EXACT_WALK_COMMAND, SERVER_COMMAND } from './build.ts';
 import { VIOLATION_LINE } from './cause.ts';
 
 const CALL_TIMEOUT_SECONDS = 10;
@@ -44,7 +44,7 @@ export function findOrigin(
   const isUnbounded = reported.campaigns === undefined;
   return {
     scenario: findScenario(configuration, isUnbounded, stepCount),
-    command: isUnbounded ? WALK_COMMAND : SERVER_COMMAND,
+    command: isUnbounded ? EXACT_WALK_COMMAND : SERVER_COMMAND,
   };
 }
 

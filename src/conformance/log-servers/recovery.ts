@@ -29,6 +29,8 @@ export const RECOVERS = {
 const MAX_ROUNDS = 60;
 /** Servers that count ticks wait for one timeout after another. With leases of 10 ticks, a library has needed 50. */
 const MAX_TICK_ROUNDS = 200;
+/** While a server believes that it leads, one of the servers times out in one of so many rounds. */
+const ROUNDS_PER_ELECTION = 5;
 /** The rounds if a stall would not be reported. They still bring conflicting decisions to light. */
 const MAX_UNJUDGED_ROUNDS = 6;
 /** A report shows this many rounds. Each of them has commands, and later only every fifth round has. */
@@ -68,12 +70,20 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const countsTicks = !order.some((server) => run.stateOf(server).timers.includes('election'));
     const rounds = countsTicks ? MAX_TICK_ROUNDS : MAX_ROUNDS;
     const maxRounds = this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : rounds;
-    const maxLength = run.length + maxSteps;
-    const stall = takeRounds(run, members, (round) => {
-      this.stopReason ??= this.limits.getStopReason();
-      return !this.stopReason && round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength);
-    });
+    const findStall = (deposes: boolean) => {
+      const maxLength = run.length + maxSteps;
+      return takeRounds(run, members, deposes, (round) => {
+        this.stopReason ??= this.limits.getStopReason();
+        return !this.stopReason && round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength);
+      });
+    };
+    const stall = findStall(/* deposes */ false);
     if (!stall || this.stopReason || this.onStall === 'ignore') return undefined;
+    // A leader need not hear that it is deposed, since the election timer of a follower ends that stall.
+    const hasUnfiredTimer =
+      new Group(run, members).hasLeader &&
+      members.some((server) => run.stateOf(server).timers.includes('election'));
+    if (hasUnfiredTimer && (!findStall(/* deposes */ true) || this.stopReason)) return undefined;
     if (this.onStall === 'fail') return stall;
     this.onStall = 'ignore';
     this.warning = {
@@ -84,9 +94,11 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   }
 }
 
+/** @param deposes whether the timer `election` also fires while a server believes that it leads */
 function takeRounds(
   run: ServerRun,
   members: readonly string[],
+  deposes: boolean,
   mayBegin: (round: number) => boolean,
 ): FailedEnding | undefined {
   const group = new Group(run, members);
@@ -99,6 +111,9 @@ function takeRounds(
   run.undelivered.clear();
   for (let round = 0; mayBegin(round); round++) {
     roundStarts.push(run.length + 1);
+    const isElectionDue = deposes && round % ROUNDS_PER_ELECTION === 0;
+    if (isElectionDue)
+      group.act(members[(round / ROUNDS_PER_ELECTION) % members.length] as string, 'election');
     for (const server of members) {
       group.act(server, 'start');
       if (!group.hasLeader) group.act(server, 'election');

@@ -5,6 +5,7 @@
 import type {
   Counterexample,
   DraftReport,
+  Progress,
   SimulationOptions,
   Warning,
 } from '../../../model-check/internal.ts';
@@ -191,6 +192,8 @@ async function explore(
       properties: properties?.filter((name) => name !== RECOVERS.name),
     }),
     reduce: true,
+    onProgress: ({ states }: Progress) =>
+      roles[0]?.options.status?.update(`search, ${formatCount(states, 'state')}`),
     maxStates: Math.ceil(scale * MAX_STATES_PER_SEARCH),
   };
   const servers = roles.flatMap(({ actors }) => actors).sort();

@@ -6,7 +6,7 @@ import { withPrograms } from '../programs/system.ts';
 import { describeLabelDifferences } from './label-check.ts';
 import { probePrograms, takeLargeRuns } from './large-runs.ts';
 import type { Plan } from './plan.ts';
-import type { PaxosPrograms, Scenario } from './scenario.ts';
+import { checksLabels, type PaxosPrograms, type Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
 import { checkPlan, describeSample, isUnsupported, programsIn } from './suite.ts';
 
@@ -44,11 +44,13 @@ async function confirmLock(
   { main, further, runs, callsPerRole }: Plan,
   programs: PaxosPrograms,
 ): ReturnType<LockableCheck['confirm']> {
-  const confirmation = await confirmSearches(lock, [main, ...further].slice(0, lock.tables.length), programs);
+  programs.callOptions.status?.beginStage('lock file');
+  const confirmation = await confirmSearches(lock, [main, ...further], programs);
   if (!confirmation || !runs) return confirmation;
   const probed = await probePrograms(programs, runs);
-  if (further.filter((scenario) => !isUnsupported(scenario, probed)).length + 1 !== lock.tables.length)
-    return undefined;
+  const hasBecomeSupported = (scenario: Scenario, index: number) =>
+    lock.tables[index + 1]?.length === 0 && !isUnsupported(scenario, probed) && !scenario.isOptional;
+  if (further.some(hasBecomeSupported)) return undefined;
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
   const isSame = describeScope(describeSample(probed, sample)).every((line) =>
     lock.report.covers.includes(line),
@@ -68,13 +70,15 @@ async function confirmSearches(
 ): ReturnType<LockableCheck['confirm']> {
   let first: Confirmation | undefined;
   for (const [scenarioIndex, scenario] of scenarios.entries()) {
+    // The check has left this scenario out.
+    if (tables[scenarioIndex]?.length === 0) continue;
     const { setup } = scenario;
     const { commands, callOptions, checkOptions } = programsIn(scenario, programs);
     const confirmation = await withStartedRoles(setup, commands, callOptions, async (roles) => {
       const programReports = await verifyResponseTables(roles, tables[scenarioIndex] ?? [], checkOptions);
       if (
         !programReports ||
-        (!scenario.properties && roles.some((role) => describeLabelDifferences(role, setup).length > 0))
+        (checksLabels(scenario) && roles.some((role) => describeLabelDifferences(role, setup).length > 0))
       )
         return undefined;
       return { system: withPrograms(setup, roles), foreign: programReports };

@@ -13,9 +13,15 @@ export interface Scenario {
    * runs to those that expose it, the programs are explored only in those runs.
    */
   readonly mutant?: Mutant;
-  /** The only properties to check, as far as they apply. Such a scenario is not repeated under other labels. */
+  /** The only properties to check, as far as they apply. */
   readonly properties?: readonly string[];
+  /** Whether the cluster is not the one that the user has fixed, so that a program may refuse to work in it. */
+  readonly isOptional?: boolean;
 }
+
+/** After a nack, a correct proposer's next round need not correspond to its next round under other labels. */
+export const checksLabels = ({ setup, properties }: Scenario): boolean =>
+  !setup.labels && !(properties && setup.nacks);
 
 /** The programs that play roles of Paxos or Multi-Paxos, with the options that apply in every scenario. */
 export type PaxosPrograms = ProgramsUnderTest<RoleCommands>;

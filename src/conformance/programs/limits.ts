@@ -43,12 +43,20 @@ export function createCheckLimits({
   return { elapsedSeconds, getStopReason, explainEarlyStop };
 }
 
+/** Shows what a running check is doing. */
+export interface Status {
+  beginStage(name: string): void;
+  /** May be called for every call of a program. */
+  update(activity: string): void;
+}
+
 /** The limits that apply to the calls of all programs, and who hears of their troubles. */
 export interface CallOptions {
   /** The time limit for each response, in seconds. */
   readonly timeout: number;
   /** The maximum number of events on one path of an actor whose program does not report its state. */
   readonly maxDeliveries: number;
+  readonly status?: Status | undefined;
   readonly onStderr?: StderrListener;
   /** Gets a warning as soon as it is found, if the check goes on. It may get a warning more than once. */
   readonly onWarning?: (warning: Warning) => void;

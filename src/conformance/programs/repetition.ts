@@ -136,6 +136,7 @@ async function repeatInBatches(
   const nextBatchSize = createAdaptiveBatchSize(MAX_REPETITIONS_PER_BATCH);
   let repeatedCount = 0;
   while (repeatedCount < transitions.length) {
+    role.options.status?.update(`repeating call ${repeatedCount + 1} of ${transitions.length}`);
     const batch = transitions.slice(repeatedCount, repeatedCount + nextBatchSize());
     // A program is abandoned once a finding has ended its use. `repeat` returns false if a response is
     // missing or differs.

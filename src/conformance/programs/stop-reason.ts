@@ -24,6 +24,8 @@ export type ConformanceStopReason =
    */
   | { readonly kind: 'calls-not-repeated'; readonly cause: StopReason | null }
   | { readonly kind: 'large-runs-incomplete'; readonly cause: ConformanceStopReason }
+  /** The programs have done nothing that a selected property judges. */
+  | { readonly kind: 'not-exercised' }
   /** No property is violated, but only because the Raft servers miss a coverage goal. */
   | { readonly kind: 'vacuous'; readonly gap: CoverageGap; readonly hint: string | undefined }
   /**
@@ -51,6 +53,8 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
       return `${reason.cause ? describeStopReason(reason.cause) : 'a program that ended'}, before all calls were repeated`;
     case 'large-runs-incomplete':
       return `${describeConformanceStop(reason.cause)}, before the large runs were finished`;
+    case 'not-exercised':
+      return 'the end of the runs, none of which has exercised a selected property';
     case 'vacuous':
       return `servers that make no progress: ${describeCoverageGap(reason.gap)}${reason.hint ? ` (${reason.hint})` : ''}`;
     case 'known-mistakes-incomplete':

@@ -1,27 +1,37 @@
 /** Takes random walks through a system in which external programs play some of the actors. */
+
 import {
   asKnownPure,
   type EpisodeHooks,
   type SimulationOptions,
   type SimulationReport,
   simulateWithHooks,
+  type Warning,
 } from '../../../model-check/internal.ts';
+import { uniqueBy, withoutUndefined } from '../../collections.ts';
+import { createCheckLimits } from './limits.ts';
 import type { AnyEvent, AnyMessage, OpaqueSystem } from './local-state.ts';
-import { blameProgram, findFirstFailure, MAX_REPEATED_STEPS } from './repeat-run.ts';
+import { warnOfNoRestart } from './plan/run.ts';
+import { blameProgram, findFirstFailure, MAX_REPEATED_STEPS, repeatRun } from './repeat-run.ts';
+import { repeatBackwards } from './repetition.ts';
 import type { ExternalRole } from './role.ts';
 import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
 
 /** The recorded responses save calls, but are freed after about this many, so that long walks need no more memory. */
 const MAX_RECORDED_CALLS = 40_000;
+/** After uniform walks, this many calls of each program are repeated. Those with the shortest paths cost least. */
+const MAX_REPEATED_CALLS = 1000;
+/** Walks often use up their time limit, so the repetition gets this much more time. */
+const REPETITION_SECONDS = 1;
 
 /**
  * Takes the walks, and checks `well-behaved` even if it is not selected. Walks claim nothing about other runs, so
- * only the calls of some walks by episodes are repeated, and those of their counterexample.
+ * only some of their calls are repeated, and those of their counterexample.
  *
  * @param system a system that already contains the started programs
  * @param repeatsWalks whether walks without a violation are repeated too
  */
-export function walkPrograms(
+export async function walkPrograms(
   system: OpaqueSystem,
   roles: readonly ExternalRole[],
   { properties, signal, ...options }: SimulationOptions,
@@ -51,13 +61,61 @@ export function walkPrograms(
     const failure = findFirstFailure(roles, run.listSteps().slice(0, shown?.length ?? MAX_REPEATED_STEPS));
     return failure && blameProgram(run.describeSteps(failure.length), failure.facts);
   };
-  return simulateWithHooks(
-    asKnownPure(system),
-    {
-      ...options,
-      ...(properties && { properties: [...new Set([WELL_BEHAVED_PROPERTY, ...properties])] }),
-      signal: AbortSignal.any([abandonment.signal, ...(signal ? [signal] : [])]),
-    },
-    { ...hooks, onTablesDropped, repeat },
-  );
+  const walk = (limits: SimulationOptions) =>
+    simulateWithHooks(
+      asKnownPure(system),
+      { ...limits, ...(properties && { properties: [...new Set([WELL_BEHAVED_PROPERTY, ...properties])] }) },
+      { ...hooks, onTablesDropped, repeat },
+    );
+  const report = await walk({
+    ...options,
+    signal: AbortSignal.any([abandonment.signal, ...(signal ? [signal] : [])]),
+  });
+  const warnings = warnOfNoRestart(system.crashes?.budget ? roles : []);
+  const { timeLimit, ...untimed } = { ...options, ...withoutUndefined({ signal }) };
+  const needsRepetition = !options.episodes && (repeatsWalks || report.counterexample);
+  const limits = withoutUndefined({ signal, timeLimit: timeLimit && REPETITION_SECONDS });
+  const finding = needsRepetition && (await repeatUniformWalks(report, roles, limits));
+  if (!finding) return withWalkWarnings(report, warnings);
+
+  // The finding has replaced a recorded response, so the same walks now lead to that finding.
+  const again = await walk({ ...untimed, walks: Math.min(report.walks, report.walked * report.shards.of) });
+  return withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, [
+    ...warnings,
+    { name: 'unrepeated-walk', text: finding },
+  ]);
+}
+
+/** Repeats calls in a new process, and describes the first response that differs. */
+async function repeatUniformWalks(
+  { counterexample }: SimulationReport,
+  roles: readonly ExternalRole[],
+  limits: Pick<SimulationOptions, 'signal' | 'timeLimit'>,
+): Promise<string | undefined> {
+  if (roles.some(({ findings }) => findings.length > 0)) return undefined;
+  for (const role of roles) {
+    role.startNewProcess();
+    if (counterexample) repeatRun(role, counterexample.steps);
+    else {
+      const transitions = role.successfulTransitions().sort((a, b) => a.path.length - b.path.length);
+      const { getStopReason } = createCheckLimits(limits);
+      await repeatBackwards(
+        role,
+        transitions.slice(0, MAX_REPEATED_CALLS),
+        getStopReason,
+        MAX_REPEATED_CALLS,
+      );
+    }
+    if (role.findings[0]) return role.findings[0].text;
+  }
+  return undefined;
+}
+
+/** Adds warnings to a report that has no violation. */
+export function withWalkWarnings(report: SimulationReport, added: readonly Warning[]): SimulationReport {
+  if (report.counterexample || added.length === 0) return report;
+  return {
+    ...report,
+    namedWarnings: uniqueBy([...(report.namedWarnings ?? []), ...added], ({ text }) => text),
+  };
 }

@@ -109,10 +109,15 @@ export class ServerSchedule {
     const deadline = this.findDeadline(share) ?? Infinity;
     const name = `walks of ${walks.plan.scenario.configuration.servers} servers`;
     const startedAt = this.limits.elapsedSeconds();
+    const { status } = this.programs.callOptions;
+    status?.beginStage(name);
     await walks.continue(
       () => this.limits.elapsedSeconds() > deadline,
-      ({ walked }: SimulationProgress) =>
-        this.noteProgress(`${name}: ${walks.walked + walked} of ${walks.plan.walks} finished`),
+      ({ walked }: SimulationProgress) => {
+        const count = `${walks.walked + walked} of ${walks.plan.walks} finished`;
+        this.noteProgress(`${name}: ${count}`);
+        status?.update(count);
+      },
     );
     const outcome = walks.violation ? 'violated' : walks.isFinished ? 'no violation' : 'unfinished';
     const seconds = this.limits.elapsedSeconds() - startedAt;
@@ -126,6 +131,7 @@ export class ServerSchedule {
     if (this.searchStop || this.isViolated || isTimeUp) return;
     const { timeLimit, maxStates = Infinity } = this.programs.checkOptions;
     const deadline = this.findDeadline(share);
+    this.programs.callOptions.status?.beginStage(`configuration ${this.nameOf(scenario)}`);
     let result = await this.explore(scenario, deadline, cheapStates);
     // The share has ended while the run to the violation was being built.
     if (result.report.verdict === 'violated' && !result.report.counterexample && deadline !== timeLimit)
@@ -151,6 +157,7 @@ export class ServerSchedule {
   }
 
   private async repeatCalls(): Promise<void> {
+    this.programs.callOptions.status?.beginStage('test of determinism');
     if (!this.isViolated)
       await this.withFindings(() => this.repetitions.repeatNewCalls(this.servers.started.flat()));
   }

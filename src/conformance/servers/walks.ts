@@ -44,7 +44,7 @@ export async function walkOnThreads(
   walk: (options: SimulationOptions, hooks: SamplingHooks) => Promise<SimulationReport>,
 ): Promise<SimulationReport> {
   const { walkThreads, callOptions, ...data } = programs;
-  const { onStderr: _, onWarning, ...limits } = callOptions;
+  const { onStderr: _, status: __, onWarning, ...limits } = callOptions;
   const pool = new WalkPool({ ...subject, programs: { ...data, callOptions: limits } }, options, walkThreads);
   const properties = options.properties?.filter((name) => name !== RECOVERS_PROPERTY);
   const report = await walk(
@@ -62,7 +62,7 @@ export async function walkOnThreads(
       },
     },
   ).finally(() => pool.stop());
-  const namedWarnings = [recovery?.warning ?? [], pool.warning ?? []].flat();
+  const namedWarnings = [report.namedWarnings ?? [], recovery?.warning ?? [], pool.warning ?? []].flat();
   return namedWarnings.length > 0 && !report.counterexample ? { ...report, namedWarnings } : report;
 }
 

@@ -131,8 +131,7 @@ describe('walks', needsRecentGo, () => {
   test.each([
     [
       'STYLE=unseen-counter MISTAKE=counts-failed-calls',
-      // The seed 1 gets no verdict: its run repeats an event more often than `maxRepetitions` in walks.go tells apart.
-      '--quick --seed 2',
+      '--quick',
       'majority-keeps',
       'no search, because rf.isPestered',
     ],

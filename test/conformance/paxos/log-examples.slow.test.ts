@@ -13,6 +13,7 @@ describe.each([
     file: 'leader.py',
     bounds: '--acceptors 1 --crashes 1',
     mistake: 'ignores the reported values',
+    violates: 'agreement',
     edit: ['report["value"] if report else NO_OP', 'NO_OP'],
   },
   {
@@ -20,6 +21,7 @@ describe.each([
     file: 'replica.py',
     bounds: '--acceptors 1 --leaders 1 --replicas 1 --commands 1 --crashes 1',
     mistake: 'applies a retried command again',
+    violates: 'at-most-once',
     edit: ['number > last_number', 'number >= last_number'],
   },
   {
@@ -27,9 +29,10 @@ describe.each([
     file: 'log_acceptor.py',
     bounds: '--acceptors 1 --slots 1 --crashes 1',
     mistake: 'clears its disk when it starts',
+    violates: 'agreement',
     edit: ['if not disk:', 'if True:'],
   },
-] as const)('$file', ({ role, file, bounds, mistake, edit: [from, to] }) => {
+] as const)('$file', ({ role, file, bounds, mistake, violates, edit: [from, to] }) => {
   const check = (folder: string) =>
     synod(
       'check',
@@ -45,10 +48,14 @@ describe.each([
     expect(await check(examples)).toMatchObject({ status: 0 });
   });
 
-  test(`is violated if it ${mistake}`, needsTool('python3'), async () => {
+  test(`violates ${violates} if it ${mistake}`, needsTool('python3'), async () => {
     const copy = temporaryFolder();
     cpSync(join(examples, 'synod.py'), join(copy, 'synod.py'));
     writeFileSync(join(copy, file), readFileSync(join(examples, file), 'utf8').replace(from, to));
-    expect(await check(copy)).toMatchObject({ status: 1, stdout: expect.stringMatching(/violated/i) });
+    const { status, stdout } = await check(copy);
+    const violated = /^✗ violated: (.*)$/m.exec(stdout)?.[1]?.split(', ');
+    expect([status, violated]).toEqual([1, expect.arrayContaining([violates])]);
+    // An edit that only makes Python raise an exception would violate this property.
+    expect(violated).not.toContain('well-behaved');
   });
 });

@@ -31,7 +31,11 @@ describe('the order of stages', () => {
         },
       }),
     );
-    const evidence = await runStages(stages, {}, ({ name }) => order.push(name));
+    const evidence = await runStages(
+      stages,
+      {},
+      { timeout: 60, maxDeliveries: 4, onWarning: ({ name }) => order.push(name) },
+    );
     return { order, stops: evidence.map(({ stopped }) => stopped?.kind) };
   }
   const large: Evidence = { stopped: { kind: 'state-limit', maxStates: 1 } };

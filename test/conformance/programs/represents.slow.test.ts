@@ -57,8 +57,9 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
     'names-by-length': 'agreement',
     'names-as-numbers': 'agreement',
     'empty-is-none': 'agreement',
-    'zero-is-none': 'reports-votes',
+    'zero-is-none': 'agreement',
     'null-is-none': 'agreement',
+    'false-is-none': 'agreement',
     // An acceptor has no dictionary keyed by name.
     'inherited-names': 'holds',
   },
@@ -72,14 +73,15 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
     'inherited-names': 'makes-progress',
   },
   proposer: {
-    text: 'proposes-safely',
-    'zero-is-none': 'proposes-safely',
+    text: 'agreement',
+    modulo: 'agreement',
+    'zero-is-none': 'agreement',
     'null-is-none': 'agreement',
     'inherited-names': 'makes-progress',
   },
   'log-acceptor': { text: 'agreement', 'int-32': 'agreement', 'empty-is-none': 'agreement' },
-  leader: { 'inherited-names': 'makes-progress' },
-  replica: { 'inherited-names': 'makes-progress' },
+  leader: { text: 'agreement', modulo: 'agreement', 'inherited-names': 'makes-progress' },
+  replica: { text: 'makes-progress', 'inherited-names': 'makes-progress' },
 };
 
 const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
@@ -87,8 +89,11 @@ const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
 );
 /** Only the large runs under unusual labels find these stalls. */
 const STALLS = ['acceptor padded', 'learner int-32', 'proposer inherited-names'];
+/** These mistakes show only in a third ballot. */
+const RIVALRIES = ['acceptor false-is-none', 'proposer modulo', 'leader modulo', 'replica text'];
 const sample = rows.filter(
-  ([role, mistake]) => mistake === 'empty-is-none' || STALLS.includes(`${role} ${mistake}`),
+  ([role, mistake]) =>
+    mistake === 'empty-is-none' || [...STALLS, ...RIVALRIES].includes(`${role} ${mistake}`),
 );
 
 test.each(budget({ ci: sample, night: rows }))(
@@ -101,17 +106,19 @@ test.each(budget({ ci: sample, night: rows }))(
 test.each(
   everyNth(
     [
-      ['paxos', 'acceptor', 'false-is-none', 'agreement'],
-      ['paxos', 'proposer', 'modulo', 'agreement'],
-      ['multi-paxos', 'leader', 'text', 'proposes-safely'],
-      ['multi-paxos', 'replica', 'text', 'makes-progress'],
+      ['paxos', 'proposer', 'modulo', '--strict --acceptors 4', 'agreement'],
+      ['paxos', 'acceptor', 'false-is-none', '--strict --acceptors 5', 'agreement'],
+      ['multi-paxos', 'replica', 'text', '--strict', 'makes-progress'],
+      ['multi-paxos', 'leader', 'text', '--strict', 'agreement'],
     ] as const,
     3,
   ),
 )(
-  'beyond --quick, the default check of %s finds that the %s with the mistake %s violates %s',
-  async (system, role, mistake, property) => {
-    expect(found(await reportOfCheck(system, `--${role}`, mistaken(mistake), '--strict'))).toBe(property);
+  'the default check of %s finds that the %s with the mistake %s and %s violates %s',
+  async (system, role, mistake, options, property) => {
+    expect(found(await reportOfCheck(system, `--${role}`, mistaken(mistake), ...options.split(' ')))).toBe(
+      property,
+    );
   },
 );
 

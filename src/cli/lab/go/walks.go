@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"maps"
+	"os"
 )
 
 // This file has what differs in a random walk. A search must recognize equal states, and so loses replies and
@@ -26,6 +27,9 @@ type history struct {
 // itself for thousands of steps, which are cheap only if the checker recognizes their states.
 const maxRepetitions = 2
 
+// hasExactHistory lifts that limit, for a solution whose hidden state has been seen to matter.
+var hasExactHistory = os.Getenv("SYNOD_LAB_HISTORY") == "exact"
+
 // record extends the history by an event that happens in the current state.
 func (s *session) record(e event) {
 	if !s.lab.isWalk {
@@ -35,7 +39,7 @@ func (s *session) record(e event) {
 	delete(state, "history")
 	m := e.Message
 	step := hashOf(state, e.Type, e.Command, e.Call, e.Index, m.From, m.Call, m.Of, m.Raw)
-	if h.counts[step]++; h.counts[step] <= maxRepetitions {
+	if h.counts[step]++; hasExactHistory || h.counts[step] <= maxRepetitions {
 		h.hash = hashOf(h.hash, step)
 	}
 }

@@ -1,8 +1,10 @@
 /** One step of a run of Paxos or Multi-Paxos, as far as it can be seen from outside the actor. */
+
 import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
 import type { Replicated } from '../../../../spec/index.ts';
 import type { ClientEvent } from '../../../../spec/log/states.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
+import { truncateText } from '../../../brief.ts';
 import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';
 import { describeRoleEvent, showAnyMessage } from '../../programs/show.ts';
 
@@ -61,13 +63,18 @@ export function listSinceRestart(steps: readonly Step[], actor: string): Step[] 
 
 export const startsBallot = ({ event }: Step): boolean => event.type === 'start' || event.type === 'time-out';
 
+/** One step may send a whole log. */
+const MAX_SHOWN_CHARS = 600;
+
 export const showMessages = (messages: readonly AnyMessage[]): string =>
-  messages.map(showAnyMessage).join('; ') || 'nothing';
+  truncateText(messages.map(showAnyMessage).join('; '), MAX_SHOWN_CHARS) || 'nothing';
 
 /** Describes an event as a phrase that follows the name of the actor. */
 export function describeEvent(event: RunEvent): string {
   if (event.type === 'crash') return `crashes and restarts${event.lost ? ' without its last write' : ''}`;
-  return event.type === 'invoke' ? 'begins a request' : describeRoleEvent(event);
+  return event.type === 'invoke'
+    ? 'begins a request'
+    : truncateText(describeRoleEvent(event), MAX_SHOWN_CHARS);
 }
 
 /** A cause names at most this many events, since the run above it has them all. */

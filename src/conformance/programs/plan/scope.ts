@@ -15,6 +15,8 @@ export interface LargeRuns {
   readonly features: readonly string[];
 }
 
+export const PROGRESS_FEATURE = 'progress with a bare quorum';
+
 export interface SearchScope {
   readonly kind: 'search';
   readonly isFinished: boolean;
@@ -41,6 +43,7 @@ export type ScopePart =
   | SearchScope
   | WalkScope
   | ({ readonly kind: 'large-runs'; readonly seed: number } & LargeRuns)
+  | ({ readonly kind: 'server-runs' } & LargeRuns)
   | {
       readonly kind: 'lacks';
       readonly role: string;
@@ -98,6 +101,11 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
         `${count} from seed ${seed}, with ${formatList([`${acceptors.length > 1 ? 'up to ' : ''}${most}`, ...logs, ...features])}`,
         `only sampled, in ${count}: ${[...sizes, ...features].join(', ')}`,
       ];
+    }
+    case 'server-runs': {
+      const outage = part.features.includes(PROGRESS_FEATURE) ? ' and progress with one server down' : '';
+      const text = `${formatCount(part.runs, 'run')} of roles that are wired as servers, with up to ${formatCount(part.slots, 'slot')}${outage}`;
+      return ['sampled', text, `only sampled: ${text}`];
     }
     case 'lacks': {
       const features = part.lacks.map((name) =>

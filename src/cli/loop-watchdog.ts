@@ -1,0 +1,72 @@
+/**
+ * Lets SIGINT and SIGTERM end a check while a function of the user's module loops. A listener in the main thread would
+ * never run, so a second thread listens too, and interrupts the main thread through the inspector.
+ */
+import { writeSync } from 'node:fs';
+import { Worker } from 'node:worker_threads';
+import { killAllPrograms } from '../conformance/programs/child.ts';
+import { renderWithoutColors } from '../report/terminal.ts';
+import { findUserModule, locateRunningUserCode } from './user-code.ts';
+
+/** How long a check has to notice a signal by itself, which lets it print a report and save a checkpoint. */
+const GRACE_MS = 2000;
+const START_TIMEOUT_MS = 5000;
+const OVERDUE_EVENT = 'synod:signal-overdue';
+
+/**
+ * Node's public API gives signals only to the main thread. If a version of Node lacks this internal module or the
+ * inspector, the thread fails, and the check runs without it.
+ */
+const THREAD_SOURCE = `
+  const { parentPort, workerData: hasStarted } = require('node:worker_threads');
+  try {
+    const { Session } = require('node:inspector');
+    const { startListeningIfSignal, stopListeningIfSignal } = require('internal/process/signal');
+    process.on('newListener', startListeningIfSignal).on('removeListener', stopListeningIfSignal);
+    const remind = (signal) => {
+      const session = new Session();
+      session.connectToMainThread();
+      session.post('Runtime.evaluate', { expression: 'process.emit("${OVERDUE_EVENT}", "' + signal + '")' });
+      session.disconnect();
+    };
+    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => setInterval(remind, ${GRACE_MS}, signal));
+    parentPort.on('message', (signal) => process.kill(process.pid, signal));
+  } finally {
+    Atomics.store(hasStarted, 0, 1);
+    Atomics.notify(hasStarted, 0);
+  }
+`;
+
+/**
+ * Returns the function that stops the watchdog.
+ *
+ * @param noticed is aborted when the check has noticed the signal
+ */
+export function startLoopWatchdog(noticed: AbortSignal): () => void {
+  if (findUserModule() === undefined) return () => {};
+  const onOverdue = (signal: NodeJS.Signals) => {
+    // Synod's own work, such as the growth of a large table, ends by itself.
+    const place = noticed.aborted ? undefined : locateRunningUserCode();
+    if (place === undefined) return;
+    const text = `synod: ${place} is still running, and may be in an endless loop; ${signal} ends the check without a verdict`;
+    writeSync(process.stderr.fd, `\n${renderWithoutColors(text)}\n`);
+    killAllPrograms();
+    process.removeAllListeners(signal);
+    // If this thread raised the signal, Node would print that it waits for a debugger.
+    thread.postMessage(signal);
+  };
+  process.on(OVERDUE_EVENT, onOverdue);
+  const hasStarted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const thread = new Worker(THREAD_SOURCE, {
+    eval: true,
+    execArgv: ['--expose-internals'],
+    env: {},
+    workerData: hasStarted,
+  });
+  thread.on('error', () => {}).unref();
+  Atomics.wait(hasStarted, 0, 0, START_TIMEOUT_MS);
+  return () => {
+    process.off(OVERDUE_EVENT, onOverdue);
+    void thread.terminate();
+  };
+}

@@ -1,0 +1,64 @@
+/** What the programs have met in the large runs, so that the verdict claims no more than that. */
+import { selectByType } from '../../../../spec/verification/random/run.ts';
+import { type LargeRuns, PROGRESS_FEATURE } from '../../programs/plan/scope.ts';
+import { PROGRESS_PROPERTY } from './fair-rounds.ts';
+import { FEATURE_BY_INPUT } from './features.ts';
+import type { STATEMENTS } from './judge.ts';
+import type { PortRun } from './run.ts';
+import { listReceived, listSent, type Step } from './step.ts';
+
+export const NO_RUNS: LargeRuns = { runs: 0, acceptors: [], rounds: 0, slots: 0, features: [] };
+
+const testsProgress = (run: PortRun) => run.recovery !== undefined && run.isSelected(PROGRESS_PROPERTY);
+
+export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
+  const { steps, ledger, settings } = run;
+  const { cluster, programs } = settings;
+  const own = steps.filter(({ actor }) => programs.has(actor));
+  const types = new Set(
+    [...own.map(({ event }) => event), ...listReceived(own), ...listSent(own)].map(({ type }) => type),
+  );
+  const features = [...types].flatMap((type) =>
+    type === 'crash' ? 'crashes' : (FEATURE_BY_INPUT[type] ?? []),
+  );
+  return {
+    runs: reached.runs + 1,
+    acceptors: [...new Set([...reached.acceptors, cluster.acceptors.length])].sort(),
+    rounds: selectByType(listSent(steps), 'accept').reduce(
+      (most, { ballot }) => Math.max(most, ballot.round),
+      reached.rounds,
+    ),
+    slots: Math.max(reached.slots, cluster.isLog ? ledger.chosenUpTo : 0),
+    features: [
+      ...new Set([...reached.features, ...features, ...(testsProgress(run) ? [PROGRESS_FEATURE] : [])]),
+    ].sort(),
+  };
+}
+
+/** Returns the properties that have had something to judge in a run. The duty of one role needs a program in that role. */
+export function listExercised(run: PortRun): string[] {
+  const {
+    steps,
+    ledger,
+    settings: { programs },
+  } = run;
+  const listTypes = (some: readonly Step[]) => new Set(listSent(some).map(({ type }) => type));
+  const sent = listTypes(steps);
+  const sentByPrograms = listTypes(steps.filter(({ actor }) => programs.has(actor)));
+  const hasApplied = steps.some(({ log }) => log?.applied);
+  const isExercised: Record<keyof typeof STATEMENTS | typeof PROGRESS_PROPERTY, boolean> = {
+    [PROGRESS_PROPERTY]: testsProgress(run),
+    validity: ledger.chosen.size > 0,
+    agreement: ledger.chosen.size > 0,
+    'learned-is-chosen': sent.has('decision') || hasApplied,
+    'in-order': hasApplied,
+    linearizable: sent.has('reply') || sentByPrograms.has('read-index'),
+    'keeps-promises': sentByPrograms.has('promise'),
+    'votes-as-asked': sentByPrograms.has('accepted'),
+    'reports-votes': sentByPrograms.has('promise') && sentByPrograms.has('accepted'),
+    'proposes-safely': sent.has('accept'),
+    'confirms-reads': sentByPrograms.has('read-index'),
+    'has-features': [...programs.values()].some(({ hello }) => hello.features?.length),
+  };
+  return Object.entries(isExercised).flatMap(([name, isSo]) => (isSo ? name : []));
+}
