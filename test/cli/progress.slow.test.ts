@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { PaxosConfiguration } from '../../spec/index.ts';
 import { planCheck } from '../../src/conformance/paxos/plan.ts';
 import { checkPlan } from '../../src/conformance/paxos/suite.ts';
@@ -9,8 +9,8 @@ test('the progress line names the stage and what happens in it', async () => {
   const written: string[] = [];
   const terminal = { isTTY: true, write: (text: string) => written.push(text) };
   const spy = vi.spyOn(process, 'stderr', 'get').mockReturnValue(terminal as never);
-  onTestFinished(() => spy.mockRestore());
   const { beginStage, note } = createProgressLine(/* quiet */ false);
+  spy.mockRestore();
   const commands = { acceptor: mistaken('none') };
   await checkPlan(planCheck(PaxosConfiguration.parse({ acceptors: 1 }), commands, { isQuick: true }), {
     commands,
