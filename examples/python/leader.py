@@ -102,4 +102,4 @@ class Leader:
 
 
 if __name__ == "__main__":
-    log_role(Leader, features=["nacks"])
+    log_role(Leader, features=["nacks", "skips"])

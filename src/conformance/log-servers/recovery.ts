@@ -83,8 +83,10 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const hasUnfiredTimer =
       new Group(run, members).hasLeader &&
       members.some((server) => run.stateOf(server).timers.includes('election'));
-    if (hasUnfiredTimer && (!findStall(/* deposes */ true) || this.stopReason)) return undefined;
-    if (this.onStall === 'fail') return stall;
+    const { lagsUnderLeader, ...ending } = stall;
+    const deposes = hasUnfiredTimer && !lagsUnderLeader;
+    if (deposes && (!findStall(deposes) || this.stopReason)) return undefined;
+    if (this.onStall === 'fail') return ending;
     this.onStall = 'ignore';
     this.warning = {
       name: 'no-recovery',
@@ -94,13 +96,21 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   }
 }
 
+interface Stall extends FailedEnding {
+  /**
+   * Whether a server stays behind although a new command was decided with its vote. Such a server hears from a working
+   * leader, so its election timer would never expire.
+   */
+  readonly lagsUnderLeader: boolean;
+}
+
 /** @param deposes whether the timer `election` also fires while a server believes that it leads */
 function takeRounds(
   run: ServerRun,
   members: readonly string[],
   deposes: boolean,
   mayBegin: (round: number) => boolean,
-): FailedEnding | undefined {
+): Stall | undefined {
   const group = new Group(run, members);
   const newCommands = new Set<unknown>();
   const isRecovering = (server: string) => run.stateOf(server).recovering;
@@ -130,7 +140,9 @@ function takeRounds(
   let failure = `no new command is decided by ${connected.filter(isBehind).join(', ')}`;
   if (newCommands.size === 0) failure = 'none of them becomes the leader';
   else if (connected.some(isRecovering)) failure = `${connected.find(isRecovering)} is still recovering`;
+  const informedCount = members.filter((server) => !isBehind(server)).length;
   return {
+    lagsUnderLeader: informedCount > 0 && informedCount < majorityOf(run),
     length: (roundStarts[SHOWN_ROUNDS] as number) - 1,
     recovery: {
       connected,

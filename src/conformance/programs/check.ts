@@ -24,11 +24,13 @@ export type ExploreSystem = (system: OpaqueSystem) => Promise<DraftReport>;
  *
  * @param runSearch builds the system and passes it to `explore`. It is called again whenever
  * the repetition produces a finding.
+ * @param addCalls makes calls beyond the search, if the programs have passed so far. Those calls are repeated too.
  */
 export async function checkPrograms(
   roles: readonly ExternalRole[],
   runSearch: (explore: ExploreSystem) => Promise<DraftReport>,
   options: ExternalCheckOptions,
+  addCalls?: () => void,
 ): Promise<ConformanceDraft> {
   const { maxAlternativePaths, properties } = options;
   const limits = createCheckLimits(options);
@@ -47,10 +49,18 @@ export async function checkPrograms(
   }
 
   // `ended` is the time limit or interrupt, if any, that explains an unfinished repetition.
-  return withVerdict(report, roles, repetitions.results, {
-    selected: properties,
-    ended: limits.getStopReason(),
-  });
+  const decide = () =>
+    withVerdict(report, roles, repetitions.results, { selected: properties, ended: limits.getStopReason() });
+  const searched = decide();
+  if (!addCalls || searched.verdict !== 'holds') return searched;
+
+  addCalls();
+  await repetitions.repeatNewCalls(roles);
+  const extended = decide();
+  const { stopped } = extended;
+  return stopped?.kind === 'misbehaving-program'
+    ? { ...extended, stopped: { ...stopped, isBeyondSearch: true } }
+    : extended;
 }
 
 /** Returns a signal that ends the search when a program can no longer be explored completely. */

@@ -15,7 +15,7 @@ export type ConformanceStopReason =
   /** A program keeps reaching new states, so the search cannot finish. */
   | { readonly kind: 'state-growth'; readonly finding: string }
   /** A program crashed, hung or gave a bad response, so some transitions are unknown. */
-  | { readonly kind: 'misbehaving-program'; readonly finding: string }
+  | { readonly kind: 'misbehaving-program'; readonly finding: string; readonly isBeyondSearch?: true }
   /** A program that does not report its state is explored only up to a number of deliveries. */
   | { readonly kind: 'delivery-limit'; readonly maxDeliveries: number; readonly actors: readonly string[] }
   /**

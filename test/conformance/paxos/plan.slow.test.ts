@@ -40,7 +40,11 @@ test.each(budget({ ci: ['leader/begins-with-no-op'], night: [...correct, ...HARM
   async (variation) => {
     const { verdict, covers } = await check(variation);
     expect(verdict).toBe('holds');
-    expect(covers.at(-1)).toMatch(/^only sampled, in [\d,]+ large runs: 1 to 7 acceptors, rounds up to \d\d/);
+    const unchecked = variation.startsWith('leader') ? [expect.stringMatching(/implement them: skips$/)] : [];
+    expect(covers.slice(-1 - unchecked.length)).toEqual([
+      expect.stringMatching(/^only sampled, in [\d,]+ large runs: 1 to 7 acceptors, rounds up to \d\d/),
+      ...unchecked,
+    ]);
   },
 );
 
@@ -76,7 +80,10 @@ test('with --crashes 0, no run has a crash', async () => {
     '100',
   );
   expect(verdict).toBe('holds');
-  expect(covers.filter((line) => line.includes('crash'))).toEqual(['no crashes']);
+  expect(covers.filter((line) => line.includes('crash'))).toEqual([
+    'no crashes',
+    expect.stringMatching(/^also .*; no crashes; nacks$/),
+  ]);
   expect(covers.slice(-3)).toEqual([
     expect.stringMatching(/^not checked: \d+ configurations of the default check, because you gave bounds/),
     expect.stringContaining(' large runs: 1 acceptor, '),

@@ -81,7 +81,7 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
   },
   'log-acceptor': { text: 'agreement', 'int-32': 'agreement', 'empty-is-none': 'agreement' },
   leader: { text: 'agreement', modulo: 'agreement', 'inherited-names': 'makes-progress' },
-  replica: { text: 'makes-progress', 'inherited-names': 'makes-progress' },
+  replica: { 'inherited-names': 'makes-progress' },
 };
 
 const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
@@ -90,7 +90,7 @@ const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
 /** Only the large runs under unusual labels find these stalls. */
 const STALLS = ['acceptor padded', 'learner int-32', 'proposer inherited-names'];
 /** These mistakes show only in a third ballot. */
-const RIVALRIES = ['acceptor false-is-none', 'proposer modulo', 'leader modulo', 'replica text'];
+const RIVALRIES = ['acceptor false-is-none', 'proposer modulo', 'leader modulo'];
 const sample = rows.filter(
   ([role, mistake]) =>
     mistake === 'empty-is-none' || [...STALLS, ...RIVALRIES].includes(`${role} ${mistake}`),
@@ -108,8 +108,8 @@ test.each(
     [
       ['paxos', 'proposer', 'modulo', '--strict --acceptors 4', 'agreement'],
       ['paxos', 'acceptor', 'false-is-none', '--strict --acceptors 5', 'agreement'],
-      ['multi-paxos', 'replica', 'text', '--strict', 'makes-progress'],
       ['multi-paxos', 'leader', 'text', '--strict', 'agreement'],
+      ['multi-paxos', 'replica', 'text', '--strict', 'makes-progress'],
     ] as const,
     3,
   ),
