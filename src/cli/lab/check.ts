@@ -42,10 +42,11 @@ export async function checkSolution(
   const walks = Object.entries(walkCounts).map(
     ([servers, count]): WalkPlan => ({ scenario: createUnboundedScenario(Number(servers)), walks: count }),
   );
-  const check = (checked: CheckRequest, limits: readonly string[], walkCommand = WALK_COMMAND) =>
+  const check = (checked: CheckRequest, limits: readonly string[], isExact = false) =>
     runServers(checked, {
       walks,
-      walkCommands: [walkCommand],
+      walkCommands: [isExact ? EXACT_WALK_COMMAND : WALK_COMMAND],
+      hasSlowStalls: isExact,
       review(report, findings) {
         assertNoProblem();
         const difference = findings.find(({ kind }) => kind === 'differs');
@@ -58,12 +59,16 @@ export async function checkSolution(
       throw error;
     });
 
-  const isOnlyWalked = run.episodes && !hasExplicitBounds(request);
+  const walk = (checked: CheckRequest, limits: readonly string[]) =>
+    check(checked, limits).catch((error: unknown) => {
+      if (error instanceof HiddenStateError) return check(checked, limits, /* isExact */ true);
+      throw error;
+    });
+
+  if (run.episodes && !hasExplicitBounds(request)) return await walk(request, []);
   try {
-    return await check(request, isOnlyWalked ? [] : describeSearchAssumptions(probe, run.quick === true));
+    return await check(request, describeSearchAssumptions(probe, run.quick === true));
   } catch (error) {
-    if (error instanceof HiddenStateError && isOnlyWalked)
-      return await check(request, [], EXACT_WALK_COMMAND);
     const isDefaultCheck = !hasExplicitBounds(request) && !run.randomWalks && run.lock === undefined;
     if (!(error instanceof HiddenStateError) || !isDefaultCheck) throw error;
     if (run.verbose)
@@ -74,10 +79,8 @@ export async function checkSolution(
       walks: run.walks ?? walkCounts[3],
       steps: MAX_WALK_STEPS,
     };
-    return await check(
-      { ...request, run: { ...run, ...onlyWalks } },
-      [`no search, because ${error.explanation}`],
-      EXACT_WALK_COMMAND,
-    );
+    return await walk({ ...request, run: { ...run, ...onlyWalks } }, [
+      `no search, because ${error.explanation}`,
+    ]);
   }
 }

@@ -3,7 +3,7 @@ import type { Break, Envelope, LocalStep, System } from '../../../model-check/in
 import { toTruncatedJson } from '../../brief.ts';
 import { previewValue } from '../../input-error.ts';
 import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
-import type { StartedProgram } from '../programs/plan/stage.ts';
+import type { StartedProgram } from '../programs/no-restart.ts';
 import { createLossyLinks } from '../raft/links.ts';
 import { DECIDES, nameCommand, SAFETY_PROPERTIES, type ServerView } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';

@@ -11,7 +11,7 @@ import {
 import { uniqueBy, withoutUndefined } from '../../collections.ts';
 import { createCheckLimits } from './limits.ts';
 import type { AnyEvent, AnyMessage, OpaqueSystem } from './local-state.ts';
-import { warnOfNoRestart } from './plan/run.ts';
+import { warnOfNoRestart } from './no-restart.ts';
 import { blameProgram, findFirstFailure, MAX_REPEATED_STEPS, repeatRun } from './repeat-run.ts';
 import { repeatBackwards } from './repetition.ts';
 import type { ExternalRole } from './role.ts';

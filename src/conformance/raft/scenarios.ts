@@ -14,6 +14,8 @@ export interface CapabilityBounds {
 
 /** One search: a configuration of Raft, and the bounds of the optional capabilities. */
 export interface ServerScenario extends CapabilityBounds {
+  /** Whether the walks end with their faults. */
+  readonly skipsRecovery?: true;
   readonly configuration: RaftConfiguration;
   /** Whether all leaders get the same command for an index, as they do if a client retries. By default they differ. */
   readonly sameCommands?: true;

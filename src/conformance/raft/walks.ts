@@ -38,7 +38,7 @@ export function walkServers(
       roles,
     );
     const recovery =
-      canTestRecovery(scenario) && isSelected !== false
+      canTestRecovery(scenario) && !scenario.skipsRecovery && isSelected !== false
         ? new Recovery(cluster, isSelected === true, stall?.connected)
         : undefined;
     const { commands, walkCommands, callOptions, walkThreads } = programs;

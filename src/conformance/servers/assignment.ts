@@ -1,6 +1,6 @@
 import { InputError, previewValue } from '../../input-error.ts';
 import { assignActors } from '../../systems/assignment.ts';
-import type { StartedProgram } from '../programs/plan/stage.ts';
+import type { StartedProgram } from '../programs/no-restart.ts';
 
 /**
  * Returns the servers that each command line plays.

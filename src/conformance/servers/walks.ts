@@ -11,8 +11,9 @@ import {
 } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../collections.ts';
 import { isBreak } from '../programs/local-state.ts';
+import type { StartedProgram } from '../programs/no-restart.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
-import type { ProgramsUnderTest, StartedProgram } from '../programs/plan/stage.ts';
+import type { ProgramsUnderTest } from '../programs/plan/stage.ts';
 import type { Replay } from '../programs/replay.ts';
 import { WalkPool, type WalkSubject, type WalkThreads } from './walk-pool.ts';
 
