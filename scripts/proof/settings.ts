@@ -1,4 +1,4 @@
-/** The types that the proof assumes of a role's context. */
+/** The types that the proof assumes of a role's context and of a state machine. */
 import type * as spec from '../../spec/index.ts';
 import { arrayOf, BOOLEAN, INT, optional, STRING, struct } from './translator/schemas.ts';
 import type { Schema } from './translator/values.ts';
@@ -50,3 +50,10 @@ export type CoveredContexts = [
   Covered<spec.LeaderContext>,
   Covered<spec.ReplicaContext>,
 ];
+
+/** The results of a state machine, as log/state-machine.ts describes them. */
+interface Machine {
+  apply(state: never, operation: string): { state: unknown; reply: string };
+  query?(state: never, query: string): string;
+}
+export type CoveredMachine<Declared extends Machine = spec.StateMachine> = Declared;
