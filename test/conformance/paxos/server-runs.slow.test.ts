@@ -11,8 +11,19 @@ import { budget } from '../../budget.ts';
 const RUNS = budget({ ci: 25, night: 600 });
 const PLAIN_ROLES = { 'log-acceptor': plainAcceptor, leader: plainLeader, replica: plainReplicaOf(journal) };
 const lacks = ['reads', 'snapshots', 'heartbeats', 'resends'];
-const PLAIN_PROGRAM = { command: '', hello: { restart: true }, lacks, failsOn: lacks } as unknown as ProbedProgram;
-const BOUNDS: FixedBounds[] = [{}, {}, { acceptors: 1 }, { acceptors: 4, leaders: 1 }, { acceptors: 5, leaders: 4 }];
+const PLAIN_PROGRAM = {
+  command: '',
+  hello: { restart: true },
+  lacks,
+  failsOn: lacks,
+} as unknown as ProbedProgram;
+const BOUNDS: FixedBounds[] = [
+  {},
+  {},
+  { acceptors: 1 },
+  { acceptors: 4, leaders: 1 },
+  { acceptors: 5, leaders: 4 },
+];
 
 const plainPlayers: Players = {
   beginRun() {},
