@@ -50,6 +50,7 @@ test.each([
 
   const program = new Program({
     read: () => `export ${source}`,
+    hasExactSums: true,
     contracts: { file: 'this test', functions: { 'test.ts#bound': describeBound } },
   });
   const { paths } = program;
