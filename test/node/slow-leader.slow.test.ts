@@ -58,19 +58,29 @@ test('a majority with a long round trip also replaces a slow leader', async () =
   expect(await measure([HUGE, 'small'])).toBeLessThan(30_000);
 });
 
+test.each([{ chars: HUGE.length }, { chars: HUGE.length, size: 5 }, { chars: HUGE.length, charsPerMs: 4 }])(
+  'followers without clients replace a slow leader if the log stands still: %j',
+  async ({ chars, ...given }) => {
+    const cluster = await startWithSlowLinks('leader', { direction: 'outgoing', ...given });
+    const { leader, followers, send, settle, advance, scheduler } = cluster;
+    const startedAt = scheduler.now;
+    while (scheduler.now - startedAt < 59_000) await settle(send(leader, 'x'.repeat(chars)));
+    void send(leader, 'x'.repeat(chars));
+    advance(5000);
+    expect(followers.filter(({ runtime }) => runtime?.status().leads)).toHaveLength(1);
+  },
+);
+
 test.each([
-  { chars: HUGE.length },
-  { chars: HUGE.length, size: 5 },
-  { chars: HUGE.length, charsPerMs: 4 },
-  { chars: 8000 },
-])('followers without clients replace a slow leader too: %j', async ({ chars, ...given }) => {
-  const cluster = await startWithSlowLinks('leader', { direction: 'outgoing', ...given });
-  const { leader, followers, send, settle, advance, scheduler } = cluster;
+  { direction: 'outgoing', chars: 8000 },
+  { direction: 'outgoing', chars: HUGE.length, charsPerMs: 40 },
+  { direction: 'incoming', chars: 60_000 },
+])('a slow leader stays while it serves the only clients: %j', async ({ chars, ...given }) => {
+  const { leader, send, settle, scheduler, countNewBallots } = await startWithSlowLinks('leader', given);
   const startedAt = scheduler.now;
-  while (scheduler.now - startedAt < 59_000) await settle(send(leader, 'x'.repeat(chars)));
-  void send(leader, 'x'.repeat(chars));
-  advance(5000);
-  expect(followers.filter(({ runtime }) => runtime?.status().leads)).toHaveLength(1);
+  while (scheduler.now - startedAt < 130_000)
+    expect(await settle(send(leader, 'x'.repeat(chars)))).toEqual(['ok']);
+  expect(countNewBallots()).toBe(0);
 });
 
 test('a slow leader stays for a minute while only its own clients wait', async () => {

@@ -24,8 +24,8 @@ const PAUSE_TIMEOUTS = 20;
 /** Time without a lag makes up for this share of as much time with a lag, so that a stream of short lags adds up. */
 const RECOVERY_RATE = 1 / 4;
 /**
- * The patience of a follower without waiting clients. An election puts more copies of a command on the slow links, so the
- * leader's own clients first get the longest time that a request may take by default.
+ * How long a follower without waiting clients lets the log stand still. An election slows the leader's own clients down,
+ * so it waits for the longest time that a request may take by default.
  */
 const IDLE_PATIENCE_MS = 60_000;
 /** Earlier ballots are forgotten after this time without a lag. */
@@ -62,8 +62,9 @@ export class SlowLeaderDetector {
   private lastPollAt = Number.NEGATIVE_INFINITY;
   private lastApplied = 0;
   private stalledMs = 0;
-  /** The time for which the leader has lagged, counted up to an election timeout and up to `IDLE_PATIENCE_MS`. */
+  /** The time for which the leader has lagged, counted up to an election timeout. */
   private laggingMs = 0;
+  /** The time for which the leader has lagged since the log last moved, counted up to `IDLE_PATIENCE_MS`. */
   private longLaggingMs = 0;
   private calmSince = Number.NEGATIVE_INFINITY;
   private test: SpeedTest | undefined;
@@ -81,8 +82,8 @@ export class SlowLeaderDetector {
     const elapsedMs = now - this.lastPollAt;
     this.lastPollAt = now;
     this.stalledMs = hasWaitingClients && applied === this.lastApplied ? this.stalledMs + elapsedMs : 0;
+    if (leader !== this.leader || applied !== this.lastApplied) this.longLaggingMs = 0;
     this.lastApplied = applied;
-    if (leader !== this.leader) this.longLaggingMs = 0;
     // A node that was blocked itself cannot tell whether its leader has lagged meanwhile.
     if (leader !== this.leader || elapsedMs > settings.election) {
       this.leader = leader;
