@@ -245,5 +245,5 @@ test('a server decides in the order of requests, and keeps what it decided', () 
   expect(state).toEqual({ log: ['c2:1:y', 'c1:1:x'] });
   expect(send).toEqual([{ type: 'decision', from: 's1', to: ['r1'], slot: 2, value: 'c1:1:x' }]);
   expect(restart(server, state)).toEqual(state);
-  expect(() => step(server, context, { log: 1 }, request)).toThrow(/"expected": "array"/);
+  expect(() => step(server, context, { log: 1 }, request)).toThrow('log: expected a list');
 });
