@@ -83,8 +83,8 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const hasUnfiredTimer =
       new Group(run, members).hasLeader &&
       members.some((server) => run.stateOf(server).timers.includes('election'));
-    const { lagsUnderLeader, ...ending } = stall;
-    const deposes = hasUnfiredTimer && !lagsUnderLeader;
+    const { isLeaderFollowed, ...ending } = stall;
+    const deposes = hasUnfiredTimer && !isLeaderFollowed;
     if (deposes && (!findStall(deposes) || this.stopReason)) return undefined;
     if (this.onStall === 'fail') return ending;
     this.onStall = 'ignore';
@@ -97,11 +97,19 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
 }
 
 interface Stall extends FailedEnding {
-  /**
-   * Whether a server stays behind although a new command was decided with its vote. Such a server hears from a working
-   * leader, so its election timer would never expire.
-   */
-  readonly lagsUnderLeader: boolean;
+  /** Whether a majority follows a leader. Their election timers would then never expire. */
+  readonly isLeaderFollowed: boolean;
+}
+
+/** Returns whether some leader has heard from a majority, which includes itself, since a step of the run. */
+function isLeaderAnswered(run: ServerRun, members: readonly string[], firstStep: number): boolean {
+  const moves = run.moves.slice(firstStep - 1);
+  const listSenders = (server: string) =>
+    moves.flatMap(({ actor, send }) => (actor === server && send ? send.message.from : []));
+  return members.some(
+    (server) =>
+      run.stateOf(server).leads && new Set([server, ...listSenders(server)]).size >= majorityOf(run),
+  );
 }
 
 /** @param deposes whether the timer `election` also fires while a server believes that it leads */
@@ -141,8 +149,10 @@ function takeRounds(
   if (newCommands.size === 0) failure = 'none of them becomes the leader';
   else if (connected.some(isRecovering)) failure = `${connected.find(isRecovering)} is still recovering`;
   const informedCount = members.filter((server) => !isBehind(server)).length;
+  // If only a minority knows a new decision, a server that is behind has voted for that decision.
+  const isVoterBehind = informedCount > 0 && informedCount < majorityOf(run);
   return {
-    lagsUnderLeader: informedCount > 0 && informedCount < majorityOf(run),
+    isLeaderFollowed: isVoterBehind || isLeaderAnswered(run, members, roundStarts[SHOWN_ROUNDS] as number),
     length: (roundStarts[SHOWN_ROUNDS] as number) - 1,
     recovery: {
       connected,
