@@ -14,8 +14,9 @@ const START_TIMEOUT_MS = 5000;
 const OVERDUE_EVENT = 'synod:signal-overdue';
 
 /**
- * Node's public API gives signals only to the main thread. If a version of Node lacks this internal module or the
- * inspector, the thread fails, and the check runs without it.
+ * No public API does this job: `process.on` gives a worker no signals, and `breakOnSigint` of `node:vm` covers neither
+ * SIGTERM nor asynchronous code. If Node lacks the internal module or the inspector, the thread fails before it
+ * listens. The check then runs without a watchdog, and notices a signal only between two calls of the user's code.
  */
 const THREAD_SOURCE = `
   const { parentPort, workerData: hasStarted } = require('node:worker_threads');
@@ -37,6 +38,24 @@ const THREAD_SOURCE = `
   }
 `;
 
+/** Returns undefined if Node refuses the thread or its flag, since a check must not fail for want of a watchdog. */
+function startThread(): Worker | undefined {
+  const hasStarted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  try {
+    const thread = new Worker(THREAD_SOURCE, {
+      eval: true,
+      execArgv: ['--expose-internals'],
+      env: {},
+      workerData: hasStarted,
+    });
+    thread.on('error', () => {}).unref();
+    Atomics.wait(hasStarted, 0, 0, START_TIMEOUT_MS);
+    return thread;
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * Returns the function that stops the watchdog.
  *
@@ -44,6 +63,8 @@ const THREAD_SOURCE = `
  */
 export function startLoopWatchdog(noticed: AbortSignal): () => void {
   if (findUserModule() === undefined) return () => {};
+  const thread = startThread();
+  if (thread === undefined) return () => {};
   const onOverdue = (signal: NodeJS.Signals) => {
     // Synod's own work, such as the growth of a large table, ends by itself.
     const place = noticed.aborted ? undefined : locateRunningUserCode();
@@ -56,15 +77,6 @@ export function startLoopWatchdog(noticed: AbortSignal): () => void {
     thread.postMessage(signal);
   };
   process.on(OVERDUE_EVENT, onOverdue);
-  const hasStarted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  const thread = new Worker(THREAD_SOURCE, {
-    eval: true,
-    execArgv: ['--expose-internals'],
-    env: {},
-    workerData: hasStarted,
-  });
-  thread.on('error', () => {}).unref();
-  Atomics.wait(hasStarted, 0, 0, START_TIMEOUT_MS);
   return () => {
     process.off(OVERDUE_EVENT, onOverdue);
     void thread.terminate();

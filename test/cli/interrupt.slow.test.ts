@@ -2,7 +2,16 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { command, type Ended, reportIn, spawnSynod, start, startBusy, temporaryFolder } from './run.ts';
+import {
+  command,
+  type Ended,
+  reportIn,
+  spawnSynod,
+  start,
+  startBusy,
+  temporaryFile,
+  temporaryFolder,
+} from './run.ts';
 
 /** Hundreds of millions of states. */
 const endless = ['check', '--acceptors', '5', '--proposers', '3', '--ballots', '2', '--crashes', '2'];
@@ -110,6 +119,44 @@ test.each([
   const { child, ended } = start([...command, 'check', path, option]);
   expect((await ended).stderr).toMatch(/^\nsynod: .*loops\.mjs: line 3: spin is still running.*\n$/);
   expect(child.signalCode).toBe(signal);
+});
+
+test.each([
+  ['lacks the internal module', []],
+  ['refuses the flag', ['--unknown-flag']],
+])('SIGTERM still gives a report if Node %s that the watchdog needs', async (_, flags) => {
+  const otherNode = temporaryFile(
+    'other-node.cjs',
+    `const threads = require('node:worker_threads');
+    threads.Worker = class extends threads.Worker {
+      constructor(source, options) {
+        const isWatchdog = options?.execArgv?.includes('--expose-internals');
+        if (isWatchdog) console.error('no watchdog');
+        super(source, isWatchdog ? { ...options, execArgv: ${JSON.stringify(flags)} } : options);
+      }
+    };`,
+  );
+  const design = temporaryFile(
+    'counts.mjs',
+    `let isSent = false;
+    function transition(state) {
+      if (state === 2 && !isSent) isSent = process.kill(process.pid, 'SIGTERM');
+      return { rule: 'count', state: state + 1, send: [] };
+    }
+    export default {
+      name: 'counts',
+      covers: [],
+      actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'count' }], transition }],
+      properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
+    };`,
+  );
+  const [node, ...entry] = command;
+  const { ended } = start([node, '--require', otherNode, ...entry, 'check', design, '--workers', '1']);
+  expect(await ended).toMatchObject({
+    status: 3,
+    stdout: expect.stringContaining('stopped by an interrupt'),
+    stderr: 'no watchdog\n',
+  });
 });
 
 describe('SIGTERM in a system with very many initial states', () => {
