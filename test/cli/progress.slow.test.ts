@@ -1,8 +1,10 @@
 import { expect, test, vi } from 'vitest';
 import { PaxosConfiguration } from '../../spec/index.ts';
+import { sampleLogServers } from '../../src/conformance/log-servers/check.ts';
 import { planCheck } from '../../src/conformance/paxos/plan.ts';
 import { checkPlan } from '../../src/conformance/paxos/suite.ts';
 import { createProgressLine, describeProgress } from '../../src/report/progress.ts';
+import { dictator } from '../conformance/log-servers/servers.ts';
 import { mistaken } from '../conformance/programs/represents.ts';
 
 test('the progress line names the stage and what happens in it', async () => {
@@ -20,12 +22,22 @@ test('the progress line names the stage and what happens in it', async () => {
     sampling: { walks: 3 },
   });
   for (const text of [
-    '1 of 2: repeating call 1',
-    '1 of 2: call 0 with rounds',
-    '2 of 2: probing',
-    '2 of 2: random run 3',
+    'main search (1/2): repeating call 1',
+    'main search (1/2): call 0 with rounds',
+    'large runs (2/2): probing',
+    'large runs (2/2): random run 3',
   ])
-    expect(written.join()).toContain(`stage ${text}`);
+    expect(written.join()).toContain(text);
+});
+
+test('the stages of a sample of servers have names', async () => {
+  const status = { beginStage: vi.fn(), update() {} };
+  await sampleLogServers(
+    { commands: [dictator()], callOptions: { timeout: 60, maxDeliveries: 4, status } },
+    { walks: 1, steps: 5, properties: ['agreement'] },
+    /* size */ 3,
+  );
+  expect(status.beginStage.mock.calls.flat()).toEqual(['3 servers (1/2)', 'searches (2/2)']);
 });
 
 test('the estimate of a stage says that it is only for one search', () => {

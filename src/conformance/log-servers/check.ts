@@ -4,10 +4,16 @@ import type { Warning } from '../../../model-check/internal.ts';
 import { formatCount } from '../../words.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { withRemarks } from '../programs/plan/scope.ts';
-import type { Stage } from '../programs/plan/stage.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
-import { DECIDES, IS_RECOVERING, LOG_LENGTHS, nameLengthGoal, SAFETY_PROPERTIES } from './properties.ts';
+import {
+  DECIDES,
+  IS_RECOVERING,
+  LOG_LENGTHS,
+  NEEDS_TIMEOUT,
+  nameLengthGoal,
+  SAFETY_PROPERTIES,
+} from './properties.ts';
 import { RECOVERS } from './recovery.ts';
 import { SEARCHED_SERVERS, searchLogServers } from './search.ts';
 import { type LogServerPrograms, walkCluster } from './walks.ts';
@@ -19,6 +25,8 @@ const PARTS = [
 ];
 
 const FEW_RECOVER = 'a server crashes only while a majority of other servers is not recovering';
+const FOLLOWER_TIMES_OUT =
+  'a follower starts an election if it hears no leader, or answers none after a rival ballot';
 
 export const ClusterSize = z.literal([3, 4, 5], { error: 'expected 3, 4 or 5' });
 
@@ -55,8 +63,11 @@ export async function sampleLogServers(
         warnings: (sample.namedWarnings ?? []) as Warning[],
       };
     },
-    listLaterStages: (searchOptions, scale): Stage[] => [
-      { run: async () => (canSearch ? await searchLogServers(programs, searchOptions, scale) : {}) },
+    listLaterStages: (searchOptions, scale) => [
+      {
+        name: 'searches',
+        run: async () => (canSearch ? await searchLogServers(programs, searchOptions, scale) : {}),
+      },
     ],
   };
   return summarizeGoals(await sampleServers(kind, options));
@@ -74,6 +85,9 @@ function summarizeGoals({ report, system }: SampleResult): SampleResult {
   const reached = report.reached.filter(({ name }) => name === DECIDES.name);
   const sampled = report.walked > 0 ? [`a server decides ${parts.join(', ')}`] : [];
   const assumed = countWalks(IS_RECOVERING) > 0 ? [FEW_RECOVER] : [];
+  const helpedWalks = countWalks(NEEDS_TIMEOUT.name);
+  if (helpedWalks > 0)
+    assumed.push(`${FOLLOWER_TIMES_OUT}; the recovery of ${formatCount(helpedWalks, 'walk')} needed that`);
   return {
     system,
     report: withRemarks(withRemarks({ ...report, reached }, 'sampled', sampled), 'assumed', assumed),

@@ -34,8 +34,16 @@ export const nameLengthGoal = (slots: number): string => `decides-${slots}-slots
 export const IS_RECOVERING = 'is-recovering';
 
 /** The goals after the first only count walks, on any number of threads. No server has to reach them. */
+/** No state shows this goal, so the recovery marks it as reached. */
+export const NEEDS_TIMEOUT = {
+  name: 'needs-timeout',
+  statement: 'The servers recover only after a follower has started an election against a leader.',
+  isReached: () => false,
+};
+
 export const GOALS = [
   DECIDES,
+  NEEDS_TIMEOUT,
   ...LOG_LENGTHS.map((slots) => ({
     name: nameLengthGoal(slots),
     statement: `A server decides ${slots} slots.`,

@@ -9,16 +9,11 @@ import type {
 } from '../../../model-check/internal.ts';
 import type { CheckLimits } from '../programs/limits.ts';
 import { RECOVERS_PROPERTY } from '../servers/walks.ts';
-import {
-  countDecisions,
-  Group,
-  listServers,
-  majorityOf,
-  type ServerRun,
-  sortByLastReceipt,
-} from './group.ts';
-import { listCommands } from './properties.ts';
+import { countDecisions, Group, listServers, majorityOf, sortByLastReceipt } from './group.ts';
+import type { LiveRun } from './live-run.ts';
+import { listCommands, NEEDS_TIMEOUT } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';
+import { listTimedOut } from './timeouts.ts';
 
 export const RECOVERS = {
   name: RECOVERS_PROPERTY,
@@ -29,7 +24,7 @@ export const RECOVERS = {
 const MAX_ROUNDS = 60;
 /** Servers that count ticks wait for one timeout after another. With leases of 10 ticks, a library has needed 50. */
 const MAX_TICK_ROUNDS = 200;
-/** While a server believes that it leads, one of the servers times out in one of so many rounds. */
+/** The rounds between two elections against a leader, which let the first election finish. */
 const ROUNDS_PER_ELECTION = 5;
 /** The rounds if a stall would not be reported. They still bring conflicting decisions to light. */
 const MAX_UNJUDGED_ROUNDS = 6;
@@ -55,11 +50,11 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     else this.onStall = selectedProperties.includes(RECOVERS.name) ? 'fail' : 'ignore';
   }
 
-  finishBriefly(run: ServerRun, random: RandomStream): FailedEnding | undefined {
+  finishBriefly(run: LiveRun, random: RandomStream): FailedEnding | undefined {
     return this.finish(run, random, MAX_BRIEF_STEPS);
   }
 
-  finish(run: ServerRun, random: RandomStream, maxSteps = MAX_STEPS): FailedEnding | undefined {
+  finish(run: LiveRun, random: RandomStream, maxSteps = MAX_STEPS): FailedEnding | undefined {
     const shuffled = random.shuffle(listServers(run));
     const order = random.nextChance(0.7) ? sortByLastReceipt(run, shuffled) : shuffled;
     // If a server has decided too early, the servers that know least may now decide something else.
@@ -70,23 +65,23 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const countsTicks = !order.some((server) => run.stateOf(server).timers.includes('election'));
     const rounds = countsTicks ? MAX_TICK_ROUNDS : MAX_ROUNDS;
     const maxRounds = this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : rounds;
-    const findStall = (deposes: boolean) => {
+    const findStall = (listCandidates?: () => string[]) => {
       const maxLength = run.length + maxSteps;
-      return takeRounds(run, members, deposes, (round) => {
+      return takeRounds(run, members, listCandidates, (round) => {
         this.stopReason ??= this.limits.getStopReason();
         return !this.stopReason && round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength);
       });
     };
-    const stall = findStall(/* deposes */ false);
+    const stall = findStall();
     if (!stall || this.stopReason || this.onStall === 'ignore') return undefined;
-    // A leader need not hear that it is deposed, since the election timer of a follower ends that stall.
-    const hasUnfiredTimer =
-      new Group(run, members).hasLeader &&
-      members.some((server) => run.stateOf(server).timers.includes('election'));
-    const { isLeaderFollowed, ...ending } = stall;
-    const deposes = hasUnfiredTimer && !isLeaderFollowed;
-    if (deposes && (!findStall(deposes) || this.stopReason)) return undefined;
-    if (this.onStall === 'fail') return ending;
+    // A deposed leader need not be told so, because the followers that ignore that leader time out.
+    const listCandidates = () => listTimedOut(run, members, /* stallStart */ stall.length);
+    if (listCandidates().length > 0 && !findStall(listCandidates)) {
+      run.reachedGoals.add(NEEDS_TIMEOUT);
+      return undefined;
+    }
+    if (this.stopReason) return undefined;
+    if (this.onStall === 'fail') return stall;
     this.onStall = 'ignore';
     this.warning = {
       name: 'no-recovery',
@@ -96,29 +91,13 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   }
 }
 
-interface Stall extends FailedEnding {
-  /** Whether a majority follows a leader. Their election timers would then never expire. */
-  readonly isLeaderFollowed: boolean;
-}
-
-/** Returns whether some leader has heard from a majority, which includes itself, since a step of the run. */
-function isLeaderAnswered(run: ServerRun, members: readonly string[], firstStep: number): boolean {
-  const moves = run.moves.slice(firstStep - 1);
-  const listSenders = (server: string) =>
-    moves.flatMap(({ actor, send }) => (actor === server && send ? send.message.from : []));
-  return members.some(
-    (server) =>
-      run.stateOf(server).leads && new Set([server, ...listSenders(server)]).size >= majorityOf(run),
-  );
-}
-
-/** @param deposes whether the timer `election` also fires while a server believes that it leads */
+/** @param listCandidates returns the servers whose timer `election` may fire although another server leads */
 function takeRounds(
-  run: ServerRun,
+  run: LiveRun,
   members: readonly string[],
-  deposes: boolean,
+  listCandidates: (() => string[]) | undefined,
   mayBegin: (round: number) => boolean,
-): Stall | undefined {
+): FailedEnding | undefined {
   const group = new Group(run, members);
   const newCommands = new Set<unknown>();
   const isRecovering = (server: string) => run.stateOf(server).recovering;
@@ -129,9 +108,11 @@ function takeRounds(
   run.undelivered.clear();
   for (let round = 0; mayBegin(round); round++) {
     roundStarts.push(run.length + 1);
-    const isElectionDue = deposes && round % ROUNDS_PER_ELECTION === 0;
-    if (isElectionDue)
-      group.act(members[(round / ROUNDS_PER_ELECTION) % members.length] as string, 'election');
+    if (listCandidates && round % ROUNDS_PER_ELECTION === 0) {
+      const candidates = listCandidates();
+      const candidate = candidates[(round / ROUNDS_PER_ELECTION) % candidates.length];
+      if (candidate !== undefined) group.act(candidate, 'election');
+    }
     for (const server of members) {
       group.act(server, 'start');
       if (!group.hasLeader) group.act(server, 'election');
@@ -148,11 +129,7 @@ function takeRounds(
   let failure = `no new command is decided by ${connected.filter(isBehind).join(', ')}`;
   if (newCommands.size === 0) failure = 'none of them becomes the leader';
   else if (connected.some(isRecovering)) failure = `${connected.find(isRecovering)} is still recovering`;
-  const informedCount = members.filter((server) => !isBehind(server)).length;
-  // If only a minority knows a new decision, a server that is behind has voted for that decision.
-  const isVoterBehind = informedCount > 0 && informedCount < majorityOf(run);
   return {
-    isLeaderFollowed: isVoterBehind || isLeaderAnswered(run, members, roundStarts[SHOWN_ROUNDS] as number),
     length: (roundStarts[SHOWN_ROUNDS] as number) - 1,
     recovery: {
       connected,

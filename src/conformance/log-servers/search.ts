@@ -192,8 +192,7 @@ async function explore(
       properties: properties?.filter((name) => name !== RECOVERS.name),
     }),
     reduce: true,
-    onProgress: ({ states }: Progress) =>
-      roles[0]?.options.status?.update(`search, ${formatCount(states, 'state')}`),
+    onProgress: ({ states }: Progress) => roles[0]?.options.status?.update(formatCount(states, 'state')),
     maxStates: Math.ceil(scale * MAX_STATES_PER_SEARCH),
   };
   const servers = roles.flatMap(({ actors }) => actors).sort();

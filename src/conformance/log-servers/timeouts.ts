@@ -1,0 +1,58 @@
+/**
+ * Finds the followers whose election timer could expire although a connected server believes that it leads.
+ * An election repairs almost any stall, so the checker would hide bugs if it fired that timer without such evidence.
+ */
+import type { Envelope, Move } from '../../../model-check/internal.ts';
+import type { LiveRun } from './live-run.ts';
+import type { ServerEvent } from './protocol.ts';
+
+/**
+ * A follower times out if it hears nothing from a leader, or if it answers nothing and may know a rival ballot.
+ * Silence alone is no evidence, because a heartbeat needs no answer.
+ *
+ * @param stallStart the index of the move from which the run has stalled
+ */
+export function listTimedOut(run: LiveRun, members: readonly string[], stallStart: number): string[] {
+  const stalledMoves = run.moves.slice(stallStart);
+  const leaders = members.filter((server) => run.stateOf(server).leads);
+  if (leaders.length === 0) return [];
+  const follows = (server: string, leader: string) => {
+    const receipts = stalledMoves.filter(
+      ({ actor, send }) => actor === server && send?.message.from === leader,
+    );
+    if (receipts.length === 0) return false;
+    return receipts.some(({ sent }) => sent.length > 0) || !mayKnowRival(run, server, leader);
+  };
+  return members.filter(
+    (server) =>
+      run.stateOf(server).timers.includes('election') &&
+      !leaders.some((leader) => leader === server || follows(server, leader)),
+  );
+}
+
+/**
+ * Returns whether news of another server's ballot may have reached a follower since it helped to elect the leader,
+ * or at any time if it did not help. Messages are opaque, so any message may carry what its sender knows.
+ */
+function mayKnowRival(run: LiveRun, follower: string, leader: string): boolean {
+  const promises = findPromises(run, leader);
+  const informedServers = new Set<string>();
+  const informedMoves = new Set<Move<Envelope, ServerEvent>>();
+  for (const move of run.moves) {
+    const { actor, event, send, before } = move;
+    if (actor === leader) continue;
+    const isRival = event.type === 'election' || before.leads;
+    if (promises.has(move)) informedServers.delete(actor);
+    else if (isRival || (send && informedMoves.has(send.sentBy))) informedServers.add(actor);
+    if (informedServers.has(actor)) informedMoves.add(move);
+  }
+  return informedServers.has(follower);
+}
+
+/** Returns the moves that have answered a leader's latest election, and whose answer arrived before the leader won. */
+function findPromises({ moves }: LiveRun, leader: string): Set<Move<Envelope, ServerEvent>> {
+  const ownMoves = moves.filter(({ actor }) => actor === leader);
+  const election = ownMoves.findLast(({ event }) => event.type === 'election');
+  const answers = ownMoves.flatMap(({ send, before }) => (send && !before.leads ? send.sentBy : []));
+  return new Set(answers.filter(({ send }) => send !== undefined && send.sentBy === election));
+}
