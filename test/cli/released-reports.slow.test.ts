@@ -1,5 +1,5 @@
 /**
- * The counterexamples and lock files of 0.3.0 stay usable. `programs-03144a9.tar.gz` has them, with their programs.
+ * The counterexamples and lock files of the releases stay usable. `programs-*.tar.gz` has them, with their programs.
  * The archive's `cases.json` has the arguments with which each file was written.
  */
 import { execFileSync } from 'node:child_process';
@@ -11,17 +11,17 @@ import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
 import { built, folderForAll, reportIn, spawnSynod } from './run.ts';
 
-const cwd = folderForAll();
-const read = (name: string): Any => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
-const synod = (...args: string[]) => spawnSynod(args, { cwd });
+describe.each(['03144a9', '1b0eff8'])('the release %s', needsTool('python3'), (commit) => {
+  const cwd = folderForAll();
+  const read = (name: string): Any => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
+  const synod = (...args: string[]) => spawnSynod(args, { cwd });
 
-beforeAll(() => {
-  execFileSync('tar', ['-xzf', fixturePath('released', 'programs-03144a9.tar.gz'), '-C', cwd]);
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
-});
+  beforeAll(() => {
+    execFileSync('tar', ['-xzf', fixturePath('released', `programs-${commit}.tar.gz`), '-C', cwd]);
+    mkdirSync(join(cwd, 'node_modules'));
+    symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+  });
 
-describe('0.3.0', needsTool('python3'), () => {
   test.each(['paxos-role', 'log-role', 'raft-server', 'raft-walk', 'multi-paxos-server', 'design'])(
     'saved a counterexample that still replays: %s',
     async (name) => {
