@@ -64,7 +64,7 @@ export interface PlayedWalk {
   /** Present if the walk violates a property. Returns a run that is as short as `shouldStop` allows. */
   readonly shorten?: ((shouldStop: () => Promise<boolean>) => Promise<Counterexample>) | undefined;
   /** Gives external programs their calls again, and returns the run up to a response that differs. */
-  readonly repeat?: () => Counterexample | undefined;
+  readonly repeat?: () => Counterexample | undefined | Promise<Counterexample | undefined>;
 }
 
 /** Takes the walk with a given number. The seed and the number determine a walk. */
@@ -117,7 +117,7 @@ export class Sampling {
       }
       const { finished, shorten, repeat } = await sampler(walk);
       const isRepeated = !shorten && (walk < FIRST_REPEATED_WALKS || walk % REPEATED_WALK_INTERVAL === 0);
-      const unrepeatable = isRepeated ? repeat?.() : undefined;
+      const unrepeatable = isRepeated ? await repeat?.() : undefined;
       onWalk?.(finished, shorten !== undefined || unrepeatable !== undefined);
       const counterexample = unrepeatable ?? (await shorten?.(() => this.pause()));
       const violations = counterexample

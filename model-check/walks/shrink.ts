@@ -47,7 +47,7 @@ export async function shrink<
   Failure extends { readonly moves: readonly Pick<Move<never, never>, 'actor' | 'isIdle'>[] },
 >(
   failure: Failure,
-  retry: (moves: readonly Failure['moves'][number][]) => Failure | undefined,
+  retry: (moves: readonly Failure['moves'][number][]) => Failure | undefined | Promise<Failure | undefined>,
   shouldStop: () => Promise<boolean>,
 ): Promise<Failure> {
   let best = failure;
@@ -55,7 +55,7 @@ export async function shrink<
   const tryWithout = async (isLeftOut: (move: Failure['moves'][number], index: number) => boolean) => {
     const moves = best.moves.filter((move, index) => !isLeftOut(move, index));
     if (isStopped || moves.length === best.moves.length) return;
-    const candidate = retry(moves);
+    const candidate = await retry(moves);
     isStopped = await shouldStop();
     if (candidate && !isStopped && candidate.moves.length < best.moves.length) best = candidate;
   };

@@ -14,7 +14,7 @@ import { replayLogServers } from '../../conformance/log-servers/walks.ts';
 import { replayLargeRun } from '../../conformance/paxos/large-runs.ts';
 import { createScenario } from '../../conformance/paxos/plan.ts';
 import { toCluster } from '../../conformance/paxos/runs/cluster.ts';
-import { PROGRESS_PROPERTY } from '../../conformance/paxos/runs/fair-rounds.ts';
+import { PROGRESS_PROPERTY } from '../../conformance/paxos/runs/exchange.ts';
 import { toCounterexample } from '../../conformance/paxos/runs/report.ts';
 import { withAnyValue } from '../../conformance/paxos/setup/setup.ts';
 import { withStartedRoles } from '../../conformance/paxos/startup.ts';

@@ -67,6 +67,6 @@ function recordRun(features: readonly Feature[], seed: number, number: number): 
     properties: [],
     assignPrograms: ({ selves }) =>
       new Map(selves.map(({ id, role }) => [id, { ...program, role } as ProbedProgram])),
-  }).play(players);
+  }).playWithoutRecovery(players);
   return [...recorders.values()].map(({ vector }) => vector);
 }

@@ -17,6 +17,11 @@ export interface Scenario {
   readonly properties?: readonly string[];
   /** Whether the cluster is not the one that the user has fixed, so that a program may refuse to work in it. */
   readonly isOptional?: boolean;
+  /**
+   * The only acceptors that each proposer reaches. A scenario with this field is a *substitute*: it has the user's
+   * acceptors, and is searched if the programs do not work with a single acceptor.
+   */
+  readonly reach?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** After a nack, a correct proposer's next round need not correspond to its next round under other labels. */

@@ -6,6 +6,7 @@ import {
   type Report,
   type StopReason,
 } from '../../../model-check/internal.ts';
+import { formatInteger } from '../../words.ts';
 
 /**
  * Why a check of external programs is incomplete: a reason of the search, or a reason due to the programs.
@@ -24,6 +25,8 @@ export type ConformanceStopReason =
    */
   | { readonly kind: 'calls-not-repeated'; readonly cause: StopReason | null }
   | { readonly kind: 'large-runs-incomplete'; readonly cause: ConformanceStopReason }
+  /** One event of a large run has caused more messages than Synod can follow. */
+  | { readonly kind: 'exchange-limit'; readonly steps: number }
   /** The programs have done nothing that a selected property judges. */
   | { readonly kind: 'not-exercised' }
   /** No property is violated, but only because the Raft servers miss a coverage goal. */
@@ -53,6 +56,8 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
       return `${reason.cause ? describeStopReason(reason.cause) : 'a program that ended'}, before all calls were repeated`;
     case 'large-runs-incomplete':
       return `${describeConformanceStop(reason.cause)}, before the large runs were finished`;
+    case 'exchange-limit':
+      return `Synod's limit of ${formatInteger(reason.steps)} deliveries after one event in a long log`;
     case 'not-exercised':
       return 'the end of the runs, none of which has exercised a selected property';
     case 'vacuous':

@@ -31,15 +31,38 @@ test('JUnit skips a property that was not exercised, and has the scope', async (
   expect(xml).toMatch(/<system-out>.*searched:.*sampled:.*not checked:.*confirms-reads, which no run/s);
 });
 
-test(
-  'a check of only that property is incomplete, unless the leader has reads',
+test.each(['confirms-reads', 'linearizable'])(
+  'a check of only %s is incomplete, unless the leader has reads',
   needsTool('python3'),
-  async () => {
-    expect((await checkLeader(mistaken('none'), 'confirms-reads')).status).toBe(3);
-    const { status, xml } = await checkLeader(commandOf('none'), 'confirms-reads');
-    expect([status, xml]).toEqual([0, expect.stringMatching(/name="confirms-reads"[^>]*\/>/)]);
+  async (property) => {
+    expect((await checkLeader(mistaken('none'), property)).status).toBe(3);
+    const { status, xml } = await checkLeader(commandOf('none'), property);
+    expect([status, xml]).toEqual([0, expect.stringMatching(`name="${property}"[^>]*/>`)]);
   },
 );
+
+test.each([
+  ['acceptor', 3],
+  ['proposer', 0],
+])('with only proposes-safely, the %s gets the status %i', async (role, status) => {
+  const args = [`--${role}`, mistaken('none'), ...SMALL, '--property', 'proposes-safely'];
+  expect((await synod('check', 'paxos', ...args)).status).toBe(status);
+});
+
+test('an unfinished search under other labels does not show that a difference is harmless', async () => {
+  const { verdict, scope } = await report(
+    'paxos',
+    '--learner',
+    mistaken('names-by-length'),
+    '--quick',
+    '--walks',
+    '1',
+    '--max-states',
+    '20000',
+  );
+  expect(verdict).toBe('incomplete');
+  expect(scope?.notChecked.join()).toContain('the search for harm is unfinished');
+});
 
 test('an excused violation of P1 is not reported to hold', async () => {
   const { verdict, properties } = await report(

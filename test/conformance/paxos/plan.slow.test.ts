@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { MultiPaxosConfiguration } from '../../../spec/index.ts';
+import { planCheck } from '../../../src/conformance/paxos/plan.ts';
 import { budget } from '../../budget.ts';
 import { report, temporaryFolder } from '../../cli/run.ts';
 import { fixturePath } from '../../fixtures.ts';
@@ -45,6 +47,17 @@ test.each(budget({ ci: ['leader/begins-with-no-op'], night: [...correct, ...HARM
       expect.stringMatching(/^only sampled, in [\d,]+ large runs: 1 to 7 acceptors, rounds up to \d\d/),
       ...unchecked,
     ]);
+  },
+);
+
+test.each([{ election: 'asynchronous' }, { reconfigure: 'a2', replicas: 1 }])(
+  '%j keeps the small searches, which a program may refuse',
+  (bounds) => {
+    const listFurther = (given: object) =>
+      planCheck(MultiPaxosConfiguration.parse(given), { leader: './leader' }).further;
+    expect(listFurther(bounds)).toMatchObject(
+      listFurther({}).map(({ configuration }) => ({ configuration, isOptional: true })),
+    );
   },
 );
 

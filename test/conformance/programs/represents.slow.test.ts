@@ -110,6 +110,8 @@ test.each(
       ['paxos', 'acceptor', 'false-is-none', '--strict --acceptors 5', 'agreement'],
       ['multi-paxos', 'leader', 'text', '--strict', 'agreement'],
       ['multi-paxos', 'replica', 'text', '--strict', 'makes-progress'],
+      ['paxos', 'acceptor', 'false-is-none', '--strict', 'agreement'],
+      ['paxos', 'proposer', 'modulo', '--strict', 'agreement'],
     ] as const,
     3,
   ),

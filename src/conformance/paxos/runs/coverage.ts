@@ -1,7 +1,7 @@
 /** What the programs have met in the large runs, so that the verdict claims no more than that. */
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { type LargeRuns, PROGRESS_FEATURE } from '../../programs/plan/scope.ts';
-import { PROGRESS_PROPERTY } from './fair-rounds.ts';
+import { PROGRESS_PROPERTY } from './exchange.ts';
 import { FEATURE_BY_INPUT } from './features.ts';
 import type { STATEMENTS } from './judge.ts';
 import type { PortRun } from './run.ts';
@@ -14,7 +14,7 @@ const testsProgress = (run: PortRun) => run.recovery !== undefined && run.isSele
 export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
   const { steps, ledger, settings } = run;
   const { cluster, programs } = settings;
-  const own = steps.filter(({ actor }) => programs.has(actor));
+  const own = steps.filter(({ actor, event }) => programs.has(actor) && !run.lacksTimer(actor, event));
   const types = new Set(
     [...own.map(({ event }) => event), ...listReceived(own), ...listSent(own)].map(({ type }) => type),
   );
@@ -44,19 +44,20 @@ export function listExercised(run: PortRun): string[] {
   } = run;
   const listTypes = (some: readonly Step[]) => new Set(listSent(some).map(({ type }) => type));
   const sent = listTypes(steps);
-  const sentByPrograms = listTypes(steps.filter(({ actor }) => programs.has(actor)));
+  const own = steps.filter(({ actor }) => programs.has(actor));
+  const sentByPrograms = listTypes(own);
   const hasApplied = steps.some(({ log }) => log?.applied);
   const isExercised: Record<keyof typeof STATEMENTS | typeof PROGRESS_PROPERTY, boolean> = {
     [PROGRESS_PROPERTY]: testsProgress(run),
     validity: ledger.chosen.size > 0,
     agreement: ledger.chosen.size > 0,
     'learned-is-chosen': sent.has('decision') || hasApplied,
-    'in-order': hasApplied,
-    linearizable: sent.has('reply') || sentByPrograms.has('read-index'),
+    'in-order': own.some(({ log }) => log?.applied),
+    linearizable: (['reply', 'read-index', 'confirmed'] as const).some((type) => sentByPrograms.has(type)),
     'keeps-promises': sentByPrograms.has('promise'),
     'votes-as-asked': sentByPrograms.has('accepted'),
     'reports-votes': sentByPrograms.has('promise') && sentByPrograms.has('accepted'),
-    'proposes-safely': sent.has('accept'),
+    'proposes-safely': sentByPrograms.has('accept'),
     'confirms-reads': sentByPrograms.has('read-index'),
     'has-features': [...programs.values()].some(({ hello }) => hello.features?.length),
   };

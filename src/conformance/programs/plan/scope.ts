@@ -59,7 +59,8 @@ export type ScopePart =
       readonly kind: 'differs-under-labels';
       readonly labelSet: number;
       readonly difference: string;
-      readonly isHarmful: boolean;
+      /** The verdict of the searches under those labels. */
+      readonly verdict: Report['verdict'];
     }
   | { readonly kind: 'labels-not-tried'; readonly labels: readonly string[] }
   /** A phrase that only one kind of check has, and the line for `covers` unless the system has supplied it. */
@@ -73,6 +74,12 @@ export type ScopePart =
 const CAUSES = {
   'own-bounds': 'you gave bounds of your own',
   'single-actors': 'programs are assigned to single actors',
+};
+
+const LABEL_VERDICTS = {
+  holds: 'with other rounds, values or names, a response differs but violates nothing',
+  violated: 'the responses depend on how rounds, values or names are written',
+  incomplete: 'with other rounds, values or names, a response differs, and the search for harm is unfinished',
 };
 
 const selectKind = <Kind extends ScopePart['kind']>(scope: readonly ScopePart[], kind: Kind) =>
@@ -133,8 +140,8 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
       return ['sampled', `${calls} with unusual rounds, values and names`, line];
     }
     case 'differs-under-labels': {
-      const line = `${part.isHarmful ? 'the responses depend on how rounds, values or names are written' : 'with other rounds, values or names, a response differs but violates nothing'}: ${part.difference}`;
-      return ['sampled', line, line];
+      const line = `${LABEL_VERDICTS[part.verdict]}: ${part.difference}`;
+      return [part.verdict === 'incomplete' ? 'notChecked' : 'sampled', line, line];
     }
     case 'labels-not-tried':
       return [
