@@ -31,14 +31,14 @@ export async function exchange(run: PortRun, actor: string, event: RunEvent): Pr
     await run.players.pause?.();
     if (deliveries <= DELIVERIES_PER_PAUSE) return;
   }
-  if (limit < MAX_STEPS || isCircular(steps.slice(start))) throw describeEndlessExchange(run, start, limit);
+  if (limit < MAX_STEPS || isCircular(run, start)) throw describeEndlessExchange(run, start, limit);
   throw new RunStopped({ kind: 'exchange-limit', steps: limit });
 }
 
 /** Returns whether the latest response to each message only repeats earlier messages, and some message causes itself. */
-function isCircular(steps: readonly Step[]): boolean {
+function isCircular(run: PortRun, start: number): boolean {
   const latest = new Map<string, Step>();
-  for (const step of steps) {
+  for (const step of run.steps.slice(start)) {
     if (step.event.type === 'receive') latest.set(canonical([step.actor, step.event.message]), step);
   }
   // An actor that has been silent cannot keep the exchange going.
@@ -47,7 +47,9 @@ function isCircular(steps: readonly Step[]): boolean {
   );
   const listEffects = ({ send }: Step) =>
     send.flatMap((message) =>
-      message.to.filter((id) => responders.has(id)).map((id) => canonical([id, message])),
+      message.to
+        .filter((id) => responders.has(id) && !run.isSpared(message, id))
+        .map((id) => canonical([id, message])),
     );
   const effects = new Map([...latest].map(([delivery, step]) => [delivery, listEffects(step)]));
   if ([...effects.values()].flat().some((delivery) => !effects.has(delivery))) return false;

@@ -40,7 +40,7 @@ export class FairRounds {
     for (const id of this.replicas) stall ??= await this.applyLog(id);
     if (this.run.supports('reads')) stall ??= await this.read();
     // Timers also fire when nothing is missing, and the messages must end then too.
-    if (hasServers && !stall && this.run.firesIdleTimers) await this.fireTimers();
+    if (hasServers && !stall) await this.fireTimers();
     return stall;
   }
 
