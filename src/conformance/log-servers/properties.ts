@@ -33,7 +33,6 @@ export const LOG_LENGTHS = [3, 10, 30];
 export const nameLengthGoal = (slots: number): string => `decides-${slots}-slots`;
 export const IS_RECOVERING = 'is-recovering';
 
-/** The goals after the first only count walks, on any number of threads. No server has to reach them. */
 /** No state shows this goal, so the recovery marks it as reached. */
 export const NEEDS_TIMEOUT = {
   name: 'needs-timeout',
@@ -41,6 +40,7 @@ export const NEEDS_TIMEOUT = {
   isReached: () => false,
 };
 
+/** The goals after the first only count walks, on any number of threads. No server has to reach them. */
 export const GOALS = [
   DECIDES,
   NEEDS_TIMEOUT,

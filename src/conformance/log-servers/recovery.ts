@@ -13,7 +13,7 @@ import { countDecisions, Group, listServers, majorityOf, sortByLastReceipt } fro
 import type { LiveRun } from './live-run.ts';
 import { listCommands, NEEDS_TIMEOUT } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';
-import { listTimedOut } from './timeouts.ts';
+import { listTimedOut, probeSilentFollowers } from './timeouts.ts';
 
 export const RECOVERS = {
   name: RECOVERS_PROPERTY,
@@ -74,6 +74,8 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     };
     const stall = findStall();
     if (!stall || this.stopReason || this.onStall === 'ignore') return undefined;
+    probeSilentFollowers(run, members, /* stallStart */ stall.length);
+    if (run.isOver) return undefined;
     // A deposed leader need not be told so, because the followers that ignore that leader time out.
     const listCandidates = () => listTimedOut(run, members, /* stallStart */ stall.length);
     if (listCandidates().length > 0 && !findStall(listCandidates)) {

@@ -31,6 +31,23 @@ export function listTimedOut(run: LiveRun, members: readonly string[], stallStar
 }
 
 /**
+ * Delivers a leader's messages from before the stall to the followers that seem to ignore that leader. A follower that
+ * answers was silent only because the leader does not resend its request, and then no longer counts as timed out.
+ */
+export function probeSilentFollowers(run: LiveRun, members: readonly string[], stallStart: number): void {
+  const followers = listTimedOut(run, members, stallStart);
+  for (const leader of members.filter((server) => run.stateOf(server).leads)) {
+    const leadingMoves = new Set<Move<Envelope, ServerEvent>>(
+      run.moves.slice(0, stallStart).filter(({ actor, after }) => actor === leader && after.leads),
+    );
+    const receipts = run.moves.slice(stallStart).filter(({ send }) => send?.message.from === leader);
+    const listeners = followers.filter((server) => receipts.some(({ actor }) => actor === server));
+    const probes = run.sends.filter(({ to, sentBy }) => listeners.includes(to) && leadingMoves.has(sentBy));
+    for (const probe of probes) run.deliver(probe);
+  }
+}
+
+/**
  * Returns whether news of another server's ballot may have reached a follower since it helped to elect the leader,
  * or at any time if it did not help. Messages are opaque, so any message may carry what its sender knows.
  */
