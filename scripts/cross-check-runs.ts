@@ -13,7 +13,7 @@ import { check } from '../model-check/index.ts';
 import { AbstractConfiguration, lamportPaxos, PaxosConfiguration, paxos } from '../spec/index.ts';
 import { type Bounds, findMutant, type Mutant, mutated, sizeOf } from '../spec/mutants/index.ts';
 import { subsets } from '../spec/quorum.ts';
-import { formatCount } from '../src/words.ts';
+import { formatCount } from '../src/support/words.ts';
 
 export const CROSS_CHECKS_FOLDER = new URL('../spec/cross-checks/', import.meta.url);
 

@@ -82,6 +82,6 @@ export interface GalleryEntry {
 /** The folder with each system's mutants, its gallery.json and its README.md. */
 export const GALLERY_FOLDERS: Readonly<Record<string, string>> = {
   paxos: 'spec/mutants',
-  'multi-paxos': 'spec/log/mutants',
+  'multi-paxos': 'spec/multi-paxos/mutants',
   raft: 'spec/raft/mutants',
 };

@@ -13,7 +13,7 @@ import { paxosControls } from '../spec/verification/proofs/paxos-controls.ts';
 import { buildProofQueries, limitToSmallExamples, type Query } from '../spec/verification/proofs/queries.ts';
 import { raft } from '../spec/verification/proofs/raft.ts';
 import { raftControls } from '../spec/verification/proofs/raft-controls.ts';
-import { formatCount } from '../src/words.ts';
+import { formatCount } from '../src/support/words.ts';
 import { fullLogProtocol, plainLogProtocol } from './proof/multi-paxos.ts';
 import { paxosProtocol } from './proof/paxos.ts';
 import type { Protocol } from './proof/protocol.ts';

@@ -1,6 +1,6 @@
 /** Selects the few test files that are most likely to notice a mistake in a file. */
 import { posix } from 'node:path';
-import { getOrAdd } from '../src/collections.ts';
+import { getOrAdd } from '../src/support/collections.ts';
 
 /** The limit keeps a change of a file that most tests load as quick as any other change. */
 const MAX_TESTS_PER_FILE = 4;

@@ -11,15 +11,15 @@ import {
   isDue,
   withPatientProposers,
 } from '../spec/single-decree/distinguished-proposer.ts';
-import { raiseRounds } from '../spec/verification/proofs/duel.ts';
-import { formatEffort, formatViolation, type StatementVerdict } from '../src/systems/suite/statement.ts';
+import { raiseRounds } from '../spec/verification/bounded/duel.ts';
+import { formatEffort, formatViolation, type StatementVerdict } from '../src/suite/statement.ts';
 import {
   checkInductiveInvariant,
   checkRefinesLamportPaxos,
   formatBounds,
   inductionBounds,
   statements,
-} from '../src/systems/suite/statements.ts';
+} from '../src/suite/statements.ts';
 
 const print = (line = '') => process.stdout.write(`${line}\n`);
 

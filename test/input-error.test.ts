@@ -3,10 +3,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { locks, multiPaxos, paxos, raft } from '../spec/index.ts';
-import { RaftTraceLine } from '../src/conformance/traces/raft/plain.ts';
-import { describeThrownValue, parseInput } from '../src/input-error.ts';
 import { HistoryLine } from '../src/store/histories/format.ts';
 import { NodeConfig } from '../src/store/node/config.ts';
+import { describeThrownValue, parseInput } from '../src/support/input-error.ts';
+import { RaftTraceLine } from '../src/traces/raft/plain.ts';
 
 const ZOD_WORDING =
   /Invalid|Too (small|big)|Unrecognized|received|expected (string|number|int|array|object|boolean)\b|[<>]=|"\|"/;

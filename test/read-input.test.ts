@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { InputError } from '../src/input-error.ts';
-import { parseJson } from '../src/json.ts';
-import { readJson, readJsonLines, readNonBlankLines, readText } from '../src/read-input.ts';
+import { InputError } from '../src/support/input-error.ts';
+import { parseJson } from '../src/support/json.ts';
+import { readJson, readJsonLines, readNonBlankLines, readText } from '../src/support/read-input.ts';
 import { budget } from './budget.ts';
 import { temporaryFolder } from './cli/run.ts';
 

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { shellQuote } from '../src/shell-quote.ts';
+import { shellQuote } from '../src/support/shell-quote.ts';
 
 test('plain words stay as they are', () => {
   for (const word of ['paxos', './my-system.ts', '--ballots', '2,1', 'a=b'])

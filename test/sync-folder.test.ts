@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { afterEach, expect, test, vi } from 'vitest';
-import { syncFolder } from '../src/sync-folder.ts';
+import { syncFolder } from '../src/support/sync-folder.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();

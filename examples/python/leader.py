@@ -1,6 +1,6 @@
 """A leader of plain Multi-Paxos: synod check multi-paxos --leader "python3 examples/python/leader.py"
 
-The comments name the rules of spec/multi-paxos/leader.ts."""
+The comments name the rules of spec/multi-paxos/plain/leader.ts."""
 
 from synod import key, log_role, quorum
 

@@ -1,6 +1,6 @@
 """An acceptor of plain Multi-Paxos: synod check multi-paxos --acceptor "python3 examples/python/log_acceptor.py"
 
-The comments name the rules of spec/multi-paxos/acceptor.ts. This acceptor sends no nacks, which are optional."""
+The comments name the rules of spec/multi-paxos/plain/acceptor.ts. This acceptor sends no nacks, which are optional."""
 
 from synod import key, log_role
 

@@ -1,6 +1,6 @@
 """A replica of plain Multi-Paxos: synod check multi-paxos --replica "python3 examples/python/replica.py" --replicas 1
 
-The comments name the rules of spec/multi-paxos/replica.ts."""
+The comments name the rules of spec/multi-paxos/plain/replica.ts."""
 
 from synod import key, log_role, quorum
 

@@ -1,7 +1,7 @@
 /** Draws one moment of a figure as an SVG file, with a column for each server. */
 import type { Letter, VoteRow } from '../../docs/.vitepress/site/figures/picture.ts';
 import { type Bar, hueOfValue, PEOPLE } from '../../docs/.vitepress/site/frame.ts';
-import { escapeXml } from '../../src/escape.ts';
+import { escapeXml } from '../../src/support/escape.ts';
 
 export interface VotePicture {
   /** The messages in transit. Ann and Bo are drawn only in a picture that has messages. */

@@ -1,6 +1,6 @@
 /** Gives the obligations of a role to the solver. Any answer but the expected one fails the proof, even "unknown". */
 
-import { formatCount } from '../../src/words.ts';
+import { formatCount } from '../../src/support/words.ts';
 import type { Solve } from '../solver.ts';
 import { Example } from './example.ts';
 import { type Obligation, Obligations, type PathQuestion } from './obligations.ts';

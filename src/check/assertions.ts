@@ -10,10 +10,10 @@ import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
 import { formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
 import { printToStderr, renderWithoutColors } from '../report/terminal.ts';
-import { isDesign } from '../select-system.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { checkSystem } from './check-system.ts';
 import { findSource } from './realm/source.ts';
+import { isDesign } from './select-system.ts';
 import {
   formatVariantLines,
   judgeVariant,

@@ -1,7 +1,6 @@
 /** Implements `assertMultiPaxosSample` and `assertRaftSample`, which src/index.ts loads on their first call. */
 import { z } from 'zod';
 import type { SimulationReport } from '../../model-check/internal.ts';
-import { withoutUndefined } from '../collections.ts';
 import {
   ClusterSize,
   LOG_SERVER_PROPERTIES,
@@ -13,10 +12,11 @@ import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
 import type { SampleResult } from '../conformance/programs/plan/report.ts';
 import { RAFT_PROPERTIES } from '../conformance/raft/property-names.ts';
 import { sampleRaftServers } from '../conformance/raft/sample.ts';
-import { parseInput } from '../input-error.ts';
 import { formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
 import { printToStderr, renderWithoutColors } from '../report/terminal.ts';
+import { withoutUndefined } from '../support/collections.ts';
+import { parseInput } from '../support/input-error.ts';
 
 const Options = z
   .strictObject({

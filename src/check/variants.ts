@@ -1,13 +1,13 @@
 /** Compares the variants of a design with their expected verdicts, for `--variants` and `assertVariants`. */
 import { type Design, NO_EXCEPTION, type Report, SystemError } from '../../model-check/internal.ts';
-import { listNamesWithSuggestion } from '../names.ts';
 import { formatAssumptions, formatGrowth, formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
 import { formatReductions } from '../report/reductions.ts';
 import { formatStepCount } from '../report/rows.ts';
 import { holdsSymbol, incompleteSymbol, violatedSymbol } from '../report/tables.ts';
+import { listNamesWithSuggestion } from '../support/names.ts';
+import { formatCount } from '../support/words.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { formatCount } from '../words.ts';
 import { REALM_OMITTED } from './realm/realm-test.ts';
 
 export interface Expectation {

@@ -1,7 +1,7 @@
 /** Guesses what the user meant by a command line that was refused. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../support/shell-quote.ts';
 import { canonicalizeNames, systems } from '../systems/registry.ts';
 import { isModulePath } from './module.ts';
 import { EXTERNAL_PROGRAM_ROLES, runOptions } from './run-options.ts';

@@ -1,7 +1,7 @@
 /** Runs the check of a history in another process (history-worker.ts), and tells how that process ended. */
 import { fork, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { InputError } from '../input-error.ts';
+import { InputError } from '../support/input-error.ts';
 import { resolveWorkerScript } from '../workers/file.ts';
 import type { HistoryMessage, HistoryResult, HistoryTask } from './history-worker.ts';
 

@@ -18,9 +18,9 @@ import {
   staleReason,
 } from '../conformance/programs/lock/lock.ts';
 import type { ConformanceResult } from '../conformance/programs/plan/stage.ts';
-import { InputError } from '../input-error.ts';
-import { tryParseJson } from '../json.ts';
-import { readText } from '../read-input.ts';
+import { InputError } from '../support/input-error.ts';
+import { tryParseJson } from '../support/json.ts';
+import { readText } from '../support/read-input.ts';
 import { computeCodeDigest, readSynodVersion } from '../version.ts';
 import { writeOutputOrExplain } from './files.ts';
 

@@ -3,7 +3,7 @@
  * `--junit $REPORT --strict` would write a file named `--strict`, and would not be strict.
  */
 import type { Command } from 'commander';
-import { InputError, previewValue } from '../input-error.ts';
+import { InputError, previewValue } from '../support/input-error.ts';
 
 /** A single hyphen stands for standard input, and a hyphen before a digit is a sign. */
 const looksLikeOption = (word: string): boolean => /^-(?!$|\.?\d)/.test(word);

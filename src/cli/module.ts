@@ -9,10 +9,16 @@ import { z } from 'zod';
 import { type Design, type SystemError, SystemSchema, toPlainSystem } from '../../model-check/internal.ts';
 import { rememberSurroundings } from '../check/realm/fresh-realm.ts';
 import type { Source } from '../check/realm/source.ts';
+import {
+  findExport,
+  isDesign,
+  type Parameters,
+  type Selection,
+  selectSystem,
+} from '../check/select-system.ts';
 import { filterProgramActors } from '../conformance/programs/program.ts';
-import { describeThrownValue, InputError, previewValue, zodToInputError } from '../input-error.ts';
 import { printToStderr } from '../report/terminal.ts';
-import { findExport, isDesign, type Parameters, type Selection, selectSystem } from '../select-system.ts';
+import { describeThrownValue, InputError, previewValue, zodToInputError } from '../support/input-error.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { provideOwnPackage } from '../workers/own-package.ts';
 import { placeInFile } from './files.ts';

@@ -1,7 +1,8 @@
 /** Parses `--param NAME=VALUE`. The default of a design's parameter determines how its value is read. */
-import { InputError, previewValue } from '../input-error.ts';
-import { listNamesWithSuggestion } from '../names.ts';
-import type { Parameters } from '../select-system.ts';
+
+import type { Parameters } from '../check/select-system.ts';
+import { InputError, previewValue } from '../support/input-error.ts';
+import { listNamesWithSuggestion } from '../support/names.ts';
 
 /** @param place names the flag or the file from which the assignments came, for error messages */
 export function parseParameters(

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { constants, gunzipSync } from 'node:zlib';
-import { InputError } from '../input-error.ts';
+import { InputError } from '../support/input-error.ts';
 
 /** How much of a file is read to recognize its kind. */
 const HEAD_BYTES = 4096;

@@ -3,7 +3,7 @@
  * `parseDurationSeconds` return invalid text unchanged, so that the option's schema can reject the text with
  * a specific message.
  */
-import { InputError, previewValue } from '../input-error.ts';
+import { InputError, previewValue } from '../support/input-error.ts';
 
 const MULTIPLIER_BY_SUFFIX: Readonly<Record<string, number>> = { k: 1e3, m: 1e6, g: 1e9 };
 const SECONDS_BY_UNIT: Readonly<Record<string, number>> = {

@@ -2,7 +2,7 @@
  * Rejects options of `synod check` that conflict with each other or with the system. The rules come from the
  * table in run-options.ts.
  */
-import { InputError, type PlaceFormatter, previewValue } from '../input-error.ts';
+import { InputError, type PlaceFormatter, previewValue } from '../support/input-error.ts';
 import type { CheckMode, RunOption } from './option-definition.ts';
 import { toFlagName } from './options.ts';
 import {

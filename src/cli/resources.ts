@@ -2,13 +2,13 @@
 
 import { availableParallelism, totalmem } from 'node:os';
 import type { CheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
-import { withoutUndefined } from '../collections.ts';
 import type { Status } from '../conformance/programs/limits.ts';
 import type { WalkThreads } from '../conformance/servers/walk-pool.ts';
 import { describeWalkProgress, withInterruptibleProgress } from '../report/progress.ts';
 import { printToStderr } from '../report/terminal.ts';
+import { withoutUndefined } from '../support/collections.ts';
+import { formatInteger } from '../support/words.ts';
 import type { BuiltSystem } from '../systems/registry.ts';
-import { formatInteger } from '../words.ts';
 import { withWorkerPool } from '../workers/worker-pool.ts';
 import { startLoopWatchdog } from './loop-watchdog.ts';
 import type { CheckRequest } from './request.ts';

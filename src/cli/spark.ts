@@ -8,9 +8,9 @@ import {
   LostStates,
 } from '../../model-check/distributed/index.ts';
 import type { Report } from '../../model-check/index.ts';
-import { InputError, parseInput } from '../input-error.ts';
-import { requirePosix } from '../posix.ts';
 import { SparkCluster, SparkStorage } from '../spark/cluster.ts';
+import { InputError, parseInput } from '../support/input-error.ts';
+import { requirePosix } from '../support/posix.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import type { SavedSparkSearch } from './checkpoint.ts';
 import { createCheckpointWriter } from './long-run.ts';

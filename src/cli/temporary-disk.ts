@@ -3,8 +3,8 @@ import { closeSync, openSync, readSync, statfsSync, unlinkSync, writeSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disk, Extent } from '../../model-check/internal.ts';
-import { getOrAdd } from '../collections.ts';
-import { InputError } from '../input-error.ts';
+import { getOrAdd } from '../support/collections.ts';
+import { InputError } from '../support/input-error.ts';
 
 /** The search leaves this much disk space free for other programs. */
 const RESERVED_BYTES = 2 ** 29;

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { DEFAULT_BOUNDS } from '../conformance/traces/bounds.ts';
+import { DEFAULT_BOUNDS } from '../traces/bounds.ts';
 import type { LazyAction } from './action.ts';
 import { recordOptions } from './options.ts';
 

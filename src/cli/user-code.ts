@@ -5,7 +5,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describeThrownValue, InputError, previewValue } from '../input-error.ts';
+import { describeThrownValue, InputError, previewValue } from '../support/input-error.ts';
 
 /** The folder with Synod's code: the root of a checkout, or `dist` in the package. */
 const OWN_FOLDER = resolve(

@@ -5,9 +5,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { z } from 'zod';
-import { InputError } from '../input-error.ts';
-import { tryParseJson } from '../json.ts';
-import { readText } from '../read-input.ts';
+import { InputError } from '../support/input-error.ts';
+import { tryParseJson } from '../support/json.ts';
+import { readText } from '../support/read-input.ts';
 import { makeFolder, writeOutputFile } from './files.ts';
 
 /** A file to write: either test vectors, or the JSON schema that describes them. */

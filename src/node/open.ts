@@ -1,6 +1,6 @@
 /** Connects a runtime to a real disk, clock and network, and closes them again. */
 import { join } from 'node:path';
-import { InputError } from '../input-error.ts';
+import { InputError } from '../support/input-error.ts';
 import { PeerRecords } from './net/peers.ts';
 import { openTransport, type TcpTransport, type TransportOptions } from './net/transport.ts';
 import { type Clock, type Log, NodeId, StorageError } from './ports/interfaces.ts';

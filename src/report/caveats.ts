@@ -3,7 +3,7 @@
  * must not load anything of Node.
  */
 import { describeStopReason, listWarnings, type Report } from '../../model-check/internal.ts';
-import { formatCount, formatInteger } from '../words.ts';
+import { formatCount, formatInteger } from '../support/words.ts';
 import type { PrintedSystem } from './counterexample.ts';
 import type { AnyReport } from './rows.ts';
 

@@ -1,6 +1,6 @@
 /** Describes what a step of a counterexample changes in the actors' states. */
 import { type CounterexampleStep, EXCEPTION_FIELD, isSameJson } from '../../model-check/internal.ts';
-import { toTruncatedJson } from '../brief.ts';
+import { toTruncatedJson } from '../support/brief.ts';
 
 /** A system's own formatter for values, if it has one. */
 type Show = ((value: unknown) => string) | undefined;

@@ -1,6 +1,6 @@
 import type { Counterexample, CounterexampleStep } from '../../model-check/index.ts';
-import { toTruncatedJson, truncateText } from '../brief.ts';
-import { escapeMermaid } from '../escape.ts';
+import { toTruncatedJson, truncateText } from '../support/brief.ts';
+import { escapeMermaid } from '../support/escape.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { findCycle } from './run-shape.ts';
 

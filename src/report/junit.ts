@@ -1,6 +1,6 @@
 /** Renders results as JUnit XML (`--junit`), which CI systems display as a list of tests. */
 
-import { escapeXml } from '../escape.ts';
+import { escapeXml } from '../support/escape.ts';
 import { formatAssumptions, formatWarnings } from './caveats.ts';
 import { formatCounterexampleLines, type PrintedSystem } from './counterexample.ts';
 import { formatReportHeading } from './print.ts';

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
-import { truncateText } from '../brief.ts';
-import { escapeMarkdown } from '../escape.ts';
+import { truncateText } from '../support/brief.ts';
+import { escapeMarkdown } from '../support/escape.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { renderMermaidDiagram } from './diagram.ts';
 import { formatReportTitle, listReportNotes } from './junit.ts';

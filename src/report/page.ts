@@ -5,7 +5,7 @@
  * spans the rows from its send to its delivery, so the browser stretches it to fit the text.
  */
 import type { Counterexample } from '../../model-check/index.ts';
-import { escapeXml } from '../escape.ts';
+import { escapeXml } from '../support/escape.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { formatValue } from './changes.ts';
 import { type ExplainedStep, explainSteps } from './counterexample.ts';

@@ -1,5 +1,5 @@
 import type { Progress, SimulationProgress } from '../../model-check/index.ts';
-import { formatInteger } from '../words.ts';
+import { formatInteger } from '../support/words.ts';
 import { renderForTerminal } from './terminal.ts';
 
 /** The output flags that most long-running commands share. Either flag hides the progress line. */

@@ -1,6 +1,6 @@
 /** Formats what the reductions of a search did. The report's `passive` is about receive-only actors. */
 import type { Report } from '../../model-check/internal.ts';
-import { formatCount } from '../words.ts';
+import { formatCount } from '../support/words.ts';
 import type { PrintedSystem } from './counterexample.ts';
 
 const REDUCTION_NAMES = {

@@ -3,7 +3,7 @@
  * Markdown and JUnit outputs are rendered.
  */
 import type { Report, SimulationReport } from '../../model-check/index.ts';
-import { formatCount, formatInteger } from '../words.ts';
+import { formatCount, formatInteger } from '../support/words.ts';
 import { colors as pc } from './colors.ts';
 
 /** The report of a search or of random walks. Only a report of random walks has the field `walked`. */

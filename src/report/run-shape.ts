@@ -1,7 +1,7 @@
 /** Says whether a counterexample is a shortest run, and where its cycle starts. The site uses this file too. */
 import { type Counterexample, selectPropertyToShow } from '../../model-check/internal.ts';
+import { formatInteger } from '../support/words.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { formatInteger } from '../words.ts';
 import type { AnyReport } from './rows.ts';
 
 /**

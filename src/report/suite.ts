@@ -1,10 +1,10 @@
 /** Formats the results of `synod suite`: a line for each system, or with `--verbose` a line for each task. */
 import type { Report } from '../../model-check/index.ts';
-import { groupBy } from '../collections.ts';
-import type { SuiteEntry } from '../systems/suite/entry.ts';
-import { formatEffort, formatViolation, type StatementVerdict } from '../systems/suite/statement.ts';
-import { statements } from '../systems/suite/statements.ts';
-import { formatCount, formatInteger } from '../words.ts';
+import type { SuiteEntry } from '../suite/entry.ts';
+import { formatEffort, formatViolation, type StatementVerdict } from '../suite/statement.ts';
+import { statements } from '../suite/statements.ts';
+import { groupBy } from '../support/collections.ts';
+import { formatCount, formatInteger } from '../support/words.ts';
 import { colors as pc } from './colors.ts';
 import { wrapWithHangingIndent } from './fit.ts';
 import { holdsSymbol, incompleteSymbol, violatedSymbol } from './tables.ts';

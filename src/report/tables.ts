@@ -1,7 +1,7 @@
 /** Formats the tables of a report: all of them for `--verbose`, and otherwise only the rows that need attention. */
 import { listWarnings, type Report } from '../../model-check/internal.ts';
-import { escapeInvisible } from '../escape.ts';
-import { formatCount, formatInteger } from '../words.ts';
+import { escapeInvisible } from '../support/escape.ts';
+import { formatCount, formatInteger } from '../support/words.ts';
 import { colors as pc } from './colors.ts';
 import { getTerminalWidth, wrapAtSpaces } from './fit.ts';
 import {

@@ -2,10 +2,11 @@
  * Writes to standard output and standard error. Reports and messages that can contain text from users must go
  * through this file. Every control character is escaped, except for Synod's own color codes (colors.ts).
  */
-import { truncateText } from '../brief.ts';
+
 import { splitQuotedStderr } from '../conformance/programs/stderr.ts';
-import { escapeInvisible, toEscapeSequence, toJsonLine } from '../escape.ts';
-import { toSingleLine } from '../input-error.ts';
+import { truncateText } from '../support/brief.ts';
+import { escapeInvisible, toEscapeSequence, toJsonLine } from '../support/escape.ts';
+import { toSingleLine } from '../support/input-error.ts';
 import { errorColors, TAGGED_COLOR_CODE } from './colors.ts';
 import { wrapWithHangingIndent } from './fit.ts';
 

@@ -1,4 +1,4 @@
-import { shellQuote } from '../shell-quote.ts';
+import { shellQuote } from '../support/shell-quote.ts';
 
 /**
  * Describes a check. It comes from a page of the documentation site, or from a link to the explorer, the page

@@ -15,7 +15,7 @@ import {
   stepsFromUnvalidated,
   violationUnvalidated,
 } from '../../model-check/internal.ts';
-import { replaceLoneSurrogates } from '../escape.ts';
+import { replaceLoneSurrogates } from '../support/escape.ts';
 
 /** The actor and the event of a step, as a report records them. */
 export interface RecordedStep {

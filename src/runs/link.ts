@@ -1,5 +1,5 @@
-import { withoutUndefined } from '../collections.ts';
-import { InputError, previewValue } from '../input-error.ts';
+import { withoutUndefined } from '../support/collections.ts';
+import { InputError, previewValue } from '../support/input-error.ts';
 import type { CheckSpec } from './check-spec.ts';
 
 /** The maximum number of characters in a link. A link with the longest list of quorums has about 50,000. */

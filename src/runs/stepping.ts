@@ -17,7 +17,7 @@ import {
   type ReferenceStep,
   stepsFromUnvalidated,
 } from '../../model-check/internal.ts';
-import { InputError } from '../input-error.ts';
+import { InputError } from '../support/input-error.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { findViolationAfterStep } from './follow.ts';
 

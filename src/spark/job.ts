@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { InputError } from '../input-error.ts';
-import { tryParseJson } from '../json.ts';
-import { killProcessGroup } from '../kill-group.ts';
+import { InputError } from '../support/input-error.ts';
+import { tryParseJson } from '../support/json.ts';
+import { killProcessGroup } from '../support/kill-group.ts';
 
 /** This path works from this file and from the bundled CLI: both are two folders below the package's root. */
 const SCRIPT_PATH = fileURLToPath(new URL('../../src/spark/search.py', import.meta.url));

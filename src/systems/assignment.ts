@@ -3,7 +3,7 @@
  * a program to one actor, and a plain `COMMAND` gives a program to all other actors of the role. `--mutant`
  * uses the same syntax to give mutants to actors.
  */
-import { InputError, previewValue } from '../input-error.ts';
+import { InputError, previewValue } from '../support/input-error.ts';
 
 /**
  * Matches `a3=COMMAND`, and captures the actor's name and the command. The letter stands for acceptor,

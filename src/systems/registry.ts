@@ -26,16 +26,16 @@ import {
   replicatedLog,
   voting,
 } from '../../spec/index.ts';
-import { lockMutants } from '../../spec/log/locks/mutants.ts';
-import { lockRules } from '../../spec/log/locks/roles.ts';
-import { LocksConfiguration, locks } from '../../spec/log/locks/system.ts';
-import { logMutants, logMutated } from '../../spec/log/mutants/index.ts';
+import { lockMutants } from '../../spec/leases/locks/mutants.ts';
+import { lockRules } from '../../spec/leases/locks/roles.ts';
+import { LocksConfiguration, locks } from '../../spec/leases/locks/system.ts';
+import { logMutants, logMutated } from '../../spec/multi-paxos/mutants/index.ts';
 import { demonstration, mutants, mutated } from '../../spec/mutants/index.ts';
 import { mixVersions } from '../../spec/shared/mixture.ts';
 import type { MutantOf } from '../../spec/shared/mutant.ts';
 import { withRollingUpgrades } from '../../spec/shared/upgrade.ts';
-import { InputError, type PlaceFormatter, parseInput, previewValue } from '../input-error.ts';
-import { findMatchingName, listNamesWithSuggestion } from '../names.ts';
+import { InputError, type PlaceFormatter, parseInput, previewValue } from '../support/input-error.ts';
+import { findMatchingName, listNamesWithSuggestion } from '../support/names.ts';
 import { assignActors, isForSingleActor } from './assignment.ts';
 
 /** A system with any types of states, messages and events. */

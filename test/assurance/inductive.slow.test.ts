@@ -14,7 +14,7 @@ import {
   createInductiveInvariant,
   enumerateLocalStates,
   leadersAndAcceptors,
-} from '../../spec/verification/proofs/induction.ts';
+} from '../../spec/verification/bounded/induction.ts';
 import { build, Spec } from '../model-check/random-system.ts';
 import type { Any, AnyFact, AnyProperty, AnyState, AnySystem } from '../model-check/untyped.ts';
 

@@ -8,7 +8,7 @@ import {
   lamportPaxosAsVoting,
   rolesAsLamportPaxos,
   votingAsConsensus,
-} from '../../spec/verification/proofs/mappings.ts';
+} from '../../spec/verification/bounded/mappings.ts';
 import type { AnySystem } from '../model-check/untyped.ts';
 
 const bounds = AbstractConfiguration.parse({ acceptors: 3, values: 2, ballots: 2 });

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { endless, eventually } from '../../model-check/index.ts';
 import { logTopologyOf, multiPaxos } from '../../spec/index.ts';
-import { raiseRounds } from '../../spec/verification/proofs/duel.ts';
-import { allSlotsAppliedPredicate } from '../../spec/verification/proofs/termination.ts';
+import { raiseRounds } from '../../spec/verification/bounded/duel.ts';
+import { allSlotsAppliedPredicate } from '../../spec/verification/bounded/termination.ts';
 import type { IsDue } from '../model-check/untyped.ts';
 
 const goalOf = (bounds: Parameters<typeof multiPaxos>[0]) => allSlotsAppliedPredicate(logTopologyOf(bounds));

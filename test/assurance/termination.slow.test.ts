@@ -7,8 +7,8 @@ import {
   isDue,
   withPatientProposers,
 } from '../../spec/single-decree/distinguished-proposer.ts';
-import { raiseRounds } from '../../spec/verification/proofs/duel.ts';
-import { allSlotsAppliedPredicate } from '../../spec/verification/proofs/termination.ts';
+import { raiseRounds } from '../../spec/verification/bounded/duel.ts';
+import { allSlotsAppliedPredicate } from '../../spec/verification/bounded/termination.ts';
 import { budget } from '../budget.ts';
 import type { AnyLocal, AnyPredicate, AnyStep, AnySystem, IsDue } from '../model-check/untyped.ts';
 

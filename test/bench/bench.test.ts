@@ -1,7 +1,7 @@
 /** How the benchmark presents the figures of one run: the tables, the chart and the page in the docs. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { InputError } from '../../src/input-error.ts';
+import { InputError } from '../../src/support/input-error.ts';
 import { countedBySpin } from './native.ts';
 import { picture } from './picture.ts';
 import {

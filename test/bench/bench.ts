@@ -15,7 +15,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { describeThrownValue, InputError, toSingleLine } from '../../src/input-error.ts';
+import { describeThrownValue, InputError, toSingleLine } from '../../src/support/input-error.ts';
 import { picture } from './picture.ts';
 import { questions, smallestQuestions } from './questions.ts';
 import { type Run, readRun } from './results.ts';

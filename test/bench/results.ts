@@ -1,6 +1,6 @@
 /** What a run of the benchmark gives, and what may be concluded from it. */
 import { z } from 'zod';
-import { InputError, zodToInputError } from '../../src/input-error.ts';
+import { InputError, zodToInputError } from '../../src/support/input-error.ts';
 
 const seconds = z.number().min(0);
 const count = z.int().min(0);

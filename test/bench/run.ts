@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Report } from '../../model-check/report/report.ts';
 import { bundleAsPackage } from '../../scripts/bundle.ts';
 import { findMissingSpinTool, tlcPath } from '../../scripts/cross-check-runs.ts';
-import { InputError } from '../../src/input-error.ts';
+import { InputError } from '../../src/support/input-error.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
 import { exportSteps } from './export-steps.ts';
 import {

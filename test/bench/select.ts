@@ -1,5 +1,5 @@
 /** Applies the options `--full` and `--only` of the benchmark. */
-import { InputError } from '../../src/input-error.ts';
+import { InputError } from '../../src/support/input-error.ts';
 import type { Question } from './questions.ts';
 import type { Space } from './spaces.ts';
 import type { WalkSample } from './walks.ts';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { shellQuote } from '../../src/shell-quote.ts';
+import { shellQuote } from '../../src/support/shell-quote.ts';
 import { budget } from '../budget.ts';
 import { readMermaid } from './mermaid.ts';
 import { htmlTexts, junitTexts, markdownTexts, terminal, unescaped } from './readers.ts';

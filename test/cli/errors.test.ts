@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { InputError } from '../../src/input-error.ts';
+import { InputError } from '../../src/support/input-error.ts';
 import { reportIn, spawnSynod, synod, temporaryFolder } from './run.ts';
 import { modules, refused, type Words } from './words.ts';
 

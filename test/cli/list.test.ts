@@ -2,8 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { lockMutants } from '../../spec/log/locks/mutants.ts';
-import { logMutants } from '../../spec/log/mutants/index.ts';
+import { lockMutants } from '../../spec/leases/locks/mutants.ts';
+import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { raftMutants } from '../../spec/raft/mutants/index.ts';
 import { systems } from '../../src/systems/registry.ts';

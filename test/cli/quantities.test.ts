@@ -7,7 +7,7 @@ import {
   parseCountText,
   parseDurationSeconds,
 } from '../../src/cli/quantities.ts';
-import { findMatchingName } from '../../src/names.ts';
+import { findMatchingName } from '../../src/support/names.ts';
 import { report } from './run.ts';
 
 test('parses counts with separators and suffixes', () => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { splitQuotedStderr, withQuotedStderr } from '../../src/conformance/programs/stderr.ts';
 import { formatOverview } from '../../src/report/suite.ts';
 import { renderWithoutColors } from '../../src/report/terminal.ts';
-import { correctEntries, mutantEntries } from '../../src/systems/suite/entries.ts';
+import { correctEntries, mutantEntries } from '../../src/suite/entries.ts';
 import { refusal, root, synod, temporaryFile } from './run.ts';
 
 const SMALL = ['--acceptors', '1', '--proposers', '1'];

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { ClusterPosition } from '../../model-check/distributed/index.ts';
 import { openAnyCheckpoint } from '../../src/cli/checkpoint.ts';
-import { correctEntries } from '../../src/systems/suite/entries.ts';
+import { correctEntries } from '../../src/suite/entries.ts';
 import { needsTool } from '../needs.ts';
 import {
   command,

@@ -2,21 +2,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { check, type Report, type System } from '../../model-check/index.ts';
-import { lockMutants } from '../../spec/log/locks/mutants.ts';
-import { logMutants } from '../../spec/log/mutants/index.ts';
+import { lockMutants } from '../../spec/leases/locks/mutants.ts';
+import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { raftMutants } from '../../spec/raft/mutants/index.ts';
+import { buildEntry, controlEntries } from '../../src/suite/controls.ts';
+import { correctEntries, largeEntries, mutantEntries, singleServerEntries } from '../../src/suite/entries.ts';
+import { findUnexpectedResults, type SuiteEntry } from '../../src/suite/entry.ts';
+import { runSuiteTasks } from '../../src/suite/pool.ts';
+import { statements } from '../../src/suite/statements.ts';
 import { systems } from '../../src/systems/registry.ts';
-import { buildEntry, controlEntries } from '../../src/systems/suite/controls.ts';
-import {
-  correctEntries,
-  largeEntries,
-  mutantEntries,
-  singleServerEntries,
-} from '../../src/systems/suite/entries.ts';
-import { findUnexpectedResults, type SuiteEntry } from '../../src/systems/suite/entry.ts';
-import { runSuiteTasks } from '../../src/systems/suite/pool.ts';
-import { statements } from '../../src/systems/suite/statements.ts';
 
 const entries = [
   ...correctEntries,

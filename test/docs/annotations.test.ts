@@ -4,7 +4,7 @@ import { annotate, formatForPhones, renderComment } from '../../docs/.vitepress/
 import { listMistakes } from '../../docs/.vitepress/build/mistakes.ts';
 import { root } from '../../docs/.vitepress/build/paths.ts';
 import { listAnnotatedFiles } from '../../docs/.vitepress/build/sources.ts';
-import { logMutants } from '../../spec/log/mutants/index.ts';
+import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 
 const mistakes = listMistakes();
@@ -54,8 +54,8 @@ test.each([
   ['own-value', 'spec/proposer.ts: const phase2a'],
   ['promise-not-durable', 'spec/acceptor.ts: export const acceptor'],
   ['half-is-a-quorum', 'spec/quorum.ts: export const QuorumSystem'],
-  ['read-confirmed-by-one', 'spec/log/reads.ts: export const readIndex'],
-  ['older-snapshot-installed', 'spec/log/snapshots.ts: export const install'],
+  ['read-confirmed-by-one', 'spec/multi-paxos/full/reads.ts: export const readIndex'],
+  ['older-snapshot-installed', 'spec/multi-paxos/full/snapshots.ts: export const install'],
 ])('%s is listed only at the code that it changes', (mutant, section) => {
   expect(findSections(mutant)).toEqual([expect.stringContaining(section)]);
 });

@@ -11,7 +11,7 @@ import { configurationOf, fieldsOf } from '../../docs/.vitepress/site/fields.ts'
 import { systemOf } from '../../docs/.vitepress/site/question.ts';
 import { excerpt } from '../../scripts/pages/excerpt.ts';
 import { replaceParts } from '../../scripts/pages/parts.ts';
-import { logMutants } from '../../spec/log/mutants/index.ts';
+import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { raftMutants } from '../../spec/raft/mutants/index.ts';
 import { formatCheckCommand } from '../../src/runs/check-spec.ts';

@@ -33,7 +33,7 @@ function compileCopy(files: readonly string[]) {
 
 test.each([
   ['Paxos', 'proposer', './proposer.js', { type: 'start', value: 'x' }],
-  ['the plain log', 'plainLeader', './multi-paxos/leader.js', { type: 'time-out' }],
+  ['the plain log', 'plainLeader', './multi-paxos/plain/leader.js', { type: 'time-out' }],
 ])('the files for %s compile and run', (row, role, module, event) => {
   const { cwd, ...compiled } = compileCopy([...listFiles('both'), ...listFiles(row)]);
   expect(compiled).toEqual({ status: 0, stdout: '' });

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { LogMessage } from '../../spec/log/message.ts';
-import { logRoles } from '../../spec/log/model/multi-paxos.ts';
-import { plainRoles } from '../../spec/log/model/plain-multi-paxos.ts';
+import { LogMessage } from '../../spec/multi-paxos/message.ts';
+import { logRoles } from '../../spec/multi-paxos/model/multi-paxos.ts';
+import { plainRoles } from '../../spec/multi-paxos/model/plain-multi-paxos.ts';
 
 const page = readFileSync(new URL('../../spec/README.md', import.meta.url), 'utf8');
 const rows = (page.split('### What a port needs')[1]?.split('\n#')[0] ?? '')

@@ -26,8 +26,8 @@ export const raftAndLockReasons: Readonly<Record<string, readonly string[]>> = {
     ],
   'The dropped condition follows from a condition that remains.': [
     'spec/raft/replication.ts catchUp: !answer || !next -> !next',
-    "spec/log/locks/actors.ts client: phase !== (event.type === 'ask' ? 'idle' : 'holds') -> false",
-    'spec/log/locks/actors.ts createRequestStep: (state as ClientState).phase === phase && (state as ClientState).requests < attempts -> (state as ClientState).requests < attempts',
+    "spec/leases/locks/actors.ts client: phase !== (event.type === 'ask' ? 'idle' : 'holds') -> false",
+    'spec/leases/locks/actors.ts createRequestStep: (state as ClientState).phase === phase && (state as ClientState).requests < attempts -> (state as ClientState).requests < attempts',
   ],
   'An acknowledgement of the commit index itself is kept, but can only commit that index again.': [
     'spec/raft/replication.ts replicated: index <= state.commit -> index < state.commit',
@@ -53,25 +53,25 @@ export const raftAndLockReasons: Readonly<Record<string, readonly string[]>> = {
       "spec/raft/extensions/reads.ts query: event.type !== 'query' || state.role !== 'leader' || state.read -> event.type !== 'query' || state.role !== 'leader'",
     ],
   'The clocks may drift further apart, and the margin of the client grows accordingly.': [
-    'spec/log/locks/roles.ts RATES: fast: 3 -> fast: (3) + 1',
+    'spec/leases/locks/roles.ts RATES: fast: 3 -> fast: (3) + 1',
   ],
   'A node reads `since` only while the lock is held.': [
-    'spec/log/locks/roles.ts createApplyRule: lock.held === null ? null : isSameLease ? state.since : now -> isSameLease ? state.since : now',
+    'spec/leases/locks/roles.ts createApplyRule: lock.held === null ? null : isSameLease ? state.since : now -> isSameLease ? state.since : now',
   ],
   'The client stops relying on the lock before the unrounded duration has passed, which is still early enough.':
     [
-      'spec/log/locks/roles.ts lockRules: Math.floor((lasts * RATES.slow) / RATES.fast) -> (lasts * RATES.slow) / RATES.fast',
+      'spec/leases/locks/roles.ts lockRules: Math.floor((lasts * RATES.slow) / RATES.fast) -> (lasts * RATES.slow) / RATES.fast',
     ],
   'A client makes one more attempt than the configuration says.': [
-    'spec/log/locks/actors.ts client: requests: 0 -> requests: (0) - 1',
-    'spec/log/locks/actors.ts createRequestStep: (state as ClientState).requests < attempts -> (state as ClientState).requests <= attempts',
+    'spec/leases/locks/actors.ts client: requests: 0 -> requests: (0) - 1',
+    'spec/leases/locks/actors.ts createRequestStep: (state as ClientState).requests < attempts -> (state as ClientState).requests <= attempts',
   ],
   'A client does not use the time at which a reply arrives.': [
-    "spec/log/locks/actors.ts createReplyStep: actor === 'time' ? clockOf(name)(state) : sent.filter(({ to }) => to.includes(name)) -> sent.filter(({ to }) => to.includes(name))",
-    'spec/log/locks/actors.ts createReplyStep: now as number -> (now as number) + 1',
-    'spec/log/locks/actors.ts createReplyStep: now as number -> (now as number) - 1',
+    "spec/leases/locks/actors.ts createReplyStep: actor === 'time' ? clockOf(name)(state) : sent.filter(({ to }) => to.includes(name)) -> sent.filter(({ to }) => to.includes(name))",
+    'spec/leases/locks/actors.ts createReplyStep: now as number -> (now as number) + 1',
+    'spec/leases/locks/actors.ts createReplyStep: now as number -> (now as number) - 1',
   ],
   'All nodes give the same reply to a request.': [
-    'spec/log/locks/actors.ts createReplyStep: find -> findLast',
+    'spec/leases/locks/actors.ts createReplyStep: find -> findLast',
   ],
 };

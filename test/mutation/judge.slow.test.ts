@@ -1,6 +1,6 @@
 /** Mutation testing of the rules: what is made of an edit, in one small configuration. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { SuiteEntry } from '../../src/systems/suite/entry.ts';
+import type { SuiteEntry } from '../../src/suite/entry.ts';
 import { editsOf, nameOfEdit } from './edits.ts';
 import { judgeInConfigurations, record, type Sound } from './judge.ts';
 import { compiling } from './types.ts';

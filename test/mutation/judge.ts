@@ -1,11 +1,7 @@
 /** Whether the suite notices an edit of the specification. */
 import { check, type Report } from '../../model-check/index.ts';
+import { findUnexpectedResults, SUITE_SEARCH_LIMITS, type SuiteEntry } from '../../src/suite/entry.ts';
 import type { AnySystem } from '../../src/systems/registry.ts';
-import {
-  findUnexpectedResults,
-  SUITE_SEARCH_LIMITS,
-  type SuiteEntry,
-} from '../../src/systems/suite/entry.ts';
 import { type Behaviour, behavesAs, recorded } from './behaviour.ts';
 import type { Edit } from './edits.ts';
 import { findBrokenLemma } from './lemmas.ts';

@@ -4,7 +4,7 @@ import { checkOpenActors, type LemmaCheckResult } from '../../spec/verification/
 import type * as RaftDomains from '../../spec/verification/roles/raft/domains.ts';
 import type * as RaftScripts from '../../spec/verification/roles/raft/scripts.ts';
 import type * as RaftWalks from '../../spec/verification/roles/raft/walks.ts';
-import type * as RandomStatements from '../../src/systems/suite/random-statements.ts';
+import type * as RandomStatements from '../../src/suite/random-statements.ts';
 import type { Edit } from './edits.ts';
 import { editedModule } from './load.ts';
 import { areaOf } from './rules.ts';
@@ -39,7 +39,7 @@ export function findBrokenLemmaInRandomRuns(
   shares = [1],
 ): LemmaCheckResult['broken'] {
   const { randomStatements } = editedModule(
-    'src/systems/suite/random-statements.ts',
+    'src/suite/random-statements.ts',
     edit,
   ) as typeof RandomStatements;
   for (const share of shares)

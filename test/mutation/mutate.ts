@@ -10,9 +10,9 @@
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
-import { describeThrownValue, InputError, toSingleLine } from '../../src/input-error.ts';
-import { correctEntries } from '../../src/systems/suite/entries.ts';
-import type { SuiteEntry } from '../../src/systems/suite/entry.ts';
+import { correctEntries } from '../../src/suite/entries.ts';
+import type { SuiteEntry } from '../../src/suite/entry.ts';
+import { describeThrownValue, InputError, toSingleLine } from '../../src/support/input-error.ts';
 import { type Edit, editsOf, nameOfEdit } from './edits.ts';
 import { findStaleHarmlessEdits, harmlessReasonFor, largerConfigurations } from './harmless.ts';
 import type { Judgement } from './judge.ts';

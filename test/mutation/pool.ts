@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import type { SuiteEntry } from '../../src/systems/suite/entry.ts';
+import type { SuiteEntry } from '../../src/suite/entry.ts';
 import type { Edit } from './edits.ts';
 import type { Judgement, Sound } from './judge.ts';
 

@@ -1,7 +1,7 @@
 /** A small sample of `npm run mutate`: some edits of one file in each area of the rules. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { SuiteEntry } from '../../src/systems/suite/entry.ts';
+import type { SuiteEntry } from '../../src/suite/entry.ts';
 import { type Edit, editsOf, nameOfEdit } from './edits.ts';
 import { findStaleHarmlessEdits, harmlessReasonFor } from './harmless.ts';
 import { judge, judgeInConfigurations, record } from './judge.ts';
@@ -32,17 +32,17 @@ const samples = [
       holds('paxos', { acceptors: 3, proposers: 2, ballots: 1 }),
     ],
   },
-  { file: 'spec/multi-paxos/leader.ts', entries: [] },
+  { file: 'spec/multi-paxos/plain/leader.ts', entries: [] },
   {
-    file: 'spec/log/acceptor.ts',
+    file: 'spec/multi-paxos/full/acceptor.ts',
     entries: [
       holds('multi-paxos', { acceptors: 1, leaders: 2, slots: 2, ballots: [2, 1] }),
       holds('multi-paxos', { acceptors: 1, replicas: 1, slots: 1, crashes: 1, nacks: true, snapshots: true }),
     ],
   },
   { file: 'spec/raft/election.ts', entries: [] },
-  { file: 'spec/log/locks/machine.ts', entries: [] },
-  { file: 'spec/log/lease-clock/rules.ts', entries: [] },
+  { file: 'spec/leases/locks/machine.ts', entries: [] },
+  { file: 'spec/leases/lease-clock/rules.ts', entries: [] },
 ];
 
 const EDITS_PER_FILE = 8;
@@ -103,7 +103,7 @@ describe('the edits that compile', () => {
 });
 
 test('an edit that changes nothing is not caught', async () => {
-  const file = 'spec/log/locks/machine.ts';
+  const file = 'spec/leases/locks/machine.ts';
   const edit = { file, within: '', start: 0, end: 0, text: '\n', change: 'an empty line' };
   const sound = await record(holds('locks', { lease: 2, time: 1 }));
   expect(await judge(edit, [sound])).toEqual({ different: 0 });

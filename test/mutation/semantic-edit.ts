@@ -18,7 +18,7 @@ export interface RuleEdit {
   readonly outcome: { readonly breaks: string } | { readonly harmless: string };
 }
 
-/** An edit of the log. Its `file` is relative to `spec/log/`. */
+/** An edit of the log. Its `file` is relative to `spec/multi-paxos/`. */
 export interface SemanticEdit extends RuleEdit {
   readonly role: LogRole;
 }

@@ -32,14 +32,14 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'promise-reports-at-most-64-proposals',
     harm: 'Slot 65 is decided twice.',
-    file: 'spec/log/acceptor.ts',
+    file: 'spec/multi-paxos/full/acceptor.ts',
     changes: [['slot >= first);', 'slot >= first).slice(0, 64);']],
     check: 'logAcceptor',
   },
   {
     name: 'two-confirmations-suffice',
     harm: 'A deposed leader of five acceptors serves a stale read.',
-    file: 'spec/log/reads.ts',
+    file: 'spec/multi-paxos/full/reads.ts',
     changes: [
       [
         'meetsEvery(quorums.phase1, waiting.confirmed)',
@@ -51,7 +51,7 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'expiry-of-an-earlier-epoch-counts',
     harm: 'A key expires before its reported time to live is over.',
-    file: 'spec/log/lease-clock/rules.ts',
+    file: 'spec/leases/lease-clock/rules.ts',
     changes: [['=> epoch === clock.epoch', '=> epoch <= clock.epoch']],
     check: 'leaseClock',
   },
@@ -160,28 +160,28 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'reported-slots-sorted-as-text',
     harm: 'The leader takes slot 9 for the last reported one, and leaves slot 10 empty.',
-    file: 'spec/log/entry.ts',
+    file: 'spec/multi-paxos/entry.ts',
     changes: [['.sort(([a], [b]) => a - b)', '.sort(([a], [b]) => (`${a}` < `${b}` ? -1 : 1))']],
     check: 'leader',
   },
   {
     name: 'decided-slots-sorted-as-text',
     harm: 'The window of the leader is stuck.',
-    file: 'spec/log/leader.ts',
+    file: 'spec/multi-paxos/full/leader.ts',
     changes: [['[...state.chosen, slot].sort((a, b) => a - b);', '[...state.chosen, slot].sort();']],
     check: 'leader',
   },
   {
     name: 'empty-report-becomes-no-op',
     harm: 'A slot is decided as the empty value and as the no-op.',
-    file: 'spec/log/leader.ts',
+    file: 'spec/multi-paxos/full/leader.ts',
     changes: [['?.value ?? NO_OP', '?.value || NO_OP']],
     check: 'leader',
   },
   {
     name: 'truncation-read-from-three-promises',
     harm: 'Seven acceptors decide a truncated slot twice.',
-    file: 'spec/log/leader.ts',
+    file: 'spec/multi-paxos/full/leader.ts',
     changes: [
       [
         '...Object.values(reports).map(({ truncated })',
@@ -193,7 +193,7 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'client-named-like-a-property-cannot-read',
     harm: 'The client "constructor" is never served.',
-    file: 'spec/log/reads.ts',
+    file: 'spec/multi-paxos/full/reads.ts',
     changes: [
       [
         'if ((lastRead(state, client)?.number ?? 0) >= number) return undefined;',
@@ -205,28 +205,28 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'session-numbers-compared-as-text',
     harm: 'The tenth command is chosen and never applied.',
-    file: 'spec/log/state-machine.ts',
+    file: 'spec/multi-paxos/state-machine.ts',
     changes: [['last && last.number > number', 'last && `${last.number}` > `${number}`']],
     check: 'replica',
   },
   {
     name: 'command-ends-at-line-break',
     harm: 'Half of the command is applied.',
-    file: 'spec/log/state-machine.ts',
+    file: 'spec/multi-paxos/state-machine.ts',
     changes: [['(.*)$/s.exec(value)', '(.*)$/m.exec(value)']],
     check: 'replica',
   },
   {
     name: 'change-follows-slot-below-100',
     harm: 'A change is ignored, so the log stops when the removed acceptor is switched off.',
-    file: 'spec/log/reconfiguration.ts',
+    file: 'spec/multi-paxos/reconfiguration.ts',
     changes: [['after ([1-9]\\d*))', 'after ([1-9]\\d?))']],
     check: 'leader',
   },
   {
     name: 'truncation-keeps-three-changes',
     harm: 'The replica counts the votes of the initial acceptors again, and the log stops.',
-    file: 'spec/log/snapshots.ts',
+    file: 'spec/multi-paxos/full/snapshots.ts',
     changes: [
       [
         'changesIn(state.decided).map(({ slot }) => slot);',
@@ -238,14 +238,14 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'catch-up-sends-the-latest-decisions',
     harm: 'A replica that is 70 slots behind never catches up.',
-    file: 'spec/log/catch-up.ts',
+    file: 'spec/multi-paxos/full/catch-up.ts',
     changes: [['.slice(0, MAX_DECISIONS_PER_RESPONSE)', '.slice(-MAX_DECISIONS_PER_RESPONSE)']],
     check: 'replica',
   },
   {
     name: 'snapshot-has-eight-sessions',
     harm: 'A retry is applied twice, and the replicas differ.',
-    file: 'spec/log/snapshots.ts',
+    file: 'spec/multi-paxos/full/snapshots.ts',
     changes: [
       [
         'const { applied: last, machine, sessions } = state;',
@@ -257,14 +257,14 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'acceptor-keeps-256-slots',
     harm: 'Slot 1 of 257 is decided twice.',
-    file: 'spec/log/acceptor.ts',
+    file: 'spec/multi-paxos/full/acceptor.ts',
     changes: [['return withEntry(accepted, proposal);', 'return withEntry(accepted, proposal).slice(-256);']],
     check: 'logAcceptor',
   },
   {
     name: 'resend-only-the-last-16',
     harm: 'The lost request of slot 1 is not sent again, so nothing can be applied.',
-    file: 'spec/log/election.ts',
+    file: 'spec/multi-paxos/full/election.ts',
     changes: [
       [
         'acceptRequests(context, state, ballot, proposed);',
@@ -276,7 +276,7 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'phase-1-asks-first-and-last-set',
     harm: 'A slot between two changes of the acceptors is decided twice.',
-    file: 'spec/log/leader.ts',
+    file: 'spec/multi-paxos/full/leader.ts',
     changes: [
       [
         'acceptorSets.every(({ quorums }) =>',
@@ -288,7 +288,7 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'confirm-compares-ballots-as-text',
     harm: 'The deposed leader serves a stale read.',
-    file: 'spec/log/reads.ts',
+    file: 'spec/multi-paxos/full/reads.ts',
     changes: [
       [
         "message.type !== 'confirm' || compareBallots(message.ballot, state.promised) < 0",
@@ -300,7 +300,7 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'null-snapshot-counts-as-absent',
     harm: 'A replica whose state machine has the state null serves a stale read.',
-    file: 'spec/log/snapshots.ts',
+    file: 'spec/multi-paxos/full/snapshots.ts',
     changes: [
       ['last,\n      machine: snapshotState,', 'last,\n      machine: snapshotState ?? state.machine,'],
     ],
@@ -316,7 +316,7 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'replica-keeps-256-sessions',
     harm: 'A command is applied twice.',
-    file: 'spec/log/state-machine.ts',
+    file: 'spec/multi-paxos/state-machine.ts',
     changes: [
       [
         '{ ...state.sessions, [client]: { number, reply } };',
@@ -328,14 +328,14 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'client-number-has-16-bits',
     harm: 'The commands of a busy client are taken for retries, and lost.',
-    file: 'spec/log/client.ts',
+    file: 'spec/multi-paxos/full/client.ts',
     changes: [['state.number + 1;', '(state.number % 0xffff) + 1;']],
     check: 'client',
   },
   {
     name: 'leader-serves-128-readers',
     harm: 'The reads of further clients are never served.',
-    file: 'spec/log/reads.ts',
+    file: 'spec/multi-paxos/full/reads.ts',
     changes: [
       [
         '>= number) return undefined;\n  const index',
@@ -347,21 +347,21 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'null-result-keeps-the-state',
     harm: 'A command that sets the state to null is lost.',
-    file: 'spec/log/state-machine.ts',
+    file: 'spec/multi-paxos/state-machine.ts',
     changes: [['machine: effect.state,', 'machine: effect.state ?? state.machine,']],
     check: 'stateMachine',
   },
   {
     name: 'empty-state-is-read-as-initial',
     harm: 'A read of the state 0 gets the initial state.',
-    file: 'spec/log/reads.ts',
+    file: 'spec/multi-paxos/full/reads.ts',
     changes: [['machine.query(state.machine,', 'machine.query(state.machine || machine.initial,']],
     check: 'stateMachine',
   },
   {
     name: 'snapshot-copies-an-array-as-an-object',
     harm: 'A replica that installs a snapshot has another state than its peer.',
-    file: 'spec/log/snapshots.ts',
+    file: 'spec/multi-paxos/full/snapshots.ts',
     changes: [
       [
         'to, last, machine, sessions,',
@@ -373,7 +373,7 @@ export const largeEdits: readonly LargeEdit[] = [
   {
     name: 'one-vote-without-changes',
     harm: 'Without `changesAfter`, which the proof assumes, a replica learns a value that is not chosen.',
-    file: 'spec/log/replica.ts',
+    file: 'spec/multi-paxos/full/replica.ts',
     changes: [['undefined) return quorums;', 'undefined) return { ...quorums, phase2: [[]] };']],
     check: 'replica',
   },

@@ -9,7 +9,7 @@ export const lockEdits: readonly RuleEdit[] = [
   {
     name: 'extra-tick-for-long-leases',
     wanted: 'a client that wastes less of its lease',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [
       [
         'Math.floor((lasts * RATES.slow) / RATES.fast)',
@@ -21,7 +21,7 @@ export const lockEdits: readonly RuleEdit[] = [
   {
     name: 'margin-capped',
     wanted: 'a bounded safety margin for long leases',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [
       [
         'Math.floor((lasts * RATES.slow) / RATES.fast)',
@@ -33,7 +33,7 @@ export const lockEdits: readonly RuleEdit[] = [
   {
     name: 'renewal-counted-from-reply',
     wanted: 'a full lease after each renewal, since the client held the lock all along',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [
       ['answered(state, token) {', 'answered(state, token, now) {'],
       ['since: state.asked,', "since: state.phase === 'renews' ? now : state.asked,"],
@@ -43,7 +43,7 @@ export const lockEdits: readonly RuleEdit[] = [
   {
     name: 'renewal-assumed-to-succeed',
     wanted: 'no gap in holding the lock while a renewal is in flight',
-    file: 'spec/log/locks/actors.ts',
+    file: 'spec/leases/locks/actors.ts',
     changes: [
       [
         'asked: event.now, requests',
@@ -55,56 +55,56 @@ export const lockEdits: readonly RuleEdit[] = [
   {
     name: 'any-reply-accepted',
     wanted: 'no bookkeeping of request names',
-    file: 'spec/log/locks/actors.ts',
+    file: 'spec/leases/locks/actors.ts',
     changes: [['reply.name === awaitedName', 'reply.name <= awaitedName']],
     outcome: { breaks: 'belief-is-within-lease' },
   },
   {
     name: 'two-values-alternate',
     wanted: 'values of a bounded size',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [['{request}`', '{request % 2}`']],
     outcome: { breaks: 'value-is-fresh' },
   },
   {
     name: 'release-matches-client',
     wanted: 'a client that can release a lock from before its restart',
-    file: 'spec/log/locks/machine.ts',
+    file: 'spec/leases/locks/machine.ts',
     changes: [['held?.by === command.by ?', "held?.by.split('.')[0] === command.by.split('.')[0] ?"]],
     outcome: { breaks: 'lease-expires' },
   },
   {
     name: 'renewal-takes-free-lock',
     wanted: 'no failed renewal when nobody else wants the lock',
-    file: 'spec/log/locks/machine.ts',
+    file: 'spec/leases/locks/machine.ts',
     changes: [[': held?.by !== by)', ': held !== null && held.by !== by)']],
     outcome: { breaks: 'lease-is-exclusive' },
   },
   {
     name: 'renewal-keeps-token',
     wanted: 'one token for each holder, so that a resource sees no change on renewal',
-    file: 'spec/log/locks/machine.ts',
+    file: 'spec/leases/locks/machine.ts',
     changes: [['const number = granted + 1;', 'const number = held ? granted : granted + 1;']],
     outcome: { breaks: 'token-counts-leases' },
   },
   {
     name: 'timer-rounded-down',
     wanted: 'timers that share a coarse clock',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [['state.since : now;', 'state.since : now - (now % 4);']],
     outcome: { breaks: 'end-is-timely' },
   },
   {
     name: 'ends-share-one-name',
     wanted: 'a constant name for the proposals of a node',
-    file: 'spec/log/locks/actors.ts',
+    file: 'spec/leases/locks/actors.ts',
     changes: [['{number}`, { op', '{name}`, { op']],
     outcome: { breaks: 'end-name-is-fresh' },
   },
   {
     name: 'long-leases-rounded-down',
     wanted: 'coarse timers for long leases',
-    file: 'spec/log/locks/machine.ts',
+    file: 'spec/leases/locks/machine.ts',
     changes: [
       ['lease: { number, lasts }', 'lease: { number, lasts: lasts < 10 ? lasts : lasts - (lasts % 3) }'],
     ],
@@ -113,21 +113,21 @@ export const lockEdits: readonly RuleEdit[] = [
   {
     name: 'eight-values-rotate',
     wanted: 'values of one digit',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [['{request}`', '{request % 8}`']],
     outcome: { breaks: 'value-is-fresh' },
   },
   {
     name: 'reply-matched-by-prefix',
     wanted: 'request names that may have a suffix',
-    file: 'spec/log/locks/actors.ts',
+    file: 'spec/leases/locks/actors.ts',
     changes: [['reply.name === awaitedName', 'awaitedName.startsWith(reply.name)']],
     outcome: { breaks: 'belief-is-within-lease' },
   },
   {
     name: 'larger-margin',
     wanted: 'more room for clocks that drift',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [['Math.floor((lasts * RATES.slow) / RATES.fast)', 'Math.floor(lasts / 2)']],
     outcome: {
       harmless: 'A client that stops relying on the lock earlier cannot overlap with the next holder.',

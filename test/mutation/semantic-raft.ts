@@ -323,7 +323,7 @@ export const onceEscapedEdits: readonly RuleEdit[] = [
   {
     name: 'margin-of-one-tick',
     wanted: 'a simpler safety margin, which is right for a lease of 3 ticks',
-    file: 'spec/log/locks/roles.ts',
+    file: 'spec/leases/locks/roles.ts',
     changes: [['Math.floor((lasts * RATES.slow) / RATES.fast)', 'lasts - 1']],
     outcome: { breaks: 'belief-is-within-lease' },
   },

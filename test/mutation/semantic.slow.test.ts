@@ -1,6 +1,6 @@
 /** Edits that a good engineer might make: each harmful edit breaks the lemma that is recorded with it. */
 import { describe, expect, test } from 'vitest';
-import { randomStatements } from '../../src/systems/suite/random-statements.ts';
+import { randomStatements } from '../../src/suite/random-statements.ts';
 import { budget, everyNth } from '../budget.ts';
 import { findBrokenLemma, findBrokenLemmaInRaftScripts, findBrokenLemmaInRandomRuns } from './lemmas.ts';
 import { applySemanticEdit, semanticEdits } from './semantic.ts';

@@ -33,11 +33,11 @@ export const inLearner = inFile('spec/learner.ts');
 export const inBallot = inFile('spec/ballot.ts');
 export const inProposal = inFile('spec/proposal.ts');
 export const inRole = inFile('spec/role.ts');
-export const inPlainAcceptor = inFile('spec/multi-paxos/acceptor.ts');
-export const inLeader = inFile('spec/multi-paxos/leader.ts');
-export const inReplica = inFile('spec/multi-paxos/replica.ts');
-const inMachine = inFile('spec/log/state-machine.ts');
-export const inFullAcceptor = inFile('spec/log/acceptor.ts');
+export const inPlainAcceptor = inFile('spec/multi-paxos/plain/acceptor.ts');
+export const inLeader = inFile('spec/multi-paxos/plain/leader.ts');
+export const inReplica = inFile('spec/multi-paxos/plain/replica.ts');
+const inMachine = inFile('spec/multi-paxos/state-machine.ts');
+export const inFullAcceptor = inFile('spec/multi-paxos/full/acceptor.ts');
 
 const IS_TOO_LOW = 'compareBallots(message.ballot, state.promised) < 0)';
 const acceptsAlso = (test: string) => [IS_TOO_LOW, `(!(${test}) && ${IS_TOO_LOW})`] as const;
@@ -119,11 +119,11 @@ export const HARMFUL_EDITS: Record<string, [name: string, edit: Edit, claim: str
   ],
   logAcceptor: [
     ['a promise starts one slot late', inFullAcceptor('const { ballot, first } = message;', 'const { ballot } = message; const first = message.first + 1;'), "rule 1b, given prepare: a promise repeats the request's `first`"],
-    ['a deposed leader is confirmed', ['spec/log/reads.ts', ...acceptsAlso('state.accepted.length > 4096')], 'rule confirm, given confirm: the model allows "Confirm a read"'],
+    ['a deposed leader is confirmed', ['spec/multi-paxos/full/reads.ts', ...acceptsAlso('state.accepted.length > 4096')], 'rule confirm, given confirm: the model allows "Confirm a read"'],
     ['votes over 64 KiB are not reported', inFullAcceptor('({ slot }) => slot >= first', '({ slot, value }) => slot >= first && value.length <= 65_536'), 'rule 1b, given prepare: the promise message is genuine'],
     ['a promise hides the truncation', inFullAcceptor('accepted, truncated }]', 'accepted, truncated: 0 }]'), 'rule 1b, given prepare: the promise message is genuine'],
     ['the truncation is not durable', inFullAcceptor(', truncated: true', ''), 'a crash: the acceptor knows what it has truncated'],
-    ['one slot too many is discarded', ['spec/log/snapshots.ts', 'state.accepted.filter(({ slot }) => slot > truncated)', 'state.accepted.filter(({ slot }) => slot > truncated + 1)'], 'rule forget, given truncated: the acceptor stores its last vote in each slot'],
+    ['one slot too many is discarded', ['spec/multi-paxos/full/snapshots.ts', 'state.accepted.filter(({ slot }) => slot > truncated)', 'state.accepted.filter(({ slot }) => slot > truncated + 1)'], 'rule forget, given truncated: the acceptor stores its last vote in each slot'],
   ],
 };
 
@@ -140,9 +140,9 @@ export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: str
   ['a loop over the keys of an input', 'acceptor', inBallot('  if (a.round !== b.round)', '  for (const name in a) if (a[name] < b[name]) return -1;\n  if (a.round !== b.round)'), 'whose order is unknown'],
   ['a session that may be inherited', 'plainReplicaOf', inMachine('Object.hasOwn(state.sessions, client)', 'Object.hasOwn(state.sessions, operation)'), 'Object.hasOwn has not found'],
   ['a large number where sums must be exact', 'plainReplicaOf', inMachine('applied: slot', 'applied: slot + 9007199254740991 - 9007199254740991'), 'could reach 2^53'],
-  ['a sum with Infinity', 'leader', ['spec/log/leader.ts', 'state.next > lastCoveredSlot(context, state)', 'state.next - lastCoveredSlot(context, state) > 0'], 'but found limit'],
-  ['a default under a field that may be absent', 'logAcceptor', ['spec/log/snapshots.ts', 'truncated } = message', 'truncated } = { changes: [], ...message }'], 'may or may not replace'],
-  ['a new field of the election settings', 'leader', ['spec/log/reads.ts', 'if (!members.every(', 'if (!context.election?.lease && !members.every('], 'the unknown field lease'],
+  ['a sum with Infinity', 'leader', ['spec/multi-paxos/full/leader.ts', 'state.next > lastCoveredSlot(context, state)', 'state.next - lastCoveredSlot(context, state) > 0'], 'but found limit'],
+  ['a default under a field that may be absent', 'logAcceptor', ['spec/multi-paxos/full/snapshots.ts', 'truncated } = message', 'truncated } = { changes: [], ...message }'], 'may or may not replace'],
+  ['a new field of the election settings', 'leader', ['spec/multi-paxos/full/reads.ts', 'if (!members.every(', 'if (!context.election?.lease && !members.every('], 'the unknown field lease'],
   ['a third family of quorums', 'learner', inLearner('context.quorums.phase2', 'context.quorums.fast ?? context.quorums.phase2'), 'the unknown field fast'],
   ['a method of the machine on another object', 'plainReplicaOf', inMachine('machine.apply(', '{ apply: machine.apply }.apply('), 'not called on the machine'],
   ['a loose comparison', 'learner', inLearner('a.value === b.value', 'a.value == b.value'), 'the operator =='],
@@ -176,7 +176,7 @@ export const REFUSED_EDITS: [name: string, role: string, edit: Edit, reason: str
   ['a `restart` that forgets', 'acceptor', inRole('{ ...role.initial, ...durable }', '{ ...durable, ...role.initial }'), 'has changed'],
   ['a `step` that forgets', 'acceptor', inRole('parse(role.state, after)', 'role.initial'), 'has changed'],
   ['a `parse` that changes values', 'acceptor', ['spec/parse.ts', 'entry.compiled.parse(value) as T', 'value as T'], 'has changed'],
-  ['a helper of `decide` that records another slot', 'plainReplicaOf', ['spec/log/reconfiguration.ts', 'withEntry(decided, entry);', 'withEntry(decided, { ...entry, slot: 1 });'], 'has changed'],
+  ['a helper of `decide` that records another slot', 'plainReplicaOf', ['spec/multi-paxos/reconfiguration.ts', 'withEntry(decided, entry);', 'withEntry(decided, { ...entry, slot: 1 });'], 'has changed'],
   ['another machine for `decide`', 'plainReplicaOf', inReplica('decide(machine, state', 'decide({ initial: 0, apply: () => state.votes.pop() }, state'), 'the method pop'],
   ['an unused callback that empties the reports', 'plainLeader', inLeader('  const lastReported =', '  const unused = reported.map(() => reported.splice(0));\n  const lastReported ='), 'the method splice'],
   ['a callback that depends on the order', 'plainAcceptor', inPlainAcceptor('({ slot }) => slot >= first', '({ slot }, index) => slot >= first && index < 1000'), 'a parameter without an argument'],

@@ -37,7 +37,7 @@ const EDITS: Record<string, [name: string, file: string, before: string, after: 
 describe.each(Object.entries(EDITS))('a harmful edit of %s', (role, edits) => {
   test('applies to the source', () => {
     for (const [, file, before, after] of edits) {
-      const path = `spec/log/${file}.ts`;
+      const path = `spec/multi-paxos/full/${file}.ts`;
       expect(readEdited([path, before, after])(path)).not.toBe(readEdited()(path));
     }
   });
@@ -45,7 +45,7 @@ describe.each(Object.entries(EDITS))('a harmful edit of %s', (role, edits) => {
   test.each(everyNth(edits, 4))('is not proved: %s', async (_name, file, before, after, claim) => {
     const obligations = new Obligations(
       ...findProof(role),
-      readEdited([`spec/log/${file}.ts`, before, after]),
+      readEdited([`spec/multi-paxos/full/${file}.ts`, before, after]),
     );
     let answer = 'unsat';
     for (const candidate of obligations.claims.filter((each) => each.claim === claim))

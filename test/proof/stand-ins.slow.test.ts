@@ -19,9 +19,9 @@ import {
   type Value,
 } from '../../scripts/proof/translator/values.ts';
 import { TRUSTED } from '../../scripts/proof/trusted.ts';
-import * as entries from '../../spec/log/entry.ts';
-import * as reconfiguration from '../../spec/log/reconfiguration.ts';
-import * as stateMachine from '../../spec/log/state-machine.ts';
+import * as entries from '../../spec/multi-paxos/entry.ts';
+import * as reconfiguration from '../../spec/multi-paxos/reconfiguration.ts';
+import * as stateMachine from '../../spec/multi-paxos/state-machine.ts';
 import { majorities } from '../../spec/quorum.ts';
 import { Choices } from '../../spec/verification/random/choices.ts';
 import {

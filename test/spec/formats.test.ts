@@ -11,7 +11,7 @@ import { SimulationReport } from '../../model-check/walks/simulation-report.ts';
 import { AcceptorState } from '../../spec/acceptor.ts';
 import { Ballot } from '../../spec/ballot.ts';
 import { LearnerState } from '../../spec/learner.ts';
-import { LogMessage } from '../../spec/log/message.ts';
+import { Message, Receive } from '../../spec/message.ts';
 import {
   ClientEvent,
   ClientState,
@@ -20,8 +20,8 @@ import {
   LogAcceptorState,
   ReplicaEvent,
   ReplicaState,
-} from '../../spec/log/states.ts';
-import { Message, Receive } from '../../spec/message.ts';
+} from '../../spec/multi-paxos/full/states.ts';
+import { LogMessage } from '../../spec/multi-paxos/message.ts';
 import { findMutant, mutated } from '../../spec/mutants/index.ts';
 import { Proposal } from '../../spec/proposal.ts';
 import { ProposerEvent, ProposerState } from '../../spec/proposer.ts';

@@ -11,7 +11,7 @@ import { everyNth } from '../budget.ts';
 
 const galleries = [
   ['paxos', '../../spec/mutants/'],
-  ['multi-paxos', '../../spec/log/mutants/'],
+  ['multi-paxos', '../../spec/multi-paxos/mutants/'],
   ['raft', '../../spec/raft/mutants/'],
 ] as const;
 

@@ -1,7 +1,7 @@
 /** The proof covers neither `majorities` nor the recipients of messages, and the random runs have small clusters. */
 import { expect, test } from 'vitest';
 import { fire, logRoles, majorities, paxosRoles } from '../../spec/index.ts';
-import { plainRoles } from '../../spec/log/model/plain-multi-paxos.ts';
+import { plainRoles } from '../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import type { Any } from '../model-check/untyped.ts';
 
 const listNames = (prefix: string, count: number) =>

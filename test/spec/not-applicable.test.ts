@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { multiPaxos } from '../../spec/log/model/multi-paxos.ts';
+import { multiPaxos } from '../../spec/multi-paxos/model/multi-paxos.ts';
 import { paxos } from '../../spec/single-decree/system.ts';
 
 test.each([

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { LogMessage } from '../../spec/log/message.ts';
-import { ReplicaState } from '../../spec/log/states.ts';
+import { ReplicaState } from '../../spec/multi-paxos/full/states.ts';
+import { LogMessage } from '../../spec/multi-paxos/message.ts';
 import { parse } from '../../spec/parse.ts';
 
 const outcome = (run: () => unknown) => {

@@ -1,15 +1,15 @@
 /** The random checks can fail, and explain a failure. `npm run check` runs them on the shipped roles. */
 import { describe, expect, test } from 'vitest';
 import { fire, logTopologyOf, topologyOf } from '../../spec/index.ts';
-import { leaseClockMutants } from '../../spec/log/lease-clock/mutants.ts';
-import { logMutants } from '../../spec/log/mutants/index.ts';
-import type { StateMachine } from '../../spec/log/state-machine.ts';
+import { leaseClockMutants } from '../../spec/leases/lease-clock/mutants.ts';
+import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
+import type { StateMachine } from '../../spec/multi-paxos/state-machine.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import type { ServerRule } from '../../spec/raft/states.ts';
 import { LemmaError, type Subjects, shippedSubjects } from '../../spec/verification/random/run.ts';
-import { checkRandomRuns } from '../../src/systems/suite/random-runs.ts';
-import { randomStatements } from '../../src/systems/suite/random-statements.ts';
-import { formatViolation } from '../../src/systems/suite/statement.ts';
+import { checkRandomRuns } from '../../src/suite/random-runs.ts';
+import { randomStatements } from '../../src/suite/random-statements.ts';
+import { formatViolation } from '../../src/suite/statement.ts';
 import { budget } from '../budget.ts';
 import type { Any } from '../model-check/untyped.ts';
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
 import { logRoles, multiPaxos, paxos, paxosRoles, plainMultiPaxos, raft } from '../../spec/index.ts';
-import { plainRoles } from '../../spec/log/model/plain-multi-paxos.ts';
+import { plainRoles } from '../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import { server } from '../../spec/raft/server.ts';
 import type { ServerState } from '../../spec/raft/states.ts';
 import { memberOf, recoveryClause, recoveryProperty } from '../../spec/shared/recovery.ts';

@@ -1,6 +1,6 @@
 /** Turns a module's page from TypeDoc into a list of folded exports, with the examples of "API by task". */
 import { readFileSync } from 'node:fs';
-import { escapeXml } from '../../../src/escape.ts';
+import { escapeXml } from '../../../src/support/escape.ts';
 import { slug } from './markdown.ts';
 import { root } from './paths.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { GALLERY_FOLDERS, type GalleryEntry, type GalleryResult } from '../../../scripts/gallery-entry.ts';
 import { describeGalleryConfiguration } from '../../../scripts/gallery-page.ts';
-import { logMutantTopics } from '../../../spec/log/mutants/index.ts';
+import { logMutantTopics } from '../../../spec/multi-paxos/mutants/index.ts';
 import { gallerySections } from '../../../spec/mutants/index.ts';
 import { electionMutants } from '../../../spec/raft/mutants/elections.ts';
 import { membershipMutants } from '../../../spec/raft/mutants/membership.ts';
@@ -11,8 +11,8 @@ import { readMutants } from '../../../spec/raft/mutants/reads.ts';
 import { replicationMutants } from '../../../spec/raft/mutants/replication.ts';
 import { snapshotMutants } from '../../../spec/raft/mutants/snapshots.ts';
 import type { MutantOf } from '../../../spec/shared/mutant.ts';
+import { formatCount } from '../../../src/support/words.ts';
 import { findSystem, type NamedSystem } from '../../../src/systems/registry.ts';
-import { formatCount } from '../../../src/words.ts';
 import { listed } from '../site/words.ts';
 import { root } from './paths.ts';
 

@@ -2,9 +2,9 @@
 import { posix } from 'node:path';
 import ts from 'typescript';
 import { parseSource } from '../../../scripts/pages/excerpt.ts';
-import { logTopologyOf, MultiPaxosConfiguration } from '../../../spec/log/model/configuration.ts';
-import { logRoles } from '../../../spec/log/model/multi-paxos.ts';
-import { logMutants } from '../../../spec/log/mutants/index.ts';
+import { logTopologyOf, MultiPaxosConfiguration } from '../../../spec/multi-paxos/model/configuration.ts';
+import { logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
+import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
 import type { MutantOf } from '../../../spec/shared/mutant.ts';
 import { PaxosConfiguration, topologyOf } from '../../../spec/single-decree/configuration.ts';
@@ -29,10 +29,10 @@ const PAXOS_ROLES = {
   learner: { file: 'spec/learner.ts', name: 'learner' },
 };
 const LOG_ROLES = {
-  acceptor: { file: 'spec/log/acceptor.ts', name: 'logAcceptor' },
-  leader: { file: 'spec/log/leader.ts', name: 'leader' },
-  replica: { file: 'spec/log/replica.ts', name: 'replicaOf' },
-  client: { file: 'spec/log/client.ts', name: 'client' },
+  acceptor: { file: 'spec/multi-paxos/full/acceptor.ts', name: 'logAcceptor' },
+  leader: { file: 'spec/multi-paxos/full/leader.ts', name: 'leader' },
+  replica: { file: 'spec/multi-paxos/full/replica.ts', name: 'replicaOf' },
+  client: { file: 'spec/multi-paxos/full/client.ts', name: 'client' },
 };
 const QUORUMS = { file: 'spec/quorum.ts', name: 'QuorumSystem' };
 

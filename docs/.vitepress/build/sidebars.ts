@@ -49,7 +49,7 @@ const reference: Section = {
   Reference: [...inDocs('cli', 'api', 'glossary'), API_INDEX, 'docs/gallery.md'],
   'Known mistakes, as tables': [
     'spec/mutants/README.md',
-    'spec/log/mutants/README.md',
+    'spec/multi-paxos/mutants/README.md',
     'spec/raft/mutants/README.md',
   ],
 };

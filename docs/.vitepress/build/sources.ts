@@ -1,7 +1,7 @@
 /** Copies the sources that the documents link to into the site, where the source viewer loads them. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { groupBy } from '../../../src/collections.ts';
+import { groupBy } from '../../../src/support/collections.ts';
 import { type AnnotatedFile, type Source, sourceDataPath } from '../site/source.ts';
 import { annotate, formatForPhones } from './annotations.ts';
 import { listMistakes } from './mistakes.ts';

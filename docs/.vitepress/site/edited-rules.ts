@@ -12,7 +12,7 @@ import { PaxosConfiguration, topologyOf } from '../../../spec/single-decree/conf
 import { belongsToBallot, createPaxosFacts } from '../../../spec/single-decree/facts.ts';
 import type { PaxosProperty } from '../../../spec/single-decree/properties.ts';
 import { paxos, paxosRoles } from '../../../spec/single-decree/system.ts';
-import { describeThrownValue, previewValue } from '../../../src/input-error.ts';
+import { describeThrownValue, previewValue } from '../../../src/support/input-error.ts';
 import { asProperty } from './answer.ts';
 import { PEOPLE } from './frame.ts';
 import { type Broken, brokenStory } from './story.ts';

@@ -1,8 +1,8 @@
 /** The legend under a run's diagram, which explains the notation with examples from that run. */
 import type { CounterexampleStep } from '../../../model-check/index.ts';
 import { type Ballot, showBallot } from '../../../spec/ballot.ts';
-import { READ } from '../../../spec/log/model/journal.ts';
-import { decodeCommand } from '../../../spec/log/state-machine.ts';
+import { READ } from '../../../spec/multi-paxos/model/journal.ts';
+import { decodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
 import { listed } from './words.ts';
 
 interface NamedActor {

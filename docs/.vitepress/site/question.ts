@@ -1,5 +1,5 @@
-import { InputError, previewValue } from '../../../src/input-error.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
+import { InputError, previewValue } from '../../../src/support/input-error.ts';
 import type { AnySystem, BuiltSystem, Recipe } from '../../../src/systems/registry.ts';
 import { buildSystem, findMutant } from '../../../src/systems/registry.ts';
 import twoPhaseCommit from '../../examples/two-phase-commit.ts';

@@ -1,8 +1,6 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
 import type { CounterexampleStep } from '../../../model-check/index.ts';
-import { truncateText } from '../../../src/brief.ts';
-import { escapeInvisible } from '../../../src/escape.ts';
 import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
 import { formatLink, parseLink } from '../../../src/runs/link.ts';
 import {
@@ -13,6 +11,8 @@ import {
   momentAfter,
   replay,
 } from '../../../src/runs/stepping.ts';
+import { truncateText } from '../../../src/support/brief.ts';
+import { escapeInvisible } from '../../../src/support/escape.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { barOf } from '../site/bar.ts';
 import { data as openings } from '../site/openings.data.ts';

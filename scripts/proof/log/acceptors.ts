@@ -49,7 +49,7 @@ const ACCEPTOR_ACTIONS = {
 };
 
 export const plainAcceptor: RoleProof = {
-  file: 'spec/multi-paxos/acceptor.ts',
+  file: 'spec/multi-paxos/plain/acceptor.ts',
   name: 'plainAcceptor',
   describedIn: 'scripts/proof/log/acceptors.ts',
   context: ['id', 'tells', 'nacks'],
@@ -66,7 +66,7 @@ export const plainAcceptor: RoleProof = {
 };
 
 export const fullAcceptor: RoleProof = {
-  file: 'spec/log/acceptor.ts',
+  file: 'spec/multi-paxos/full/acceptor.ts',
   name: 'logAcceptor',
   describedIn: 'scripts/proof/log/acceptors.ts',
   context: ['id', 'tells', 'nacks'],

@@ -3,9 +3,9 @@
  * `ChosenLog`, which shares no code with the rules. The state machine is the checker's, which appends.
  */
 import type { Ballot } from '../../../spec/ballot.ts';
-import type { SlotProposal } from '../../../spec/log/entry.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import type { LeaderEvent, LeaderState, ReplicaEvent } from '../../../spec/log/states.ts';
+import type { SlotProposal } from '../../../spec/multi-paxos/entry.ts';
+import type { LeaderEvent, LeaderState, ReplicaEvent } from '../../../spec/multi-paxos/full/states.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { majorities } from '../../../spec/quorum.ts';
 import type { Effect } from '../../../spec/role.ts';
 import { multiPaxos as theory } from '../../../spec/verification/proofs/multi-paxos-reads.ts';

@@ -11,7 +11,7 @@ import { forSlotsUpTo, getProposal, hasProposal, hasSlot, slotOf } from './chose
 
 const int = (value: Value): Formula => termOf(value, 'number');
 const getStateSchema = (program: Program): Schema =>
-  schemaOf(program.import('spec/log/states.ts', 'LeaderState'));
+  schemaOf(program.import('spec/multi-paxos/full/states.ts', 'LeaderState'));
 
 /** Says that the list has a proposal in the slot, and none there that is below the ballot. */
 export const hasNoLowerProposal = (proposals: List, slot: Formula, ballot: Formula, paths: Paths): Formula =>
@@ -99,8 +99,8 @@ function describeHighestKnownSlot(program: Program): Contract {
 export const LEADER_CONTRACTS: RoleProof['contracts'] = {
   file: 'scripts/proof/log/leader-contracts.ts',
   functions: {
-    'spec/log/leader.ts#highestReported': describeHighestReported,
-    'spec/log/leader.ts#markChosenUpTo': describeMarkChosenUpTo,
-    'spec/log/reads.ts#highestKnownSlot': describeHighestKnownSlot,
+    'spec/multi-paxos/full/leader.ts#highestReported': describeHighestReported,
+    'spec/multi-paxos/full/leader.ts#markChosenUpTo': describeMarkChosenUpTo,
+    'spec/multi-paxos/full/reads.ts#highestKnownSlot': describeHighestKnownSlot,
   },
 };

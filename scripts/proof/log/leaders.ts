@@ -65,7 +65,7 @@ function coupleBallot(state: Value, paths: Paths): Claims {
 }
 
 export const plainLeader: RoleProof = {
-  file: 'spec/multi-paxos/leader.ts',
+  file: 'spec/multi-paxos/plain/leader.ts',
   name: 'plainLeader',
   describedIn: 'scripts/proof/log/leaders.ts',
   context: ['id', 'acceptors', 'quorums', 'window'],
@@ -168,7 +168,7 @@ function createReadMove(action: string, message: Value, after: Value, read: Valu
 const IS_OWN_READ = '(= (proposer (read-ballot X)) id)';
 
 export const fullLeader: RoleProof = {
-  file: 'spec/log/leader.ts',
+  file: 'spec/multi-paxos/full/leader.ts',
   name: 'leader',
   describedIn: 'scripts/proof/log/leaders.ts',
   context: [...plainLeader.context, 'changesAfter', 'replicas', 'election'],

@@ -89,10 +89,10 @@ function describeApplyReady({ paths }: Program, stateSchema: Value): Contract {
 function describeLearnPendingSlots(program: Program): Contract {
   const { paths } = program;
   const options = ['LogDecision', 'LogReply', 'LogTruncated'].map((name) =>
-    schemaOf(program.import('spec/log/message.ts', name)),
+    schemaOf(program.import('spec/multi-paxos/message.ts', name)),
   );
   const effectSchema = struct({
-    state: schemaOf(program.import('spec/log/states.ts', 'ReplicaState')),
+    state: schemaOf(program.import('spec/multi-paxos/full/states.ts', 'ReplicaState')),
     send: arrayOf({ type: 'union', options }),
   });
   const isRight = (effect: Value): Claims => ({
@@ -119,7 +119,7 @@ const describeHasEntry = (): Contract => ({
 const FILE = 'scripts/proof/log/replicas.ts';
 
 export const plainReplica: RoleProof = {
-  file: 'spec/multi-paxos/replica.ts',
+  file: 'spec/multi-paxos/plain/replica.ts',
   name: 'plainReplicaOf',
   describedIn: FILE,
   machine: ANY_MACHINE,
@@ -128,9 +128,9 @@ export const plainReplica: RoleProof = {
   contracts: {
     file: FILE,
     functions: {
-      'spec/log/entry.ts#hasEntry': describeHasEntry,
-      'spec/log/state-machine.ts#applyReady': (program) =>
-        describeApplyReady(program, program.import('spec/multi-paxos/replica.ts', 'ReplicaState')),
+      'spec/multi-paxos/entry.ts#hasEntry': describeHasEntry,
+      'spec/multi-paxos/state-machine.ts#applyReady': (program) =>
+        describeApplyReady(program, program.import('spec/multi-paxos/plain/replica.ts', 'ReplicaState')),
     },
   },
   background: [NO_SESSIONS_AT_START, GHOST_HAS_LEARNED],
@@ -143,17 +143,17 @@ export const plainReplica: RoleProof = {
 
 export const fullReplica: RoleProof = {
   ...plainReplica,
-  file: 'spec/log/replica.ts',
+  file: 'spec/multi-paxos/full/replica.ts',
   name: 'replicaOf',
   context: [...plainReplica.context, 'acceptors', 'changesAfter', 'snapshots'],
   createSettings: createMembership,
   contracts: {
     file: FILE,
     functions: {
-      'spec/log/entry.ts#hasEntry': describeHasEntry,
-      'spec/log/state-machine.ts#applyReady': (program) =>
-        describeApplyReady(program, program.import('spec/log/state-machine.ts', 'Replicated')),
-      'spec/log/replica.ts#learnPendingSlots': describeLearnPendingSlots,
+      'spec/multi-paxos/entry.ts#hasEntry': describeHasEntry,
+      'spec/multi-paxos/state-machine.ts#applyReady': (program) =>
+        describeApplyReady(program, program.import('spec/multi-paxos/state-machine.ts', 'Replicated')),
+      'spec/multi-paxos/full/replica.ts#learnPendingSlots': describeLearnPendingSlots,
     },
   },
   background: [

@@ -1,8 +1,9 @@
 /** One run of the shipped roles in which every rule fires. A new rule needs a step here. */
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { logRoles } from '../../../spec/log/model/multi-paxos.ts';
-import { plainRoles } from '../../../spec/log/model/plain-multi-paxos.ts';
-import type { LeaderEvent, ReplicaEvent } from '../../../spec/log/states.ts';
+
+import type { LeaderEvent, ReplicaEvent } from '../../../spec/multi-paxos/full/states.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
+import { plainRoles } from '../../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import { majorities } from '../../../spec/quorum.ts';
 import { type Identity, type Role, step } from '../../../spec/role.ts';
 import {

@@ -1,6 +1,6 @@
 /**
  * Adds reads to the model of multi-paxos.ts. The proof follows the argument in the opening comment of
- * `log/reads.ts`. A `Read` is one request of a client in one ballot. The formulas name the slot *after* the read
+ * `full/reads.ts`. A `Read` is one request of a client in one ballot. The formulas name the slot *after* the read
  * index, which is the first slot that the reply may leave out.
  */
 import { areEmpty, isChosen, multiPaxosWithoutReads as log } from './multi-paxos.ts';

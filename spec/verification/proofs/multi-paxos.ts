@@ -106,7 +106,7 @@ const submit: Action = {
   next: { submitted: '(or (submitted v) (= v V))' },
 };
 
-/** Phase 1b, as in `log/acceptor.ts`: acceptor A promises ballot N, and reports on all slots from S on. */
+/** Phase 1b, as in `full/acceptor.ts`: acceptor A promises ballot N, and reports on all slots from S on. */
 const phase1b: Action = {
   name: 'Phase 1b',
   parameters: '(A Acceptor) (N Ballot) (S Slot)',
@@ -120,7 +120,7 @@ const phase1b: Action = {
 };
 
 /**
- * Phase 2a, as in `log/leader.ts`: the proposal (N, V) is issued in slot S, with the promises of the quorum Q.
+ * Phase 2a, as in `full/leader.ts`: the proposal (N, V) is issued in slot S, with the promises of the quorum Q.
  * The same promises serve every slot of the membership C. A leader may hold more promises than those of Q, so
  * the highest report may come from any acceptor.
  */
@@ -145,7 +145,7 @@ const phase2a: Action = {
   next: { accept: '(or (accept s n v) (and (= s S) (= n N) (= v V)))' },
 };
 
-/** Phase 2b, as in `log/acceptor.ts`: acceptor A accepts (N, V) in slot S, and overwrites its earlier vote. */
+/** Phase 2b, as in `full/acceptor.ts`: acceptor A accepts (N, V) in slot S, and overwrites its earlier vote. */
 const phase2b: Action = {
   name: 'Phase 2b',
   parameters: '(A Acceptor) (S Slot) (N Ballot) (V Value)',
@@ -159,7 +159,7 @@ const phase2b: Action = {
 
 const learn = { learned: '(or (learned r s v) (and (= r R) (= s S) (= v V)))' };
 
-/** As in `log/replica.ts`, replica R learns V in slot S from the votes of the quorum Q. */
+/** As in `full/replica.ts`, replica R learns V in slot S from the votes of the quorum Q. */
 const learnFromVotes: Action = {
   name: 'Learn from votes',
   parameters: '(R Replica) (S Slot) (N Ballot) (V Value) (C Membership) (Q Phase2Quorum)',
@@ -180,7 +180,7 @@ const learnFromDecision: Action = {
   next: learn,
 };
 
-/** As in `log/snapshots.ts`, replica R takes a snapshot, which stands for the values of the slots up to T. */
+/** As in `full/snapshots.ts`, replica R takes a snapshot, which stands for the values of the slots up to T. */
 const takeSnapshot: Action = {
   name: 'Take a snapshot',
   parameters: '(R Replica) (T Slot)',
@@ -208,7 +208,7 @@ const truncate: Action = {
 };
 
 /**
- * As in `log/reconfiguration.ts`, slot S gets the membership C of the previous slot P, as changed by the value
+ * As in `reconfiguration.ts`, slot S gets the membership C of the previous slot P, as changed by the value
  * V that some replica has learned α slots earlier. Nothing here keeps a slot from getting a second membership.
  */
 const deriveMembership: Action = {

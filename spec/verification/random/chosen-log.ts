@@ -3,9 +3,9 @@
  * after each slot. An entry carries its meaning next to its value, so the lemmas need not decode values.
  */
 import type { ActorId } from '../../ballot.ts';
-import type { Slot } from '../../log/entry.ts';
-import type { Change } from '../../log/reconfiguration.ts';
-import type { Command, Replicated } from '../../log/state-machine.ts';
+import type { Slot } from '../../multi-paxos/entry.ts';
+import type { Change } from '../../multi-paxos/reconfiguration.ts';
+import type { Command, Replicated } from '../../multi-paxos/state-machine.ts';
 import type { Value } from '../../proposal.ts';
 import { Choices, CLIENT_NAMES, type Scenario } from './choices.ts';
 import { chooseAcceptors, createMajorityElectorate, type Electorate } from './definitions.ts';

@@ -1,5 +1,5 @@
 /** Random commands for the key-value machine, whose replies and entries must be those of a plain `Map`. */
-import type { KeyValueCommand } from '../../log/key-value.ts';
+import type { KeyValueCommand } from '../../multi-paxos/key-value.ts';
 import { BATCH_CHARACTERS, type Choices } from './choices.ts';
 import { playMoves, type RandomCheck } from './run.ts';
 

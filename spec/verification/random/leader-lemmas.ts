@@ -3,9 +3,9 @@
  * and by the chosen log. leader.ts has the random environment.
  */
 import { type ActorId, type Ballot, showBallot } from '../../ballot.ts';
-import type { Slot } from '../../log/entry.ts';
-import type { LogMessage } from '../../log/message.ts';
-import type { LeaderContext, LeaderEvent, LeaderState } from '../../log/states.ts';
+import type { Slot } from '../../multi-paxos/entry.ts';
+import type { LeaderContext, LeaderEvent, LeaderState } from '../../multi-paxos/full/states.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
 import type { Proposal, Value } from '../../proposal.ts';
 import { type ChosenLog, KnownSlots, NO_OP_ENTRY } from './chosen-log.ts';
 import {

@@ -3,9 +3,9 @@
  * the chosen log in any order, and clients send commands and reads. The lemmas are in leader-lemmas.ts.
  */
 import type { ActorId } from '../../ballot.ts';
-import type { SlotProposal } from '../../log/entry.ts';
-import type { LogMessage } from '../../log/message.ts';
-import type { LeaderEvent } from '../../log/states.ts';
+import type { SlotProposal } from '../../multi-paxos/entry.ts';
+import type { LeaderEvent } from '../../multi-paxos/full/states.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
 import type { Value } from '../../proposal.ts';
 import { Choices, CLIENT_NAMES, listLookalikes, PROPOSER_NAMES } from './choices.ts';
 import { type ChosenLog, chooseLog } from './chosen-log.ts';

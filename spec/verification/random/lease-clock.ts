@@ -1,8 +1,8 @@
 /**
  * The lemmas of the lease clock on one node, with many epochs, large times, and checkpoints that arrive late
- * or twice. The model in ../log/lease-clock/ shows that rules of this kind end no lease early.
+ * or twice. The model in spec/leases/lease-clock/ shows that rules of this kind end no lease early.
  */
-import type { LeaseClock } from '../../log/lease-clock/rules.ts';
+import type { LeaseClock } from '../../leases/lease-clock/rules.ts';
 import type { Choices } from './choices.ts';
 import type { RandomCheck } from './run.ts';
 import { playMoves } from './run.ts';

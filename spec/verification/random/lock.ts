@@ -1,5 +1,5 @@
 /** The lemmas of a lock with leases, whose durations and numbers have many digits. */
-import type { Lock, LockCommand } from '../../log/locks/machine.ts';
+import type { Lock, LockCommand } from '../../leases/locks/machine.ts';
 import { Choices, listLookalikes } from './choices.ts';
 import { playMoves, type RandomCheck } from './run.ts';
 

@@ -1,7 +1,7 @@
 /** The lemmas of the log's acceptor, with its random environment. In each slot they are Lamport's actions. */
 import type { Ballot } from '../../ballot.ts';
-import type { Slot, SlotProposal } from '../../log/entry.ts';
-import type { LogMessage } from '../../log/message.ts';
+import type { Slot, SlotProposal } from '../../multi-paxos/entry.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
 import { BATCH_CHARACTERS, Choices, CLIENT_NAMES } from './choices.ts';
 import { isAbove, isAtLeast, isSameBallot } from './definitions.ts';
 import { type LogKind, playMoves, type RandomCheck, selectLogRoles, weightIfFull } from './run.ts';

@@ -1,8 +1,8 @@
 /** The requirements of the replicated log, judged from the messages of a whole run. log-runs.ts has the runs. */
 import { type ActorId, showBallot } from '../../ballot.ts';
-import type { Slot } from '../../log/entry.ts';
-import type { LogMessage } from '../../log/message.ts';
-import type { ReplicaState } from '../../log/states.ts';
+import type { Slot } from '../../multi-paxos/entry.ts';
+import type { ReplicaState } from '../../multi-paxos/full/states.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
 import type { Value } from '../../proposal.ts';
 import { type ChosenLog, type Entry, NO_OP_ENTRY } from './chosen-log.ts';
 import { isQuorum } from './definitions.ts';

@@ -3,7 +3,7 @@
  * acceptors. As in the store, each replica counts the votes and informs leaders.
  */
 import type { ActorId } from '../../ballot.ts';
-import type { LogMessage } from '../../log/message.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
 import { Choices, PROPOSER_NAMES } from './choices.ts';
 import { ChosenLog, createChangeEntry, createCommandEntry, type Entry } from './chosen-log.ts';
 import { chooseAcceptors, chooseStoredBallot } from './definitions.ts';

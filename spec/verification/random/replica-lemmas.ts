@@ -3,9 +3,9 @@
  * the chosen log. replica.ts has the random environment.
  */
 import { type ActorId, showBallot } from '../../ballot.ts';
-import type { Slot } from '../../log/entry.ts';
-import type { LogMessage } from '../../log/message.ts';
-import type { ReplicaContext, ReplicaEvent, ReplicaState } from '../../log/states.ts';
+import type { Slot } from '../../multi-paxos/entry.ts';
+import type { ReplicaContext, ReplicaEvent, ReplicaState } from '../../multi-paxos/full/states.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
 import { type ChosenLog, KnownSlots } from './chosen-log.ts';
 import { isQuorum } from './definitions.ts';
 import { type Run, selectByType } from './run.ts';

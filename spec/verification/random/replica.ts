@@ -3,9 +3,9 @@
  * in any order. The lemmas are in replica-lemmas.ts.
  */
 import type { ActorId, Ballot } from '../../ballot.ts';
-import type { Slot } from '../../log/entry.ts';
-import type { LogMessage } from '../../log/message.ts';
-import type { ReplicaEvent } from '../../log/states.ts';
+import type { Slot } from '../../multi-paxos/entry.ts';
+import type { ReplicaEvent } from '../../multi-paxos/full/states.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
 import { Choices, CLIENT_NAMES, listLookalikes } from './choices.ts';
 import { chooseLog, createCommandEntry } from './chosen-log.ts';
 import { chooseBallotAbove, chooseBallotsBelow, isQuorum } from './definitions.ts';

@@ -1,20 +1,20 @@
 /** Runs the shipped roles step by step, records the run, and ends it when a lemma is violated. */
 import type { Ballot } from '../../ballot.ts';
-import { electionTimeoutFactor } from '../../log/election.ts';
-import { keyValue } from '../../log/key-value.ts';
 import {
   INITIAL_LEASE_CLOCK,
   type LeaseClock,
   type LeaseClockRules,
   leaseClockRules,
-} from '../../log/lease-clock/rules.ts';
-import { execute as executeLockCommand } from '../../log/locks/machine.ts';
-import type { LogMessage } from '../../log/message.ts';
-import { type LogRoles, logRoles } from '../../log/model/multi-paxos.ts';
-import { plainRoles } from '../../log/model/plain-multi-paxos.ts';
-import { type ReplicaRole, replicaOf } from '../../log/replica.ts';
-import type { StateMachine } from '../../log/state-machine.ts';
+} from '../../leases/lease-clock/rules.ts';
+import { execute as executeLockCommand } from '../../leases/locks/machine.ts';
 import type { Message } from '../../message.ts';
+import { electionTimeoutFactor } from '../../multi-paxos/full/election.ts';
+import { type ReplicaRole, replicaOf } from '../../multi-paxos/full/replica.ts';
+import { keyValue } from '../../multi-paxos/key-value.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
+import { type LogRoles, logRoles } from '../../multi-paxos/model/multi-paxos.ts';
+import { plainRoles } from '../../multi-paxos/model/plain-multi-paxos.ts';
+import type { StateMachine } from '../../multi-paxos/state-machine.ts';
 import { parse } from '../../parse.ts';
 import { majorities, type QuorumSystem } from '../../quorum.ts';
 import type { RaftMessage } from '../../raft/message.ts';

@@ -2,8 +2,8 @@
  * Random runs of two replicas with an arbitrary state machine. The other checks use a machine whose state is a
  * growing string, so they would miss a rule that mistakes the state 0 for none, or merges two objects.
  */
-import type { LogMessage } from '../../log/message.ts';
-import type { StateMachine } from '../../log/state-machine.ts';
+import type { LogMessage } from '../../multi-paxos/message.ts';
+import type { StateMachine } from '../../multi-paxos/state-machine.ts';
 import { AWKWARD_VALUES, BATCH_CHARACTERS, Choices } from './choices.ts';
 import { createCommandEntry } from './chosen-log.ts';
 import { createMajorityElectorate } from './definitions.ts';

@@ -1,9 +1,9 @@
 /** Starts the process that serves as the fresh realm of a user's module (see model-check/gateway/fresh-realm.ts). */
 import { fork } from 'node:child_process';
 import { type Recordings, SystemError, type Warning } from '../../../model-check/internal.ts';
-import { describeThrownValue } from '../../input-error.ts';
-import type { Selection } from '../../select-system.ts';
+import { describeThrownValue } from '../../support/input-error.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
+import type { Selection } from '../select-system.ts';
 import type { PlayedActor } from './stand-ins.ts';
 import { answerImportQuestions } from './vitest.ts';
 

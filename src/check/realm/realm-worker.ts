@@ -7,9 +7,9 @@ import {
   type Warning,
   withFirstBuild,
 } from '../../../model-check/internal.ts';
-import { describeThrownValue } from '../../input-error.ts';
-import { selectSystem } from '../../select-system.ts';
+import { describeThrownValue } from '../../support/input-error.ts';
 import { provideOwnPackage } from '../../workers/own-package.ts';
+import { selectSystem } from '../select-system.ts';
 import type { RealmRequest, RealmResult } from './fresh-realm.ts';
 import { HostTraps } from './host-traps.ts';
 import { findViteOfTest, importWithVite } from './vitest.ts';

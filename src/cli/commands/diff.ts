@@ -16,10 +16,10 @@ import { withStartedRoles } from '../../conformance/paxos/startup.ts';
 import { buildMealyMachines } from '../../conformance/paxos/vectors/machine.ts';
 import type { ExternalRole } from '../../conformance/programs/role.ts';
 import { showAnyMessage, showInput } from '../../conformance/programs/show.ts';
-import { InputError } from '../../input-error.ts';
 import { colors as pc } from '../../report/colors.ts';
 import { print, printJson } from '../../report/terminal.ts';
-import { formatInteger } from '../../words.ts';
+import { InputError } from '../../support/input-error.ts';
+import { formatInteger } from '../../support/words.ts';
 import { loadRequestedSystem } from '../load-system.ts';
 import { PAXOS_PROGRAM_ROLES, toFlagName } from '../options.ts';
 import {

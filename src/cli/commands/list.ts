@@ -1,9 +1,10 @@
 /** `synod list`: prints the names of the built-in systems, and of their properties, rules and mutants. */
-import { groupBy } from '../../collections.ts';
-import { InputError, previewValue } from '../../input-error.ts';
-import { findMatchingName, listNamesWithSuggestion } from '../../names.ts';
+
 import { colors as pc } from '../../report/colors.ts';
 import { print, printJson } from '../../report/terminal.ts';
+import { groupBy } from '../../support/collections.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
+import { findMatchingName, listNamesWithSuggestion } from '../../support/names.ts';
 import { systems as allSystems, type NamedSystem } from '../../systems/registry.ts';
 
 /** Collects everything that can be named on the command line. `--json` prints the result as it is. */

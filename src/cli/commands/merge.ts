@@ -1,8 +1,8 @@
 import { MergeError, mergeSimulations, SimulationReport } from '../../../model-check/index.ts';
-import { InputError, parseInput } from '../../input-error.ts';
-import { readJsonLines } from '../../read-input.ts';
 import { formatReportLines } from '../../report/print.ts';
 import { print, printJson } from '../../report/terminal.ts';
+import { InputError, parseInput } from '../../support/input-error.ts';
+import { readJsonLines } from '../../support/read-input.ts';
 import { placeInFile } from '../files.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import { rebuildReportedSystem } from './replay.ts';

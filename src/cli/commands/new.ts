@@ -6,9 +6,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { InputError } from '../../input-error.ts';
 import { print } from '../../report/terminal.ts';
-import { shellQuote } from '../../shell-quote.ts';
+import { InputError } from '../../support/input-error.ts';
+import { shellQuote } from '../../support/shell-quote.ts';
 import { provideOwnPackage } from '../../workers/own-package.ts';
 import { assertWritable, writeOutputFile } from '../files.ts';
 import { findPackageFile } from '../package-file.ts';

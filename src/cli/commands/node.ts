@@ -5,13 +5,13 @@
 import { writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { InputError } from '../../input-error.ts';
 import { AddressError } from '../../node/net/listen.ts';
 import { StorageError, StorageUnavailable } from '../../node/ports/interfaces.ts';
 import { isWorldReadable } from '../../node/storage/permissions.ts';
 import { printError } from '../../report/terminal.ts';
 import { readConfig } from '../../store/node/config.ts';
 import { runNode } from '../../store/server.ts';
+import { InputError } from '../../support/input-error.ts';
 import { assertNotNodeData } from '../files.ts';
 
 /** The secret fields of a configuration. The logger redacts them, in case a configuration is ever logged. */

@@ -24,7 +24,7 @@ import { Self } from '../../conformance/programs/protocol.ts';
 import { type Replay, replayOnAny, replayOnPrograms } from '../../conformance/programs/replay.ts';
 import { withPrograms } from '../../conformance/programs/system.ts';
 import { findScenario, replayRaftServers } from '../../conformance/raft/replay.ts';
-import { InputError, type PlaceFormatter, parseInput } from '../../input-error.ts';
+import { InputError, type PlaceFormatter, parseInput } from '../../support/input-error.ts';
 import type { RunOptions } from '../run-options.ts';
 import { getCommandsByRole } from './external.ts';
 

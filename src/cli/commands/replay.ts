@@ -28,8 +28,6 @@ import { DEFAULT_CALL_LIMITS } from '../../conformance/programs/limits.ts';
 import { filterProgramActors } from '../../conformance/programs/program.ts';
 import type { Replay } from '../../conformance/programs/replay.ts';
 import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
-import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../input-error.ts';
-import { describeInputPath, readJson } from '../../read-input.ts';
 import { formatCounterexampleLines } from '../../report/counterexample.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import {
@@ -39,8 +37,10 @@ import {
   toComparisonKey,
 } from '../../runs/follow.ts';
 import { confirmLivenessViolation } from '../../runs/liveness.ts';
+import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../support/input-error.ts';
+import { describeInputPath, readJson } from '../../support/read-input.ts';
+import { formatCount } from '../../support/words.ts';
 import { type AnySystem, buildSystem } from '../../systems/registry.ts';
-import { formatCount } from '../../words.ts';
 import { placeInFile } from '../files.ts';
 import { isModulePath, loadModuleFromReport, RecordedParameters, withModuleErrors } from '../module.ts';
 import { listProgramRoles, toFlagName } from '../options.ts';

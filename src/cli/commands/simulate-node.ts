@@ -4,8 +4,6 @@
  * that fails in the same way. The simulator itself is in src/store/simulation/.
  */
 import { createHash } from 'node:crypto';
-import { toJsonLine } from '../../escape.ts';
-import { InputError, previewValue } from '../../input-error.ts';
 import { type OutputOptions, withInterruptibleProgress } from '../../report/progress.ts';
 import { holdsSymbol, incompleteSymbol, violatedSymbol } from '../../report/tables.ts';
 import { print, printJson } from '../../report/terminal.ts';
@@ -19,7 +17,9 @@ import { generatePlan, type SimulationPlan } from '../../store/simulation/plan.t
 import type { NodeSimulationReport } from '../../store/simulation/report.ts';
 import { shrinkPlan } from '../../store/simulation/shrink.ts';
 import { type SimulationResult, simulatePlan, UNDECIDED } from '../../store/simulation/simulate.ts';
-import { formatInteger } from '../../words.ts';
+import { toJsonLine } from '../../support/escape.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
+import { formatInteger } from '../../support/words.ts';
 import { assertWritable, writeOutputFile } from '../files.ts';
 import { parseInteger } from '../quantities.ts';
 import { requireWritableHistoryPage, writeHistoryPage } from './history.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { InputError } from '../../input-error.ts';
+import { InputError } from '../../support/input-error.ts';
 
 /**
  * Finds the built documentation site. The package root is two or three levels up, depending on whether this

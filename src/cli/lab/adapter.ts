@@ -1,7 +1,7 @@
-/** The Go files of the lab adapter (src/cli/lab/go/), and their copy in a student's folder. */
+/** The Go files of the lab adapter (src/lab-adapter/), and their copy in a student's folder. */
 import { lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { InputError } from '../../input-error.ts';
+import { InputError } from '../../support/input-error.ts';
 import { makeFolder, withWriteErrors } from '../files.ts';
 import { findPackageFile } from '../package-file.ts';
 import type { Solution } from './solution.ts';
@@ -12,7 +12,7 @@ export const ADAPTER_FOLDER = 'synod';
 /** The import of the solution in the adapter's main_test.go. */
 const SOLUTION_IMPORT = 'raft "6.5840/raft"';
 
-const findSourceFolder = () => findPackageFile('src/cli/lab/go') as string;
+const findSourceFolder = () => findPackageFile('src/lab-adapter') as string;
 
 export const readAdapterFile = (name: string): string => readFileSync(join(findSourceFolder(), name), 'utf8');
 

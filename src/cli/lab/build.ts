@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { InputError } from '../../input-error.ts';
+import { InputError } from '../../support/input-error.ts';
 import { withWriteErrors } from '../files.ts';
 import { VIOLATION_LINE } from './cause.ts';
 import { assertRecentGo, compile, MAX_SHOWN_LINES, PROGRAM, printOutput } from './compile.ts';
@@ -18,7 +18,7 @@ const PROBE_TIMEOUT_MS = 120_000;
  * so that reports and lock files are the same in each run.
  */
 export const SERVER_COMMAND = '"$SYNOD_LAB/server"';
-/** Starts the server in the adapter's mode for walks. See src/cli/lab/go/walks.go. */
+/** Starts the server in the adapter's mode for walks. See src/lab-adapter/walks.go. */
 export const WALK_COMMAND = `SYNOD_LAB_WALK=on ${SERVER_COMMAND}`;
 /** The mode for walks in which no two runs share a state. It is slower, but works with any hidden state. */
 export const EXACT_WALK_COMMAND = `SYNOD_LAB_HISTORY=exact ${WALK_COMMAND}`;
@@ -37,7 +37,7 @@ exec ./${PROGRAM} 3>&1 >/dev/null
 /** The exit statuses with which a shell says that it cannot execute a program, or cannot find it. */
 const SHELL_FAILURES: readonly (number | null)[] = [126, 127];
 
-/** What the adapter has learned from a run without failures. See src/cli/lab/go/probe.go. */
+/** What the adapter has learned from a run without failures. See src/lab-adapter/probe.go. */
 const ProbeSummary = z.object({
   log: z.string(),
   commit: z.string(),

@@ -1,7 +1,7 @@
 /** Finds out from the output of the adapter's process why that process has ended. */
 import { splitQuotedStderr } from '../../conformance/programs/stderr.ts';
 
-/** Matches the line that `reportViolation` in src/cli/lab/go/process.go prints. */
+/** Matches the line that `reportViolation` in src/lab-adapter/process.go prints. */
 export const VIOLATION_LINE = /\bsynod-violation: (.*)/;
 /** Matches the line with which Go's runtime ends a process, without the note that the package testing adds. */
 const PANIC_LINE = /\b(?:panic|fatal error): (.*?)(?: \[recovered.*)?$/m;

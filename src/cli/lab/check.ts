@@ -6,7 +6,7 @@ import {
   type WalkPlan,
 } from '../../conformance/raft/scenarios.ts';
 import { printToStderr } from '../../report/terminal.ts';
-import { formatInteger } from '../../words.ts';
+import { formatInteger } from '../../support/words.ts';
 import { hasExplicitBounds, runServers } from '../commands/servers.ts';
 import type { CheckRequest } from '../request.ts';
 import { type BuiltServer, EXACT_WALK_COMMAND, WALK_COMMAND } from './build.ts';

@@ -1,20 +1,20 @@
 /**
- * `synod lab`: checks a solution of the Raft lab of MIT 6.5840 through the adapter in src/cli/lab/go/. See
+ * `synod lab`: checks a solution of the Raft lab of MIT 6.5840 through the adapter in src/lab-adapter/. See
  * docs/mit-lab.md.
  */
 import { join } from 'node:path';
 import { z } from 'zod';
 import { Counterexample } from '../../../model-check/internal.ts';
 import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
-import { InputError, parseInput, previewValue } from '../../input-error.ts';
-import { parseJson } from '../../json.ts';
-import { requirePosix } from '../../posix.ts';
-import { describeInputPath, readText } from '../../read-input.ts';
 import { colors } from '../../report/colors.ts';
 import { explainSteps } from '../../report/counterexample.ts';
 import { print, printToStderr } from '../../report/terminal.ts';
-import { shellQuote } from '../../shell-quote.ts';
-import { formatCount } from '../../words.ts';
+import { InputError, parseInput, previewValue } from '../../support/input-error.ts';
+import { parseJson } from '../../support/json.ts';
+import { requirePosix } from '../../support/posix.ts';
+import { describeInputPath, readText } from '../../support/read-input.ts';
+import { shellQuote } from '../../support/shell-quote.ts';
+import { formatCount } from '../../support/words.ts';
 import { placeInFile } from '../files.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import { buildCheckRequest } from '../request.ts';

@@ -5,8 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { InputError } from '../../input-error.ts';
 import { printToStderr } from '../../report/terminal.ts';
+import { InputError } from '../../support/input-error.ts';
 import { ADAPTER_FOLDER, isInstalled, listChangedFiles, renderAdapter } from './adapter.ts';
 import { adaptSources, enableDebugOutput } from './edits.ts';
 import type { Solution } from './solution.ts';

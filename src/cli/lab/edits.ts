@@ -2,14 +2,14 @@
 import { ADAPTER_FOLDER, readAdapterFile } from './adapter.ts';
 import type { Solution } from './solution.ts';
 
-/** The package that takes the place of `sync`, relative to the solution. See src/cli/lab/go/sync/sync.go. */
+/** The package that takes the place of `sync`, relative to the solution. See src/lab-adapter/sync/sync.go. */
 const SYNC_PACKAGE = `${ADAPTER_FOLDER}/sync`;
 
 /** Matches `"sync"` where it starts a line or an import, and captures what precedes it, such as an alias. */
 const SYNC_IMPORT =
   /^([ \t]*(?:import[ \t]*\(?[ \t]*)?(?:[\w.]+[ \t]+)??)"sync"(?=[ \t]*(?:[;)\r]|\/\/|$))/gm;
 
-/** Matches the head of a loop that has at most a condition. See src/cli/lab/go/pace/pace.go. */
+/** Matches the head of a loop that has at most a condition. See src/lab-adapter/pace/pace.go. */
 const LOOP_HEAD = /^([ \t]*)for\b(?![^{\n]*\brange\b)([^;{\n]*)\{(?=\s*(?:\/\/|$))/gm;
 
 /** From 2026 on, this function calls the tester's process, which does not exist here. */

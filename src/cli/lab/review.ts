@@ -3,8 +3,8 @@
 import { withRemarks } from '../../conformance/programs/plan/scope.ts';
 import { CHANGED_RESPONSE } from '../../conformance/programs/show.ts';
 import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
-import { InputError } from '../../input-error.ts';
 import type { AnyReport } from '../../report/rows.ts';
+import { InputError } from '../../support/input-error.ts';
 import type { ProgramFinding } from '../commands/servers.ts';
 import { listChangedFiles } from './adapter.ts';
 import type { ProbeSummary } from './build.ts';

@@ -1,16 +1,16 @@
 /** Describes the steps of a counterexample with the solution's own names of RPCs and fields. */
 import { z } from 'zod';
 import type { CounterexampleStep } from '../../../model-check/internal.ts';
-import { formatCount } from '../../words.ts';
+import { formatCount } from '../../support/words.ts';
 
-/** The fields of `message` in src/cli/lab/go/messages.go that every RPC has. `raw` is the solution's struct. */
+/** The fields of `message` in src/lab-adapter/messages.go that every RPC has. `raw` is the solution's struct. */
 const Request = z.object({ to: z.array(z.string()), method: z.string(), call: z.string(), raw: z.string() });
 const Reply = z.object({ of: z.string(), raw: z.string() });
 const Event = z.discriminatedUnion('type', [
   z.object({ type: z.literal('receive'), message: z.looseObject({ from: z.string() }) }),
   z.object({ type: z.literal('fail'), call: z.string() }),
 ]);
-/** The content of a snapshot. See src/cli/lab/go/service.go. */
+/** The content of a snapshot. See src/lab-adapter/service.go. */
 const Snapshot = z.object({ Index: z.int(), Commands: z.array(z.string().nullable()) });
 
 /** These fields tell the states of a server apart, but would only repeat the steps, with hashes for names. */

@@ -1,7 +1,7 @@
 /** Finds a solution of the Raft lab of MIT 6.5840, and works out how Go can import it. See docs/mit-lab.md. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { InputError } from '../../input-error.ts';
+import { InputError } from '../../support/input-error.ts';
 
 /** The places of the lab's Raft package, relative to a folder that a student is likely to name. */
 const RAFT_FOLDERS = ['.', 'raft', 'raft1', 'src/raft', 'src/raft1'];

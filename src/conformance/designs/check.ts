@@ -7,7 +7,7 @@
 
 import type { Report, SimulationOptions, SimulationReport } from '../../../model-check/index.ts';
 import { linksOf } from '../../../model-check/internal.ts';
-import { groupBy } from '../../collections.ts';
+import { groupBy } from '../../support/collections.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { checkPrograms, type ExploreSystem } from '../programs/check.ts';
 import type { CallOptions, ExternalCheckOptions } from '../programs/limits.ts';

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { canonical } from '../../../model-check/internal.ts';
-import { previewValue, zodToInputError } from '../../input-error.ts';
+import { previewValue, zodToInputError } from '../../support/input-error.ts';
 import type { LineResponse } from '../programs/child.ts';
 import { parseExactJson } from '../programs/exact-json.ts';
 import type { OutputLine } from '../programs/output-lines.ts';

@@ -1,7 +1,7 @@
 /** The check behind `synod check multi-paxos --server`. */
 import { z } from 'zod';
 import type { Warning } from '../../../model-check/internal.ts';
-import { formatCount } from '../../words.ts';
+import { formatCount } from '../../support/words.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { withRemarks } from '../programs/plan/scope.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';

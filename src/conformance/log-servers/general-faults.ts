@@ -2,7 +2,7 @@
  * Walks that stage no race. In each turn, one server tries to lead and to decide commands, while directed links pause
  * and resume. A turn may end at any message, so that elections and proposals overlap.
  */
-import { groupBy } from '../../collections.ts';
+import { groupBy } from '../../support/collections.ts';
 import { Group, listServers, majorityOf } from './group.ts';
 import { drawRates, type Nemesis, type Sends } from './nemesis.ts';
 

@@ -8,7 +8,7 @@ import {
   type Send,
   type StepEvent,
 } from '../../../model-check/internal.ts';
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import { inferRule } from '../programs/infer-rule.ts';
 import { type AnyMessage, type ExternalResponse, eventToInput } from '../programs/local-state.ts';
 import { ProgramError } from '../programs/protocol-client.ts';

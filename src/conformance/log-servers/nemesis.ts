@@ -3,7 +3,7 @@
  * need no timer of a particular name, so that batches and ticks meet the same situations as named timers.
  */
 import type { RandomStream } from '../../../model-check/internal.ts';
-import { groupBy } from '../../collections.ts';
+import { groupBy } from '../../support/collections.ts';
 import { countDecisions, listServers, type ServerRun, sortByLastReceipt } from './group.ts';
 import type { ServerEvent } from './protocol.ts';
 

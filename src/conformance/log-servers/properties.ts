@@ -1,6 +1,6 @@
 /** The safety properties of Multi-Paxos servers. Messages are opaque, so the properties read only the decisions. */
 import { isSameJson } from '../../../model-check/internal.ts';
-import { previewValue } from '../../input-error.ts';
+import { previewValue } from '../../support/input-error.ts';
 import type { ObservedServer } from './protocol.ts';
 
 export type ServerView = Pick<ObservedServer, 'decided' | 'revised' | 'commandCount'>;

@@ -9,8 +9,8 @@ import type {
   SimulationOptions,
   Warning,
 } from '../../../model-check/internal.ts';
-import { sumOf, withoutUndefined } from '../../collections.ts';
-import { formatCount } from '../../words.ts';
+import { sumOf, withoutUndefined } from '../../support/collections.ts';
+import { formatCount } from '../../support/words.ts';
 import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
 import { ChildProgram } from '../programs/child.ts';
 import { type CheckLimits, createCheckLimits } from '../programs/limits.ts';

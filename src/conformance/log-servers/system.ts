@@ -1,7 +1,7 @@
 /** The system in which external Multi-Paxos servers get commands, timers and crashes. */
 import type { Break, Envelope, LocalStep, System } from '../../../model-check/internal.ts';
-import { toTruncatedJson } from '../../brief.ts';
-import { previewValue } from '../../input-error.ts';
+import { toTruncatedJson } from '../../support/brief.ts';
+import { previewValue } from '../../support/input-error.ts';
 import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
 import { createLossyLinks } from '../raft/links.ts';

@@ -3,8 +3,8 @@
  * `ours` refer to Synod's role, and `theirs` to the program.
  */
 import { canonical } from '../../../model-check/internal.ts';
-import { getOrAdd } from '../../collections.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import type { AnyMessage, ExternalResponse, Input, LocalState } from '../programs/local-state.ts';
 import { groupCallsByState } from '../programs/reachable-calls.ts';
 import type { ExternalRole } from '../programs/role.ts';

@@ -2,7 +2,7 @@
  * Generates the test vectors of `synod vectors multi-paxos` (see docs/vectors.md). Each vector is what one of Synod's
  * actors does in a large run of the check, so the vectors have the same faults, and only inputs that are possible.
  */
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { Feature, HelloResponse, PROTOCOL_VERSION } from '../programs/protocol.ts';
 import type { ProbedProgram } from './runs/features.ts';
 import { NumberedRun } from './runs/numbered-run.ts';

@@ -3,7 +3,7 @@
  * for example `{ 'time-out': 1 }`. The counts are kept in the actor's state, in an extra field `taken`. That
  * field is removed before the program is called. The state of a program without budgets is left as it is.
  */
-import { previewValue } from '../../input-error.ts';
+import { previewValue } from '../../support/input-error.ts';
 import type { Program, StateWithStepCounts } from './program.ts';
 
 type Budgets = Program['budgets'];

@@ -2,7 +2,7 @@
  * Builds the calls that make an external program take a transition. A stateless program needs one call. A
  * stateful program must first be reset, and then be given the path to the state again.
  */
-import { groupBy } from '../../collections.ts';
+import { groupBy } from '../../support/collections.ts';
 import {
   type ExternalResponse,
   type Input,

@@ -1,4 +1,4 @@
-import { countMembersInText } from '../../json.ts';
+import { countMembersInText } from '../../support/json.ts';
 
 /**
  * A parsed value, or the reason why the text was rejected. `problem` completes the sentence "The line ...".

@@ -1,5 +1,5 @@
-import { InputError, previewValue } from '../../input-error.ts';
-import { findMatchingName, listNamesWithSuggestion } from '../../names.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
+import { findMatchingName, listNamesWithSuggestion } from '../../support/names.ts';
 
 /**
  * Returns the exact names of the lemmas to skip, or undefined if there are none.

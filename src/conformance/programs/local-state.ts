@@ -6,9 +6,9 @@
  */
 import { canonical, type LocalStep, type System } from '../../../model-check/internal.ts';
 import type { Effect, LogMessage, Message, ProposerEvent } from '../../../spec/index.ts';
-import type { Replicated } from '../../../spec/log/state-machine.ts';
-import type { LeaderEvent, ReplicaEvent } from '../../../spec/log/states.ts';
-import { memoize } from '../../collections.ts';
+import type { LeaderEvent, ReplicaEvent } from '../../../spec/multi-paxos/full/states.ts';
+import type { Replicated } from '../../../spec/multi-paxos/state-machine.ts';
+import { memoize } from '../../support/collections.ts';
 
 /** An input of an actor of single-decree Paxos: an event, or a crash and restart. */
 export type PaxosInput = ProposerEvent | 'restart';

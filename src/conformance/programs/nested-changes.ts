@@ -4,7 +4,7 @@
  */
 import { type Counterexample, canonical, type Report } from '../../../model-check/internal.ts';
 import { Ballot, Proposal } from '../../../spec/index.ts';
-import { withoutUndefined } from '../../collections.ts';
+import { withoutUndefined } from '../../support/collections.ts';
 
 type FieldChange = Counterexample['steps'][number]['changed'][number];
 

@@ -1,5 +1,5 @@
 import { canonical, type Link } from '../../../model-check/internal.ts';
-import { compareSlotProposals } from '../../../spec/log/entry.ts';
+import { compareSlotProposals } from '../../../spec/multi-paxos/entry.ts';
 import type { AnyMessage } from './local-state.ts';
 
 /**

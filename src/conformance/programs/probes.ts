@@ -2,7 +2,7 @@
  * A *probe* asks whether a program ignores a message in a state, for the reduction of dead messages. No run need
  * contain that step, so whatever a program does in a probe must never count against it.
  */
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import { type ExternalResponse, type Input, inputKey, type LocalState } from './local-state.ts';
 import { ProgramError } from './protocol-client.ts';
 

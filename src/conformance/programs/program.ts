@@ -1,6 +1,6 @@
 import type { Actor, Envelope } from '../../../model-check/index.ts';
 import { PROGRAM_INITIAL_STATE } from '../../../model-check/internal.ts';
-import { InputError, previewValue } from '../../input-error.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
 
 /** The declaration of an external program that plays an actor of a user-defined system. */
 export interface Program<S = unknown, M = unknown, E = unknown> {

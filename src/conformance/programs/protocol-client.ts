@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { canonical, type Link } from '../../../model-check/internal.ts';
-import type { Replicated } from '../../../spec/log/state-machine.ts';
-import { previewValue, zodToInputError } from '../../input-error.ts';
+import type { Replicated } from '../../../spec/multi-paxos/state-machine.ts';
+import { previewValue, zodToInputError } from '../../support/input-error.ts';
 import type { ChildProgram, LineResponse } from './child.ts';
 import { parseExactJson } from './exact-json.ts';
 import type { AnyMessage, Finding } from './local-state.ts';

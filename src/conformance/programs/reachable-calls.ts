@@ -3,9 +3,9 @@
  * sequences that lead to them. The test vectors for both Paxos and Raft are built from these calls.
  */
 import { type Actor, canonical, check, type Envelope, type System } from '../../../model-check/internal.ts';
-import { getOrAdd, groupBy } from '../../collections.ts';
-import { InputError } from '../../input-error.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
+import { getOrAdd, groupBy } from '../../support/collections.ts';
+import { InputError } from '../../support/input-error.ts';
 
 /** A call that occurs in some run: an input, and the state of the actor before that input. */
 export interface ReachableCall<S, I> {

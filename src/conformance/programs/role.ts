@@ -1,7 +1,7 @@
 import { canonical, isSameJson, type Link } from '../../../model-check/internal.ts';
 import type { Ballot } from '../../../spec/index.ts';
-import { getOrAdd, memoize } from '../../collections.ts';
-import { previewValue } from '../../input-error.ts';
+import { getOrAdd, memoize } from '../../support/collections.ts';
+import { previewValue } from '../../support/input-error.ts';
 import { buildInitialCall, buildTransitionCalls, type CheckedCall, type TransitionRequest } from './calls.ts';
 import { ChildProgram } from './child.ts';
 import { FastForwardTransport } from './fast-forward.ts';

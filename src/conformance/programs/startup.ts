@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { InputError, previewValue } from '../../input-error.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
 import { ProgramError } from './protocol-client.ts';
 import type { ExternalRole } from './role.ts';
 import { splitQuotedStderr, withQuotedStderr } from './stderr.ts';

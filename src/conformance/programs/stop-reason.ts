@@ -6,7 +6,7 @@ import {
   type Report,
   type StopReason,
 } from '../../../model-check/internal.ts';
-import { formatInteger } from '../../words.ts';
+import { formatInteger } from '../../support/words.ts';
 
 /**
  * Why a check of external programs is incomplete: a reason of the search, or a reason due to the programs.

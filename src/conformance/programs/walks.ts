@@ -8,7 +8,7 @@ import {
   simulateWithHooks,
   type Warning,
 } from '../../../model-check/internal.ts';
-import { uniqueBy, withoutUndefined } from '../../collections.ts';
+import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
 import { createCheckLimits } from './limits.ts';
 import type { AnyEvent, AnyMessage, OpaqueSystem } from './local-state.ts';
 import { warnOfNoRestart } from './no-restart.ts';

@@ -1,6 +1,6 @@
 /** What the properties and the system know about the running servers of one cluster. */
 import type { Local, LocalStep, Property } from '../../../model-check/index.ts';
-import { memoize } from '../../collections.ts';
+import { memoize } from '../../support/collections.ts';
 import { type Input, isBreak } from '../programs/local-state.ts';
 import { type ExternalRole, indexRolesByActor } from '../programs/role.ts';
 import type {

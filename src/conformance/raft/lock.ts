@@ -1,4 +1,4 @@
-import { uniqueBy } from '../../collections.ts';
+import { uniqueBy } from '../../support/collections.ts';
 import type { LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
 import { checkServers } from './check.ts';

@@ -1,7 +1,7 @@
 /** Starts and stops the programs that play whole servers, of Raft or of Multi-Paxos. */
 import { isSameJson } from '../../../model-check/internal.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
-import { InputError, previewValue } from '../../input-error.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
 import type { ProgramsUnderTest } from '../programs/plan/stage.ts';
 import type { LineTransport } from '../programs/protocol-client.ts';
 import { ExternalRole, type ProgramOptions } from '../programs/role.ts';

@@ -12,7 +12,7 @@ import { selectSent } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/internal.ts';
 import { findLogMismatch } from '../../../spec/raft/model/properties.ts';
 import { clause, viewOf, viewsOf } from '../../../spec/shared/clause.ts';
-import { memoize } from '../../collections.ts';
+import { memoize } from '../../support/collections.ts';
 import {
   type Cluster,
   type CompactedLog,

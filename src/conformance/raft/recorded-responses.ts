@@ -1,7 +1,7 @@
 /** Judges the recorded responses of Raft servers as a whole, where no single run can show what is wrong. */
 import type { Warning } from '../../../model-check/index.ts';
-import { uniqueBy } from '../../collections.ts';
-import { InputError, previewValue } from '../../input-error.ts';
+import { uniqueBy } from '../../support/collections.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
 import { inputKey, type LocalState } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { RaftServerState } from '../programs/server-state.ts';

@@ -1,7 +1,7 @@
 /** The property `recovers`, which is tested at the end of each walk by episodes. */
 
 import type { FailedEnding, RandomStream, WalkEnding, Warning } from '../../../model-check/internal.ts';
-import { formatCount } from '../../words.ts';
+import { formatCount } from '../../support/words.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import { RECOVERS_PROPERTY } from '../servers/walks.ts';
 import {

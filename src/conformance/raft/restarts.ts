@@ -1,6 +1,6 @@
 /** Judges what a server reads from its disk after a crash. */
 import { isSameJson, selectSent, type Warning } from '../../../model-check/internal.ts';
-import { groupBy } from '../../collections.ts';
+import { groupBy } from '../../support/collections.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import {
   type Cluster,

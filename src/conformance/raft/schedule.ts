@@ -10,8 +10,8 @@
  * only cuts work off: a check that finishes within it has explored the same as a check without a limit.
  */
 import type { Progress, SimulationProgress, StopReason } from '../../../model-check/internal.ts';
-import { withoutUndefined } from '../../collections.ts';
-import { formatCount } from '../../words.ts';
+import { withoutUndefined } from '../../support/collections.ts';
+import { formatCount } from '../../support/words.ts';
 import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
 import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from '../programs/limits.ts';
 import { Repetitions } from '../programs/repetition.ts';

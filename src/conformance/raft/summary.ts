@@ -1,8 +1,8 @@
 /** Combines the searches of several scenarios into one report. */
 import { type DraftReport, findCoverageGaps, type Report } from '../../../model-check/internal.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
-import { groupBy, sumOf } from '../../collections.ts';
-import { formatInteger } from '../../words.ts';
+import { groupBy, sumOf } from '../../support/collections.ts';
+import { formatInteger } from '../../support/words.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
 import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
 import type { HelloResponse } from '../programs/protocol.ts';

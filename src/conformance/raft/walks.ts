@@ -1,6 +1,6 @@
 /** Takes random walks through a cluster of external Raft servers. */
 import type { Counterexample, Report, SimulationOptions, Warning } from '../../../model-check/internal.ts';
-import { uniqueBy, withoutUndefined } from '../../collections.ts';
+import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { buildProgramReport } from '../programs/verdict.ts';
 import { walkPrograms } from '../programs/walks.ts';

@@ -1,4 +1,4 @@
-import { InputError, previewValue } from '../../input-error.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
 import { assignActors } from '../../systems/assignment.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
 

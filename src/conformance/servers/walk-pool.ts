@@ -12,7 +12,7 @@ import type {
   SimulationOptions,
   Warning,
 } from '../../../model-check/internal.ts';
-import { withoutUndefined } from '../../collections.ts';
+import { withoutUndefined } from '../../support/collections.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 

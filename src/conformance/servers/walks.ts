@@ -9,7 +9,7 @@ import {
   type SteeredRun,
   type Warning,
 } from '../../../model-check/internal.ts';
-import { withoutUndefined } from '../../collections.ts';
+import { withoutUndefined } from '../../support/collections.ts';
 import { isBreak } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
 import type { SampleResult } from '../programs/plan/report.ts';

@@ -4,7 +4,7 @@
  */
 import { createHash, type Hash, hash } from 'node:crypto';
 import { z } from 'zod';
-import type { ReplicaState } from '../../../spec/log/states.ts';
+import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 import type { MachineReply } from './machine-calls.ts';
 import type { SavedState } from './saved-state.ts';

@@ -1,6 +1,6 @@
 /** Calls the functions of a user's machine, and turns their faults into replies. */
-import type { StateMachine } from '../../../spec/log/state-machine.ts';
-import { describeThrownValue } from '../../input-error.ts';
+import type { StateMachine } from '../../../spec/multi-paxos/state-machine.ts';
+import { describeThrownValue } from '../../support/input-error.ts';
 import { copyLazily, createReadOnlyView, isCloneError } from './read-only.ts';
 
 export interface MachineFailure {

@@ -3,10 +3,10 @@
  * state can be computed again at any time. No fault of `apply` can therefore damage what is stored.
  */
 import { hash } from 'node:crypto';
-import type { StateMachine } from '../../../spec/log/state-machine.ts';
-import { describeThrownValue } from '../../input-error.ts';
-import { UnsupportedVersion } from '../../node-protocol.ts';
-import type { StoredMachine } from '../../stored-machine.ts';
+import type { StateMachine } from '../../../spec/multi-paxos/state-machine.ts';
+import { describeThrownValue } from '../../support/input-error.ts';
+import { UnsupportedVersion } from '../ports/node-protocol.ts';
+import type { StoredMachine } from '../ports/stored-machine.ts';
 import { StepInterrupted, type UserMachine } from '../runtime/user-machine.ts';
 import { callApply, callQuery, type MachineReply } from './machine-calls.ts';
 import { diffRows, type SavedState, withBase, withCommand, withRows } from './saved-state.ts';

@@ -5,7 +5,7 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import { toStorageError } from '../ports/disk-error.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 import { OUTVOTED_FILE } from '../storage/open.ts';

@@ -1,5 +1,5 @@
 /** Stand-ins for a user's state, through which a query cannot change that state. */
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import { isPlain } from './state-guards.ts';
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;

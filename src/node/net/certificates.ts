@@ -2,8 +2,8 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
-import { mapValues } from '../../collections.ts';
-import { InputError } from '../../input-error.ts';
+import { mapValues } from '../../support/collections.ts';
+import { InputError } from '../../support/input-error.ts';
 
 /** The files of a TLS configuration, or their contents. */
 type Pem = { readonly cert: string; readonly key: string; readonly ca?: string };

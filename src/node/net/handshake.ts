@@ -14,7 +14,7 @@ import { z } from 'zod';
 import { NodeId } from '../ports/interfaces.ts';
 import type { FolderId } from './peers.ts';
 
-export { FIRST_PROTOCOL, PROTOCOL } from '../../node-protocol.ts';
+export { FIRST_PROTOCOL, PROTOCOL } from '../ports/node-protocol.ts';
 
 /**
  * The first protocol version in which a nonce starts with the id of the sender's data folder, and in which a

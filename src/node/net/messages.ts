@@ -7,7 +7,7 @@
  * packed into one byte (texts.ts), and `{ plain: n }` for n bytes of Latin-1.
  */
 import { z } from 'zod';
-import { LogMessage, LogSnapshot } from '../../../spec/log/message.ts';
+import { LogMessage, LogSnapshot } from '../../../spec/multi-paxos/message.ts';
 import type { PeerMessage } from '../ports/interfaces.ts';
 import { getPayloadStrings } from '../ports/payload.ts';
 import { Probe } from '../ports/probe.ts';

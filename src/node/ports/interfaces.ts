@@ -4,7 +4,7 @@
  * where a seed determines all four.
  */
 import { z } from 'zod';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import type { Probe } from './probe.ts';
 import type { Pulse } from './pulse.ts';
 import type { TransferMessage } from './snapshot-messages.ts';

@@ -5,8 +5,8 @@
  * covers.
  */
 import { z } from 'zod';
-import { LogSnapshot } from '../../../spec/log/message.ts';
-import type { StoredMachine } from '../../stored-machine.ts';
+import { LogSnapshot } from '../../../spec/multi-paxos/message.ts';
+import type { StoredMachine } from './stored-machine.ts';
 
 /**
  * Announces a snapshot. The offer has all fields of `LogSnapshot`, the message that carries a whole snapshot,

@@ -2,11 +2,11 @@
  * Maps between nodes and the actors that they host. Node n2 hosts the acceptor a2, the leader p2, the replica
  * r2, and the clients of the log c2-w0, c2-w1, ... (for writes) and c2-r0, c2-r1, ... (for reads).
  *
- * A client of the log is not a user. It is an actor (spec/log/client.ts) through which a node sends
+ * A client of the log is not a user. It is an actor (spec/multi-paxos/full/client.ts) through which a node sends
  * the requests of many users to the leader.
  */
 import type { ActorId } from '../../../spec/ballot.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { majorities } from '../../../spec/quorum.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 

@@ -1,5 +1,5 @@
 import type { ActorId } from '../../../spec/ballot.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { durablePart, fire, type Role } from '../../../spec/role.ts';
 import type { RoleTransitionListener } from './observe.ts';
 

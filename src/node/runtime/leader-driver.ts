@@ -1,10 +1,10 @@
-import { NO_OP } from '../../../spec/log/entry.ts';
-import { isPhase1Complete, mayPropose, needsNewBallot } from '../../../spec/log/leader.ts';
-import type { LogMessage, LogReceive } from '../../../spec/log/message.ts';
-import { mayRead } from '../../../spec/log/reads.ts';
-import { changesIn, effectiveChanges } from '../../../spec/log/reconfiguration.ts';
-import { decodeCommand } from '../../../spec/log/state-machine.ts';
-import type { LeaderEvent } from '../../../spec/log/states.ts';
+import { NO_OP } from '../../../spec/multi-paxos/entry.ts';
+import { isPhase1Complete, mayPropose, needsNewBallot } from '../../../spec/multi-paxos/full/leader.ts';
+import { mayRead } from '../../../spec/multi-paxos/full/reads.ts';
+import type { LeaderEvent } from '../../../spec/multi-paxos/full/states.ts';
+import type { LogMessage, LogReceive } from '../../../spec/multi-paxos/message.ts';
+import { changesIn, effectiveChanges } from '../../../spec/multi-paxos/reconfiguration.ts';
+import { decodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
 import type { Clock, NodeId } from '../ports/interfaces.ts';
 import { LARGE_MESSAGE_CHARS } from '../ports/payload.ts';
 import { nodeOf } from './actors.ts';

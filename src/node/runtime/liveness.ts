@@ -1,6 +1,6 @@
 import { compareBallots } from '../../../spec/ballot.ts';
-import { entriesAfter } from '../../../spec/log/entry.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import { entriesAfter } from '../../../spec/multi-paxos/entry.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 import { nodeOf } from './actors.ts';
 import type { FlowControl } from './flow-control.ts';

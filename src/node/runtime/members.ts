@@ -1,5 +1,5 @@
 /**
- * Computes the members of a cluster from its log (spec/log/reconfiguration.ts), and validates and encodes
+ * Computes the members of a cluster from its log (spec/multi-paxos/reconfiguration.ts), and validates and encodes
  * membership changes. A change lists the *voters*, whose acceptors form the quorums, and the addresses of all
  * nodes. The other nodes are *non-voters*. They receive decisions too, so that they can catch up before they
  * vote.
@@ -15,9 +15,9 @@ import {
   effectiveChanges,
   encodeChange,
   membersFrom,
-} from '../../../spec/log/reconfiguration.ts';
+} from '../../../spec/multi-paxos/reconfiguration.ts';
 import { majorities } from '../../../spec/quorum.ts';
-import { tryParseJson } from '../../json.ts';
+import { tryParseJson } from '../../support/json.ts';
 import { Addresses, NodeId } from '../ports/interfaces.ts';
 import { actorOf, nodeOf } from './actors.ts';
 import type { ChangeRefusal } from './change-refusal.ts';

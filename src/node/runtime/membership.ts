@@ -1,5 +1,5 @@
-import { cachedChangesIn, effectiveChanges } from '../../../spec/log/reconfiguration.ts';
-import type { ReplicaState } from '../../../spec/log/states.ts';
+import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
+import { cachedChangesIn, effectiveChanges } from '../../../spec/multi-paxos/reconfiguration.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 import { type ClusterActors, clusterActors } from './actors.ts';
 import { computeMembers, type Members } from './members.ts';

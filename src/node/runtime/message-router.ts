@@ -8,7 +8,7 @@
  * A proposal (`accept`) goes at once only to the *thrifty quorum*, the fastest nodes that suffice for a
  * quorum, and to the node of its client. A vote (`accepted`) goes at once only to the nodes that wait for it.
  */
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import type { NodeId, Random } from '../ports/interfaces.ts';
 import { type ClusterActors, nodeOf, recipientNodes } from './actors.ts';
 import { ThriftyQuorum } from './thrifty-quorum.ts';

@@ -1,5 +1,5 @@
 import type { ActorId } from '../../../spec/ballot.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 
 /** A transition of one of a node's roles, reported before it is durable and before any message leaves. */
 export interface Transition {

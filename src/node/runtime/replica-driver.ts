@@ -1,5 +1,5 @@
-import { MAX_DECISIONS_PER_RESPONSE } from '../../../spec/log/catch-up.ts';
-import type { LogMessage, LogReceive } from '../../../spec/log/message.ts';
+import { MAX_DECISIONS_PER_RESPONSE } from '../../../spec/multi-paxos/full/catch-up.ts';
+import type { LogMessage, LogReceive } from '../../../spec/multi-paxos/message.ts';
 import type { Clock } from '../ports/interfaces.ts';
 import type { MessageRouter } from './message-router.ts';
 import type { HostedReplica } from './roles.ts';

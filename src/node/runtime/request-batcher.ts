@@ -1,8 +1,8 @@
-import { client } from '../../../spec/log/client.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import type { ClientContext, ClientState } from '../../../spec/log/states.ts';
+import { client } from '../../../spec/multi-paxos/full/client.ts';
+import type { ClientContext, ClientState } from '../../../spec/multi-paxos/full/states.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { fire, restart } from '../../../spec/role.ts';
-import { MAX_JSON_CHARS_PER_BYTE } from '../../json.ts';
+import { MAX_JSON_CHARS_PER_BYTE } from '../../support/json.ts';
 import type { Clock } from '../ports/interfaces.ts';
 import { type ClusterActors, clientOf } from './actors.ts';
 import type { Liveness } from './liveness.ts';
@@ -24,7 +24,7 @@ interface Request<C, R, F> {
   readonly done: (result: BatchResult<R, F>) => void;
 }
 
-/** A client of the log (spec/log/client.ts), which sends one batch of requests at a time. */
+/** A client of the log (spec/multi-paxos/full/client.ts), which sends one batch of requests at a time. */
 interface Session<C, R, F> {
   readonly kind: Kind;
   readonly context: ClientContext;

@@ -1,11 +1,9 @@
-/** Instantiates the acceptor, the leader and the replica of the specification (spec/log/) for one node. */
+/** Instantiates the acceptor, the leader and the replica of the specification (spec/multi-paxos/) for one node. */
 
-import { logAcceptor } from '../../../spec/log/acceptor.ts';
-import { entriesAfter } from '../../../spec/log/entry.ts';
-import { leader } from '../../../spec/log/leader.ts';
-import type { LogMessage, LogReceive } from '../../../spec/log/message.ts';
-import type { LogRoles } from '../../../spec/log/model/multi-paxos.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
+import { entriesAfter } from '../../../spec/multi-paxos/entry.ts';
+import { logAcceptor } from '../../../spec/multi-paxos/full/acceptor.ts';
+import { leader } from '../../../spec/multi-paxos/full/leader.ts';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
 import type {
   LeaderContext,
   LeaderEvent,
@@ -15,9 +13,11 @@ import type {
   ReplicaContext,
   ReplicaEvent,
   ReplicaState,
-} from '../../../spec/log/states.ts';
-import type { StoredMachine } from '../../stored-machine.ts';
+} from '../../../spec/multi-paxos/full/states.ts';
+import type { LogMessage, LogReceive } from '../../../spec/multi-paxos/message.ts';
+import type { LogRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import type { NodeId } from '../ports/interfaces.ts';
+import type { StoredMachine } from '../ports/stored-machine.ts';
 import type { DurableState } from '../storage/rows.ts';
 import { actorOf, type ClusterActors, clusterActors, isReadingClient } from './actors.ts';
 import { HostedRole } from './hosted-role.ts';

@@ -3,8 +3,9 @@
  * are slow, an election only throws away the transfer in progress. So a follower whose leader lags sends probes to the
  * other voters, and starts a ballot only if it reaches a majority much faster than it reaches the leader.
  */
-import { PROBE_PROTOCOL } from '../../node-protocol.ts';
+
 import type { Clock, NodeId, Transport } from '../ports/interfaces.ts';
+import { PROBE_PROTOCOL } from '../ports/node-protocol.ts';
 import type { Probe } from '../ports/probe.ts';
 import type { FlowControl, Lag } from './flow-control.ts';
 import type { Settings } from './settings.ts';

@@ -1,4 +1,4 @@
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import type { NodeId } from '../ports/interfaces.ts';
 import { actorOf, nodeOf } from './actors.ts';
 

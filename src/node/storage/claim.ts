@@ -4,7 +4,7 @@
  */
 import { existsSync, lstatSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { syncFolder } from '../../sync-folder.ts';
+import { syncFolder } from '../../support/sync-folder.ts';
 import { StorageError } from '../ports/interfaces.ts';
 
 /**

@@ -21,7 +21,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { syncFolder } from '../../sync-folder.ts';
+import { syncFolder } from '../../support/sync-folder.ts';
 import { type RowChange, StorageError } from '../ports/interfaces.ts';
 
 const BLOCK_BYTES = 4096;

@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { syncFolder } from '../../sync-folder.ts';
+import { syncFolder } from '../../support/sync-folder.ts';
 
 /**
  * Replaces a file atomically and durably. The file is synced explicitly, because Node 20 ignores the `flush`

@@ -4,12 +4,12 @@
  * one key writes one row. States are immutable, so a part that is the same object before and after is skipped
  * without comparing it.
  */
-import type { Slot } from '../../../spec/log/entry.ts';
-import type { StateMachine } from '../../../spec/log/state-machine.ts';
-import { LeaderState, LogAcceptorState, ReplicaState } from '../../../spec/log/states.ts';
-import { describeThrownValue } from '../../input-error.ts';
-import type { StoredMachine } from '../../stored-machine.ts';
+import type { Slot } from '../../../spec/multi-paxos/entry.ts';
+import { LeaderState, LogAcceptorState, ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
+import type { StateMachine } from '../../../spec/multi-paxos/state-machine.ts';
+import { describeThrownValue } from '../../support/input-error.ts';
 import { type RowChange, StorageError } from '../ports/interfaces.ts';
+import type { StoredMachine } from '../ports/stored-machine.ts';
 
 /**
  * The durable parts of the three roles of a node. `truncated` is the last slot that was dropped from the

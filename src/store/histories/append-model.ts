@@ -1,4 +1,4 @@
-import { execute, type KeyValues } from '../../../spec/log/key-value.ts';
+import { execute, type KeyValues } from '../../../spec/multi-paxos/key-value.ts';
 import type { HistoryCommand, HistoryReply } from './format.ts';
 
 /** Executes `append`, which adds to the end of a key's value. An absent key counts as the empty string. */

@@ -2,8 +2,8 @@
  * Reads the Extensible Data Notation (https://github.com/edn-format/edn), in which Clojure programs such as
  * Jepsen print data.
  */
-import { InputError } from '../../input-error.ts';
-import type { TextLine } from '../../read-input.ts';
+import { InputError } from '../../support/input-error.ts';
+import type { TextLine } from '../../support/read-input.ts';
 
 /**
  * An untyped EDN value. A number, keyword, symbol or character becomes a string (a keyword without its

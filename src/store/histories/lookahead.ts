@@ -4,7 +4,7 @@
  * fixes the order of the appends before it.
  */
 
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import type { Window } from './event-list.ts';
 import type { Operation } from './format.ts';
 import { isRefused, keysOf } from './operations.ts';

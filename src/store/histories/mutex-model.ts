@@ -1,4 +1,4 @@
-import { execute, type KeyValues } from '../../../spec/log/key-value.ts';
+import { execute, type KeyValues } from '../../../spec/multi-paxos/key-value.ts';
 import type { HistoryCommand, HistoryReply } from './format.ts';
 
 /**

@@ -6,9 +6,9 @@
  * operation, which was executed and got a refusal as its reply. The fields `invoked` and `returned` of an
  * operation are the line numbers of its invocation and its reply.
  */
-import type { KeyValues } from '../../../spec/log/key-value.ts';
-import { groupBy } from '../../collections.ts';
-import { InputError } from '../../input-error.ts';
+import type { KeyValues } from '../../../spec/multi-paxos/key-value.ts';
+import { groupBy } from '../../support/collections.ts';
+import { InputError } from '../../support/input-error.ts';
 import type { HistoryCommand, HistoryLine, HistoryReply, Operation } from './format.ts';
 
 /** The operations of a history. */

@@ -8,8 +8,8 @@
  *   with the same command are interchangeable, so one stays pending, and the others are *parked* until it has
  *   been linearized.
  */
-import type { KeyValues } from '../../../spec/log/key-value.ts';
-import { getOrAdd, groupBy } from '../../collections.ts';
+import type { KeyValues } from '../../../spec/multi-paxos/key-value.ts';
+import { getOrAdd, groupBy } from '../../support/collections.ts';
 import { type EventList, invocationEventOf } from './event-list.ts';
 import type { Operation } from './format.ts';
 import { findLease } from './machine.ts';

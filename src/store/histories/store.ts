@@ -2,9 +2,9 @@
  * Converts the store's commands and replies to those of the specification's key-value machine, so that the
  * simulation and the tests can record what their clients see as a history.
  */
-import type { KeyValueReply } from '../../../spec/log/key-value.ts';
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
+import type { KeyValueReply } from '../../../spec/multi-paxos/key-value.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import type { StoreReply } from '../machine/reply.ts';
 import type { HistoryCommand } from './format.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Simplifies a history before the linearizability search (search.ts) by merging the written values that
  * nobody reads. The fields `invoked` and `returned` of an operation are line numbers.
  */
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import type { HistoryReply, Operation } from './format.ts';
 
 /**

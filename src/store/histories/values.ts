@@ -3,7 +3,7 @@
  * command `all` executes several commands atomically, and `failures` are the operations that were reported to
  * have had no effect.
  */
-import type { KeyValues } from '../../../spec/log/key-value.ts';
+import type { KeyValues } from '../../../spec/multi-paxos/key-value.ts';
 import type { HistoryCommand, Operation, Violation } from './format.ts';
 import type { Operations } from './operations.ts';
 

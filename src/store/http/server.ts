@@ -5,11 +5,11 @@
 
 import { createServer, type Server } from 'node:http';
 import type { Socket } from 'node:net';
-import { describeThrownValue } from '../../input-error.ts';
 import { getConnectionLimits } from '../../node/net/descriptors.ts';
 import { listen } from '../../node/net/listen.ts';
 import type { Address } from '../../node/net/transport.ts';
 import type { Log } from '../../node/ports/interfaces.ts';
+import { describeThrownValue } from '../../support/input-error.ts';
 import { describeRefusal } from '../node/refusals.ts';
 import { handleMembershipChange, MEMBERS_PATH } from './members.ts';
 import { createMetricsRegistry } from './metrics.ts';

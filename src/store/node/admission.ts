@@ -1,14 +1,14 @@
 /** Decides whether a node has the memory for a request. */
 
-import { MAX_JSON_CHARS_PER_BYTE } from '../../json.ts';
-import { executeCommands, mayAddData, type StoreCommand } from '../../systems/store/commands.ts';
-import { lookUp } from '../../systems/store/map.ts';
+import { MAX_JSON_CHARS_PER_BYTE } from '../../support/json.ts';
+import { executeCommands, mayAddData, type StoreCommand } from '../machine/commands.ts';
+import { lookUp } from '../machine/map.ts';
 import {
   countEncodedReplyBytes,
   estimateCommandBytes,
   estimateEncodedCommandBytes,
-} from '../../systems/store/sizes.ts';
-import { estimateStateBytes, leaseOf, type StoreState, valuesOf } from '../../systems/store/state.ts';
+} from '../machine/sizes.ts';
+import { estimateStateBytes, leaseOf, type StoreState, valuesOf } from '../machine/state.ts';
 import type { StoreFull, TooLarge } from './request-failure.ts';
 
 /**

@@ -12,18 +12,12 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { z } from 'zod';
-import type { ReplicaState } from '../../../spec/log/states.ts';
-import { InputError, parseInput } from '../../input-error.ts';
-import { parseJson } from '../../json.ts';
-import { describeInputPath, readNonBlankLines } from '../../read-input.ts';
-import { entriesOf, sizeOf } from '../../systems/store/map.ts';
-import {
-  leaseClockOf,
-  leaseOf,
-  type StoredLease,
-  type StoreState,
-  valuesOf,
-} from '../../systems/store/state.ts';
+import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
+import { InputError, parseInput } from '../../support/input-error.ts';
+import { parseJson } from '../../support/json.ts';
+import { describeInputPath, readNonBlankLines } from '../../support/read-input.ts';
+import { entriesOf, sizeOf } from '../machine/map.ts';
+import { leaseClockOf, leaseOf, type StoredLease, type StoreState, valuesOf } from '../machine/state.ts';
 
 const count = z.int().min(0);
 const Header = z.strictObject({

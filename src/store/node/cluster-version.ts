@@ -10,10 +10,10 @@
  */
 
 import type { NodeId } from '../../node/ports/interfaces.ts';
+import { COMMAND_PROTOCOL, FIRST_PROTOCOL } from '../../node/ports/node-protocol.ts';
 import type { Membership } from '../../node/runtime/membership.ts';
-import { COMMAND_PROTOCOL, FIRST_PROTOCOL } from '../../node-protocol.ts';
-import { getRequiredProtocol, type StoreCommand } from '../../systems/store/commands.ts';
-import { recordedProtocolOf, requiredProtocolOf, type StoreState } from '../../systems/store/state.ts';
+import { getRequiredProtocol, type StoreCommand } from '../machine/commands.ts';
+import { recordedProtocolOf, requiredProtocolOf, type StoreState } from '../machine/state.ts';
 import type { StoreBatcher } from './request-failure.ts';
 
 /** The last protocol that the log cannot record, because its nodes lack the `require-protocol` command. */

@@ -1,10 +1,10 @@
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { z } from 'zod';
-import { mapValues } from '../../collections.ts';
-import { describeValueType, previewValue, zodToInputError } from '../../input-error.ts';
 import { Addresses, NodeId } from '../../node/ports/interfaces.ts';
 import { Settings } from '../../node/runtime/settings.ts';
-import { readJson } from '../../read-input.ts';
+import { mapValues } from '../../support/collections.ts';
+import { describeValueType, previewValue, zodToInputError } from '../../support/input-error.ts';
+import { readJson } from '../../support/read-input.ts';
 
 /** The configuration of a node, in the file of `synod node --config`. Paths are relative to the file. */
 export const NodeConfig = z

@@ -4,11 +4,11 @@ import { createMessageDecoder, type MessageDecoder } from '../../node/net/messag
 import type { RowChange } from '../../node/ports/interfaces.ts';
 import type { BatchFormat } from '../../node/runtime/request.ts';
 import { MACHINE_PREFIX } from '../../node/storage/rows.ts';
-import { isQuery, type StoreCommand } from '../../systems/store/commands.ts';
-import { decodeReplies, encodeCommands } from '../../systems/store/encoding.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
-import { estimateCommandBytes } from '../../systems/store/sizes.ts';
-import { estimateRowBytes, isStoreState, PROTOCOL_ROW } from '../../systems/store/state.ts';
+import { isQuery, type StoreCommand } from '../machine/commands.ts';
+import { decodeReplies, encodeCommands } from '../machine/encoding.ts';
+import type { StoreReply } from '../machine/reply.ts';
+import { estimateCommandBytes } from '../machine/sizes.ts';
+import { estimateRowBytes, isStoreState, PROTOCOL_ROW } from '../machine/state.ts';
 import { LeaseQuery, LeaseReport } from './lease-messages.ts';
 
 export const storeBatches: BatchFormat<StoreCommand, StoreReply> = {

@@ -1,20 +1,20 @@
 /**
  * Tracks when the leases in the local replica's store expire.
  *
- * Leases are timed on the lease clock (spec/log/lease-clock/rules.ts, src/store/README.md).
+ * Leases are timed on the lease clock (spec/leases/lease-clock/rules.ts, src/store/README.md).
  * Each node keeps its own reading, which advances with the node's own clock, but stops at the horizon.
  *
  * This class only finds expired leases; timekeeper.ts proposes to end them.
  */
-import type { LeaseEnd } from '../../../spec/log/expiry.ts';
+import type { LeaseEnd } from '../../../spec/leases/expiry.ts';
 import {
   INITIAL_LEASE_CLOCK,
   type LeaseClock,
   leaseClockRules as rules,
-} from '../../../spec/log/lease-clock/rules.ts';
+} from '../../../spec/leases/lease-clock/rules.ts';
 import type { Clock } from '../../node/ports/interfaces.ts';
-import { diffMaps, type StringMap } from '../../systems/store/map.ts';
-import { leaseClockOf, leasesOf, parseLease, type StoreState } from '../../systems/store/state.ts';
+import { diffMaps, type StringMap } from '../machine/map.ts';
+import { leaseClockOf, leasesOf, parseLease, type StoreState } from '../machine/state.ts';
 import { Scheduler } from './scheduler.ts';
 
 const MAX_ENDS_PER_COMMAND = 1000;

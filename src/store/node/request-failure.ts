@@ -3,8 +3,8 @@
  */
 import type { BatchResult, NodeRefusal, UnknownOutcome } from '../../node/runtime/request.ts';
 import type { RequestBatcher } from '../../node/runtime/request-batcher.ts';
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import type { StoreReply } from '../machine/reply.ts';
 
 /** A request would add data to a store that is larger than its limit. */
 export interface StoreFull {

@@ -1,5 +1,5 @@
 /**
- * Performs the leader's duties for leases (src/store/README.md). spec/log/lease-clock/rules.ts
+ * Performs the leader's duties for leases (src/store/README.md). spec/leases/lease-clock/rules.ts
  * defines the lease clock and its terms.
  *
  * A new leader becomes the timekeeper by starting a new epoch. Epoch 0 is the time before the first
@@ -8,11 +8,11 @@
  */
 
 import type { Settings } from '../../node/runtime/settings.ts';
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { hashKey } from '../../systems/store/map.ts';
-import { LEASE_CLOCK_PROTOCOL } from '../../systems/store/protocol.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
-import { leaseClockOf, recordedProtocolOf, type StoreState } from '../../systems/store/state.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import { hashKey } from '../machine/map.ts';
+import { LEASE_CLOCK_PROTOCOL } from '../machine/protocol.ts';
+import type { StoreReply } from '../machine/reply.ts';
+import { leaseClockOf, recordedProtocolOf, type StoreState } from '../machine/state.ts';
 import type { LeaseReport } from './lease-messages.ts';
 import type { Leases } from './leases.ts';
 import type { StoreBatcher } from './request-failure.ts';

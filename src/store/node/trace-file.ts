@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
-import { InputError } from '../../input-error.ts';
 import type { Logs } from '../../node/runtime/logs.ts';
+import { InputError } from '../../support/input-error.ts';
 import { TRACE_FORMAT, type TraceHeader, type TraceLine } from '../../systems/trace-format.ts';
 
 /**

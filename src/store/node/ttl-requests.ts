@@ -7,11 +7,11 @@
  * for a request that also deletes the key.
  */
 
-import { leaseClockRules } from '../../../spec/log/lease-clock/rules.ts';
+import { leaseClockRules } from '../../../spec/leases/lease-clock/rules.ts';
 import type { Clock, NodeId, Transport } from '../../node/ports/interfaces.ts';
 import type { Settings } from '../../node/runtime/settings.ts';
-import { isQuery, type StoreCommand } from '../../systems/store/commands.ts';
-import type { StoreReply } from '../../systems/store/reply.ts';
+import { isQuery, type StoreCommand } from '../machine/commands.ts';
+import type { StoreReply } from '../machine/reply.ts';
 import type { LeaseMessage, LeaseReport } from './lease-messages.ts';
 import type { RequestRefusal, RequestResult, StoreBatcher } from './request-failure.ts';
 import type { Timekeeper } from './timekeeper.ts';

@@ -4,11 +4,11 @@
  * worst a transaction fails, and its client tries again.
  */
 import { randomUUID } from 'node:crypto';
-import { getOrAdd } from '../../collections.ts';
 import type { Clock, NodeId } from '../../node/ports/interfaces.ts';
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { estimateStringBytes } from '../../systems/store/sizes.ts';
-import { listWatches, type StoreState } from '../../systems/store/state.ts';
+import { getOrAdd } from '../../support/collections.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import { estimateStringBytes } from '../machine/sizes.ts';
+import { listWatches, type StoreState } from '../machine/state.ts';
 import type { RequestResult } from './request-failure.ts';
 
 const SWEEP_INTERVAL_MS = 2000;

@@ -1,5 +1,5 @@
 /** Builds the reply to the Redis command COMMAND, which describes the commands that the server supports. */
-import { getOrAdd } from '../../collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import type { KeyCommand } from './commands.ts';
 import { Refused } from './errors.ts';
 import {

@@ -1,13 +1,13 @@
 /**
  * The Redis commands that work on keys. This file translates each of them into a command of the store
- * (src/systems/store/commands.ts), and encodes the store's reply in the Redis protocol. The commands that
+ * (src/store/machine/commands.ts), and encodes the store's reply in the Redis protocol. The commands that
  * concern the connection or the server are in session.ts.
  *
  * A request is a list of *words*: the command's name and its arguments.
  */
 
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { isInt64 } from '../../systems/store/int64.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import { isInt64 } from '../machine/int64.ts';
 import { Refused } from './errors.ts';
 import { createTtlEncoder, parseExpire } from './expiry.ts';
 import {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { MAX_REPLY_BYTES, type StoreCommand } from '../../systems/store/commands.ts';
-import { estimateStringBytes } from '../../systems/store/sizes.ts';
+import { MAX_REPLY_BYTES, type StoreCommand } from '../machine/commands.ts';
+import { estimateStringBytes } from '../machine/sizes.ts';
 import type { RequestResult, StoreFull } from '../node/request-failure.ts';
 import { encodeError, Refused, toRespError } from './errors.ts';
 import type { MemoryBudget, MemoryHolder } from './memory.ts';

@@ -1,7 +1,7 @@
 /**
  * The errors that the server sends to Redis clients. The code passes them around as `RespError` values, and
  * this file turns them into text. Client libraries match that text, above all its first word, so it must not
- * change. The errors that result from executing a command are in src/systems/store/error-replies.ts.
+ * change. The errors that result from executing a command are in src/store/machine/error-replies.ts.
  */
 
 import type { UnknownOutcome } from '../../node/runtime/request.ts';

@@ -1,6 +1,6 @@
 /** Parses the Redis commands EXPIRE and PEXPIRE, and encodes the replies to TTL and PTTL. */
 
-import type { StoreCommand } from '../../systems/store/commands.ts';
+import type { StoreCommand } from '../machine/commands.ts';
 import { Refused } from './errors.ts';
 import { encodeInteger } from './reply.ts';
 import type { ReplyEncoder } from './request.ts';

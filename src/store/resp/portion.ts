@@ -2,8 +2,8 @@
  * Splits a client's pipelined requests into *portions*. A portion is a sequence of consecutive requests that
  * are submitted to the store together.
  */
-import { isQuery, MAX_REPLY_BYTES, type StoreCommand } from '../../systems/store/commands.ts';
-import { estimateCommandBytes } from '../../systems/store/sizes.ts';
+import { isQuery, MAX_REPLY_BYTES, type StoreCommand } from '../machine/commands.ts';
+import { estimateCommandBytes } from '../machine/sizes.ts';
 
 /**
  * The size up to which the replies to a portion with writes count as short. The limit is low because several

@@ -4,7 +4,7 @@
  * an inline line of text (`GET x\r\n`). Words are decoded as Latin-1, so each byte becomes one character.
  */
 
-import { STRING_OVERHEAD_BYTES } from '../../systems/store/sizes.ts';
+import { STRING_OVERHEAD_BYTES } from '../machine/sizes.ts';
 import { splitInlineRequest } from './inline.ts';
 
 export const REQUEST_LIMITS = {

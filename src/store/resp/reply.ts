@@ -2,7 +2,7 @@
  * Encodes replies in versions 2 and 3 of the Redis protocol (RESP). An encoded reply is a string with one
  * character per byte. The functions for arrays, sets and maps take elements that are already encoded.
  */
-import type { StoreReply } from '../../systems/store/reply.ts';
+import type { StoreReply } from '../machine/reply.ts';
 
 /** The version of RESP that a client has chosen with HELLO. */
 export type RespVersion = 2 | 3;

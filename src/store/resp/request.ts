@@ -3,8 +3,8 @@
  * its reply. session.ts creates parsed requests, and connection.ts executes them.
  */
 
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { isError, type StoreReply } from '../../systems/store/reply.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import { isError, type StoreReply } from '../machine/reply.ts';
 import { encodeError, type RespError } from './errors.ts';
 import { encodeArray, encodeErrorText, type RespVersion } from './reply.ts';
 

@@ -3,7 +3,7 @@
  * which the client is connected filters that page.
  */
 
-import { CURSOR_END } from '../../systems/store/map.ts';
+import { CURSOR_END } from '../machine/map.ts';
 import { Refused } from './errors.ts';
 import { compileGlob } from './glob.ts';
 import { encodeArray, encodeBulkString } from './reply.ts';

@@ -7,7 +7,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { commands } from '../../systems/store/commands.ts';
+import { commands } from '../machine/commands.ts';
 import { encodeError, Refused } from './errors.ts';
 import { encodeInteger, encodeReplyAsInteger } from './reply.ts';
 import type { ReplyContext, Translation } from './request.ts';

@@ -4,8 +4,8 @@
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { getRequiredProtocol, type StoreCommand } from '../../systems/store/commands.ts';
-import { parseInt64 } from '../../systems/store/int64.ts';
+import { getRequiredProtocol, type StoreCommand } from '../machine/commands.ts';
+import { parseInt64 } from '../machine/int64.ts';
 import type { OutdatedMember } from '../node/cluster-version.ts';
 import { createWatcherName } from '../node/watch-sweeper.ts';
 import { createCommandInfo } from './command-info.ts';

@@ -1,7 +1,7 @@
 /** Parses the Redis command SET. Other commands share its parsers for conditions and durations. */
 
-import { withoutUndefined } from '../../collections.ts';
-import type { Condition, StoreCommand } from '../../systems/store/commands.ts';
+import { withoutUndefined } from '../../support/collections.ts';
+import type { Condition, StoreCommand } from '../machine/commands.ts';
 import { Refused } from './errors.ts';
 import { parseIntegerArgument, syntaxError, validateKey } from './words.ts';
 

@@ -1,5 +1,5 @@
-import { MAX_REPLY_BYTES } from '../../systems/store/commands.ts';
-import { estimateStringBytes } from '../../systems/store/sizes.ts';
+import { MAX_REPLY_BYTES } from '../machine/commands.ts';
+import { estimateStringBytes } from '../machine/sizes.ts';
 import { encodeError, Refused } from './errors.ts';
 import { REQUEST_LIMITS } from './reader.ts';
 import { countFinishedReplyBytes, type ParsedRequest } from './request.ts';

@@ -1,5 +1,5 @@
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { estimateStringBytes } from '../../systems/store/sizes.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import { estimateStringBytes } from '../machine/sizes.ts';
 
 /**
  * The keys that a connection watches, from its first WATCH to the next EXEC, DISCARD or UNWATCH.

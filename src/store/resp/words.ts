@@ -3,7 +3,7 @@
  * errors for invalid arguments.
  */
 
-import { parseInt64 } from '../../systems/store/int64.ts';
+import { parseInt64 } from '../machine/int64.ts';
 import { Refused } from './errors.ts';
 
 export const syntaxError = (): Refused => new Refused({ kind: 'syntax' });

@@ -4,7 +4,7 @@ import {
   type PeerMessage,
   StorageError,
 } from '../../node/ports/interfaces.ts';
-import { PROTOCOL } from '../../node-protocol.ts';
+import { PROTOCOL } from '../../node/ports/node-protocol.ts';
 import type { NodeOptions, Runtime } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';

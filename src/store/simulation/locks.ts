@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../node/ports/interfaces.ts';
-import type { StoreCommand } from '../../systems/store/commands.ts';
+import type { StoreCommand } from '../machine/commands.ts';
 import type { RequestResult } from '../node/request-failure.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import type { Chance } from './chance.ts';

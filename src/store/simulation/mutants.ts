@@ -3,18 +3,18 @@
  * simulation must detect every mutant, which shows that its checks can fail.
  */
 
-import { passReadToReplicas } from '../../../spec/log/mutants/mutant.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
-import { replyMessages } from '../../../spec/log/snapshots.ts';
-import { applyAtMostOnce } from '../../../spec/log/state-machine.ts';
-import type { LeaderRule, ReplicaRule } from '../../../spec/log/states.ts';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
+import { replyMessages } from '../../../spec/multi-paxos/full/snapshots.ts';
+import type { LeaderRule, ReplicaRule } from '../../../spec/multi-paxos/full/states.ts';
+import { passReadToReplicas } from '../../../spec/multi-paxos/mutants/mutant.ts';
+import { applyAtMostOnce } from '../../../spec/multi-paxos/state-machine.ts';
 import { createRuleReplacer, mapRules } from '../../../spec/shared/mutant.ts';
 import type { NodeRoles } from '../../node/runtime/roles.ts';
-import type { StoreCommand } from '../../systems/store/commands.ts';
-import { decodeCommands, encodeCommands } from '../../systems/store/encoding.ts';
-import { store } from '../../systems/store/machine.ts';
-import { getLeafEntries, hashKey } from '../../systems/store/map.ts';
-import { valuesOf } from '../../systems/store/state.ts';
+import type { StoreCommand } from '../machine/commands.ts';
+import { decodeCommands, encodeCommands } from '../machine/encoding.ts';
+import { store } from '../machine/machine.ts';
+import { getLeafEntries, hashKey } from '../machine/map.ts';
+import { valuesOf } from '../machine/state.ts';
 import { nodeRoles } from '../node/runtime.ts';
 import type { SyncMode } from './host.ts';
 import { RUNTIME_MUTANTS, type RuntimeMutantName } from './mutant-names.ts';

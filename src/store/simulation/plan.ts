@@ -5,7 +5,7 @@
  */
 
 import type { NodeId } from '../../node/ports/interfaces.ts';
-import type { StoreCommand } from '../../systems/store/commands.ts';
+import type { StoreCommand } from '../machine/commands.ts';
 import { Chance } from './chance.ts';
 import { MAX_CLOCK_DRIFT } from './locks.ts';
 

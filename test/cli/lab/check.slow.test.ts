@@ -6,7 +6,7 @@
 import { appendFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { getOrAdd } from '../../../src/collections.ts';
+import { getOrAdd } from '../../../src/support/collections.ts';
 import { budget } from '../../budget.ts';
 import { matches } from '../../docs/documents.ts';
 import { needsTool } from '../../needs.ts';

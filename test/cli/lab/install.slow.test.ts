@@ -28,7 +28,7 @@ describe('synod lab install', () => {
     expect(status).toBe(0);
     expect(stdout).toContain(`synod lab check ${raft} --quick`);
     expect(readdirSync(join(raft, 'synod'))).toEqual(
-      readdirSync(join(root, 'src/cli/lab/go')).filter((name) => name.endsWith('.go')),
+      readdirSync(join(root, 'src/lab-adapter')).filter((name) => name.endsWith('.go')),
     );
     expect(readFileSync(join(raft, 'synod/main_test.go'), 'utf8')).toContain(`\traft "${importPath}"\n`);
   });

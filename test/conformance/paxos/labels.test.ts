@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { logTopologyOf } from '../../../spec/log/model/configuration.ts';
-import { decodeCommand } from '../../../spec/log/state-machine.ts';
+import { logTopologyOf } from '../../../spec/multi-paxos/model/configuration.ts';
+import { decodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
 import { createLogLabelSets, relabel } from '../../../src/conformance/paxos/setup/labels.ts';
 
 test('each set of labels for a log with replicas renames a client, also inside its commands', () => {

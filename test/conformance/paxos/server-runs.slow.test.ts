@@ -1,7 +1,7 @@
 /** Synod's own roles pass the runs of servers. Without processes, there is time for many more runs than a check takes. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fire, plainAcceptor, plainLeader, plainReplicaOf, restart } from '../../../spec/index.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
 import type { FixedBounds } from '../../../src/conformance/paxos/runs/cluster.ts';
 import { exchange } from '../../../src/conformance/paxos/runs/exchange.ts';
 import type { ProbedProgram } from '../../../src/conformance/paxos/runs/features.ts';

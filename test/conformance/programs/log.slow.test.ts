@@ -1,8 +1,8 @@
 /** Multi-Paxos roles as external programs. */
 import { describe, expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
-import { logMutants } from '../../../spec/log/mutants/index.ts';
-import { leadingMutants } from '../../../spec/log/mutants/leading.ts';
+import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
+import { leadingMutants } from '../../../spec/multi-paxos/mutants/leading.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { budget, everyNth } from '../../budget.ts';
 import { refusal, synod } from '../../cli/run.ts';

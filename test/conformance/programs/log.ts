@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { check, type Report } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, multiPaxos } from '../../../spec/index.ts';
-import { type LogMutant, logMutants, logMutated } from '../../../spec/log/mutants/index.ts';
+import { type LogMutant, logMutants, logMutated } from '../../../spec/multi-paxos/mutants/index.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import type { ExternalRoleName } from '../../../src/conformance/programs/protocol.ts';
 import { checked, type Kind, logCommands, ours } from './external.ts';

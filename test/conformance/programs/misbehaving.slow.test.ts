@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { PaxosConfiguration, paxos } from '../../../spec/index.ts';
-import { InputError } from '../../../src/input-error.ts';
+import { InputError } from '../../../src/support/input-error.ts';
 import { checked, type Kind } from './external.ts';
 
 const program = fileURLToPath(new URL('misbehaving.mjs', import.meta.url));

@@ -12,10 +12,10 @@ import {
   step,
   topologyOf,
 } from '../../../spec/index.ts';
-import { logTopologyOf } from '../../../spec/log/model/configuration.ts';
-import { logRoles } from '../../../spec/log/model/multi-paxos.ts';
-import { logMutants } from '../../../spec/log/mutants/index.ts';
-import type { ReplicaState } from '../../../spec/log/states.ts';
+import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
+import { logTopologyOf } from '../../../spec/multi-paxos/model/configuration.ts';
+import { logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
+import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import type { Call, Self } from '../../../src/conformance/programs/protocol.ts';
 

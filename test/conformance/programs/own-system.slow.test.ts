@@ -12,7 +12,7 @@ import { inferRule } from '../../../src/conformance/programs/infer-rule.ts';
 import { program } from '../../../src/conformance/programs/program.ts';
 import { ExternalRole } from '../../../src/conformance/programs/role.ts';
 import { finishConformanceReport } from '../../../src/conformance/programs/stop-reason.ts';
-import { InputError } from '../../../src/input-error.ts';
+import { InputError } from '../../../src/support/input-error.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { refused } from '../../cli/words.ts';
 import { needsTool } from '../../needs.ts';

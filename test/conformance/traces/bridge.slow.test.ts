@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createTraceRecorder } from '../../../src/conformance/traces/walks.ts';
+import { createTraceRecorder } from '../../../src/traces/walks.ts';
 import { checked, systemOf } from './checked.ts';
 import { chance, corrupted, KINDS } from './corrupt.ts';
 import { firstUnexplained } from './oracle.ts';

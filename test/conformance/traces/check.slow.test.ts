@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { createTraceRecorder } from '../../../src/conformance/traces/walks.ts';
 import { learnersOf } from '../../../src/systems/trace-format.ts';
+import { createTraceRecorder } from '../../../src/traces/walks.ts';
 import { budget } from '../../budget.ts';
 import { checked, systemOf } from './checked.ts';
 import { chance, corrupted, KINDS, variant } from './corrupt.ts';

@@ -1,10 +1,10 @@
-import type { TraceBounds } from '../../../src/conformance/traces/bounds.ts';
-import { TraceChecker } from '../../../src/conformance/traces/check.ts';
-import { createParticipants } from '../../../src/conformance/traces/participants.ts';
-import { openTrace, openTraceFiles, parseTraceLine } from '../../../src/conformance/traces/read.ts';
-import { TraceReport } from '../../../src/conformance/traces/report.ts';
 import { type AnySystem, buildSystem } from '../../../src/systems/registry.ts';
 import type { TraceHeader, TraceLine } from '../../../src/systems/trace-format.ts';
+import type { TraceBounds } from '../../../src/traces/bounds.ts';
+import { TraceChecker } from '../../../src/traces/check.ts';
+import { createParticipants } from '../../../src/traces/participants.ts';
+import { openTrace, openTraceFiles, parseTraceLine } from '../../../src/traces/read.ts';
+import { TraceReport } from '../../../src/traces/report.ts';
 
 /** Checks lines as if they were read from a file. */
 export function checked(

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { createParticipants } from '../../../src/conformance/traces/participants.ts';
-import { openTrace, openTraceFiles, parseTraceLine } from '../../../src/conformance/traces/read.ts';
-import { createTraceRecorder } from '../../../src/conformance/traces/walks.ts';
-import { InputError } from '../../../src/input-error.ts';
+import { InputError } from '../../../src/support/input-error.ts';
+import { createParticipants } from '../../../src/traces/participants.ts';
+import { openTrace, openTraceFiles, parseTraceLine } from '../../../src/traces/read.ts';
+import { createTraceRecorder } from '../../../src/traces/walks.ts';
 import { budget } from '../../budget.ts';
 import { folderForAll, synod } from '../../cli/run.ts';
 import { checked, systemOf } from './checked.ts';

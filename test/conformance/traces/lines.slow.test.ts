@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readTraceLines } from '../../../src/conformance/traces/lines.ts';
-import { readText } from '../../../src/read-input.ts';
+import { readText } from '../../../src/support/read-input.ts';
+import { readTraceLines } from '../../../src/traces/lines.ts';
 import { command, refusal, root, start, synod, temporaryFolder } from '../../cli/run.ts';
 
 const examples = join(root, 'docs/examples/traces');

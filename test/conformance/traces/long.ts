@@ -1,14 +1,14 @@
 /** Traces of any length, of a log that is truncated as it grows. */
-import { encodeCommand } from '../../../spec/log/state-machine.ts';
+import { encodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
+import { TraceHeader, type TraceLine } from '../../../src/systems/trace-format.ts';
+import { type RoleEvent, toTraceLine } from '../../../src/systems/trace-record.ts';
 import {
   type AnyMessage,
   type AnyRoleEvent,
   type AnyRoleState,
   createParticipants,
   type Participant,
-} from '../../../src/conformance/traces/participants.ts';
-import { TraceHeader, type TraceLine } from '../../../src/systems/trace-format.ts';
-import { type RoleEvent, toTraceLine } from '../../../src/systems/trace-record.ts';
+} from '../../../src/traces/participants.ts';
 
 export const header = TraceHeader.parse({
   format: 'synod-trace/1',

@@ -2,11 +2,11 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
-import { TraceChecker } from '../../../src/conformance/traces/check.ts';
-import { ContradictionChecker } from '../../../src/conformance/traces/contradictions.ts';
-import { Network } from '../../../src/conformance/traces/network.ts';
-import { type AnyMessage, createParticipants } from '../../../src/conformance/traces/participants.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
+import { TraceChecker } from '../../../src/traces/check.ts';
+import { ContradictionChecker } from '../../../src/traces/contradictions.ts';
+import { Network } from '../../../src/traces/network.ts';
+import { type AnyMessage, createParticipants } from '../../../src/traces/participants.ts';
 import { header, longTrace } from './long.ts';
 
 setFlagsFromString('--expose-gc');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { findMutant } from '../../../spec/mutants/index.ts';
-import { createTraceRecorder } from '../../../src/conformance/traces/walks.ts';
+import { createTraceRecorder } from '../../../src/traces/walks.ts';
 import { checked, systemOf } from './checked.ts';
 
 /** Single-decree mutants that misbehave in what they send or remember, and in which words their traces are refused. */

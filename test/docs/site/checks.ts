@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import type { GalleryEntry } from '../../../scripts/gallery-entry.ts';
-import { logMutants } from '../../../spec/log/mutants/index.ts';
+import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
 import { budget } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
@@ -142,7 +142,7 @@ export function testChecks(open: OpenSite): void {
         wrong.push(`${name}: ${shown} steps`);
     }
     expect(wrong).toEqual([]);
-    const log = entriesIn('spec/log/mutants');
+    const log = entriesIn('spec/multi-paxos/mutants');
     for (const { name, harmless } of some(logMutants)) {
       const box = page.locator(`[data-mutant="${name}"]`);
       await box.locator('button.primary').click();

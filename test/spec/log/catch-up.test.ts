@@ -1,8 +1,8 @@
 /** The rules by which a lagging replica catches up from a peer. */
 import { describe, expect, test } from 'vitest';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accepted, decision, receive } from './log.ts';
 

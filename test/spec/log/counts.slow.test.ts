@@ -2,14 +2,14 @@
 
 import { describe, expect, test } from 'vitest';
 import { check, type Property } from '../../../model-check/index.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import {
   type LogTopology,
   logTopologyOf,
   MultiPaxosConfiguration,
-} from '../../../spec/log/model/configuration.ts';
-import { type LogEvent, type LogRoleState, logFactsOf } from '../../../spec/log/model/facts.ts';
-import { multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
+} from '../../../spec/multi-paxos/model/configuration.ts';
+import { type LogEvent, type LogRoleState, logFactsOf } from '../../../spec/multi-paxos/model/facts.ts';
+import { multiPaxos } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import { budget } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 

@@ -2,8 +2,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { learner } from '../../../spec/learner.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
-import { type Answer, decide, decodeCommand, type Replicated } from '../../../spec/log/state-machine.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
+import {
+  type Answer,
+  decide,
+  decodeCommand,
+  type Replicated,
+} from '../../../spec/multi-paxos/state-machine.ts';
 import { accepted, actor, QUORUMS, receive } from '../paper.ts';
 
 const empty: Replicated = { decided: [], applied: 0, truncated: 0, machine: journal.initial, sessions: {} };

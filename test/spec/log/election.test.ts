@@ -1,9 +1,9 @@
 /** The rules of leader election: heartbeats, stepping down, back-off and resending. */
 import { describe, expect, test } from 'vitest';
-import { logAcceptor } from '../../../spec/log/acceptor.ts';
-import { electionTimeoutFactor } from '../../../spec/log/election.ts';
-import { leader } from '../../../spec/log/leader.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import { logAcceptor } from '../../../spec/multi-paxos/full/acceptor.ts';
+import { electionTimeoutFactor } from '../../../spec/multi-paxos/full/election.ts';
+import { leader } from '../../../spec/multi-paxos/full/leader.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { restart } from '../../../spec/role.ts';
 import { ACCEPTORS, actor, ballot, QUORUMS } from '../paper.ts';
 import { accept, decision, nack, prepare, promise, receive, request, timeOut } from './log.ts';

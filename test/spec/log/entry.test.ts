@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Decided, entriesAfter, hasEntry, withEntry } from '../../../spec/log/entry.ts';
+import { type Decided, entriesAfter, hasEntry, withEntry } from '../../../spec/multi-paxos/entry.ts';
 
 const entry = fc.record({ slot: fc.integer({ min: 1, max: 12 }), value: fc.constantFrom('a', 'b', 'c') });
 const log = fc

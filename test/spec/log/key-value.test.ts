@@ -1,14 +1,14 @@
 /** Compares the key-value machine with a mutable Map, and runs it in a replica. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
 import {
   encodeKeyValue,
   type KeyValueCommand,
   KeyValueReply,
   keyValue,
-} from '../../../spec/log/key-value.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
-import { encodeCommand } from '../../../spec/log/state-machine.ts';
+} from '../../../spec/multi-paxos/key-value.ts';
+import { encodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { decision, receive } from './log.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import { leaseClockModel } from '../../../spec/log/lease-clock/model.ts';
-import { leaseClockMutants } from '../../../spec/log/lease-clock/mutants.ts';
-import { leaseClockBounds } from '../../../src/systems/suite/statements.ts';
+import { leaseClockModel } from '../../../spec/leases/lease-clock/model.ts';
+import { leaseClockMutants } from '../../../spec/leases/lease-clock/mutants.ts';
+import { leaseClockBounds } from '../../../src/suite/statements.ts';
 import { budget } from '../../budget.ts';
 
 const VIOLATED_PROPERTY: Readonly<Record<string, string>> = {

@@ -1,16 +1,16 @@
 /** The test for linearizability against brute force, which tries every order; on histories with right and with wrong answers. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { encodeKeyValue, keyValue } from '../../../spec/log/key-value.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
+import { encodeKeyValue, keyValue } from '../../../spec/multi-paxos/key-value.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
 import {
   type Asked,
   emptyHistory,
   type History,
   invoked,
   returned,
-} from '../../../spec/log/model/linearizability.ts';
-import type { StateMachine } from '../../../spec/log/state-machine.ts';
+} from '../../../spec/multi-paxos/model/linearizability.ts';
+import type { StateMachine } from '../../../spec/multi-paxos/state-machine.ts';
 import { budget } from '../../budget.ts';
 
 /** What happens at one moment: a client asks, or is answered. */

@@ -1,8 +1,8 @@
 /** The lemmas of the nodes and clients of locks: each can fail, and together they reject every mutant. */
 import { describe, expect, test } from 'vitest';
-import { lockMutants } from '../../../spec/log/locks/mutants.ts';
-import { believesItHoldsLock, lockRules } from '../../../spec/log/locks/roles.ts';
-import { type LocksSystem, locks } from '../../../spec/log/locks/system.ts';
+import { lockMutants } from '../../../spec/leases/locks/mutants.ts';
+import { believesItHoldsLock, lockRules } from '../../../spec/leases/locks/roles.ts';
+import { type LocksSystem, locks } from '../../../spec/leases/locks/system.ts';
 import { openClient } from '../../../spec/verification/roles/locks/client.ts';
 import { openClients, openNodes, runManyLeases } from '../../../spec/verification/roles/locks/domains.ts';
 import type { LocksMessage } from '../../../spec/verification/roles/locks/harness.ts';

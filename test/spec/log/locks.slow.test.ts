@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import { lockMutants } from '../../../spec/log/locks/mutants.ts';
-import { LocksConfiguration, locks } from '../../../spec/log/locks/system.ts';
+import { lockMutants } from '../../../spec/leases/locks/mutants.ts';
+import { LocksConfiguration, locks } from '../../../spec/leases/locks/system.ts';
 
 /** The property that each mutant breaks, and in how many steps. */
 const expected = {

@@ -1,5 +1,5 @@
 /** What the tests of the log's roles share: short names for messages. */
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { ACCEPTORS, ballot } from '../paper.ts';
 
 /** `1.p1 2 c1:1:x`: ballot, slot, value. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import { MultiPaxosConfiguration } from '../../../spec/log/model/configuration.ts';
-import { multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
-import { logMutants } from '../../../spec/log/mutants/index.ts';
+import { MultiPaxosConfiguration } from '../../../spec/multi-paxos/model/configuration.ts';
+import { multiPaxos } from '../../../spec/multi-paxos/model/multi-paxos.ts';
+import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
 import { findMutant } from '../../../src/systems/registry.ts';
 import { everyNth } from '../../budget.ts';
 

@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { logRoles, restart, step } from '../../../spec/index.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { plainRoles } from '../../../spec/log/model/plain-multi-paxos.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { plainRoles } from '../../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import { budget } from '../../budget.ts';
 import type { Any } from '../../model-check/untyped.ts';
 import { ACCEPTORS, QUORUMS } from '../paper.ts';

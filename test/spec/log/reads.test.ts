@@ -1,11 +1,11 @@
 /** The rules for client requests, replies and reads. */
 import { describe, expect, test } from 'vitest';
-import { logAcceptor } from '../../../spec/log/acceptor.ts';
-import { client } from '../../../spec/log/client.ts';
-import { leader } from '../../../spec/log/leader.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
+import { logAcceptor } from '../../../spec/multi-paxos/full/acceptor.ts';
+import { client } from '../../../spec/multi-paxos/full/client.ts';
+import { leader } from '../../../spec/multi-paxos/full/leader.ts';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
 import { restart } from '../../../spec/role.ts';
 import { ACCEPTORS, actor, ballot, QUORUMS } from '../paper.ts';
 import { accept, decision, nack, prepare, promise, receive, timeOut } from './log.ts';

@@ -2,13 +2,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import type { Decided } from '../../../spec/log/entry.ts';
-import { leader, needsNewBallot } from '../../../spec/log/leader.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { MultiPaxosConfiguration } from '../../../spec/log/model/configuration.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
-import { multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
-import { logMutants, logMutated } from '../../../spec/log/mutants/index.ts';
+import type { Decided } from '../../../spec/multi-paxos/entry.ts';
+import { leader, needsNewBallot } from '../../../spec/multi-paxos/full/leader.ts';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { MultiPaxosConfiguration } from '../../../spec/multi-paxos/model/configuration.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
+import { multiPaxos } from '../../../spec/multi-paxos/model/multi-paxos.ts';
+import { logMutants, logMutated } from '../../../spec/multi-paxos/mutants/index.ts';
 import {
   cachedChangesIn,
   changesIn,
@@ -18,8 +19,7 @@ import {
   membersAt,
   membersFrom,
   withDecided,
-} from '../../../spec/log/reconfiguration.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
+} from '../../../spec/multi-paxos/reconfiguration.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';
 import { accepted, decision, nack, promise, receive, request, timeOut } from './log.ts';

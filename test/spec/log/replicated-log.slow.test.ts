@@ -4,16 +4,20 @@ import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
 import { check } from '../../../model-check/index.ts';
 import { restart, step } from '../../../spec/index.ts';
-import { multiPaxosDecider } from '../../../spec/log/deciders/multi-paxos.ts';
+import { multiPaxosDecider } from '../../../spec/multi-paxos/deciders/multi-paxos.ts';
 import {
   asMultiPaxos,
   ReplicatedLogConfiguration,
   replicatedLog,
-} from '../../../spec/log/deciders/replicated-log.ts';
-import { singleDecreeDecider } from '../../../spec/log/deciders/single-decree.ts';
-import { ServerState, server, singleServerDecider } from '../../../spec/log/deciders/single-server.ts';
-import { logTopologyOf } from '../../../spec/log/model/configuration.ts';
-import { type LogRoles, logRoles } from '../../../spec/log/model/multi-paxos.ts';
+} from '../../../spec/multi-paxos/deciders/replicated-log.ts';
+import { singleDecreeDecider } from '../../../spec/multi-paxos/deciders/single-decree.ts';
+import {
+  ServerState,
+  server,
+  singleServerDecider,
+} from '../../../spec/multi-paxos/deciders/single-server.ts';
+import { logTopologyOf } from '../../../spec/multi-paxos/model/configuration.ts';
+import { type LogRoles, logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import { topologyOf } from '../../../spec/single-decree/configuration.ts';
 import { paxosRoles, type Roles } from '../../../spec/single-decree/system.ts';

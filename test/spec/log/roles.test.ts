@@ -1,12 +1,17 @@
 /** The rules of the log's roles, row by row, and the scenario of section 3 with every message handed over by hand. */
 import { describe, expect, test } from 'vitest';
-import { logAcceptor } from '../../../spec/log/acceptor.ts';
-import { electionTimeoutFactor } from '../../../spec/log/election.ts';
-import { leader } from '../../../spec/log/leader.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
-import { decide, decodeCommand, encodeCommand, type Replicated } from '../../../spec/log/state-machine.ts';
+import { logAcceptor } from '../../../spec/multi-paxos/full/acceptor.ts';
+import { electionTimeoutFactor } from '../../../spec/multi-paxos/full/election.ts';
+import { leader } from '../../../spec/multi-paxos/full/leader.ts';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
+import {
+  decide,
+  decodeCommand,
+  encodeCommand,
+  type Replicated,
+} from '../../../spec/multi-paxos/state-machine.ts';
 import { restart } from '../../../spec/role.ts';
 import { ACCEPTORS, actor, ballot, QUORUMS } from '../paper.ts';
 import { accept, accepted, at, decision, nack, prepare, promise, receive, request, timeOut } from './log.ts';

@@ -12,7 +12,7 @@ import {
   plainMultiPaxos,
   transition,
 } from '../../../spec/index.ts';
-import { plainRoles } from '../../../spec/log/model/plain-multi-paxos.ts';
+import { plainRoles } from '../../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import { root } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 

@@ -1,13 +1,13 @@
 /** The rules for log truncation and snapshots. */
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import { logAcceptor } from '../../../spec/log/acceptor.ts';
-import { leader } from '../../../spec/log/leader.ts';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { MultiPaxosConfiguration } from '../../../spec/log/model/configuration.ts';
-import { journal } from '../../../spec/log/model/journal.ts';
-import { multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
-import { replicaOf } from '../../../spec/log/replica.ts';
+import { logAcceptor } from '../../../spec/multi-paxos/full/acceptor.ts';
+import { leader } from '../../../spec/multi-paxos/full/leader.ts';
+import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { MultiPaxosConfiguration } from '../../../spec/multi-paxos/model/configuration.ts';
+import { journal } from '../../../spec/multi-paxos/model/journal.ts';
+import { multiPaxos } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import { restart } from '../../../spec/role.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 import { ACCEPTORS, actor, QUORUMS } from '../paper.ts';

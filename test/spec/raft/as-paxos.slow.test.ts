@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { type RaftMutant, raftDemonstration, raftMutants } from '../../../spec/raft/mutants/index.ts';
 import { restrictRaftDeliveries } from '../../../spec/raft/mutants/mutant.ts';
-import { ballotOfLastEntry, p2c, raftAsPaxos } from '../../../spec/verification/proofs/raft-as-paxos.ts';
+import { ballotOfLastEntry, p2c, raftAsPaxos } from '../../../spec/verification/bounded/raft-as-paxos.ts';
 
 test.each([{ campaigns: [1, 1, 0] }, { campaigns: [2, 1, 0] }, { servers: 2, campaigns: 2, entries: 2 }])(
   'each index of the log is an instance of Paxos: %o',

@@ -1,9 +1,9 @@
 /** Compares the history checker with brute force, and with the model checker's linearizability observer. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { encodeKeyValue, type KeyValueCommand, keyValue } from '../../../spec/log/key-value.ts';
-import { emptyHistory, invoked, returned } from '../../../spec/log/model/linearizability.ts';
-import type { StateMachine } from '../../../spec/log/state-machine.ts';
+import { encodeKeyValue, type KeyValueCommand, keyValue } from '../../../spec/multi-paxos/key-value.ts';
+import { emptyHistory, invoked, returned } from '../../../spec/multi-paxos/model/linearizability.ts';
+import type { StateMachine } from '../../../spec/multi-paxos/state-machine.ts';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import type { HistoryLine, HistoryReport } from '../../../src/store/histories/format.ts';
 import { keysOf, pairOperations, truncateHistory } from '../../../src/store/histories/operations.ts';

@@ -1,6 +1,6 @@
 /** Random histories, and brute force to explain one: all orders, one after another. */
 import fc from 'fast-check';
-import { encodeKeyValue, type KeyValues, keyValue } from '../../../spec/log/key-value.ts';
+import { encodeKeyValue, type KeyValues, keyValue } from '../../../spec/multi-paxos/key-value.ts';
 import type {
   HistoryCommand,
   HistoryLine,

@@ -1,7 +1,7 @@
 /** Compares each data type's model with brute force on random histories, with and without a planted fault. */
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import * as keyValue from '../../../spec/log/key-value.ts';
+import * as keyValue from '../../../spec/multi-paxos/key-value.ts';
 import * as models from '../../../src/store/histories/append-model.ts';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import type { HistoryCommand } from '../../../src/store/histories/format.ts';
@@ -10,10 +10,10 @@ import { pairOperations } from '../../../src/store/histories/operations.ts';
 import { budget } from '../../budget.ts';
 import { historiesOf, isLinearizable } from './histories.ts';
 
-vi.mock('../../../spec/log/key-value.ts', { spy: true });
+vi.mock('../../../spec/multi-paxos/key-value.ts', { spy: true });
 vi.mock('../../../src/store/histories/append-model.ts', { spy: true });
 vi.mock('../../../src/store/histories/mutex-model.ts', { spy: true });
-const { execute } = await vi.importActual<typeof keyValue>('../../../spec/log/key-value.ts');
+const { execute } = await vi.importActual<typeof keyValue>('../../../spec/multi-paxos/key-value.ts');
 afterEach(() => vi.resetAllMocks());
 
 const key = fc.constantFrom('x', 'y');

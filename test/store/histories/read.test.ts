@@ -1,11 +1,11 @@
 /** Histories as programs and Jepsen write them. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { InputError } from '../../../src/input-error.ts';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import { explainViolation } from '../../../src/store/histories/describe.ts';
 import { EdnReader, type EdnValue } from '../../../src/store/histories/edn.ts';
 import { readHistory } from '../../../src/store/histories/read.ts';
+import { InputError } from '../../../src/support/input-error.ts';
 import { budget } from '../../budget.ts';
 import { temporaryFile } from '../../cli/run.ts';
 

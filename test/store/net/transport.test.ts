@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { encodeFrame, FrameReader } from '../../../src/node/net/frames.ts';
 import { computeKeyProof, createNonce, FrameAuthenticator, Hello } from '../../../src/node/net/handshake.ts';
 import { PeerRecords } from '../../../src/node/net/peers.ts';

@@ -1,7 +1,7 @@
 /** A peer whose protocol is older than the cluster requires gets no message through, in either direction. */
 
 import { expect, onTestFinished, test } from 'vitest';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { encodeUnsupportedProtocol, parseUnsupportedProtocol } from '../../../src/node/net/handshake.ts';
 import { Link } from '../../../src/node/net/link.ts';
 import { PeerRecords } from '../../../src/node/net/peers.ts';

@@ -1,16 +1,16 @@
 /** Requests are counted in the form in which a node holds them, and refused before they exhaust its heap. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { RequestResult } from '../../../src/store/node/request-failure.ts';
-import { nodeRoles } from '../../../src/store/node/runtime.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import {
   decodeReplies,
   encodeCommands,
   encodeRepliesUnescaped,
-} from '../../../src/systems/store/encoding.ts';
-import { createStore, store } from '../../../src/systems/store/machine.ts';
-import { countEncodedReplyBytes } from '../../../src/systems/store/sizes.ts';
+} from '../../../src/store/machine/encoding.ts';
+import { createStore, store } from '../../../src/store/machine/machine.ts';
+import { countEncodedReplyBytes } from '../../../src/store/machine/sizes.ts';
+import type { RequestResult } from '../../../src/store/node/request-failure.ts';
+import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { serveNode } from '../resp/simulated-server.ts';
 import { Cluster, get, set } from './cluster.ts';
 

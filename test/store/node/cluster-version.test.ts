@@ -2,15 +2,15 @@
 import { describe, expect, test } from 'vitest';
 import { describeRefusalsAndUpgrades } from '../../../src/cli/commands/status.ts';
 import type { NodeId } from '../../../src/node/ports/interfaces.ts';
-import { COMMAND_PROTOCOL, PROTOCOL, UnsupportedVersion } from '../../../src/node-protocol.ts';
+import { COMMAND_PROTOCOL, PROTOCOL, UnsupportedVersion } from '../../../src/node/ports/node-protocol.ts';
 import { healthResponse } from '../../../src/store/http/server.ts';
 import type { NodeStatus } from '../../../src/store/http/status.ts';
+import { getRequiredProtocol, type StoreCommand } from '../../../src/store/machine/commands.ts';
+import { decodeCommands, encodeCommands } from '../../../src/store/machine/encoding.ts';
+import { store } from '../../../src/store/machine/machine.ts';
+import { recordedProtocolOf, type StoreState } from '../../../src/store/machine/state.ts';
 import type { Refusal } from '../../../src/store/node/refusals.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
-import { getRequiredProtocol, type StoreCommand } from '../../../src/systems/store/commands.ts';
-import { decodeCommands, encodeCommands } from '../../../src/systems/store/encoding.ts';
-import { store } from '../../../src/systems/store/machine.ts';
-import { recordedProtocolOf, type StoreState } from '../../../src/systems/store/state.ts';
 import { Cluster, get, set } from './cluster.ts';
 
 const LOCK: StoreCommand = { op: 'put', key: 'lock', value: 'v', lasts: 60_000 };

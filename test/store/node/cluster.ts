@@ -2,11 +2,13 @@
 
 import { expect, onTestFinished } from 'vitest';
 import type { NodeId, PeerMessage } from '../../../src/node/ports/interfaces.ts';
+import { PROTOCOL } from '../../../src/node/ports/node-protocol.ts';
 import type { Transition } from '../../../src/node/runtime/observe.ts';
 import { TraceRecorder, traceHeader } from '../../../src/node/runtime/recorder.ts';
 import type { NodeRoles } from '../../../src/node/runtime/roles.ts';
 import { Settings } from '../../../src/node/runtime/settings.ts';
-import { PROTOCOL } from '../../../src/node-protocol.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
+import type { StoreReply } from '../../../src/store/machine/reply.ts';
 import { computeMemoryLimits } from '../../../src/store/node/memory-limits.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import type { Runtime } from '../../../src/store/node/runtime.ts';
@@ -15,8 +17,6 @@ import { Scheduler } from '../../../src/store/node/scheduler.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
 import { Host, type HostEnvironment } from '../../../src/store/simulation/host.ts';
 import { Network } from '../../../src/store/simulation/network.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
-import type { StoreReply } from '../../../src/systems/store/reply.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
 import { checked } from '../../conformance/traces/checked.ts';
 

@@ -2,12 +2,12 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../src/node/ports/interfaces.ts';
 import { Settings } from '../../../src/node/runtime/settings.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
+import { hashKey } from '../../../src/store/machine/map.ts';
+import { leaseClockOf, type StoreState } from '../../../src/store/machine/state.ts';
 import { streamBackup } from '../../../src/store/node/backup.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
-import { hashKey } from '../../../src/systems/store/map.ts';
-import { leaseClockOf, type StoreState } from '../../../src/systems/store/state.ts';
 import { Cluster, get, set } from './cluster.ts';
 
 const { election: CHECKPOINT_MS, batchBytes: BATCH_BYTES } = Settings.parse({});

@@ -1,10 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Leases } from '../../../src/store/node/leases.ts';
-import { Scheduler } from '../../../src/store/node/scheduler.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
-import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
-import { store } from '../../../src/systems/store/machine.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
+import { decodeReplies, encodeCommands } from '../../../src/store/machine/encoding.ts';
+import { store } from '../../../src/store/machine/machine.ts';
 import {
   estimateStateBytes,
   isStoreState,
@@ -12,7 +10,9 @@ import {
   type StoreState,
   valuesOf,
   withKey,
-} from '../../../src/systems/store/state.ts';
+} from '../../../src/store/machine/state.ts';
+import { Leases } from '../../../src/store/node/leases.ts';
+import { Scheduler } from '../../../src/store/node/scheduler.ts';
 import { budget } from '../../budget.ts';
 import { Cluster, get } from './cluster.ts';
 

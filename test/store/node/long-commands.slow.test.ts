@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LeaderState } from '../../../spec/log/states.ts';
+import type { LeaderState } from '../../../spec/multi-paxos/full/states.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { Cluster, set } from './cluster.ts';
 

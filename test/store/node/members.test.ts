@@ -1,7 +1,7 @@
 /** Adding and removing members while the cluster runs. */
 
 import { describe, expect, test } from 'vitest';
-import { encodeChange } from '../../../spec/log/reconfiguration.ts';
+import { encodeChange } from '../../../spec/multi-paxos/reconfiguration.ts';
 import type { Addresses, NodeId } from '../../../src/node/ports/interfaces.ts';
 import {
   type ChangeRefusal,

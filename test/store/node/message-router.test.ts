@@ -1,6 +1,6 @@
 /** The order in which a node's router delivers messages. */
 import { expect, test } from 'vitest';
-import type { LogMessage } from '../../../spec/log/message.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { clusterActors } from '../../../src/node/runtime/actors.ts';
 import { MessageRouter } from '../../../src/node/runtime/message-router.ts';
 

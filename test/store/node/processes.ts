@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { NodeStatus } from '../../../src/store/http/status.ts';
-import type { StoreReply } from '../../../src/systems/store/reply.ts';
+import type { StoreReply } from '../../../src/store/machine/reply.ts';
 import { command } from '../../cli/run.ts';
 import type { Place } from './machine.ts';
 

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HistoryLine } from '../../../src/store/histories/format.ts';
 import { toHistoryCommand, toHistoryReply } from '../../../src/store/histories/store.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { Line, saidBy, until } from './processes.ts';
 
 /** A client's timeout, in milliseconds. */

@@ -3,8 +3,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { withKey } from '../../../src/store/machine/state.ts';
 import { streamBackup } from '../../../src/store/node/backup.ts';
-import { withKey } from '../../../src/systems/store/state.ts';
 import { synod } from '../../cli/run.ts';
 import { nodes } from './running.ts';
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, ReplicaState } from '../../../spec/index.ts';
-import { logRoles, multiPaxos } from '../../../spec/log/model/multi-paxos.ts';
+import { logRoles, multiPaxos } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 
 type Durable = (typeof logRoles.replica)['durable'];
 

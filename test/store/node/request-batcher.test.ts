@@ -1,18 +1,18 @@
 /** Batching and long replies: every request gets its reply, and no batch of replies exceeds the limit. */
 
 import { describe, expect, test } from 'vitest';
-import type { LogMessage } from '../../../spec/log/message.ts';
-import { decodeCommand } from '../../../spec/log/state-machine.ts';
+import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { decodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
 import { clusterActors } from '../../../src/node/runtime/actors.ts';
 import { RequestBatcher } from '../../../src/node/runtime/request-batcher.ts';
 import { Settings } from '../../../src/node/runtime/settings.ts';
+import { MAX_REPLY_BYTES, type StoreCommand } from '../../../src/store/machine/commands.ts';
+import { decodeReplies, encodeCommands } from '../../../src/store/machine/encoding.ts';
+import { replyLengths, store } from '../../../src/store/machine/machine.ts';
+import type { StoreReply } from '../../../src/store/machine/reply.ts';
+import { STRING_OVERHEAD_BYTES } from '../../../src/store/machine/sizes.ts';
 import { storeBatches } from '../../../src/store/node/formats.ts';
 import type { RequestRefusal, RequestResult } from '../../../src/store/node/request-failure.ts';
-import { MAX_REPLY_BYTES, type StoreCommand } from '../../../src/systems/store/commands.ts';
-import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
-import { replyLengths, store } from '../../../src/systems/store/machine.ts';
-import type { StoreReply } from '../../../src/systems/store/reply.ts';
-import { STRING_OVERHEAD_BYTES } from '../../../src/systems/store/sizes.ts';
 
 const MIB = 2 ** 20;
 const UNLIMITED = { inFlightBytes: Infinity, findRefusal: () => undefined };

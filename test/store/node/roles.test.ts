@@ -3,12 +3,12 @@
  */
 import { describe, expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
-import { logTopologyOf } from '../../../spec/log/model/configuration.ts';
-import { acceptorContext, leaderContext, replicaContext } from '../../../spec/log/model/contexts.ts';
+import { logTopologyOf } from '../../../spec/multi-paxos/model/configuration.ts';
+import { acceptorContext, leaderContext, replicaContext } from '../../../spec/multi-paxos/model/contexts.ts';
 import { clusterActors } from '../../../src/node/runtime/actors.ts';
 import { HostedRoles } from '../../../src/node/runtime/roles.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
-import { correctEntries } from '../../../src/systems/suite/entries.ts';
+import { correctEntries } from '../../../src/suite/entries.ts';
 
 /** Each node has a leader and a replica, which counts votes; and acceptors change. */
 const asNodes = correctEntries.filter(

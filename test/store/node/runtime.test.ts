@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { NO_OP } from '../../../spec/log/entry.ts';
+import { NO_OP } from '../../../spec/multi-paxos/entry.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { Cluster, get, set } from './cluster.ts';
 
 describe('three nodes in memory', () => {

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { executeCommand, type StoreCommand } from '../../../src/systems/store/commands.ts';
-import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
-import { store } from '../../../src/systems/store/machine.ts';
+import { executeCommand, type StoreCommand } from '../../../src/store/machine/commands.ts';
+import { decodeReplies, encodeCommands } from '../../../src/store/machine/encoding.ts';
+import { store } from '../../../src/store/machine/machine.ts';
 import {
   diffMaps,
   entriesOf,
@@ -13,7 +13,7 @@ import {
   type StringMap,
   sizeOf,
   withValue,
-} from '../../../src/systems/store/map.ts';
+} from '../../../src/store/machine/map.ts';
 
 // Few keys, so that edits overlap. Some have equal 32-bit FNV-1a hashes, which the tree cannot separate.
 const SAME_HASH = ['costarring', 'liquid', 'declinate', 'macallums', 'altarage', 'zinke'];

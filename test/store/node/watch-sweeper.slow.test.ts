@@ -1,8 +1,8 @@
 /** Watches whose client is gone leave the store, and all other watches stay. */
 import { expect, onTestFinished, test } from 'vitest';
+import { listWatches, type StoreState } from '../../../src/store/machine/state.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { createWatcherName, WatchSweeper } from '../../../src/store/node/watch-sweeper.ts';
-import { listWatches, type StoreState } from '../../../src/systems/store/state.ts';
 import { Cluster } from './cluster.ts';
 import { connectTo } from './heavy-load.ts';
 import { nodes } from './running.ts';

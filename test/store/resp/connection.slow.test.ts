@@ -5,11 +5,11 @@ import { connect as connectTls } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { PROTOCOL } from '../../../src/node/net/handshake.ts';
+import { isQuery, type StoreCommand } from '../../../src/store/machine/commands.ts';
+import { decodeReplies, encodeCommands } from '../../../src/store/machine/encoding.ts';
+import { replyLengths, store } from '../../../src/store/machine/machine.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { type ClientServer, type ClientServerOptions, serveClients } from '../../../src/store/resp/server.ts';
-import { isQuery, type StoreCommand } from '../../../src/systems/store/commands.ts';
-import { decodeReplies, encodeCommands } from '../../../src/systems/store/encoding.ts';
-import { replyLengths, store } from '../../../src/systems/store/machine.ts';
 import { freePorts } from '../node/machine.ts';
 
 const fixture = (name: string) =>

@@ -7,7 +7,7 @@ import type { NetConnectOpts } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { budget } from '../../budget.ts';
 import { needsTool } from '../../needs.ts';
 import { nodes } from '../node/running.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
+import { isQuery } from '../../../src/store/machine/commands.ts';
 import { MemoryBudget, type MemoryHolder } from '../../../src/store/resp/memory.ts';
 import { nextPortion } from '../../../src/store/resp/portion.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
-import { isQuery } from '../../../src/systems/store/commands.ts';
 import { budget } from '../../budget.ts';
 
 describe('the portions of a pipeline', () => {

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PROTOCOL } from '../../../src/node/net/handshake.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { encodeReply } from '../../../src/store/resp/commands.ts';
 import { formatError, Refused } from '../../../src/store/resp/errors.ts';
 import { ProtocolError, RequestReader } from '../../../src/store/resp/reader.ts';
 import { buildReply, type ReplyContext } from '../../../src/store/resp/request.ts';
 import { Session } from '../../../src/store/resp/session.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
 import { budget } from '../../budget.ts';
 
 const request = (...words: string[]) =>

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { executeCommand } from '../../../src/store/machine/commands.ts';
+import { type StringMap, scanKeys, withValue } from '../../../src/store/machine/map.ts';
 import { compileGlob } from '../../../src/store/resp/glob.ts';
 import { parseScan } from '../../../src/store/resp/scan.ts';
-import { executeCommand } from '../../../src/systems/store/commands.ts';
-import { type StringMap, scanKeys, withValue } from '../../../src/systems/store/map.ts';
 import { budget } from '../../budget.ts';
 import { Cluster, set } from '../node/cluster.ts';
 import { executeOn, serveNode } from './simulated-server.ts';

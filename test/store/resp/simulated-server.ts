@@ -1,11 +1,11 @@
 /** The real client server on a real socket, in front of a node of a cluster with a virtual clock. */
 import { onTestFinished } from 'vitest';
 import { PROTOCOL } from '../../../src/node/net/handshake.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
+import { replyLengths } from '../../../src/store/machine/machine.ts';
+import type { StoreState } from '../../../src/store/machine/state.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { type ClientServerOptions, serveClients } from '../../../src/store/resp/server.ts';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
-import { replyLengths } from '../../../src/systems/store/machine.ts';
-import type { StoreState } from '../../../src/systems/store/state.ts';
 import type { Cluster } from '../node/cluster.ts';
 import { freePorts } from '../node/machine.ts';
 import { Client } from './client.ts';

@@ -1,6 +1,6 @@
 /** WATCH when the store's answers fail or come late. The comparison with Redis covers a healthy store. */
 import { expect, test } from 'vitest';
-import type { StoreCommand } from '../../../src/systems/store/commands.ts';
+import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { Cluster, get, set } from '../node/cluster.ts';
 import { executeOn, serveNode } from './simulated-server.ts';
 

@@ -5,9 +5,9 @@ import { createClient } from '@redis/client';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fetchWithPermit } from '../../../src/store/http/permit.ts';
+import { entriesOf, type StringMap, withValue } from '../../../src/store/machine/map.ts';
 import { checkBackup, readBackupEntries, streamBackup } from '../../../src/store/node/backup.ts';
 import { runNode } from '../../../src/store/server.ts';
-import { entriesOf, type StringMap, withValue } from '../../../src/systems/store/map.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
 import { place } from '../node/machine.ts';
 

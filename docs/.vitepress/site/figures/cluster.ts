@@ -1,9 +1,9 @@
 /** Multi-Paxos for the figures. Server sN runs leader pN, acceptor aN and replica rN. */
 
-import { logAcceptor } from '../../../../spec/log/acceptor.ts';
-import { leader } from '../../../../spec/log/leader.ts';
-import type { LogMessage } from '../../../../spec/log/message.ts';
-import { replicaOf } from '../../../../spec/log/replica.ts';
+import { logAcceptor } from '../../../../spec/multi-paxos/full/acceptor.ts';
+import { leader } from '../../../../spec/multi-paxos/full/leader.ts';
+import { replicaOf } from '../../../../spec/multi-paxos/full/replica.ts';
+import type { LogMessage } from '../../../../spec/multi-paxos/message.ts';
 import { majorities } from '../../../../spec/quorum.ts';
 import { numberedNames } from '../../../../spec/single-decree/configuration.ts';
 import { findChosenProposals, sent } from '../../../../spec/single-decree/facts.ts';

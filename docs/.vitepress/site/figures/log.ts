@@ -1,6 +1,6 @@
 /** Phase 1 once for the whole log; then the leader crashes and leaves a hole. */
 
-import { NO_OP } from '../../../../spec/log/entry.ts';
+import { NO_OP } from '../../../../spec/multi-paxos/entry.ts';
 import { sent } from '../../../../spec/single-decree/facts.ts';
 import type { Bar } from '../frame.ts';
 import { servers } from '../words.ts';

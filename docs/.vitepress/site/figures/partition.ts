@@ -1,6 +1,6 @@
 /** Five servers and a line that no message crosses. Ann books through server 1, Bo through server 5. */
 import { compareBallots } from '../../../../spec/ballot.ts';
-import { decodeCommand, encodeCommand } from '../../../../spec/log/state-machine.ts';
+import { decodeCommand, encodeCommand } from '../../../../spec/multi-paxos/state-machine.ts';
 import type { Bar } from '../frame.ts';
 import { listed, servers } from '../words.ts';
 import { Cluster, learnedIn, type Server, voteIn } from './cluster.ts';

@@ -4,7 +4,7 @@ import { showLog } from '../../../../spec/raft/log.ts';
 import type { RaftMessage } from '../../../../spec/raft/message.ts';
 import { raftMutants } from '../../../../spec/raft/mutants/index.ts';
 import { server } from '../../../../spec/raft/server.ts';
-import { ballotIfInOwnTerm } from '../../../../spec/verification/proofs/raft-as-paxos.ts';
+import { ballotIfInOwnTerm } from '../../../../spec/verification/bounded/raft-as-paxos.ts';
 import type { Bar, Frame } from '../frame.ts';
 import { listed, servers } from '../words.ts';
 import { Network } from './network.ts';

@@ -3,8 +3,8 @@
  * Each request may be granted or refused, and the replies arrive late, in any order, and repeatedly.
  */
 import type { Crash } from '../../../../model-check/index.ts';
-import type { ClientState } from '../../../log/locks/roles.ts';
-import type { LocksSystem } from '../../../log/locks/system.ts';
+import type { ClientState } from '../../../leases/locks/roles.ts';
+import type { LocksSystem } from '../../../leases/locks/system.ts';
 import type { Lemma, OpenActor, OpenState } from '../open-actor.ts';
 import {
   applyEnabled,

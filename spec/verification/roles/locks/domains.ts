@@ -7,8 +7,8 @@
  * before either happens.
  */
 
-import { believesItHoldsLock, type LockRules, lockRules } from '../../../log/locks/roles.ts';
-import { buildLocks, LocksConfiguration, locks } from '../../../log/locks/system.ts';
+import { believesItHoldsLock, type LockRules, lockRules } from '../../../leases/locks/roles.ts';
+import { buildLocks, LocksConfiguration, locks } from '../../../leases/locks/system.ts';
 import type { LemmaCheckResult } from '../open-actor.ts';
 import { checkScriptedRuns, ScriptedRun } from '../scripted-run.ts';
 import { type ClientDomain, openClient } from './client.ts';

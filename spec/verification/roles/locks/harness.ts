@@ -1,6 +1,6 @@
 /** Runs one actor of the system `locks` by itself, through the same functions that the checker calls. */
 import type { Outcome } from '../../../../model-check/index.ts';
-import type { LocksSystem } from '../../../log/locks/system.ts';
+import type { LocksSystem } from '../../../leases/locks/system.ts';
 import type { Lemma } from '../open-actor.ts';
 
 type LocksActor = LocksSystem['actors'][number];

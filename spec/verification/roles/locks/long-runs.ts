@@ -1,6 +1,6 @@
 /** Scripts that take a node and a client through many leases, so that names, values and tokens become large. */
 
-import type { LockCommand } from '../../../log/locks/machine.ts';
+import type { LockCommand } from '../../../leases/locks/machine.ts';
 import type { ScriptedRun } from '../scripted-run.ts';
 import type { ClientDomain, ClientEvent, ClientHistory } from './client.ts';
 import type { LocksMessage, LocksState } from './harness.ts';

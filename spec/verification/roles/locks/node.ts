@@ -4,8 +4,8 @@
  * lemmas read only the entries and the messages, never the node's state.
  */
 import type { Crash } from '../../../../model-check/index.ts';
-import type { LockCommand } from '../../../log/locks/machine.ts';
-import type { LocksSystem } from '../../../log/locks/system.ts';
+import type { LockCommand } from '../../../leases/locks/machine.ts';
+import type { LocksSystem } from '../../../leases/locks/system.ts';
 import type { Lemma, OpenActor, OpenState } from '../open-actor.ts';
 import {
   findActor,

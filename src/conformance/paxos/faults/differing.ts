@@ -14,8 +14,8 @@ import {
   canonicalSet,
 } from '../../../../model-check/internal.ts';
 import type { Message, PaxosSystem } from '../../../../spec/index.ts';
-import { uniqueBy } from '../../../collections.ts';
 import { BreadthFirstQueue } from '../../../runs/breadth-first.ts';
+import { uniqueBy } from '../../../support/collections.ts';
 import { eventToInput, type PaxosInput } from '../../programs/local-state.ts';
 import { computeResponse, type PaxosActor } from '../vectors/machine.ts';
 import { findDistinguishingSequence } from '../vectors/suite.ts';

@@ -1,7 +1,7 @@
 /** Says what an actor should have done, given the messages that it had received. Each text follows the word "should". */
 import { compareBallots, showBallot } from '../../../../spec/ballot.ts';
-import { READ } from '../../../../spec/log/model/journal.ts';
-import { decodeCommand } from '../../../../spec/log/state-machine.ts';
+import { READ } from '../../../../spec/multi-paxos/model/journal.ts';
+import { decodeCommand } from '../../../../spec/multi-paxos/state-machine.ts';
 import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
 import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';

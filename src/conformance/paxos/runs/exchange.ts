@@ -1,6 +1,6 @@
 /** An *exchange* is one event after the end of the faults, with the delivery of all messages that follow. */
 import { canonical, isSameJson } from '../../../../model-check/internal.ts';
-import { formatInteger, formatList } from '../../../words.ts';
+import { formatInteger, formatList } from '../../../support/words.ts';
 import { RunStopped } from './players.ts';
 import { type PortRun, Violation } from './run.ts';
 import { listReceived, type RunEvent, type Step, showMessages } from './step.ts';

@@ -1,5 +1,5 @@
 /** Drives the connected actors once the faults have ended. Only the outcome counts, and not how the actors reach it. */
-import { sumOf } from '../../../collections.ts';
+import { sumOf } from '../../../support/collections.ts';
 import { READERS, WRITERS } from './cluster.ts';
 import { exchange } from './exchange.ts';
 import { BEGIN_READ, pendingCommandOf } from './moves.ts';

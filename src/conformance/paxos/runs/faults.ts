@@ -4,7 +4,7 @@
  */
 import { compareBallots } from '../../../../spec/ballot.ts';
 import type { Choices } from '../../../../spec/verification/random/choices.ts';
-import { groupBy } from '../../../collections.ts';
+import { groupBy } from '../../../support/collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { chooseBareQuorum } from './cluster.ts';
 import type { PortRun } from './run.ts';

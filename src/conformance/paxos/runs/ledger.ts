@@ -1,11 +1,11 @@
 /** What the messages of a run establish: which values are proposed, voted for and chosen. */
 import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
-import { NO_OP } from '../../../../spec/log/entry.ts';
-import { journal } from '../../../../spec/log/model/journal.ts';
-import { decodeCommand } from '../../../../spec/log/state-machine.ts';
+import { NO_OP } from '../../../../spec/multi-paxos/entry.ts';
+import { journal } from '../../../../spec/multi-paxos/model/journal.ts';
+import { decodeCommand } from '../../../../spec/multi-paxos/state-machine.ts';
 import type { Proposal } from '../../../../spec/proposal.ts';
 import { includesQuorum, type QuorumSystem } from '../../../../spec/quorum.ts';
-import { getOrAdd } from '../../../collections.ts';
+import { getOrAdd } from '../../../support/collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { type MessageOf, type Step, slotOf } from './step.ts';
 

@@ -1,11 +1,11 @@
 /** The roles of the log as actors that record their steps as test vectors. */
 import { compareBallots, type Replicated } from '../../../../spec/index.ts';
-import type { LogMessage } from '../../../../spec/log/message.ts';
-import { logRoles } from '../../../../spec/log/model/multi-paxos.ts';
-import type { LeaderState } from '../../../../spec/log/states.ts';
+import type { LeaderState } from '../../../../spec/multi-paxos/full/states.ts';
+import type { LogMessage } from '../../../../spec/multi-paxos/message.ts';
+import { logRoles } from '../../../../spec/multi-paxos/model/multi-paxos.ts';
 import { fire, type Identity, type Role, restart } from '../../../../spec/role.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
-import { uniqueBy } from '../../../collections.ts';
+import { uniqueBy } from '../../../support/collections.ts';
 import type { Self } from '../../programs/protocol.ts';
 import type { LogVector } from '../vectors/log-format.ts';
 import type { Player } from './step.ts';

@@ -2,9 +2,9 @@
 
 import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
 import type { Replicated } from '../../../../spec/index.ts';
-import type { ClientEvent } from '../../../../spec/log/states.ts';
+import type { ClientEvent } from '../../../../spec/multi-paxos/full/states.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
-import { truncateText } from '../../../brief.ts';
+import { truncateText } from '../../../support/brief.ts';
 import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';
 import { describeRoleEvent, showAnyMessage } from '../../programs/show.ts';
 

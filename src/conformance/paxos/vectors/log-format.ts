@@ -1,7 +1,7 @@
 /** The published format of test vectors for the roles of the replicated log. See docs/vectors.md. */
 import { z } from 'zod';
-import { LogMessage } from '../../../../spec/log/message.ts';
-import { CatchUp, LeaderEvent, Truncate } from '../../../../spec/log/states.ts';
+import { CatchUp, LeaderEvent, Truncate } from '../../../../spec/multi-paxos/full/states.ts';
+import { LogMessage } from '../../../../spec/multi-paxos/message.ts';
 import { Self } from '../../programs/protocol.ts';
 
 /** All steps of one actor in a run. The steps have the same fields as those of single-decree Paxos. */

@@ -11,7 +11,7 @@ import {
   paxos,
   topologyOf,
 } from '../../../../spec/index.ts';
-import { getOrAdd } from '../../../collections.ts';
+import { getOrAdd } from '../../../support/collections.ts';
 import type { PaxosInput } from '../../programs/local-state.ts';
 import type { Self } from '../../programs/protocol.ts';
 import { collectReachableCalls } from '../../programs/reachable-calls.ts';

@@ -13,8 +13,8 @@
  * nack.
  */
 import { canonical, canonicalSet } from '../../../../model-check/internal.ts';
-import { getOrAdd, groupBy, uniqueBy } from '../../../collections.ts';
 import { BreadthFirstQueue } from '../../../runs/breadth-first.ts';
+import { getOrAdd, groupBy, uniqueBy } from '../../../support/collections.ts';
 import { inputKey, type PaxosInput } from '../../programs/local-state.ts';
 import { groupCallsByState } from '../../programs/reachable-calls.ts';
 import { isConsistent } from './consistency.ts';

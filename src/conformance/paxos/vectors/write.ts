@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { canonical } from '../../../../model-check/internal.ts';
 import type { PaxosConfiguration } from '../../../../spec/index.ts';
-import { uniqueBy } from '../../../collections.ts';
+import { uniqueBy } from '../../../support/collections.ts';
 import type { VectorLine, VectorManifest } from './format.ts';
 import { type ActorVectors, createRelabelledCopies } from './labels.ts';
 import { createLargeSamples, type LargeSample } from './large.ts';

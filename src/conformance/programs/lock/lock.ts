@@ -5,7 +5,7 @@
  * reads and writes the file.
  */
 import { canonical, type Report } from '../../../../model-check/internal.ts';
-import { uniqueBy } from '../../../collections.ts';
+import { uniqueBy } from '../../../support/collections.ts';
 import type { ConformanceResult } from '../plan/stage.ts';
 import type { ExternalRole } from '../role.ts';
 import { describeActorChanges, type ResponseFormatter } from './changes.ts';

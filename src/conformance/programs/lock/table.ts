@@ -1,6 +1,6 @@
 /** Converts between the recorded responses of a running program and the compact tables of a lock file. */
 import { canonical } from '../../../../model-check/internal.ts';
-import { Interner } from '../../../collections.ts';
+import { Interner } from '../../../support/collections.ts';
 import {
   type AnyMessage,
   createLocalState,

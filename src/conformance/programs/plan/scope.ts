@@ -1,7 +1,7 @@
 /** What the stages of a check have searched, sampled and left out. It stays data until the report is written. */
 import type { Report } from '../../../../model-check/internal.ts';
-import { groupBy, sumOf } from '../../../collections.ts';
-import { formatCount, formatInteger, formatList } from '../../../words.ts';
+import { groupBy, sumOf } from '../../../support/collections.ts';
+import { formatCount, formatInteger, formatList } from '../../../support/words.ts';
 
 type Summary = NonNullable<Report['scope']>;
 

@@ -1,6 +1,6 @@
 /** A random change to a valid trace is either refused as soon as it has an effect, or allowed by Raft. */
 import { expect, test } from 'vitest';
-import type { RaftTraceLine } from '../../../../src/conformance/traces/raft/plain.ts';
+import type { RaftTraceLine } from '../../../../src/traces/raft/plain.ts';
 import { budget } from '../../../budget.ts';
 import { type Chance, chance } from '../corrupt.ts';
 import { checkedRaft } from './checked.ts';

@@ -1,8 +1,8 @@
-import { DEFAULT_BOUNDS } from '../../../../src/conformance/traces/bounds.ts';
-import { RaftTraceChecker } from '../../../../src/conformance/traces/raft/check.ts';
-import { emptyLog } from '../../../../src/conformance/traces/raft/log.ts';
-import { RaftTraceLine, toFactLine } from '../../../../src/conformance/traces/raft/plain.ts';
-import { TraceReport } from '../../../../src/conformance/traces/report.ts';
+import { DEFAULT_BOUNDS } from '../../../../src/traces/bounds.ts';
+import { RaftTraceChecker } from '../../../../src/traces/raft/check.ts';
+import { emptyLog } from '../../../../src/traces/raft/log.ts';
+import { RaftTraceLine, toFactLine } from '../../../../src/traces/raft/plain.ts';
+import { TraceReport } from '../../../../src/traces/report.ts';
 import { THREE } from './cluster.ts';
 
 /** The lines are in order. */

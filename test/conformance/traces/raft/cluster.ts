@@ -1,7 +1,7 @@
 /** A small Raft, written for these tests, that records traces. It can be configured to make a well-known mistake. */
 
-import type { Message } from '../../../../src/conformance/traces/raft/facts.ts';
-import type { RaftTraceLine } from '../../../../src/conformance/traces/raft/plain.ts';
+import type { Message } from '../../../../src/traces/raft/facts.ts';
+import type { RaftTraceLine } from '../../../../src/traces/raft/plain.ts';
 import type { Chance } from '../corrupt.ts';
 
 export const THREE = ['s1', 's2', 's3'];

@@ -1,12 +1,8 @@
 /** Traces in the format of etcd's Raft library, written by hand. */
-import { RaftTraceChecker } from '../../../../src/conformance/traces/raft/check.ts';
-import {
-  createLoadingFilter,
-  EtcdLine,
-  toEtcdFactLine,
-} from '../../../../src/conformance/traces/raft/etcd.ts';
-import { emptyLog } from '../../../../src/conformance/traces/raft/log.ts';
-import { TraceReport } from '../../../../src/conformance/traces/report.ts';
+import { RaftTraceChecker } from '../../../../src/traces/raft/check.ts';
+import { createLoadingFilter, EtcdLine, toEtcdFactLine } from '../../../../src/traces/raft/etcd.ts';
+import { emptyLog } from '../../../../src/traces/raft/log.ts';
+import { TraceReport } from '../../../../src/traces/report.ts';
 import { BOUNDS } from './checked.ts';
 
 interface EtcdMessage {

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { openAnyTrace } from '../../../../src/conformance/traces/raft/open.ts';
-import { InputError } from '../../../../src/input-error.ts';
+import { InputError } from '../../../../src/support/input-error.ts';
+import { openAnyTrace } from '../../../../src/traces/raft/open.ts';
 import { budget } from '../../../budget.ts';
 import { folderForAll, synod } from '../../../cli/run.ts';
 import { chance } from '../corrupt.ts';

@@ -2,9 +2,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { RaftTraceChecker } from '../../../../src/conformance/traces/raft/check.ts';
-import { emptyLog } from '../../../../src/conformance/traces/raft/log.ts';
-import { toFactLine } from '../../../../src/conformance/traces/raft/plain.ts';
+import { RaftTraceChecker } from '../../../../src/traces/raft/check.ts';
+import { emptyLog } from '../../../../src/traces/raft/log.ts';
+import { toFactLine } from '../../../../src/traces/raft/plain.ts';
 import { BOUNDS } from './checked.ts';
 import { Cluster, command, THREE } from './cluster.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readNonBlankLines } from '../../../../src/read-input.ts';
+import { readNonBlankLines } from '../../../../src/support/read-input.ts';
 import { needsShared } from '../../../needs.ts';
 import { sharedPath } from '../../../shared.ts';
 import { checkedEtcd, type EtcdEvent, type EtcdTraceLine } from './etcd.ts';

@@ -6,9 +6,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { openAnyTrace } from '../../../../src/conformance/traces/raft/open.ts';
-import { TraceReport } from '../../../../src/conformance/traces/report.ts';
-import { InputError } from '../../../../src/input-error.ts';
+import { InputError } from '../../../../src/support/input-error.ts';
+import { openAnyTrace } from '../../../../src/traces/raft/open.ts';
+import { TraceReport } from '../../../../src/traces/report.ts';
 import { folderForAll, synod } from '../../../cli/run.ts';
 
 const folder = folderForAll();

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type RaftTraceLine, toFactLine } from '../../../../src/conformance/traces/raft/plain.ts';
-import { SafetyMonitor } from '../../../../src/conformance/traces/raft/safety.ts';
+import { type RaftTraceLine, toFactLine } from '../../../../src/traces/raft/plain.ts';
+import { SafetyMonitor } from '../../../../src/traces/raft/safety.ts';
 import { budget } from '../../../budget.ts';
 import { chance } from '../corrupt.ts';
 import { checkedRaft } from './checked.ts';

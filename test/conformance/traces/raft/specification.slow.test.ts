@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { raftMutants } from '../../../../spec/index.ts';
 import { extensionsOf } from '../../../../spec/raft/model/configuration.ts';
-import { createRaftWalkRecorder } from '../../../../src/conformance/traces/raft/walks.ts';
+import { createRaftWalkRecorder } from '../../../../src/traces/raft/walks.ts';
 import { budget, everyNth } from '../../../budget.ts';
 import { systemOf } from '../checked.ts';
 import { checkedRaft } from './checked.ts';

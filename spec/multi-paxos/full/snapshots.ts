@@ -1,0 +1,106 @@
+/**
+ * Log compaction. A replica may truncate the slots that it has applied, because the state machine and the
+ * sessions reflect them, and serve as a snapshot for a replica that is behind. Acceptors may then truncate
+ * these slots too, but must remember having done so. If an acceptor reported "nothing accepted" for a
+ * truncated slot, a new leader would propose a different value in it.
+ */
+import type { ActorId } from '../../ballot.ts';
+import type { LogMessage } from '../message.ts';
+import { type Change, changesIn, encodeChange } from '../reconfiguration.ts';
+import { type Answer, applyReady, type StateMachine } from '../state-machine.ts';
+import type { LogAcceptorRule, ReplicaContext, ReplicaRule, ReplicaState } from './states.ts';
+
+/**
+ * A replica truncates its applied slots, keeping only changes of the acceptors, and sends a snapshot. The
+ * runtime decides when: to survive the loss of replicas, it waits until enough replicas have applied these
+ * slots. Truncating again resends the snapshot.
+ */
+export const truncate: ReplicaRule = ({ id, peers, acceptors, announcesTo }, state, event) => {
+  if (event.type !== 'truncate' || state.applied === 0) return undefined;
+  const { applied: last } = state;
+  const changes = changesIn(state.decided).map(({ slot }) => slot);
+  const decided = state.decided.filter(({ slot }) => slot > last || changes.includes(slot));
+  return {
+    state: { ...state, decided, truncated: last },
+    send: [
+      { type: 'truncated', from: id, to: [...acceptors, ...announcesTo].sort(), last, ...changesUpTo(state) },
+      snapshotOf(id, peers, state),
+    ],
+  };
+};
+
+/** Returns a snapshot message for the slots that a replica has applied. */
+export function snapshotOf(id: ActorId, to: readonly ActorId[], state: ReplicaState): LogMessage {
+  const { applied: last, machine, sessions } = state;
+  return { type: 'snapshot', from: id, to, last, machine, sessions, ...changesUpTo(state) };
+}
+
+/**
+ * Returns the `changes` field of a message: the reconfigurations in the applied slots, omitted if there are
+ * none.
+ */
+export function changesUpTo({ applied, decided }: Pick<ReplicaState, 'applied' | 'decided'>): {
+  changes?: Change[];
+} {
+  const changes = changesIn(decided.filter(({ slot }) => slot <= applied));
+  return changes.length === 0 ? {} : { changes };
+}
+
+/** Announces that all slots up to `last` are decided. No acceptor is told, so this message truncates nothing. */
+export function decidedPrefix(
+  { id, announcesTo }: ReplicaContext,
+  { decided }: Pick<ReplicaState, 'decided'>,
+  last: number,
+): LogMessage[] {
+  if (announcesTo.length === 0 || last === 0) return [];
+  return [{ type: 'truncated', from: id, to: announcesTo, last, ...changesUpTo({ applied: last, decided }) }];
+}
+
+/** A replica that is behind installs a snapshot, and continues from there. */
+export const install =
+  (machine: StateMachine): ReplicaRule =>
+  (context, state, event) => {
+    if (event.type !== 'receive' || event.message.type !== 'snapshot') return undefined;
+    const { last, machine: snapshotState, sessions, changes = [] } = event.message;
+    if (last <= state.applied) return undefined;
+    const { votes, ...replicated } = state;
+    const { state: after, answers } = applyReady(machine, {
+      ...replicated,
+      decided: [
+        ...changes.map((change) => ({ slot: change.slot, value: encodeChange(change.acceptors, change) })),
+        ...state.decided.filter(({ slot }) => slot > last),
+      ],
+      applied: last,
+      truncated: last,
+      machine: snapshotState,
+      sessions,
+    });
+    const undecided = votes.filter(({ proposal }) => proposal.slot > last);
+    return {
+      state: { votes: undecided, ...after },
+      send: [...decidedPrefix(context, after, last), ...replyMessages(context, answers)],
+    };
+  };
+
+/**
+ * An acceptor discards its votes in the slots that a replica has truncated, and accepts nothing more in them.
+ */
+export const forget: LogAcceptorRule = (_context, state, { message }) => {
+  if (message.type !== 'truncated' || message.last <= state.truncated) return undefined;
+  const { last: truncated } = message;
+  const accepted = state.accepted.filter(({ slot }) => slot > truncated);
+  return { state: { ...state, accepted, truncated }, send: [] };
+};
+
+/**
+ * Returns the reply messages for the commands that a replica has applied, or none if it does not reply to
+ * clients.
+ */
+export function replyMessages(
+  { id, replies: repliesToClients }: ReplicaContext,
+  answers: readonly Answer[],
+): LogMessage[] {
+  return repliesToClients
+    ? answers.map(({ client, ...answer }) => ({ type: 'reply', from: id, to: [client], ...answer }))
+    : [];
+}

@@ -1,0 +1,173 @@
+/**
+ * The leader of plain Multi-Paxos, from section 3 of Lamport's *Paxos Made Simple*. A leader runs phase 1 once for all
+ * slots, proposes the reported values again, and then proposes each new command with phase 2 alone.
+ */
+import { z } from 'zod';
+import { ActorId, Ballot, compareBallots } from '../../ballot.ts';
+import { highest, Value } from '../../proposal.ts';
+import { includesQuorum, type QuorumSystem } from '../../quorum.ts';
+import type { Effect, Role, Rule } from '../../role.ts';
+import { NO_OP, Slot, SlotProposal } from '../entry.ts';
+import { LogMessage, LogReceive } from '../message.ts';
+
+/** Only `ballot` is durable, so that a restarted leader never uses a ballot twice. */
+export const PlainLeaderState = z.strictObject({
+  /** The highest ballot that this leader has started, and the phase of that ballot. */
+  ballot: Ballot.nullable(),
+  phase: z.enum(['idle', 'prepare', 'lead']),
+  /** The next slot to propose in. */
+  next: Slot,
+  /** The acceptors that have promised during phase 1, and their votes in the slots from `next` on. */
+  promisedBy: z.array(ActorId),
+  reported: z.array(SlotProposal),
+  /** The slots that the leader knows to be decided: all up to `chosenUpTo`, and the later ones in `chosen`. */
+  chosenUpTo: z.int().min(0),
+  chosen: z.array(Slot),
+  /** The promised round in the nack that preempted the ballot, or 0. */
+  seenRound: z.int().min(0),
+});
+export type PlainLeaderState = z.infer<typeof PlainLeaderState>;
+type State = PlainLeaderState;
+
+/** The leader's timer. It must fire on one server, again and again, for as long as a client gets no reply. */
+export const TimeOut = z.strictObject({ type: z.literal('time-out') });
+export type TimeOut = z.infer<typeof TimeOut>;
+
+/** A command from outside the system. The leader handles it like a client's `request` message. */
+export const Request = z.strictObject({ type: z.literal('request'), value: Value });
+export type Request = z.infer<typeof Request>;
+
+export const PlainLeaderEvent = z.discriminatedUnion('type', [TimeOut, Request, LogReceive]);
+export type PlainLeaderEvent = z.infer<typeof PlainLeaderEvent>;
+
+export interface PlainLeaderContext {
+  readonly id: ActorId;
+  readonly acceptors: readonly ActorId[];
+  readonly quorums: QuorumSystem;
+  /** The paper's α: the leader proposes in slot i only if it knows that all slots up to i − α are decided. */
+  readonly window: number;
+}
+
+type LeaderRule = Rule<PlainLeaderContext, State, PlainLeaderEvent, LogMessage>;
+
+/**
+ * Phase 1a: "A newly chosen leader executes phase 1 for infinitely many instances of the consensus algorithm", namely
+ * for all slots from the first one that it does not know to be decided.
+ */
+const phase1a: LeaderRule = ({ id, acceptors }, state, event) => {
+  if (event.type !== 'time-out') return undefined;
+  const ballot = { round: Math.max(state.ballot?.round ?? 0, state.seenRound) + 1, proposer: id };
+  const first = state.chosenUpTo + 1;
+  return {
+    state: { ...state, ballot, phase: 'prepare', next: first, promisedBy: [], reported: [], seenRound: 0 },
+    send: [{ type: 'prepare', from: id, to: acceptors, ballot, first }],
+  };
+};
+
+/** Returns the state with the promise in `event` added, if that is a new promise for the ballot in progress. */
+function withPromise(state: State, event: PlainLeaderEvent): State | undefined {
+  if (event.type !== 'receive' || event.message.type !== 'promise') return undefined;
+  const { from, ballot, first, accepted, truncated } = event.message;
+  if (state.phase !== 'prepare' || compareBallots(ballot, state.ballot) !== 0) return undefined;
+  // A promise that leaves out a slot from `next` on could hide a chosen value.
+  if (first > state.next || truncated >= state.next) return undefined;
+  if (state.promisedBy.includes(from)) return undefined;
+  return { ...state, promisedBy: [...state.promisedBy, from], reported: [...state.reported, ...accepted] };
+}
+
+/** Phase 2a, on the promise that completes a quorum. Phase 1 is then over for every slot. */
+const phase2a: LeaderRule = (context, state, event) => {
+  const after = withPromise(state, event);
+  if (!after || !includesQuorum(context.quorums.phase1, after.promisedBy)) return undefined;
+  return proposeReported(context, { ...after, phase: 'lead', promisedBy: [] });
+};
+
+/** A promise is noted, until a quorum has promised. */
+const collect: LeaderRule = (_context, state, event) => {
+  const after = withPromise(state, event);
+  return after && { state: after, send: [] };
+};
+
+/**
+ * Proposes the value of the highest-numbered reported vote in each slot, and fills the holes between those slots with
+ * "a special no-op command that leaves the state unchanged". Slots beyond the window follow when the window moves.
+ */
+function proposeReported(context: PlainLeaderContext, state: State): Effect<State, LogMessage> {
+  const { ballot, reported, chosenUpTo } = state;
+  if (state.phase !== 'lead' || ballot === null || reported.length === 0) return { state, send: [] };
+  const lastReported = reported.reduce((last, { slot }) => Math.max(last, slot), 0);
+  const first = Math.max(state.next, chosenUpTo + 1);
+  const next = Math.max(first, Math.min(lastReported, chosenUpTo + context.window) + 1);
+  const send = Array.from({ length: next - first }, (_, offset) => first + offset).map((slot) => {
+    const vote = highest(reported.filter((report) => report.slot === slot));
+    return accept(context, ballot, slot, vote?.value ?? NO_OP);
+  });
+  return { state: { ...state, next, reported: reported.filter(({ slot }) => slot >= next) }, send };
+}
+
+function accept({ id, acceptors }: PlainLeaderContext, ballot: Ballot, slot: Slot, value: Value): LogMessage {
+  return { type: 'accept', from: id, to: acceptors, ballot, slot, value };
+}
+
+/**
+ * Phase 2a for a new command, once all reported slots are proposed: the leader "can propose commands i + 1 through
+ * i + α after commands 1 through i are chosen". A request that comes too early is dropped, and the client retries.
+ */
+const propose: LeaderRule = (context, state, event) => {
+  const request = event.type === 'receive' ? event.message : event;
+  const { ballot, next } = state;
+  if (request.type !== 'request' || state.phase !== 'lead' || ballot === null) return undefined;
+  if (state.reported.length > 0 || next > state.chosenUpTo + context.window) return undefined;
+  return { state: { ...state, next: next + 1 }, send: [accept(context, ballot, next, request.value)] };
+};
+
+/** A replica announces that a slot is decided. */
+const decided: LeaderRule = (context, state, event) => {
+  if (event.type !== 'receive' || event.message.type !== 'decision') return undefined;
+  if (event.message.slot <= state.chosenUpTo || state.chosen.includes(event.message.slot)) return undefined;
+  const known = [...state.chosen, event.message.slot].sort((a, b) => a - b);
+  return moveWindow(context, { ...state, chosen: known });
+};
+
+/**
+ * A new leader, "being a learner in all instances of the consensus algorithm, should know most of the commands that
+ * have already been chosen". The `ask` of its own replica tells the leader how far the log is applied. Without this
+ * rule, a leader that has restarted, or has missed one decision, would propose all later slots again.
+ */
+const skip: LeaderRule = (context, state, event) => {
+  if (event.type !== 'receive' || event.message.type !== 'ask') return undefined;
+  // Another server could fail as the only one that knows these slots. If a server has one name for all its roles,
+  // its `ask` reaches the other leaders too, under the name of its acceptor.
+  const { from, to } = event.message;
+  const isFromOtherServer = from !== context.id && context.acceptors.includes(from);
+  if (isFromOtherServer || !to.includes(context.id)) return undefined;
+  if (event.message.after <= state.chosenUpTo) return undefined;
+  return moveWindow(context, { ...state, chosenUpTo: event.message.after });
+};
+
+/** Moves the window over all slots that are now decided without a gap. */
+function moveWindow(context: PlainLeaderContext, state: State): Effect<State, LogMessage> {
+  const chosenUpTo = state.chosen.reduce((upTo, slot) => (slot === upTo + 1 ? slot : upTo), state.chosenUpTo);
+  const chosen = state.chosen.filter((slot) => slot > chosenUpTo);
+  return proposeReported(context, { ...state, chosenUpTo, chosen });
+}
+
+const IDLE = { phase: 'idle' as const, next: 1, promisedBy: [], reported: [] };
+
+/** A nack shows that an acceptor has promised a higher ballot, so the leader steps down. */
+const preempted: LeaderRule = (_context, state, event) => {
+  if (event.type !== 'receive' || event.message.type !== 'nack' || state.phase === 'idle') return undefined;
+  if (compareBallots(event.message.ballot, state.ballot) !== 0) return undefined;
+  return { state: { ...state, ...IDLE, seenRound: event.message.promised.round }, send: [] };
+};
+
+/** The leader is the distinguished proposer of all slots. Safety does not depend on there being only one. */
+export const plainLeader: Role<PlainLeaderContext, State, PlainLeaderEvent, LogMessage> = {
+  name: 'leader',
+  state: PlainLeaderState,
+  event: PlainLeaderEvent,
+  message: LogMessage,
+  initial: { ballot: null, ...IDLE, chosenUpTo: 0, chosen: [], seenRound: 0 },
+  durable: PlainLeaderState.pick({ ballot: true }),
+  rules: { '1a': phase1a, '2a': phase2a, collect, propose, decided, skip, preempted },
+};

@@ -1,0 +1,73 @@
+/** The state of an actor of a trace, and the possible results of trying to explain one of its steps. */
+import type { ActorId } from '../../spec/index.ts';
+import type { TraceMessage } from '../systems/trace-format.ts';
+import type { KeyedMessage } from './network.ts';
+import type { AnyRoleState, Participant } from './participants.ts';
+
+/** The immutable state of an actor and its disk at some point of a run. */
+export interface ParticipantState {
+  /** The state of the role, in memory. */
+  readonly state: AnyRoleState;
+  /** The durable fields of the state, as they are on disk. */
+  readonly disk: AnyRoleState;
+  /**
+   * The steps that are not on disk yet, oldest first. Each has the durable fields after the step, and the
+   * messages that are held back until these fields are written. The list is always empty unless the trace
+   * logs writes.
+   */
+  readonly unwrittenSteps: readonly {
+    readonly durable: AnyRoleState;
+    readonly messages: readonly KeyedMessage[];
+  }[];
+  /** Whether the actor has crashed and not restarted yet. */
+  readonly isDown: boolean;
+}
+
+/** The result for a step that the role can take. The step's line is then *explained*. */
+export interface Explained {
+  /** The state after the step. */
+  readonly nextState: ParticipantState;
+  /** The messages that the step releases into the network. */
+  readonly releasedMessages: readonly KeyedMessage[];
+}
+
+/**
+ * The result for a step that receives a message which has not been sent yet. A later line may still send it.
+ */
+export interface Waiting {
+  readonly waitsFor: { readonly key: string; readonly message: TraceMessage };
+}
+
+/** The result for a step that is impossible, no matter what other actors do. The step's line is *refused*. */
+export interface Refused {
+  /** The reason, which the report prints after "problem:". The word "it" in this text means the actor. */
+  readonly because: string;
+  /** What the actor could have done, which the report prints under "allowed instead:". */
+  readonly instead?: string;
+}
+
+/** The result of trying to explain a line, or a hidden step. */
+export type Explanation = Explained | Waiting | Refused;
+
+/** The messages sent so far, by their keys. */
+export interface SentMessages {
+  /** Returns whether the message has been sent to the actor. */
+  has(key: string, actor: ActorId): boolean;
+  /** Returns the recipients of a message, or undefined if it has not been sent. */
+  recipients(key: string): readonly ActorId[] | undefined;
+}
+
+/**
+ * Returns the initial state of an actor. The role's initial state is copied, to avoid a memory leak: the
+ * outcomes of transitions are cached (see participants.ts) for as long as their state object lives, and each
+ * outcome refers to the next state. The role's own object lives forever, and would therefore keep all later
+ * states in memory.
+ */
+export function createInitialParticipantState(participant: Participant): ParticipantState {
+  return {
+    state: { ...participant.initial },
+    disk: participant.durable(participant.initial),
+    unwrittenSteps: [],
+    isDown: false,
+  };
+}
