@@ -11,7 +11,7 @@ tests_of() {
       spec/* | proof/* | assurance/* | mutation/* | cross-checks/*) owner=specification ;;
       model-check/* | runs/* | bench/* | examples/*) owner=engine ;;
       cli/* | check/*) owner=commands ;;
-      conformance/*) owner=programs ;;
+      conformance/* | traces/*) owner=programs ;;
       node/* | store/*) owner=node ;;
       docs/*) owner=manual ;;
       *) owner=package ;;

@@ -69,7 +69,7 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   'These numbers are only compared with each other.': [
     'spec/multi-paxos/reconfiguration.ts membersFrom: since -> since: since + 1',
   ],
-  "The reply was sent when the command took effect, and the checker's network keeps it. (test/spec/log/roles.test.ts tests that a retry gets a reply.)":
+  "The reply was sent when the command took effect, and the checker's network keeps it. (test/spec/multi-paxos/roles.test.ts tests that a retry gets a reply.)":
     ['spec/multi-paxos/state-machine.ts applyAtMostOnce: last.number > number -> last.number >= number'],
   'The guard is against events that never occur: a client has one request at a time, and a replica truncates only after applying a slot.':
     [
@@ -279,13 +279,13 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
       'spec/multi-paxos/full/leader.ts highestReported: votes.filter(({ slot }) => slot >= first) -> votes',
       "spec/multi-paxos/full/leader.ts proposeReported: phase !== 'lead' || ballot === null -> ballot === null",
     ],
-  "The checker's configurations have no back-off. (test/spec/log/roles.test.ts tests that the time-out grows.)":
+  "The checker's configurations have no back-off. (test/spec/multi-paxos/roles.test.ts tests that the time-out grows.)":
     [
       'spec/multi-paxos/full/leader.ts phase1a: attempts: nextAttemptCount(context, state) -> ...{}',
       'spec/multi-paxos/full/election.ts nextAttemptCount: Math.min(attempts + 1, election?.backOff ?? 0) -> election?.backOff ?? 0',
       'spec/multi-paxos/full/election.ts nextAttemptCount: election?.backOff ?? 0 -> 0',
     ],
-  "The checker's network keeps the original request. (test/spec/log/election.test.ts tests that requests are resent.)":
+  "The checker's network keeps the original request. (test/spec/multi-paxos/election.test.ts tests that requests are resent.)":
     [
       "spec/multi-paxos/full/election.ts resend: phase === 'prepare' ? [prepareRequest(context, state, ballot, next)] : acceptRequests(context, state, ballot, proposed) -> acceptRequests(context, state, ballot, proposed)",
       "spec/multi-paxos/full/election.ts resend: phase === 'prepare' ? [prepareRequest(context, state, ballot, next)] : acceptRequests(context, state, ballot, proposed) -> [prepareRequest(context, state, ballot, next)]",
@@ -295,7 +295,7 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
   'Every field of the spread state is overwritten.': [
     'spec/multi-paxos/full/snapshots.ts install: ...replicated -> ...{}',
   ],
-  "The checker's configurations change the acceptors only once. (test/spec/log/reconfiguration.slow.test.ts tests successive changes.)":
+  "The checker's configurations change the acceptors only once. (test/spec/multi-paxos/reconfiguration.slow.test.ts tests successive changes.)":
     ['spec/multi-paxos/reconfiguration.ts effectiveChanges: isEffective -> false'],
   'An acceptor may repeat its promise, as the network may.': [
     'spec/multi-paxos/plain/acceptor.ts phase1b: compareBallots(message.ballot, state.promised) <= 0 -> compareBallots(message.ballot, state.promised) < 0',
@@ -304,7 +304,7 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     'spec/multi-paxos/plain/leader.ts proposeReported: Math.min(lastReported, chosenUpTo + context.window) -> chosenUpTo + context.window',
   ],
   'A replica has one entry for each slot.': ['spec/multi-paxos/plain/replica.ts remind: findLast -> find'],
-  'A leader that shares its name with its acceptor skips nothing, and proposes again instead. (test/spec/log/plain.test.ts tests that it skips.)':
+  'A leader that shares its name with its acceptor skips nothing, and proposes again instead. (test/spec/multi-paxos/plain.test.ts tests that it skips.)':
     [
       'spec/multi-paxos/plain/leader.ts skip: from !== context.id && context.acceptors.includes(from) -> context.acceptors.includes(from)',
     ],

@@ -18,7 +18,7 @@ import { Chance } from '../../../src/store/simulation/chance.ts';
 import { Host, type HostEnvironment } from '../../../src/store/simulation/host.ts';
 import { Network } from '../../../src/store/simulation/network.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
-import { checked } from '../../conformance/traces/checked.ts';
+import { checked } from '../../traces/checked.ts';
 
 /** How long a write takes, in milliseconds. */
 const SYNC = 1;

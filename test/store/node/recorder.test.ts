@@ -4,7 +4,7 @@ import { TraceRecorder, traceHeader } from '../../../src/node/runtime/recorder.t
 import { Settings } from '../../../src/node/runtime/settings.ts';
 import type { DurableState } from '../../../src/node/storage/rows.ts';
 import type { TraceLine } from '../../../src/systems/trace-format.ts';
-import { checked } from '../../conformance/traces/checked.ts';
+import { checked } from '../../traces/checked.ts';
 import { Cluster, get, set } from './cluster.ts';
 
 const header = (cluster: Cluster) => traceHeader(cluster.nodes, Settings.parse({}));

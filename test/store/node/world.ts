@@ -5,7 +5,7 @@ import type { Settings } from '../../../src/node/runtime/settings.ts';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import { pairOperations } from '../../../src/store/histories/operations.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
-import { checkedFiles } from '../../conformance/traces/checked.ts';
+import { checkedFiles } from '../../traces/checked.ts';
 import { type Place, place } from './machine.ts';
 import { type HowToRun, Processes, until } from './processes.ts';
 import { Recording } from './recording.ts';
