@@ -1,6 +1,6 @@
 /** Counterexamples by brute force: by walking forward only, with whole states as text. */
 import { canonical } from '../../model-check/json/canonical.ts';
-import { leadsToUnvalidated } from '../../model-check/reference/search.ts';
+import { leadsToUnvalidated } from '../../model-check/reference/reachability.ts';
 import {
   isOfKindUnvalidated,
   type ReferenceState,
