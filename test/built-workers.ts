@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import threads, { type WorkerOptions } from 'node:worker_threads';
 
 /** Not the realm's worker: the module that it loads may be TypeScript. */
-const BUILT = /\/src\/.*\/((?:child|check|suite|history|walk)-worker)\.ts$/;
+const BUILT = /\/src\/.*\/((?:child|check|suite|history|raft-walk|log-walk)-worker)\.ts$/;
 const folder = join(tmpdir(), 'package/dist/cli');
 
 class BuiltWorker extends threads.Worker {

@@ -1,6 +1,7 @@
 /** Takes random walks through a cluster of external Raft servers. */
 import type { Counterexample, Report, SimulationOptions, Warning } from '../../../model-check/internal.ts';
 import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
+import { resolveWorkerScript } from '../../workers/file.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { buildProgramReport } from '../programs/verdict.ts';
 import { walkPrograms } from '../programs/walks.ts';
@@ -50,7 +51,11 @@ export function walkServers(
       ...withoutUndefined({ walkThreads }),
     };
     const report = await walkOnThreads(
-      { kind: 'raft', scenario, programs: shared },
+      {
+        workerUrl: resolveWorkerScript(import.meta.url, 'raft-walk-worker').href,
+        scenario,
+        programs: shared,
+      },
       { ...options, configuration: toReportedConfiguration(scenario) },
       hooks,
       recovery,

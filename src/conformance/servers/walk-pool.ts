@@ -13,7 +13,6 @@ import type {
   Warning,
 } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../support/collections.ts';
-import { resolveWorkerScript } from '../../workers/file.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 
 /** Starting a thread and its programs takes seconds of CPU time, which a short check would not get back. */
@@ -25,7 +24,8 @@ export interface WalkThreads {
 
 /** What a worker needs for its walks. It must be plain data. */
 export interface WalkSubject<Programs = unknown> {
-  readonly kind: 'raft' | 'multi-paxos';
+  /** The script of the worker, which calls `serveWalkPool`. */
+  readonly workerUrl: string;
   readonly scenario: unknown;
   readonly programs: Programs;
 }
@@ -123,7 +123,7 @@ export class WalkPool {
     for (let position = 0; position < threads.count; position++) {
       const shard = { index: firstWalk + position * stride, of: threads.count * stride };
       const ownJob: WalkJob = { ...job, options: { ...job.options, shard } };
-      const worker = new Worker(resolveWorkerScript(import.meta.url, 'walk-worker'), { workerData: ownJob });
+      const worker = new Worker(new URL(job.workerUrl), { workerData: ownJob });
       this.workers.set(position, worker);
       worker.on('message', (message: WalkMessage) => {
         this.messages.set(message.walk, message);
@@ -147,16 +147,14 @@ type TakeWalks = (
 ) => Promise<SampleResult>;
 
 /** Takes the walks that a pool has given to this worker thread. */
-export async function serveWalkPool(
-  walkers: Readonly<Record<WalkSubject['kind'], TakeWalks>>,
-): Promise<void> {
-  const { kind, scenario, programs, options } = workerData as WalkJob;
+export async function serveWalkPool(takeWalks: TakeWalks): Promise<void> {
+  const { scenario, programs, options } = workerData as WalkJob;
   const { index: firstWalk, of } = options.shard;
   const post = (message: WalkMessage) => parentPort?.postMessage(message);
   const stopping = new AbortController();
   parentPort?.once('message', () => stopping.abort());
 
-  const { report } = await walkers[kind](
+  const { report } = await takeWalks(
     scenario as never,
     programs as never,
     { ...options, shard: { index: firstWalk % of, of }, signal: stopping.signal },
