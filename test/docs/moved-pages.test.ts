@@ -2,6 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MOVED_PAGES, writeRedirects } from '../../docs/.vitepress/build/moved-pages.ts';
+import { sourceFiles } from '../../docs/.vitepress/build/sources.ts';
+import { findCurrentPath } from '../../docs/.vitepress/site/moved-sources.ts';
 import { root, temporaryFolder } from '../cli/run.ts';
 import { findDeadLinks } from './plain-markdown.ts';
 
@@ -33,4 +35,18 @@ test('the site redirects the former address of a page', () => {
   expect(readFileSync(join(site, 'what-holds-means.html'), 'utf8')).toContain(
     'content="0; url=reading-a-report.html#what-holds-means"',
   );
+});
+
+test('a former path of a source leads to a file of the site, and a current path stays', () => {
+  const files = sourceFiles();
+  const formerPaths = [
+    'spec/multi-paxos/leader.ts',
+    'spec/log/leader.ts',
+    'spec/log/state-machine.ts',
+    'spec/log/locks/roles.ts',
+    'spec/verification/proofs/mappings.ts',
+    'docs/examples/replicate.ts',
+  ];
+  expect(formerPaths.map(findCurrentPath).filter((path) => !files.includes(path))).toEqual([]);
+  expect(files.map(findCurrentPath)).toEqual(files);
 });

@@ -34,6 +34,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   'docs/your-own-state-machine.md': 'docs/your-own-server.md#your-state-machine',
   'docs/node-benchmark.md': 'docs/benchmark.md#the-store',
   'examples/protocols/public/README.md': 'examples/protocols/README.md#liveness',
+  'spec/log/mutants/README.md': 'spec/multi-paxos/mutants/README.md',
   'docs/decisions/0001-tabulation.md': 'model-check/architecture.md#tabulation',
   'docs/decisions/0002-what-is-explored.md': 'model-check/architecture.md#what-is-explored',
   'docs/decisions/0003-facts-and-looks.md': 'model-check/architecture.md#facts',

@@ -1,5 +1,5 @@
 /**
- * The system `replicated-log`: the replicas of Multi-Paxos on top of an exchangeable decider (../decider.ts).
+ * The system `replicated-log`: the replicas of Multi-Paxos on top of an exchangeable decider (../model/decider.ts).
  * The same properties are checked for a single server, for one instance of single-decree Paxos per slot, and
  * for Multi-Paxos.
  */

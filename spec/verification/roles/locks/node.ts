@@ -117,7 +117,7 @@ function remember(
   return next;
 }
 
-/** Applies an event to the history. This specifies the lock independently of ../machine.ts. */
+/** Applies an event to the history. This specifies the lock independently of spec/leases/locks/machine.ts. */
 function applyToLock(history: NodeHistory, event: NodeEvent | Crash): NodeHistory {
   if (event.type !== 'apply') return history;
   const { command, now } = event;
