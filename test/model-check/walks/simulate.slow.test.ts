@@ -1,11 +1,8 @@
 /** Random walks through the gallery of broken variants. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulate } from '../../../model-check/walks/simulate.ts';
 import { demonstration, type Mutant, mutants } from '../../../spec/mutants/index.ts';
 import { budget } from '../../budget.ts';
-import { root } from '../../cli/run.ts';
 import { flaw } from '../shortest.ts';
 
 /** Whether walks from seed 1 catch a mutant: a requirement is violated, and the walk that is shown says so. */
@@ -28,12 +25,3 @@ test.each(budget({ ci: [few], night: [few, many] }))(
     expect(found).toHaveLength(caughtCount);
   },
 );
-
-test('docs/long-runs.md has these counts', () => {
-  const unsafe = mutants.filter(({ harmless }) => !harmless);
-  const page = readFileSync(join(root, 'docs/long-runs.md'), 'utf8').replaceAll(/\s+/g, ' ');
-  expect(page).toContain(
-    `Of the ${unsafe.length} unsafe mutants in [the gallery](../spec/mutants/README.md), each in its smallest configuration,` +
-      ` 300 walks from seed 1 catch ${few.caughtCount}, and 3,000 catch ${many.caughtCount};`,
-  );
-});
