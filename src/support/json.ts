@@ -2,6 +2,19 @@
 import { parse } from 'lossless-json';
 import { InputError, toSingleLine } from './input-error.ts';
 
+/** The functions that validate, compare and print a value are recursive, so a deeper value could overflow the stack. */
+export const MAX_NESTING_LEVELS = 500;
+
+export const createNestingError = (place: string): InputError =>
+  new InputError(`${place}: nested too deeply: expected at most ${MAX_NESTING_LEVELS} levels`);
+
+/** @throws InputError if the arrays and objects of a value have too many levels */
+export function assertShallow(value: unknown, place: string, levels = MAX_NESTING_LEVELS): void {
+  if (typeof value !== 'object' || value === null) return;
+  if (levels === 0) throw createNestingError(place);
+  for (const item of Object.values(value)) assertShallow(item, place, levels - 1);
+}
+
 /**
  * Parses JSON. Also rejects an object that gives one key two different values, because parsers disagree about
  * which value wins.
@@ -15,10 +28,11 @@ export function parseJson(text: string, place: string, isSecret = false): unknow
   let problem: unknown;
   try {
     value = JSON.parse(text);
-    if (!hasDuplicateKeys(text, value)) return value;
   } catch (error) {
     problem = error;
   }
+  if (text.length > MAX_NESTING_LEVELS) assertShallow(value, place);
+  if (problem === undefined && !hasDuplicateKeys(text, value)) return value;
 
   try {
     // `parse` from lossless-json is slower than `JSON.parse`, but it detects conflicting keys and always

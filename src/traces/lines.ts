@@ -31,7 +31,7 @@ export async function* readTraceLines(
   const elements = new JsonElementReader(name);
   // The lines of a log may follow an indented object, such as the configuration that a server prints first.
   let hasPlainLines = false;
-  for await (const line of readNonBlankLines(path, 'a trace file', limit)) {
+  for await (const line of splitAtCarriageReturns(readNonBlankLines(path, 'a trace file', limit))) {
     hasPlainLines ||= !elements.isInsideValue && !START_OF_ELEMENTS.test(line.text);
     for (const element of hasPlainLines ? [line] : elements.read(line)) {
       refuseIfTooLong(element);
@@ -40,4 +40,14 @@ export async function* readTraceLines(
     if (elements.unfinished) refuseIfTooLong(elements.unfinished);
   }
   elements.end();
+}
+
+/** A file whose lines end with a carriage return alone is read as one line. */
+async function* splitAtCarriageReturns(lines: AsyncIterable<TextLine>): AsyncGenerator<TextLine> {
+  for await (const line of lines) {
+    if (line.lineNumber > 1) yield line;
+    else
+      for (const [index, text] of line.text.split('\r').entries())
+        if (text.trim() !== '') yield { lineNumber: index + 1, text };
+  }
 }

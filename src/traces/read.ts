@@ -29,13 +29,7 @@ import type { NumberedLine } from './run.ts';
 export function parseTraceLine(value: unknown, place: string, participants: Participants): TraceLine {
   // `LogTraceLine` is the schema for Multi-Paxos, which replicates a log.
   const schema = participants.header.system === 'paxos' ? PaxosTraceLine : LogTraceLine;
-  try {
-    return checkLineFitsRole(parseInput(schema, value, placeWithinLine(place)), place, participants);
-  } catch (error) {
-    // A deeply nested value overflows the stack during validation, which throws a RangeError.
-    if (!(error instanceof RangeError)) throw error;
-    throw new InputError(`${place}: nested too deeply: expected a line of a trace`);
-  }
+  return checkLineFitsRole(parseInput(schema, value, placeWithinLine(place)), place, participants);
 }
 
 /** The roles whose lines may have each event. Events that are not listed are allowed for all roles. */

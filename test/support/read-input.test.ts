@@ -135,9 +135,10 @@ describe('input validation', () => {
     expect(parseJson('{"a":[1],"b":":","a":[1]}', 'here')).toEqual({ a: [1], b: ':' });
   });
 
-  test('accepts deeply nested JSON', () => {
-    const deep = `${'[{"a":'.repeat(20_000)}1${'}]'.repeat(20_000)}`;
-    expect(() => parseJson(deep, 'here')).not.toThrow();
-    expect(() => parseJson(`${deep}]`, 'here')).toThrow(InputError);
+  test('accepts 500 levels, and refuses more', () => {
+    const nest = (pairs: number) => `${'[{"a":'.repeat(pairs)}1${'}]'.repeat(pairs)}`;
+    expect(JSON.stringify(parseJson(nest(250), 'here'))).toBe(nest(250));
+    expect(() => parseJson(`[${nest(250)}]`, 'here')).toThrow('here: nested too deeply');
+    expect(() => parseJson(`${nest(20_000)}]`, 'here')).toThrow(InputError);
   });
 });

@@ -43,7 +43,7 @@ test.each<[string, () => string | Promise<string>, string[], number]>([
   const expected = await judge(lines.join('\n'));
   expect(expected.status).toBe(expectedStatus);
   const indent = (value: unknown) => JSON.stringify(value, null, 2);
-  for (const text of [`[${lines.join()}]`, indent(values), values.map(indent).join('\r\n')])
+  for (const text of [`[${lines.join()}]`, indent(values), values.map(indent).join('\r\n'), lines.join('\r')])
     expect(await judge(text)).toEqual(expected);
 });
 

@@ -3,6 +3,7 @@
  * Jepsen print data.
  */
 import { InputError } from '../../support/input-error.ts';
+import { createNestingError, MAX_NESTING_LEVELS } from '../../support/json.ts';
 import type { TextLine } from '../../support/read-input.ts';
 
 /**
@@ -125,6 +126,7 @@ export class EdnReader {
   }
 
   private openCollection(bracket: string, line: number): void {
+    if (this.stack.length > MAX_NESTING_LEVELS) throw createNestingError(`${this.inputName}: line ${line}`);
     // A top-level list or vector is streamed element by element, unless a `#_` discards it.
     const isOutermost = this.stack.length === 1 && this.stack[0]!.discards === 0 && /[([]/.test(bracket);
     this.stack.push({ line, bracket, elements: [], isOutermost, discards: 0 });

@@ -4,7 +4,7 @@
  * an event but cannot be read is an error, because skipping it could hide a violation.
  */
 import { InputError, previewValue } from '../../support/input-error.ts';
-import { hasDuplicateKeys, parseJson, tryParseJson } from '../../support/json.ts';
+import { assertShallow, hasDuplicateKeys, parseJson, tryParseJson } from '../../support/json.ts';
 
 /** An event that has not been validated yet, with the time of its line in milliseconds. */
 export interface LoggedEvent {
@@ -66,6 +66,7 @@ export function findEvent(text: string, place: string, depth = 0): LoggedEvent |
   // zap's console encoder writes the message "trace" in front of an event.
   const leftover = found ? surroundings.replace('\ttrace\t', ' ') : surroundings;
   if (isCutJson || EVENT_PART.test(leftover)) throw createUnreadableError(text, place);
+  if (found) assertShallow(found.event, place);
   // A repeated key could hide an event, or a field of one. `parseJson` reports the key.
   if (value !== undefined && EVENT_PART.test(json) && hasDuplicateKeys(json, value)) parseJson(json, place);
   return found && { event: found.event, time: found.time ?? readTime(prefix) };

@@ -1,11 +1,11 @@
-/** Random runs of a small Raft are allowed. Those with a mistake are not, and the report says what is wrong. */
+/** Random walks of a small Raft are allowed. Those with a mistake are not, and the report says what is wrong. */
 import { expect, test } from 'vitest';
 import { budget } from '../../budget.ts';
 import { chance } from '../corrupt.ts';
 import { checkedRaft } from './checked.ts';
 import { Cluster, command, type Mistake, randomRun } from './cluster.ts';
 
-test('random runs of a correct Raft are accepted', () => {
+test('random walks of a correct Raft are accepted', () => {
   for (let number = 0; number < budget({ ci: 12, night: 50 }); number++) {
     const { refusal, explained } = checkedRaft(randomRun(chance(5, number), 200));
     expect(refusal, `run ${number}`).toBeUndefined();

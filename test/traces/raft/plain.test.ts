@@ -1,4 +1,4 @@
-/** The plain format: several files, and cases that the random runs of other tests do not reach. */
+/** The plain format: several files, and cases that the random walks of other tests do not reach. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
