@@ -11,9 +11,15 @@ type Args = readonly string[];
 /** The guess from the spelling alone with which Commander and `listNamesWithSuggestion` end a message. */
 const SPELLING_GUESS = /(\s\(Did you mean .*\?\)|; did you mean \S+\?)$/;
 
+const HINT_BY_MISSING_COMMAND = new Map<string | undefined, string>([
+  ['prove', 'to prove the specification, use npm run prove in a clone'],
+  ['run', 'examples/paxos.ts runs Paxos, and synod --help lists the commands'],
+]);
+
 /** Adds a hint to an error message, if the arguments show a common mistake. */
 export function withHint(message: string, args: Args): string {
   const hint =
+    HINT_BY_MISSING_COMMAND.get(args[0]) ??
     suggestCheck(args) ??
     suggestQuotes(args) ??
     suggestOption(args) ??
@@ -75,6 +81,8 @@ function suggestExtension([command, name]: Args): string | undefined {
   return file && `did you mean ${shellQuote(file)}?`;
 }
 
+const PROGRAM_FILE = /\.(py|rb|go|rs|java|jar|c|cpp|sh|exe)$/;
+
 /** For `synod check acceptor.mjs` and `synod check paxos acceptor.mjs`. */
 function suggestRole([command, first = '', second = '']: Args): string | undefined {
   const system = findSystem(first)?.name;
@@ -82,7 +90,8 @@ function suggestRole([command, first = '', second = '']: Args): string | undefin
   if (command !== 'check' || !existsSync(file) || mayExportSystem(file)) return undefined;
   const roles = EXTERNAL_PROGRAM_ROLES.filter((role) => !system || runOptions[role].roleOf.includes(system));
   const fileName = basename(file).toLowerCase().replace('raft', 'server');
-  const role = roles.find((name) => fileName.includes(name)) ?? (system && roles[0]);
+  const role =
+    roles.find((name) => fileName.includes(name)) ?? ((system || PROGRAM_FILE.test(file)) && roles[0]);
   if (!role) return undefined;
   return `to check a program, give the command that starts it: synod check ${system ?? runOptions[role].roleOf[0]} --${role} "COMMAND"`;
 }

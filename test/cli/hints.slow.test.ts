@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { folderForAll, spawnSynod } from './run.ts';
 
 const cwd = folderForAll();
-for (const name of ['acceptor.mjs', 'my_raft.py']) writeFileSync(join(cwd, name), '');
+for (const name of ['acceptor.mjs', 'my_raft.py', 'mine.py']) writeFileSync(join(cwd, name), '');
 for (const name of ['lock.mjs', 'leader.mjs']) writeFileSync(join(cwd, name), 'export const other = 1;');
 
 test.each([
@@ -25,6 +25,9 @@ test.each([
   ['check acceptor.mjs', /synod check paxos --acceptor /],
   ['check paxos acceptor.mjs', /synod check paxos --acceptor /],
   ['check my_raft.py', /synod check raft --server /],
+  ['check mine.py', /synod check paxos --acceptor /],
+  ['prove', /npm run prove/],
+  ['run', /synod --help/],
   ['check leader.mjs', /^(?!.*--leader)/],
   ['check --acceptor acceptor.mjs', /interpreter.* or write \.\/acceptor\.mjs$/],
   ['check --acceptor ./acceptor.mjs', /is not executable; .* chmod \+x$/],

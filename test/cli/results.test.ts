@@ -55,9 +55,16 @@ describe('--junit', () => {
   });
 
   test('refuses a file that cannot be written, before anything is explored', async () => {
-    expect(refusal(await synod('check', '--junit', '/no/such/folder/junit.xml'))).toMatch(
-      /^cannot write \/no\/such\/folder\/junit\.xml: ENOENT /,
+    expect(refusal(await synod('check', '--junit', temporaryFolder()))).toMatch(/^cannot write .*: EISDIR /);
+    expect(refusal(await synod('check', '--junit', join(import.meta.filename, 'a/junit.xml')))).toMatch(
+      /cannot create the folder .*: ENOTDIR/,
     );
+  });
+
+  test('creates the folder of the file', async () => {
+    const path = join(temporaryFolder(), 'build/reports/junit.xml');
+    expect((await synod('check', 'consensus', '--junit', path)).status).toBe(0);
+    expect(readFileSync(path, 'utf8')).toContain('<testsuite');
   });
 });
 
