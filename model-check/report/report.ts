@@ -356,7 +356,7 @@ export const Report = z.strictObject({
    * short.
    */
   counterexample: Counterexample.optional(),
-  /** Present if the counterexample is a large run of Paxos roles. A replay needs the `self` of each actor. */
+  /** Present if the counterexample is a random walk of Paxos roles. A replay needs the `self` of each actor. */
   largeRun: z.strictObject({ selves: z.array(Json), labelSet: count.optional() }).optional(),
   /** The wrong responses: the responses that are to blame for the counterexample, if there are any. */
   guiltyAnswers: z

@@ -45,7 +45,7 @@ export function formatOverview(
   const sampleCount = held.filter(({ sample }) => sample !== undefined).length;
   const statementLine = formatOverviewLine(
     'other checks',
-    `${formatCount(held.length - sampleCount, 'bounded check')} and ${formatCount(sampleCount, 'sample')} of random runs hold`,
+    `${formatCount(held.length - sampleCount, 'bounded check')} and ${formatCount(sampleCount, 'sample')} of random walks hold`,
     failed.length,
     statements.length - statementResults.length,
   );
@@ -205,7 +205,7 @@ export function formatStatementResults(results: readonly StatementResult[]): str
   ];
   return [
     ...formatSection('bounded checks: induction, refinement, lemmas of each role, termination', false),
-    ...formatSection('random runs: a fixed sample with up to nine acceptors and hundreds of slots', true),
+    ...formatSection('random walks: a fixed sample with up to nine acceptors and hundreds of slots', true),
   ];
 }
 

@@ -108,7 +108,7 @@ export function formatNotableRows(report: AnyReport): string[] {
 }
 
 /** Names the properties that a verdict without a violation is about. Lemmas are only counted, if there are requirements. */
-export function summarizeProperties({ verdict, properties }: AnyReport): string[] {
+export function summarizeProperties({ system, verdict, properties, scope }: AnyReport): string[] {
   if (verdict === 'violated') return [];
   const applicable = properties.filter(({ notApplicable }) => !notApplicable);
   const checked = applicable.filter(
@@ -118,9 +118,15 @@ export function summarizeProperties({ verdict, properties }: AnyReport): string[
   const named = requirements.length > 0 ? requirements : checked;
   const lemmaCount = checked.length - named.length;
   const skippedCount = properties.length - applicable.length;
+  // The default bounds leave out the paper's third requirement. A check of programs has its own list of omissions.
+  const lacksLearner =
+    system === 'paxos' &&
+    !scope &&
+    properties.some(({ name, notApplicable }) => name === 'learned-is-chosen' && notApplicable);
   return [
     `checked: ${named.map(({ name }) => name).join(', ') || 'no property'}` +
       (lemmaCount > 0 ? `, and ${formatCount(lemmaCount, 'lemma')}` : '') +
       (skippedCount > 0 ? `; ${formatInteger(skippedCount)} not applicable (see --verbose)` : ''),
+    ...(lacksLearner ? ['not checked: the requirement learned-is-chosen, which needs --learners 1'] : []),
   ];
 }

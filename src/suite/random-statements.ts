@@ -1,4 +1,4 @@
-/** The statements of `synod suite` that are checked by random runs, at sizes beyond any exhaustive search. */
+/** The statements of `synod suite` that are checked by random walks, at sizes beyond any exhaustive search. */
 import { clientCheck } from '../../spec/verification/random/client.ts';
 import { keyValueCheck } from '../../spec/verification/random/key-value.ts';
 import { createLeaderCheck } from '../../spec/verification/random/leader.ts';
@@ -44,7 +44,7 @@ function createStatement(
   return {
     name,
     bounds: [
-      `${runs} random runs from seed ${SEED}${sizes}`,
+      `${runs} random walks from seed ${SEED}${sizes}`,
       `some run reaches each of: ${check.goals.join('; ')}`,
     ],
     check,
@@ -86,14 +86,14 @@ export const randomStatements = {
     [3, 5],
   ),
   paxosRuns: createStatement(
-    'Paxos keeps its requirements in random runs of five and seven acceptors',
+    'Paxos keeps its requirements in random walks of five and seven acceptors',
     paxosRunsCheck,
     400,
     24,
     [5, 7],
   ),
   logRuns: createStatement(
-    'the log keeps its requirements in long random runs of five and seven acceptors',
+    'the log keeps its requirements in long random walks of five and seven acceptors',
     createLogRunsCheck('full'),
     50,
     80,
@@ -115,7 +115,7 @@ export const randomStatements = {
     ONE_TO_NINE,
   ),
   plainLogRuns: createStatement(
-    'the plain log keeps its requirements in long random runs of five and seven acceptors',
+    'the plain log keeps its requirements in long random walks of five and seven acceptors',
     createLogRunsCheck('plain'),
     25,
     60,

@@ -5,13 +5,13 @@ import { formatCount, formatInteger } from '../support/words.ts';
 /** The result of checking a statement. `synod suite --json` prints these fields. */
 export interface StatementVerdict {
   readonly verdict: Verdict;
-  /** This is 0 for random runs, which do not compare states. */
+  /** This is 0 for random walks, which do not compare states. */
   readonly distinctStates: number;
-  /** The number of random runs and of their steps, if the statement is checked by random runs. */
+  /** The number of random walks and of their steps, if the statement is checked by random walks. */
   readonly sample?: { readonly runs: number; readonly steps: number };
   /** A sentence that describes the violation, if there is one and the check can describe it. */
   readonly wrong?: string;
-  /** The smallest random run that was found to violate a lemma, with the statement of that lemma. */
+  /** The smallest random walk that was found to violate a lemma, with the statement of that lemma. */
   readonly shrunkRun?: {
     readonly statement: string;
     readonly settings: readonly string[];

@@ -37,9 +37,9 @@ const PROGRAMS = {
 
 const SMALL_SAMPLE = '--accept-sampled --walks 3 --steps 40'.split(' ');
 
-/** These checks are mostly samples. The first search of the large runs has no crashes. */
+/** These checks are mostly samples. The first search of the random walks has no crashes. */
 const SAMPLES = {
-  'large runs': (fault: Fault) => [
+  'random walks': (fault: Fault) => [
     'paxos',
     '--acceptor',
     python(fault, 'acceptor.py'),
@@ -73,7 +73,7 @@ interface Row {
 
 const NEEDS_MODULE = {
   'Paxos programs': 'the functions beside the programs are built in',
-  'large runs': 'the functions beside the programs are built in',
+  'random walks': 'the functions beside the programs are built in',
   'Raft servers': 'the functions beside the servers are built in',
   'a sample of Raft servers': 'the functions beside the servers are built in',
   'Multi-Paxos servers': 'the functions beside the servers are built in',
@@ -128,7 +128,7 @@ const SAFEGUARDS: Record<string, Row> = {
     outcome: [3, /\[unfired-rule\]/],
     except: {
       'Paxos programs': [1, /violated: makes-progress/],
-      'large runs': [1, /violated: makes-progress/],
+      'random walks': [1, /violated: makes-progress/],
       'Raft servers': [3, /servers that make no progress/],
       'a sample of Raft servers': [1, /violated: recovers/],
       'Multi-Paxos servers': [3, /no command is decided/],

@@ -24,8 +24,8 @@ test('the progress line names the stage and what happens in it', async () => {
   for (const text of [
     'main search (1/2): repeating call 1',
     'main search (1/2): call 0 with rounds',
-    'large runs (2/2): probing',
-    'large runs (2/2): random run 3',
+    'random walks (2/2): probing',
+    'random walks (2/2): walk 3',
   ])
     expect(written.join()).toContain(text);
 });

@@ -21,6 +21,11 @@ describe('a report', () => {
     expect(short.slice(short.indexOf('✓ holds in'))).toBe(verbose.slice(verbose.indexOf('✓ holds in')));
   });
 
+  test('names the requirement that needs a learner, unless there is one', async () => {
+    expect((await synod('check', ...SMALL)).stdout).toContain('learned-is-chosen, which needs --learners 1');
+    expect((await synod('check', ...SMALL, '--learners', '1')).stdout).not.toContain('not checked');
+  });
+
   test('lists the goals that an incomplete search has missed, and no other goal', async () => {
     const { stdout } = await synod('check', 'paxos', '--max-states', '1500');
     expect(stdout).toMatch(/\n {2}\? chosen-twice +not reached so far/);

@@ -32,7 +32,7 @@ const RANDOM_CHECKS_BY_AREA = {
   'lease-clock': ['leaseClock'],
 } as const;
 
-/** Returns the first violation in the random runs of the suite, or in the given share of those runs. */
+/** Returns the first violation in the random walks of the suite, or in the given share of those runs. */
 export function findBrokenLemmaInRandomRuns(
   edit: Edit,
   names: readonly RandomCheckName[],

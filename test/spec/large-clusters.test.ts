@@ -1,4 +1,4 @@
-/** The proof covers neither `majorities` nor the recipients of messages, and the random runs have small clusters. */
+/** The proof covers neither `majorities` nor the recipients of messages, and the random walks have small clusters. */
 import { expect, test } from 'vitest';
 import { fire, logRoles, majorities, paxosRoles } from '../../spec/index.ts';
 import { plainRoles } from '../../spec/multi-paxos/model/plain-multi-paxos.ts';

@@ -1,5 +1,5 @@
 /**
- * The inputs of a random run. A *scenario* is plain data, which fast-check generates and shrinks outside of
+ * The inputs of a random walk. A *scenario* is plain data, which fast-check generates and shrinks outside of
  * spec/. It is mostly a list of *moves*. A move is a few numbers, from which the environment of a role decides
  * what to do next. Smaller numbers select simpler actions, and a move is legal in any state, so a scenario
  * stays legal while it shrinks.

@@ -1,5 +1,5 @@
 /**
- * Random runs of all roles of the replicated log, with partitions, crashes, truncations and changes of the
+ * Random walks of all roles of the replicated log, with partitions, crashes, truncations and changes of the
  * acceptors. As in the store, each replica counts the votes and informs leaders.
  */
 import type { ActorId } from '../../ballot.ts';

@@ -1,4 +1,4 @@
-/** The network of a random run of a whole system. It loses, delays, reorders and duplicates messages. */
+/** The network of a random walk of a whole system. It loses, delays, reorders and duplicates messages. */
 import type { ActorId } from '../../ballot.ts';
 import type { Choices } from './choices.ts';
 import type { Actions, RunningActor } from './run.ts';

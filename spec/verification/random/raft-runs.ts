@@ -1,5 +1,5 @@
 /**
- * Random runs of a Raft cluster with large terms, commands and numbers of queries. The lemmas in ../roles/raft/ are
+ * Random walks of a Raft cluster with large terms, commands and numbers of queries. The lemmas in ../roles/raft/ are
  * checked with small ones. So each step is repeated with small ones here, and must have the same outcome.
  */
 import type { Entry } from '../../raft/log.ts';

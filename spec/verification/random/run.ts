@@ -73,7 +73,7 @@ export function selectLogRoles({ log, plainLog }: Subjects, kind: LogKind): LogR
 /** Returns the weight of an action that only the full roles understand. */
 export const weightIfFull = (kind: LogKind, weight: number): number => (kind === 'full' ? weight : 0);
 
-/** Lemmas or requirements, and the random runs in which they are checked. */
+/** Lemmas or requirements, and the random walks in which they are checked. */
 export interface RandomCheck<Lemma extends string = string> {
   /** The statement of each lemma, by its name. */
   readonly lemmas: Readonly<Partial<Record<Lemma, string>>>;

@@ -1,4 +1,4 @@
-/** Random runs of all roles of single-decree Paxos, in which the requirements of section 2.1 are checked. */
+/** Random walks of all roles of single-decree Paxos, in which the requirements of section 2.1 are checked. */
 import { type ActorId, showBallot } from '../../ballot.ts';
 import type { Message } from '../../message.ts';
 import type { Value } from '../../proposal.ts';

@@ -1,5 +1,5 @@
 /**
- * Random runs of two replicas with an arbitrary state machine. The other checks use a machine whose state is a
+ * Random walks of two replicas with an arbitrary state machine. The other checks use a machine whose state is a
  * growing string, so they would miss a rule that mistakes the state 0 for none, or merges two objects.
  */
 import type { LogMessage } from '../../multi-paxos/message.ts';

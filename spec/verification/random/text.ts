@@ -1,4 +1,4 @@
-/** Formats a random run, and the difference between what a role did and what a lemma expects. */
+/** Formats a random walk, and the difference between what a role did and what a lemma expects. */
 import { type Ballot, showBallot } from '../../ballot.ts';
 import type { Electorate } from './definitions.ts';
 

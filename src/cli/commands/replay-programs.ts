@@ -35,7 +35,7 @@ const LogServerReport = z.object({
   counterexample: z.object({ property: z.enum(LOG_SERVER_PROPERTIES.map(({ name }) => name)) }),
 });
 
-/** Synod's own roles trust their events, so those of a saved large run are validated. */
+/** Synod's own roles trust their events, so those of a saved random walk are validated. */
 const RunEvent = z.union([
   z.object({ type: z.enum(['start', 'request']), value: z.string() }),
   z.object({ type: z.literal('receive'), message: z.object({}) }),

@@ -38,7 +38,7 @@ export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): L
   };
 }
 
-/** A lock file does not have the calls of the large runs, so the runs are taken again. */
+/** A lock file does not have the calls of the random walks, so the runs are taken again. */
 async function confirmLock(
   lock: Lock,
   { main, further, runs, callsPerRole }: Plan,

@@ -1,6 +1,6 @@
 /**
  * Generates the test vectors of `synod vectors multi-paxos` (see docs/vectors.md). Each vector is what one of Synod's
- * actors does in a large run of the check, so the vectors have the same faults, and only inputs that are possible.
+ * actors does in a random walk of the check, so the vectors have the same faults, and only inputs that are possible.
  */
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { Feature, HelloResponse, PROTOCOL_VERSION } from '../programs/protocol.ts';

@@ -32,7 +32,7 @@ function listLosses([first, second]: readonly string[]): [IsLost, IsLost][] {
   ];
 }
 
-/** The runs are not judged, because the large runs meet the same situations under the usual labels. */
+/** The runs are not judged, because the random walks meet the same situations under the usual labels. */
 export function recordRivalBallots(setup: Setup, roles: readonly ExternalRole[]): void {
   for (const role of roles) role.isGrowthCheckDisabled = true;
   const system = withPrograms({ ...setup, isWithinBounds: () => true }, roles);

@@ -25,7 +25,7 @@ export type ConformanceStopReason =
    */
   | { readonly kind: 'calls-not-repeated'; readonly cause: StopReason | null }
   | { readonly kind: 'large-runs-incomplete'; readonly cause: ConformanceStopReason }
-  /** One event of a large run has caused more messages than Synod can follow. */
+  /** One event of a random walk has caused more messages than Synod can follow. */
   | { readonly kind: 'exchange-limit'; readonly steps: number }
   /** The programs have done nothing that a selected property judges. */
   | { readonly kind: 'not-exercised' }
@@ -55,7 +55,7 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
     case 'calls-not-repeated':
       return `${reason.cause ? describeStopReason(reason.cause) : 'a program that ended'}, before all calls were repeated`;
     case 'large-runs-incomplete':
-      return `${describeConformanceStop(reason.cause)}, before the large runs were finished`;
+      return `${describeConformanceStop(reason.cause)}, before the random walks were finished`;
     case 'exchange-limit':
       return `Synod's limit of ${formatInteger(reason.steps)} deliveries after one event in a long log`;
     case 'not-exercised':

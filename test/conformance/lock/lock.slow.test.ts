@@ -6,7 +6,7 @@ import { refusal, reportIn, root, synod, temporaryFile, temporaryFolder, timeles
 
 const program = (kind: string, how = 'not') =>
   `${process.execPath} ${root}/test/conformance/programs/misbehaving.mjs ${kind} '${how}'`;
-/** A lock file spares only the searches, so one large run is enough here. */
+/** A lock file spares only the searches, so one random walk is enough here. */
 const QUICK = ['--quick', '--walks', '1'];
 const check = (lock: string, acceptor: string, ...args: readonly string[]) =>
   synod(

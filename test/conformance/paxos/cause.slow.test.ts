@@ -43,7 +43,7 @@ test('a cause says why its run has unusual rounds and names', python, async () =
   expect(report).toMatch(/ should .*\n {4}This run has unusual rounds, values and names, because /);
 });
 
-test('a cause in a large run blames the restart that has lost a promise', python, async () => {
+test('a cause in a random walk blames the restart that has lost a promise', python, async () => {
   const command = 'python3 examples/python/acceptor_forgets.py';
   const found = await report('paxos', '--acceptor', command, '--acceptors', '3', '--quick', '--walks', '300');
   const [cause] = found.guiltyAnswers?.answers ?? [];

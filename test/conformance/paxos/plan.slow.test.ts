@@ -44,7 +44,7 @@ test.each(budget({ ci: ['leader/begins-with-no-op'], night: [...correct, ...HARM
     expect(verdict).toBe('holds');
     const unchecked = variation.startsWith('leader') ? [expect.stringMatching(/implement them: skips$/)] : [];
     expect(covers.slice(-1 - unchecked.length)).toEqual([
-      expect.stringMatching(/^only sampled, in [\d,]+ large runs: 1 to 7 acceptors, rounds up to \d\d/),
+      expect.stringMatching(/^only sampled, in [\d,]+ random walks: 1 to 7 acceptors, rounds up to \d\d/),
       ...unchecked,
     ]);
   },
@@ -61,7 +61,7 @@ test.each([{ election: 'asynchronous' }, { reconfigure: 'a2', replicas: 1 }])(
   },
 );
 
-test('a bound keeps the crashes, and the large run can be drawn and exported', python, async () => {
+test('a bound keeps the crashes, and the random walk can be drawn and exported', python, async () => {
   const [diagram = '', vector = ''] = ['run.mmd', 'wrong.jsonl'].map((name) => join(temporaryFolder(), name));
   const outputs = ['--diagram', diagram, '--vector', vector];
   const found = await check('acceptor/empty-value-not-on-disk', '--acceptors', '2', ...outputs);
@@ -73,7 +73,7 @@ test('a bound keeps the crashes, and the large run can be drawn and exported', p
   expect(JSON.parse(readFileSync(vector, 'utf8')).steps.at(-1).send[0].accepted.value).toBe('');
 });
 
-test('a lock file does not hide a mistake that only the large runs find', python, async () => {
+test('a lock file does not hide a mistake that only the random walks find', python, async () => {
   const options = ['--acceptors', '2', '--walks', '100', '--lock', join(temporaryFolder(), 'lock')];
   expect((await check('acceptor/none', ...options)).verdict).toBe('holds');
   expect((await check('acceptor/empty-value-not-on-disk', ...options)).verdict).toBe('violated');
@@ -99,7 +99,7 @@ test('with --crashes 0, no run has a crash', async () => {
   ]);
   expect(covers.slice(-3)).toEqual([
     expect.stringMatching(/^not checked: \d+ configurations of the default check, because you gave bounds/),
-    expect.stringContaining(' large runs: 1 acceptor, '),
+    expect.stringContaining(' random walks: 1 acceptor, '),
     'not checked, because the acceptor does not seem to implement them: nacks',
   ]);
 });

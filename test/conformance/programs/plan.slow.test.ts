@@ -57,7 +57,7 @@ describe('the order of stages', () => {
 });
 
 test.for([
-  [ACCEPTOR, represents('none'), /sampled: .*\n +7 large runs from seed 5, /],
+  [ACCEPTOR, represents('none'), /sampled: .*\n +7 random walks from seed 5, /],
   ['raft --server --quick --max-states 1', example('raft'), /sampled: +7 walks from seed 5 /],
   ['raft --server --accept-sampled --steps 20', example('raft'), /sampled: +7 walks from seed 5 /],
   ['multi-paxos --server --steps 20', dictator(), /sampled: +7 walks from seed 5 /],
@@ -67,7 +67,7 @@ test.for([
   expect(stdout).toMatch(/\n {2}searched: .*\n {2}sampled: .*\n {2}not checked: /s);
 });
 
-test('another seed gives other large runs', async () => {
+test('another seed gives other random walks', async () => {
   const sample = async (seed: string) =>
     (await report('paxos', '--acceptor', represents('none'), '--acceptors', '1', '--quick', '--seed', seed))
       .covers;
@@ -103,7 +103,7 @@ test(
   },
 );
 
-test('--property takes the duty that a large run has violated, and checks only that', python, async () => {
+test('--property takes the duty that a random walk has violated, and checks only that', python, async () => {
   const select = (name: string) =>
     check(
       'paxos --acceptor --acceptors 2 --quick --walks 300',
@@ -113,7 +113,7 @@ test('--property takes the duty that a large run has violated, and checks only t
     );
   expect((await select('reports-votes')).stdout).toContain('✗ violated: reports-votes');
   expect((await select('votes-as-asked')).stdout).toMatch(
-    /✓ holds.*only the large runs check votes-as-asked/s,
+    /✓ holds.*votes-as-asked was tested only in the random walks/s,
   );
 });
 
@@ -159,7 +159,7 @@ describe('synod replay', () => {
       represents('none'),
     ],
     [
-      'a large run',
+      'a random walk',
       'paxos --acceptor --acceptors 2 --quick --walks 300',
       commandOf('acceptor/empty-value-not-on-disk'),
       commandOf('none'),

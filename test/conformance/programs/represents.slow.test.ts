@@ -87,7 +87,7 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
 const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
   Object.entries(mistakes).map(([mistake, verdict]) => [role as BuiltInRoleName, mistake, verdict] as const),
 );
-/** Only the large runs under unusual labels find these stalls. */
+/** Only the random walks under unusual labels find these stalls. */
 const STALLS = ['acceptor padded', 'learner int-32', 'proposer inherited-names'];
 /** These mistakes show only in a third ballot. */
 const RIVALRIES = ['acceptor false-is-none', 'proposer modulo', 'leader modulo'];

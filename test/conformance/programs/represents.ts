@@ -10,7 +10,7 @@ const configurationOf = (role: BuiltInRoleName, bounds: object) =>
     ? PaxosConfiguration.parse({ learners: role === 'learner' ? 1 : 0, ...bounds })
     : MultiPaxosConfiguration.parse({ slots: 1, replicas: role === 'replica' ? 1 : 0, ...bounds });
 
-/** The report of a program in one role, with one small search and the large runs of `--quick`. */
+/** The report of a program in one role, with one small search and the random walks of `--quick`. */
 export async function reportOn(role: BuiltInRoleName, command: string, bounds: object = {}): Promise<Report> {
   const programs = {
     commands: { [role]: command },

@@ -133,7 +133,7 @@ test('a plain replica answers an ask with the next 1,000 slots', () => {
   expect(answer).toMatchObject(decided.slice(7, 1007));
 });
 
-/** Plays the same random run with both kinds of roles, and returns the types of the messages that were compared. */
+/** Plays the same random walk with both kinds of roles, and returns the types of the messages that were compared. */
 function compareRoles(plain: Any): Set<string> {
   const compared = new Set<string>();
   const moves = fc.array(fc.tuple(fc.nat(39), fc.nat()), { minLength: 300, maxLength: 300 });

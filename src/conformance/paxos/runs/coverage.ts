@@ -1,4 +1,4 @@
-/** What the programs have met in the large runs, so that the verdict claims no more than that. */
+/** What the programs have met in the random walks, so that the verdict claims no more than that. */
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { type LargeRuns, PROGRESS_FEATURE } from '../../programs/plan/scope.ts';
 import { PROGRESS_PROPERTY } from './exchange.ts';

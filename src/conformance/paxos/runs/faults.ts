@@ -1,5 +1,5 @@
 /**
- * The general faults of a large run, which aim at no particular mistake. They may strike between any two deliveries, so
+ * The general faults of a random walk, which aim at no particular mistake. They may strike between any two deliveries, so
  * they meet the actors in every phase. Each run draws its own rates, because one fault often hides another's effect.
  */
 import { compareBallots } from '../../../../spec/ballot.ts';

@@ -1,6 +1,6 @@
 /**
  * Generates test vectors at sizes that no exhaustive search reaches: up to nine acceptors, many ballots, and
- * the rounds, names and values of the suite's random runs (spec/verification/random/). They are a fixed sample.
+ * the rounds, names and values of the suite's random walks (spec/verification/random/). They are a fixed sample.
  */
 import { RandomStream } from '../../../../model-check/internal.ts';
 import {

@@ -5,7 +5,7 @@ import { formatCount, formatInteger, formatList } from '../../../support/words.t
 
 type Summary = NonNullable<Report['scope']>;
 
-/** What the programs have met in the large runs of Paxos roles. */
+/** What the programs have met in the random walks of Paxos roles. */
 export interface LargeRuns {
   readonly runs: number;
   readonly acceptors: readonly number[];
@@ -102,7 +102,7 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
         `rounds up to ${rounds}`,
         ...logs,
       ];
-      const count = formatCount(runs, 'large run');
+      const count = formatCount(runs, 'random walk');
       return [
         'sampled',
         `${count} from seed ${seed}, with ${formatList([`${acceptors.length > 1 ? 'up to ' : ''}${most}`, ...logs, ...features])}`,
@@ -111,7 +111,7 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
     }
     case 'server-runs': {
       const outage = part.features.includes(PROGRESS_FEATURE) ? ' and progress with one server down' : '';
-      const text = `${formatCount(part.runs, 'run')} of roles that are wired as servers, with up to ${formatCount(part.slots, 'slot')}${outage}`;
+      const text = `${formatCount(part.runs, 'random walk')} of roles that are wired as servers, with up to ${formatCount(part.slots, 'slot')}${outage}`;
       return ['sampled', text, `only sampled: ${text}`];
     }
     case 'lacks': {
@@ -126,7 +126,7 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
     }
     case 'quick':
       return notChecked(
-        'further configurations and most large runs, which many mistakes need, because of --quick',
+        'further configurations and most random walks, which many mistakes need, because of --quick',
       );
     case 'left-out':
       return notChecked(
@@ -206,21 +206,27 @@ const SINGULAR_NOUNS: Readonly<Record<string, string>> = { entries: 'entry' };
 const formatSize = ([plural, count]: readonly [string, number]) =>
   formatCount(count, SINGULAR_NOUNS[plural] ?? plural.slice(0, -1), plural);
 
-/** Describes the first search, and of the others only what goes beyond the first. */
+function formatBounds({ sizes = {}, features = [] }: SearchScope): string {
+  const counts = Object.entries(sizes).filter(([, count]) => count > 0);
+  return formatList([...counts.map(formatSize), ...features]);
+}
+
+/** The default check of a Raft server has over twenty searches, whose lines would hide the rest of the report. */
+const MAX_LISTED_SEARCHES = 10;
+
+/** Gives each search a line. Of a long list, it describes only what goes beyond the first search. */
 function summarizeSearches([first, ...others]: readonly SearchScope[]): string[] {
   if (!first) return [];
   const { sizes = {}, features = [], hasOrderedLinks, isRestricted } = first;
-  const bounds = [
-    ...Object.entries(sizes)
-      .filter(([, count]) => count > 0)
-      .map(formatSize),
-    ...features,
-  ];
   const network = hasOrderedLinks
     ? 'every delay and loss on ordered links'
     : 'every order, duplication and loss of messages';
-  const lines = [`${formatList(bounds)}, ${isRestricted ? 'in selected runs' : `with ${network}`}`];
-  if (others.length === 0) return lines;
+  const lines = [`${formatBounds(first)}, ${isRestricted ? 'in selected runs' : `with ${network}`}`];
+  if (others.length < MAX_LISTED_SEARCHES) {
+    const describe = (other: SearchScope) =>
+      `${formatBounds(other)} (${other.isRestricted ? 'partial' : 'complete'})`;
+    return [...lines, ...new Set(others.map(describe))];
+  }
 
   const allSizes = others.flatMap((other) => Object.entries(other.sizes ?? {}));
   const larger = [...groupBy(allSizes, ([name]) => name)]
@@ -233,7 +239,7 @@ function summarizeSearches([first, ...others]: readonly SearchScope[]): string[]
     ...lines,
     formatCount(others.length, 'other configuration') +
       (added.size > 0 ? `, ${others.length > 1 ? 'some ' : ''}with ${formatList([...added], 'or')}` : '') +
-      (restricted > 0 ? ` (only selected runs in ${restricted} of them)` : ''),
+      (restricted > 0 ? ` (${restricted} of them partial)` : ''),
   ];
 }
 
