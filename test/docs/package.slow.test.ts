@@ -17,7 +17,7 @@ test('the package contains no tests', () => {
   expect(files.filter((path) => /^(dist\/site\/sources\/)?test\//.test(path))).toEqual([]);
 });
 
-test('the package contains every file that its pages link to, except for tests', () => {
+test('the package contains every file that its pages link to', () => {
   const pages = files.filter((path) => path.endsWith('.md') && !path.startsWith('docs/.vitepress/'));
   const links = pages.flatMap((page) =>
     [...proseOf(page).matchAll(/\]\((?![a-z]+:|#|\/)([^)#\s]+)/g)].map(([, link = '']) => ({
@@ -26,11 +26,9 @@ test('the package contains every file that its pages link to, except for tests',
     })),
   );
   expect(links.length).toBeGreaterThan(100);
-  expect(
-    links.filter(
-      ({ to }) => !to.startsWith('test/') && !files.some((file) => file === to || file.startsWith(`${to}/`)),
-    ),
-  ).toEqual([]);
+  expect(links.filter(({ to }) => !files.some((file) => file === to || file.startsWith(`${to}/`)))).toEqual(
+    [],
+  );
 });
 
 test('the package contains every page and example that its sources mention', () => {
