@@ -17,7 +17,7 @@ export function listGeneratedPages(): string[] {
   const manual = ['docs', 'docs/reading', 'examples/protocols/since-2001']
     .flatMap((folder) => readdirSync(`${root}${folder}`).map((name) => `${folder}/${name}`))
     .filter((path) => path.endsWith('.md') && listParts(readGeneratedFile(path)).length > 0);
-  return [...manual, ...Object.values(GALLERY_FOLDERS).map((folder) => `${folder}/README.md`)];
+  return ['README.md', ...manual, ...Object.values(GALLERY_FOLDERS).map((folder) => `${folder}/README.md`)];
 }
 
 /** Returns the text of a page with current generated parts, given the page's path in the repository. */
