@@ -74,10 +74,14 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     };
     const stall = findStall();
     if (!stall || this.stopReason || this.onStall === 'ignore') return undefined;
-    probeSilentFollowers(run, members, /* stallStart */ stall.length);
+    const stalledMoves = run.moves.slice(stall.length);
+    const probeStart = run.length;
+    const hasProbeHelped = probeSilentFollowers(run, members, /* stallStart */ stall.length);
+    const countsFrom = hasProbeHelped ? probeStart : run.length;
     if (run.isOver) return undefined;
     // A deposed leader need not be told so, because the followers that ignore that leader time out.
-    const listCandidates = () => listTimedOut(run, members, /* stallStart */ stall.length);
+    const listCandidates = () =>
+      listTimedOut(run, members, [...stalledMoves, ...run.moves.slice(countsFrom)]);
     if (listCandidates().length > 0 && !findStall(listCandidates)) {
       run.reachedGoals.add(NEEDS_TIMEOUT);
       return undefined;

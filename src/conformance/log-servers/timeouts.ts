@@ -3,17 +3,20 @@
  * An election repairs almost any stall, so the checker would hide bugs if it fired that timer without such evidence.
  */
 import type { Envelope, Move } from '../../../model-check/internal.ts';
+import { sumOf } from '../../support/collections.ts';
+import { countDecisions, Group } from './group.ts';
 import type { LiveRun } from './live-run.ts';
 import type { ServerEvent } from './protocol.ts';
 
 /**
  * A follower times out if it hears nothing from a leader, or if it answers nothing and may know a rival ballot.
  * Silence alone is no evidence, because a heartbeat needs no answer.
- *
- * @param stallStart the index of the move from which the run has stalled
  */
-export function listTimedOut(run: LiveRun, members: readonly string[], stallStart: number): string[] {
-  const stalledMoves = run.moves.slice(stallStart);
+export function listTimedOut(
+  run: LiveRun,
+  members: readonly string[],
+  stalledMoves: LiveRun['moves'],
+): string[] {
   const leaders = members.filter((server) => run.stateOf(server).leads);
   if (leaders.length === 0) return [];
   const follows = (server: string, leader: string) => {
@@ -31,20 +34,25 @@ export function listTimedOut(run: LiveRun, members: readonly string[], stallStar
 }
 
 /**
- * Delivers a leader's messages from before the stall to the followers that seem to ignore that leader. A follower that
- * answers was silent only because the leader does not resend its request, and then no longer counts as timed out.
+ * Delivers a leader's messages from before the stall again if a follower seems to ignore that leader, which may only
+ * fail to resend a request. Returns whether some server then decides more. An answer alone shows nothing, because a
+ * follower may also tell a deposed leader that a slot is decided.
  */
-export function probeSilentFollowers(run: LiveRun, members: readonly string[], stallStart: number): void {
-  const followers = listTimedOut(run, members, stallStart);
-  for (const leader of members.filter((server) => run.stateOf(server).leads)) {
-    const leadingMoves = new Set<Move<Envelope, ServerEvent>>(
-      run.moves.slice(0, stallStart).filter(({ actor, after }) => actor === leader && after.leads),
-    );
-    const receipts = run.moves.slice(stallStart).filter(({ send }) => send?.message.from === leader);
-    const listeners = followers.filter((server) => receipts.some(({ actor }) => actor === server));
-    const probes = run.sends.filter(({ to, sentBy }) => listeners.includes(to) && leadingMoves.has(sentBy));
-    for (const probe of probes) run.deliver(probe);
-  }
+export function probeSilentFollowers(run: LiveRun, members: readonly string[], stallStart: number): boolean {
+  const stalledMoves = run.moves.slice(stallStart);
+  const followers = listTimedOut(run, members, stalledMoves);
+  const isIgnored = (leader: string) =>
+    stalledMoves.some(({ actor, send }) => send?.message.from === leader && followers.includes(actor));
+  const leaders = members.filter((server) => run.stateOf(server).leads && isIgnored(server));
+  const leadingMoves = new Set<Move<Envelope, ServerEvent>>(
+    run.moves.slice(0, stallStart).filter(({ actor, after }) => leaders.includes(actor) && after.leads),
+  );
+  const probes = run.sends.filter(({ to, sentBy }) => members.includes(to) && leadingMoves.has(sentBy));
+  const countAllDecisions = () => sumOf(members, (server) => countDecisions(run, server));
+  const before = countAllDecisions();
+  const group = new Group(run, members);
+  for (const probe of probes) if (run.deliver(probe)) group.exchange();
+  return countAllDecisions() > before;
 }
 
 /**
