@@ -5,8 +5,11 @@ import { rules, suggestions } from '../../docs/.vitepress/site/rules.ts';
 import { check } from '../../model-check/index.ts';
 import type { AcceptorRule } from '../../spec/acceptor.ts';
 import { acceptor, paxos } from '../../spec/index.ts';
+import { mutants } from '../../spec/mutants/index.ts';
 import { withAcceptor } from '../../spec/mutants/mutant.ts';
+import { topologyOf } from '../../spec/single-decree/configuration.ts';
 import { paxosRoles } from '../../spec/single-decree/system.ts';
+import { editorMutants, inexpressibleMutants } from './editor-mutants.ts';
 
 describe('the unedited rules', () => {
   test('give the same response as the specification to every call', async () => {
@@ -29,7 +32,7 @@ describe('the unedited rules', () => {
     expect({ kind, sentence }).toEqual({
       kind: 'holds',
       sentence:
-        'At most one value is chosen, and one always can be, in all 2,905 states of 3 acceptors, 2 proposers with one ballot each, and no crashes.',
+        'At most one value is chosen, and one always can be, in all 120,057 states of 3 acceptors, one ballot for Ann and two for Bo, and no crashes.',
     });
     expect([story?.property, story?.bars.at(-1)?.fact]).toEqual(['chosen-twice', 'Ann is chosen']);
   });
@@ -41,6 +44,50 @@ test.each(suggestions)('$name: two values are chosen', async ({ rules: edited })
   expect(kind).toBe('violated');
   expect(sentence).toBe('(1.p1, Ann) and (1.p2, Bo) are both chosen. It takes 14 steps (the shortest run).');
   expect(story?.bars.at(-1)?.tone).toBe('broken');
+});
+
+describe('the mutants for the test in the browser', () => {
+  const rolesOf = (name: string) =>
+    mutants.find((mutant) => mutant.name === name)?.roles?.(paxosRoles, topologyOf(configuration)) ??
+    paxosRoles;
+
+  test('include every unsafe mutant of the acceptor', () => {
+    const unsafe = mutants
+      .filter(({ harmless }) => !harmless)
+      .map(({ name }) => name)
+      .filter((name) => rolesOf(name).acceptor !== acceptor || rolesOf(name).acceptorWritesBehind);
+    expect([...editorMutants.map(({ name }) => name), ...inexpressibleMutants].sort()).toEqual(unsafe.sort());
+  });
+
+  test.each(editorMutants)('respond as $name does', ({ name, code }) => {
+    const [typed, original] = [acceptorRules(code), rolesOf(name).acceptor.rules];
+    const context = { id: 'a1', tells: ['l1'], nacks: false };
+    const ballots = [1, 2, 3].map((round) => ({ round, proposer: 'p1' }));
+    const votes = [null, ...ballots.map((ballot) => ({ ballot, value: 'v1' }))];
+    const states = [null, ...ballots].flatMap((promised) =>
+      votes.map((accepted) => ({ promised, accepted })),
+    );
+    const listResponses = (some: typeof original | typeof typed) =>
+      states.flatMap((state) =>
+        ballots.flatMap((ballot) => {
+          const request = { from: 'p1', to: ['a1'], ballot };
+          return [
+            some['1b']?.(context, state, { type: 'receive', message: { type: 'prepare', ...request } }),
+            some['2b']?.(context, state, {
+              type: 'receive',
+              message: { type: 'accept', ...request, value: 'v1' },
+            }),
+          ];
+        }),
+      );
+    expect(listResponses(typed)).toEqual(listResponses(original));
+  });
+});
+
+test('rules do not hold if the large search is stopped', async () => {
+  const stop = new AbortController();
+  const { kind } = await checkRules(rules, { signal: stop.signal, onInterimVerdict: () => stop.abort() });
+  expect(kind).toBe('incomplete');
 });
 
 describe('an edit', () => {
@@ -83,6 +130,8 @@ describe('an edit', () => {
 
   test.each([
     ['<= 0) return', '<= 0 return', /^Line 3 fails: /],
+    ['value }],\n  };\n}', 'value }],\n  };\n}\n}', /^Line 18 fails: unexpected "}"\.$/],
+    ['value }],\n  };\n}', 'value }],\n  };', /^Line 16 fails: the code ends too early/],
     ['ballot, value }],', 'ballot, valu }],', /^Line 15 fails: valu is not defined\.$/],
     [
       'accepted: state.accepted',

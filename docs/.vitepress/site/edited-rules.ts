@@ -1,7 +1,7 @@
 /** The acceptor's rules as a reader writes them, checked in place of the specification's. */
 import { parse } from 'acorn';
 import { z } from 'zod';
-import { check, type Report, SystemError } from '../../../model-check/index.ts';
+import { type CheckOptions, check, type Report, SystemError } from '../../../model-check/index.ts';
 import { type AcceptorRule, AcceptorState } from '../../../spec/acceptor.ts';
 import { compareBallots, showBallot } from '../../../spec/ballot.ts';
 import { findInnermostIssue } from '../../../spec/issues.ts';
@@ -20,8 +20,11 @@ import { digits, sentence, steps } from './words.ts';
 
 /** What the checker says of some rules. */
 export interface Verdict {
-  /** `useless`: they are safe, but can get stuck. `error`: they cannot be run. */
-  readonly kind: 'holds' | 'violated' | 'useless' | 'incomplete' | 'error';
+  /**
+   * `searching`: the rules have passed the small search, and the large one is running. `useless`: they are safe, but
+   * can get stuck. `error`: they cannot be run.
+   */
+  readonly kind: 'searching' | 'holds' | 'violated' | 'useless' | 'incomplete' | 'error';
   readonly sentence: string;
   /** The shortest run in which something goes wrong; if nothing does, one in which two ballots choose. */
   readonly story?: Broken;
@@ -29,54 +32,92 @@ export interface Verdict {
 
 /** Small enough for a verdict between two key strokes. */
 export const configuration = PaxosConfiguration.parse({ acceptors: 3, proposers: 2, ballots: 1 });
-/** Rules that count up without end have endless states. */
-const MAX_STATES = 100_000;
 
-const BOUNDS = `${configuration.acceptors} acceptors, ${configuration.proposers} proposers with one ballot each, and no crashes`;
-const topology = { ...topologyOf(configuration), values: PEOPLE };
-const highest = topology.ballots.toSorted(compareBallots).at(-1)!;
+interface Search {
+  readonly configuration: typeof configuration;
+  readonly bounds: string;
+  /** Rules that count up without end have endless states. */
+  readonly maxStates: number;
+}
 
-/** Nobody can overtake the highest ballot, so only the acceptors' rules can stop it. */
-const notStuck: PaxosProperty = {
-  name: 'not-stuck',
-  kind: 'lemma',
-  statement: 'The highest ballot can always choose a value.',
-  alwaysReachable: predicate([createPaxosFacts(topology).chosen], (chosen) =>
-    chosen.some(belongsToBallot(highest)),
-  ),
+const SMALL_SEARCH: Search = {
+  configuration,
+  bounds: '3 acceptors, 2 proposers with one ballot each, and no crashes',
+  maxStates: 100_000,
 };
 
-/** Checks every interleaving with these rules. */
-export async function checkRules(code: string, onProgress = () => {}): Promise<Verdict> {
+/** An acceptor that keeps the wrong one of two votes does harm only when a third ballot asks for that vote. */
+const LARGE_SEARCH: Search = {
+  configuration: PaxosConfiguration.parse({ acceptors: 3, proposers: 2, ballots: [1, 2] }),
+  bounds: '3 acceptors, one ballot for Ann and two for Bo, and no crashes',
+  maxStates: 3_000_000,
+};
+
+const NOT_STUCK = 'not-stuck';
+
+type SearchOptions = Pick<CheckOptions, 'onProgress' | 'signal'>;
+
+/** Checks every interleaving with these rules, first with two ballots and then with three. */
+export async function checkRules(
+  code: string,
+  { onInterimVerdict, ...options }: SearchOptions & { onInterimVerdict?: (verdict: Verdict) => void } = {},
+): Promise<Verdict> {
   try {
-    const whole = paxos(configuration, withAcceptor(paxosRoles, acceptorRules(code)), topology);
-    const system = { ...whole, properties: [...whole.properties, notStuck] };
-    const goal = (wanted: string) => (whole.coverageGoals ?? []).filter(({ name }) => name === wanted);
-    const search = (properties: PaxosProperty[]) =>
-      check({ ...system, properties, coverageGoals: goal('chosen') }, { maxStates: MAX_STATES, onProgress });
-    const report = await search([...whole.properties.filter(({ kind }) => kind === 'requirement'), notStuck]);
-    const example = goal('chosen-twice').map(asProperty);
-    const { counterexample: run } = report.verdict === 'holds' ? await search(example) : report;
-    if (!run) return verdictOf(report);
-    const facts =
-      run.property === notStuck.name ? `ballot ${showBallot(highest)} can never choose a value` : run.facts;
-    return {
-      ...verdictOf(report),
-      story: brokenStory({ ...run, facts }, system, paxos(configuration, paxosRoles, topology)),
-    };
+    const small = await searchRules(code, SMALL_SEARCH, options);
+    if (small.kind !== 'holds') return small;
+    onInterimVerdict?.({
+      ...small,
+      kind: 'searching',
+      sentence: 'Nothing goes wrong with two ballots. Searching with a third ballot…',
+    });
+    const large = await searchRules(code, LARGE_SEARCH, options);
+    return large.kind === 'holds' ? { ...small, sentence: large.sentence } : large;
   } catch (error) {
     return { kind: 'error', sentence: sentence(describeThrownValue(error)) };
   }
 }
 
-function verdictOf({ reached, counterexample, distinctStates, verdict, stopped }: Report): Verdict {
+async function searchRules(code: string, search: Search, options: SearchOptions): Promise<Verdict> {
+  const { configuration, bounds, maxStates } = search;
+  const topology = { ...topologyOf(configuration), values: PEOPLE };
+  const highest = topology.ballots.toSorted(compareBallots).at(-1)!;
+  // Nobody can overtake the highest ballot, so only the acceptors' rules can stop it.
+  const notStuck: PaxosProperty = {
+    name: NOT_STUCK,
+    kind: 'lemma',
+    statement: 'The highest ballot can always choose a value.',
+    alwaysReachable: predicate([createPaxosFacts(topology).chosen], (chosen) =>
+      chosen.some(belongsToBallot(highest)),
+    ),
+  };
+  const whole = paxos(configuration, withAcceptor(paxosRoles, acceptorRules(code)), topology);
+  const system = { ...whole, properties: [...whole.properties, notStuck] };
+  const goal = (wanted: string) => (whole.coverageGoals ?? []).filter(({ name }) => name === wanted);
+  const explore = (properties: PaxosProperty[]) =>
+    check({ ...system, properties, coverageGoals: goal('chosen') }, { ...options, maxStates });
+  const report = await explore([...whole.properties.filter(({ kind }) => kind === 'requirement'), notStuck]);
+  const needsExample = report.verdict === 'holds' && search === SMALL_SEARCH;
+  const { counterexample: run } = needsExample ? await explore(goal('chosen-twice').map(asProperty)) : report;
+  if (!run) return verdictOf(report, bounds);
+  const facts =
+    run.property === NOT_STUCK ? `ballot ${showBallot(highest)} can never choose a value` : run.facts;
+  return {
+    ...verdictOf(report, bounds),
+    story: brokenStory({ ...run, facts }, system, paxos(configuration, paxosRoles, topology)),
+  };
+}
+
+function verdictOf(
+  { reached, counterexample, distinctStates, verdict, stopped }: Report,
+  bounds: string,
+): Verdict {
   if (verdict === 'incomplete')
     return { kind: 'incomplete', sentence: `There is no verdict: the check was ended by ${stopped}.` };
-  const all = `all ${digits(distinctStates)} states of ${BOUNDS}`;
+  const all = `all ${digits(distinctStates)} states of ${bounds}`;
   if (!counterexample)
     return { kind: 'holds', sentence: `At most one value is chosen, and one always can be, in ${all}.` };
   const { property, facts, length } = counterexample;
-  if (property !== notStuck.name)
+  if (property !== NOT_STUCK)
     return { kind: 'violated', sentence: `${sentence(facts)} It takes ${steps(length)} (the shortest run).` };
   return {
     kind: 'useless',
@@ -129,6 +170,7 @@ function ruleOf(type: 'prepare' | 'accept', handler: Handler, code: string): Acc
 const FILE = 'rules.js';
 
 function handlersIn(code: string): Record<'prepare' | 'accept', Handler> {
+  checkSyntax(code);
   const program = `'use strict'; (compareBallots) => { ${code}\nreturn { prepare, accept }; }\n//# sourceURL=${FILE}`;
   // biome-ignore lint/security/noGlobalEval: the reader writes a program; it runs in a worker
   return inLine(code, () => globalThis.eval(program)(compareBallots));
@@ -139,7 +181,7 @@ function inLine<T>(code: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    const line = error instanceof SyntaxError ? lineOfSyntaxError(code) : lineOf(error);
+    const line = lineOf(error);
     const isInCode = line !== undefined && line <= code.split('\n').length;
     throw new SystemError(
       `${isInCode ? `Line ${line} fails: ` : 'The rules cannot run: '}${describeThrownValue(error)}`,
@@ -152,13 +194,17 @@ const lineOf = (error: unknown): number | undefined => {
   return line === undefined ? undefined : Number(line);
 };
 
-/** Browsers do not say where. */
-function lineOfSyntaxError(code: string): number | undefined {
+/** A browser would name no line, and would blame the program around the code for an unbalanced brace. */
+function checkSyntax(code: string): void {
+  const program = `'use strict'; ${code.trimEnd()}`;
   try {
-    parse(code, { ecmaVersion: 'latest' });
-    return undefined;
+    parse(program, { ecmaVersion: 'latest' });
   } catch (error) {
-    return (error as { readonly loc?: { readonly line: number } }).loc?.line;
+    const { message, pos, loc } = error as SyntaxError & { pos: number; loc: { line: number } };
+    const token = /^(\w+|\S)/u.exec(program.slice(pos))?.[0];
+    const unexpected = token ? `unexpected "${token}"` : 'the code ends too early, perhaps without a "}"';
+    const cause = message.startsWith('Unexpected token') ? unexpected : message.replace(/ \(\d+:\d+\)$/, '');
+    throw new SystemError(`Line ${loc.line} fails: ${cause}`);
   }
 }
 

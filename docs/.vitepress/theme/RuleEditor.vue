@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { withBase } from 'vitepress';
 import { onBeforeUnmount, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import type { Verdict } from '../site/edited-rules.ts';
 import { rules as shipped, suggestions } from '../site/rules.ts';
@@ -19,9 +20,12 @@ const isStale = ref(false);
 const section = useTemplateRef<HTMLElement>('section');
 
 const live = liveCheck((received) => {
+  // A link has replaced the text during its search.
+  if (isForeign.value) return;
   verdict.value = received;
   isStale.value = false;
-  story.value = received.story ?? story.value;
+  // The run of rules that hold came with the interim verdict, and the reader may be stepping through it.
+  if (received.kind !== 'holds') story.value = received.story ?? story.value;
 });
 
 function replace(rules: string) {
@@ -67,7 +71,7 @@ onBeforeUnmount(() => {
   live.end();
 });
 
-const marks = { holds: '✓', violated: '✕', useless: '?', incomplete: '?', error: '' } as const;
+const marks = { searching: '', holds: '✓', violated: '✕', useless: '?', incomplete: '?', error: '' } as const;
 </script>
 
 <template>
@@ -88,6 +92,10 @@ const marks = { holds: '✓', violated: '✕', useless: '?', incomplete: '?', er
         <template v-if="verdict && isStale">Checking… <s>{{ verdict.sentence }}</s></template>
         <template v-else-if="verdict">{{ marks[verdict.kind] }} {{ verdict.sentence }}</template>
         <template v-else-if="!isForeign">Checking…</template>
+      </p>
+      <p class="beyond">
+        Some mistakes are beyond this search: they need <a :href="withBase('/gallery.html#promise-not-durable')">a crash</a>, or
+        <a :href="withBase('/gallery.html#accepting-is-no-promise-below')">more acceptors and ballots</a>.
       </p>
     </div>
     <RunStory v-if="story" :story :inert="isStale || !verdict?.story" />

@@ -10,6 +10,8 @@ const ENDLESS = `No answer after ${PATIENCE / 1000} seconds: is there a loop tha
 export function liveCheck(receive: (verdict: Verdict) => void) {
   let worker: Promise<Worker> | undefined;
   let isBusy = false;
+  /** The worker, while it checks a text. */
+  let running: Worker | undefined;
   let waiting: string | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -20,13 +22,12 @@ export function liveCheck(receive: (verdict: Verdict) => void) {
     const rules = waiting as string;
     waiting = undefined;
     checker.onmessage = ({ data }: MessageEvent<Verdict | 'progress'>) => {
-      if (data !== 'progress') finish(data);
-      else if (waiting === undefined) watch();
-      else {
-        end();
-        start();
-      }
+      if (data === 'progress') return watch();
+      if (data.kind !== 'searching') return finish(data);
+      watch();
+      if (waiting === undefined) receive(data);
     };
+    running = checker;
     checker.onerror = ({ message }) => fail(message);
     watch();
     checker.postMessage({ rules } satisfies Request);
@@ -38,6 +39,7 @@ export function liveCheck(receive: (verdict: Verdict) => void) {
   function finish(verdict: Verdict) {
     clearTimeout(timer);
     isBusy = false;
+    running = undefined;
     if (waiting === undefined) receive(verdict);
     else start();
   }
@@ -62,18 +64,23 @@ export function liveCheck(receive: (verdict: Verdict) => void) {
   return {
     check(rules: string) {
       waiting = rules;
+      running?.postMessage('stop' satisfies Request);
       if (!isBusy) start();
     },
     end,
   };
 }
 
-/** A worker that has checked the shipped rules once: whatever takes long from now on is due to an edit. */
+/** A worker that has run the small search once: whatever takes long from now on is due to an edit. */
 async function warmWorker(): Promise<Worker> {
   const { default: Checker } = await import('./worker.ts?worker&inline');
   const worker = new Checker();
   await new Promise((resolve, reject) => {
-    worker.onmessage = ({ data }) => data === 'progress' || resolve(data);
+    worker.onmessage = ({ data }: MessageEvent<Verdict | 'progress'>) => {
+      if (data === 'progress') return;
+      if (data.kind === 'searching') worker.postMessage('stop' satisfies Request);
+      else resolve(data);
+    };
     worker.onerror = reject;
     worker.postMessage({ rules: shipped } satisfies Request);
   });

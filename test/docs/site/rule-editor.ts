@@ -2,13 +2,14 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { rules, suggestions } from '../../../docs/.vitepress/site/rules.ts';
+import { editorMutants } from '../editor-mutants.ts';
 import { type OpenSite, visit, type Watched } from '../site.ts';
 
 export function testRuleEditor(open: OpenSite): void {
   const code = (page: Page) => page.getByRole('textbox', { name: 'What an acceptor does' });
   const says = async (page: Page, verdict: string | RegExp) =>
     await page.locator('.editor .verdict:not(.stale)').getByText(verdict).waitFor({ timeout: 60_000 });
-  const one = 'in all 2,905 states of 3 acceptors';
+  const one = 'in all 120,057 states of 3 acceptors';
   const two = '(1.p1, Ann) and (1.p2, Bo) are both chosen.';
 
   describe('the rule editor', () => {
@@ -34,6 +35,42 @@ export function testRuleEditor(open: OpenSite): void {
       await page.getByRole('button', { name: 'Restore the rules' }).click();
       await says(page, one);
       expect(await code(page).inputValue()).toBe(rules);
+    });
+
+    test.each(editorMutants.filter(({ steps }) => steps))(
+      'finds the mutant $name, and never shows green',
+      async (mutant) => {
+        const { page } = watched;
+        await code(page).fill(mutant.code);
+        const verdict = page.locator('.editor .verdict:not(.stale, .searching)');
+        expect(await verdict.innerText()).toContain(`are both chosen. It takes ${mutant.steps} steps`);
+      },
+    );
+
+    test.each(editorMutants.filter(({ steps }) => !steps))(
+      'says that the mutant $name is beyond its bounds',
+      async (mutant) => {
+        const { page } = watched;
+        await code(page).fill(mutant.code);
+        await says(page, /✓.* 3 acceptors, one ballot for Ann and two for Bo/);
+        expect(await page.locator(`.editor .beyond a[href$="#${mutant.name}"]`).isVisible()).toBe(true);
+      },
+    );
+
+    test('abandons the large search for the next edit', async () => {
+      const { page } = watched;
+      const slowInRound2 = 'if (ballot.round > 1) for (const end = Date.now() + 50; Date.now() < end; );';
+      const worker = page.workers()[0]!;
+      await worker.evaluate(`{
+        const post = postMessage;
+        self.kinds = [];
+        self.postMessage = (data) => { if (data.kind) kinds.push(data.kind); post(data); };
+      }`);
+      await code(page).fill(rules.replaceAll('  if (', `${slowInRound2} if (`));
+      await says(page, /^\s*Nothing goes wrong with two ballots/);
+      await code(page).fill(`${rules}}`);
+      await says(page, 'Line 18 fails: unexpected "}"');
+      expect(await worker.evaluate('kinds')).toEqual(['searching', 'incomplete', 'error']);
     });
 
     test('reports the line of a syntax error and keeps the typed text', async () => {
