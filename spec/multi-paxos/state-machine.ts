@@ -72,7 +72,9 @@ export const Replicated = z.strictObject({
   applied: z.int().min(0),
   /** The last truncated slot; 0 if there is none. */
   truncated: z.int().min(0),
+  /** The state of the state machine after the applied slots. */
   machine: MachineState,
+  /** The number of each client's last applied command, and its reply. */
   sessions: Sessions,
 });
 export type Replicated = z.infer<typeof Replicated>;

@@ -1,3 +1,4 @@
+/** What single-decree Paxos guarantees. `requirements` states validity, agreement and correct learning. */
 import type { Clause, LocalStep, Property } from '../../model-check/index.ts';
 import { type ActorId, type Ballot, compareBallots, showBallot } from '../ballot.ts';
 import type { LearnerState } from '../learner.ts';

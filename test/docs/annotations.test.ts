@@ -1,11 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { annotate, formatForPhones, renderComment } from '../../docs/.vitepress/build/annotations.ts';
-import { listMistakes } from '../../docs/.vitepress/build/mistakes.ts';
+import { findRule, listMistakes } from '../../docs/.vitepress/build/mistakes.ts';
 import { root } from '../../docs/.vitepress/build/paths.ts';
+import { findProofNote } from '../../docs/.vitepress/build/proof-notes.ts';
 import { listAnnotatedFiles } from '../../docs/.vitepress/build/sources.ts';
+import { listStateFields } from '../../docs/.vitepress/build/state-table.ts';
+import { parseSource } from '../../scripts/pages/excerpt.ts';
+import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
+import { paxosProtocol } from '../../scripts/proof/paxos.ts';
+import { logRoles } from '../../spec/multi-paxos/model/multi-paxos.ts';
+import { plainRoles } from '../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
+import { paxosRoles } from '../../spec/single-decree/system.ts';
 
 const mistakes = listMistakes();
 const files = listAnnotatedFiles().map(({ path: file }) => ({ file, ...annotate(file, mistakes) }));
@@ -38,7 +46,7 @@ test('the code for phones has the same words in short lines, and only the schema
   expect(
     narrow.flatMap((code) => code.split('\n')).filter((line) => line.length > 48 && !/^ *\/[/*]/.test(line)),
   ).toEqual([]);
-  expect(sections.filter(({ isType }) => isType).map(({ code }) => code.split(' ')[2])).toEqual([
+  expect(sections.filter(({ group }) => group === 'Types').map(({ code }) => code.split(' ')[2])).toEqual([
     'ProposerState',
     'Start',
   ]);
@@ -58,6 +66,54 @@ test.each([
   ['older-snapshot-installed', 'spec/multi-paxos/full/snapshots.ts: export const install'],
 ])('%s is listed only at the code that it changes', (mutant, section) => {
   expect(findSections(mutant)).toEqual([expect.stringContaining(section)]);
+});
+
+const roles = [
+  ...(['acceptor', 'proposer', 'learner'] as const).map((name) => ({
+    file: `spec/${name}.ts`,
+    role: paxosRoles[name],
+  })),
+  ...Object.entries(plainRoles).map(([name, role]) => ({ file: `spec/multi-paxos/plain/${name}.ts`, role })),
+  ...(['acceptor', 'leader', 'replica', 'client'] as const).map((name) => ({
+    file: `spec/multi-paxos/full/${name}.ts`,
+    role: logRoles[name],
+  })),
+];
+
+test.each(roles)('$file has a table of its state, and a section for each rule', ({ file, role }) => {
+  const fields = listStateFields(file);
+  const listNames = (some: typeof fields) => some.map(({ name }) => name).sort();
+  expect(listNames(fields)).toEqual(Object.keys(role.initial).sort());
+  expect(listNames(fields.filter(({ isDurable }) => isDurable))).toEqual(
+    Object.keys(role.durable.shape).sort(),
+  );
+  for (const rule of Object.keys(role.rules)) {
+    const declaration = findRule(parseSource(file), rule);
+    const { sections } = files.find((annotated) => annotated.file === declaration.file)!;
+    expect(sections.find(({ name }) => name === declaration.name)?.group, rule).toBe('Rules');
+  }
+});
+
+test('no two headings of a file have the same name', () => {
+  for (const { file, sections } of files) {
+    const names = sections.map(({ name }) => name);
+    expect(names, file).toEqual([...new Set(names)]);
+  }
+});
+
+test('exactly the files with the rules of a proved role say that they are proved', () => {
+  const provedRoles = [paxosProtocol, plainLogProtocol, fullLogProtocol].flatMap(
+    (protocol) => protocol.roles,
+  );
+  const proved = roles
+    .filter(({ file }) => provedRoles.some((role) => role.file === file))
+    .flatMap(({ file, role }) =>
+      Object.keys(role.rules).map((rule) => findRule(parseSource(file), rule).file),
+    );
+  const claimed = files
+    .map(({ file }) => file)
+    .filter((file) => findProofNote(file).status === 'Proved safe');
+  expect(new Set(claimed)).toEqual(new Set(proved));
 });
 
 test('a comment becomes paragraphs with quotations and code, and its text stays text', () => {

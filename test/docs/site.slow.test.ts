@@ -135,6 +135,28 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     await context.close();
   });
 
+  test('the top menu leads to the annotated files, whose outline links to each rule', async () => {
+    const { page, context, complaints } = await open.page({ viewport: { width: 1280, height: 800 } });
+    await visit(page, `${open.url}/install.html`);
+    await page.locator('.VPNavBarMenu').getByRole('link', { name: 'Specification' }).click();
+    const replica = page.locator('.VPSidebar').getByRole('link', { name: 'The replica', exact: true });
+    await replica.waitFor();
+    expect(await page.locator('.VPNavBarMenuLink.active').allInnerTexts()).toEqual(['Specification']);
+    await replica.click();
+    expect(await page.locator('.proof').innerText()).toMatch(/^Proved safe/);
+    await page.getByRole('navigation', { name: 'Outline' }).getByText('learn', { exact: true }).click();
+    const heading = page.getByRole('heading', { name: 'learn', exact: true });
+    const isNearTop = async () => Math.abs((await heading.boundingBox())!.y - 150) < 100;
+    await expect.poll(isNearTop, { timeout: 30_000 }).toBe(true);
+    const address = page.url();
+    await page.goto('about:blank');
+    await visit(page, address);
+    await expect.poll(isNearTop, { timeout: 30_000 }).toBe(true);
+    expect(await page.locator('section', { has: heading }).textContent()).toContain('believes-one');
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
+
   test('the first screen plays by itself, and each switch sells the seat twice', async () => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/index.html`);

@@ -4,12 +4,13 @@ import { createRequire } from 'node:module';
 import ts from 'typescript';
 import { declares, parseSource } from '../../../scripts/pages/excerpt.ts';
 import type { AnnotatedSection, Annotations } from '../site/source.ts';
+import { declaresRule, findRole } from './declarations.ts';
 import type { Mistake } from './mistakes.ts';
 import { root } from './paths.ts';
 
 /**
  * Returns the file's opening comment, its imports, and a section for each documented declaration. A declaration
- * without a comment stays in the preceding section.
+ * without a comment stays in the preceding section, unless it is a rule or belongs to another group.
  *
  * @throws Error if a mistake belongs to a declaration that the file does not have
  */
@@ -18,7 +19,10 @@ export function annotate(
   allMistakes: readonly Mistake[],
   source = parseSource(file),
 ): Annotations {
-  const { text, statements } = source;
+  const { text } = source;
+  const statements = source.statements
+    .filter((statement) => !ts.isImportDeclaration(statement))
+    .flatMap((statement) => [statement, ...listNestedRules(statement)]);
   const findComment = (position: number) =>
     ts.getLeadingCommentRanges(text, position)?.find(({ pos }) => text.startsWith('/**', pos));
   const toProse = (comment?: ts.TextRange) =>
@@ -26,26 +30,28 @@ export function annotate(
   const mistakes = allMistakes
     .filter((mistake) => mistake.file === file)
     .map(({ name, mutant }) => {
-      const statement = statements.find((each) => declares(each, name));
+      const statement = statements.find((each) => declares(each, name) || nameOf(each) === name);
       if (!statement) throw new Error(`${file} declares no ${name}, which the mutant ${mutant.name} changes`);
       return { statement, mutant };
     });
-  const starts = statements
-    .filter((statement) => !ts.isImportDeclaration(statement))
-    .filter(
-      (statement, index) =>
-        index === 0 ||
-        findComment(statement.pos) ||
-        mistakes.some((mistake) => mistake.statement === statement),
-    );
+  const starts = statements.filter(
+    (statement, index) =>
+      index === 0 ||
+      findComment(statement.pos) ||
+      groupOf(statement) === 'Rules' ||
+      groupOf(statement) !== groupOf(statements[index - 1]!) ||
+      mistakes.some((mistake) => mistake.statement === statement),
+  );
   const sections = starts.map((statement, index): AnnotatedSection => {
     const comment = findComment(statement.pos);
     return {
       proseHtml: toProse(comment),
-      code: text.slice(comment?.end ?? statement.pos, starts[index + 1]?.pos).trim(),
-      isType: statements
-        .filter(({ pos }) => pos >= statement.pos && pos < (starts[index + 1]?.pos ?? text.length))
-        .every(declaresType),
+      code: text
+        .slice(comment?.end ?? statement.pos, starts[index + 1]?.pos)
+        .replace(/^\s*\n/, '')
+        .trimEnd(),
+      name: nameOf(statement),
+      group: groupOf(statement),
       mistakes: mistakes
         .filter((mistake) => mistake.statement === statement)
         .map(({ mutant }) => ({
@@ -61,6 +67,25 @@ export function annotate(
     imports: text.slice(opening?.end, starts[0]?.pos).trim(),
     sections,
   };
+}
+
+/** If a function declares rules in its body, returns those rules and the statement that returns the role. */
+function listNestedRules(statement: ts.Statement): ts.Statement[] {
+  const body = ts.isFunctionDeclaration(statement) ? statement.body?.statements : undefined;
+  return body?.some(declaresRule) ? body.filter((nested) => declaresRule(nested) || findRole(nested)) : [];
+}
+
+function nameOf(statement: ts.Statement): string {
+  if (findRole(statement) && listNestedRules(statement).length === 0) return 'role';
+  const declaration = ts.isVariableStatement(statement)
+    ? statement.declarationList.declarations[0]
+    : statement;
+  return ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText() ?? 'exports';
+}
+
+function groupOf(statement: ts.Statement): AnnotatedSection['group'] {
+  if (declaresRule(statement) || findRole(statement)) return 'Rules';
+  return declaresType(statement) ? 'Types' : 'Definitions';
 }
 
 function declaresType(statement: ts.Statement): boolean {

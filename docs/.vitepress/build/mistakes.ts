@@ -1,6 +1,5 @@
 /** Finds the declarations of the specification that each mutant breaks, by comparing its roles with the correct ones. */
-import { posix } from 'node:path';
-import ts from 'typescript';
+import type ts from 'typescript';
 import { parseSource } from '../../../scripts/pages/excerpt.ts';
 import { logTopologyOf, MultiPaxosConfiguration } from '../../../spec/multi-paxos/model/configuration.ts';
 import { logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
@@ -9,6 +8,7 @@ import { mutants } from '../../../spec/mutants/index.ts';
 import type { MutantOf } from '../../../spec/shared/mutant.ts';
 import { PaxosConfiguration, topologyOf } from '../../../spec/single-decree/configuration.ts';
 import { paxosRoles } from '../../../spec/single-decree/system.ts';
+import { findObject, findOrigin, findProperty, findRole } from './declarations.ts';
 
 interface Declaration {
   readonly file: string;
@@ -36,6 +36,55 @@ const LOG_ROLES = {
 };
 const QUORUMS = { file: 'spec/quorum.ts', name: 'QuorumSystem' };
 
+const IN_APPLYING = [
+  'gap-applied',
+  'applied-twice',
+  'retry-answered-anew',
+  'overtaken-retry-answered',
+  'answered-before-applied',
+];
+
+/**
+ * The mutants of the full log whose mistake also breaks the plain log, by role and section. The plain log has no
+ * mutants of its own, so test/docs/plain-mistakes.slow.test.ts plants each of these mistakes in the plain rules.
+ */
+const PLAIN_MISTAKES: Record<string, Record<string, readonly string[]>> = {
+  acceptor: {
+    phase1b: ['promise-reports-one-slot'],
+    phase2b: ['promise-per-slot'],
+    nack: ['repetition-refused'],
+    role: ['log-promise-not-durable'],
+  },
+  leader: {
+    phase1a: ['phase-1-skipped'],
+    phase2a: [
+      'phase-1-for-one-slot',
+      'log-of-one-acceptor',
+      'lowest-reported-in-each-slot',
+      'hole-filled-with-nothing',
+      'waits-for-all',
+      'one-report-at-a-time',
+    ],
+    propose: ['window-exceeded'],
+    decided: ['decision-ignored'],
+    preempted: ['deposer-forgotten'],
+    role: ['leader-ballot-reused'],
+  },
+  replica: {
+    remind: ['decision-announced-once'],
+    supply: ['catch-up-with-votes', 'catch-up-without-slots'],
+    learn: ['believes-one', 'learned-in-silence', ...IN_APPLYING],
+    learnFromDecision: IN_APPLYING,
+    role: ['sessions-not-durable', 'machine-not-durable'],
+  },
+};
+
+function findLogMutant(name: string): MutantOf<unknown> {
+  const mutant = logMutants.find((candidate) => candidate.name === name);
+  if (!mutant) throw new Error(`${name}: expected a mutant of the log`);
+  return mutant;
+}
+
 export function listMistakes(): Mistake[] {
   const inPaxos = mutants.flatMap((mutant) => {
     const roles =
@@ -50,10 +99,17 @@ export function listMistakes(): Mistake[] {
     const roles = mutant.roles(logRoles, logTopologyOf(MultiPaxosConfiguration.parse(mutant.smallest)));
     return findChanges(LOG_ROLES, logRoles, roles).map((declaration) => ({ ...declaration, mutant }));
   });
-  return [...inPaxos, ...inLog];
+  const inPlainLog = Object.entries(PLAIN_MISTAKES).flatMap(([role, sections]) =>
+    Object.entries(sections).flatMap(([name, mutantNames]) =>
+      mutantNames
+        .map(findLogMutant)
+        .map((mutant) => ({ file: `spec/multi-paxos/plain/${role}.ts`, name, mutant })),
+    ),
+  );
+  return [...inPaxos, ...inLog, ...inPlainLog];
 }
 
-function findChanges<Name extends string>(
+export function findChanges<Name extends string>(
   declarations: Record<Name, Declaration>,
   correct: Record<NoInfer<Name>, AnyRole>,
   mutated: Record<NoInfer<Name>, AnyRole>,
@@ -70,21 +126,8 @@ function findChanges<Name extends string>(
 }
 
 /** Follows an entry of a role's `rules`, such as `'1b': phase1b` or `learn: learn(machine)`, to its function. */
-function findRule(source: ts.SourceFile, rule: string): Declaration {
-  const findEntry = (node: ts.Node): ts.Expression | undefined =>
-    ts.isPropertyAssignment(node) &&
-    node.name.getText() === 'rules' &&
-    ts.isObjectLiteralExpression(node.initializer)
-      ? node.initializer.properties
-          .filter(ts.isPropertyAssignment)
-          .find((entry) => entry.name.getText().replaceAll("'", '') === rule)?.initializer
-      : ts.forEachChild(node, findEntry);
-  const name = findEntry(source)?.getText().match(/^\w+/)?.[0] ?? rule;
-  const specifier = source.statements
-    .filter(ts.isImportDeclaration)
-    .find(({ importClause }) => importClause?.getText().split(/\W+/).includes(name))?.moduleSpecifier;
-  const file = specifier
-    ? posix.join(source.fileName, '..', (specifier as ts.StringLiteral).text)
-    : source.fileName;
-  return { file, name };
+export function findRule(source: ts.SourceFile, rule: string): Declaration {
+  const rules = findObject(findProperty(findRole(source)!, 'rules')!)!;
+  const name = findProperty(rules, rule)?.getText().match(/^\w+/)?.[0] ?? rule;
+  return { file: findOrigin(source, name), name };
 }

@@ -1,6 +1,7 @@
 /** The sections of the manual. Each has its own sidebar, whose labels are the titles of its pages. */
 import { readFileSync } from 'node:fs';
 import { pageOf, root } from './paths.ts';
+import { listAnnotatedFiles } from './sources.ts';
 
 /** The headings of one sidebar, each with its pages as paths in the checkout. */
 type Section = Readonly<Record<string, readonly string[]>>;
@@ -24,6 +25,13 @@ const start: Section = {
   ],
 };
 
+/** This page is also the last lesson, but has the sidebar of the specification. */
+const SPECIFICATION_INDEX = 'docs/reading/specification.md';
+
+const specification: Section = {
+  Specification: [SPECIFICATION_INDEX, 'spec/README.md'],
+};
+
 const learn: Section = {
   Learn: lessons('index', 'log', 'raft', 'argument', 'questions', 'specification'),
   'Try it': inDocs('explorer', 'check'),
@@ -31,14 +39,15 @@ const learn: Section = {
 
 const check: Section = {
   'Check Paxos code': inDocs('is-my-code-paxos', 'your-own-implementation', 'multi-paxos-server'),
-  'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
+  'Check Raft code': inDocs('first-raft-server', 'your-own-raft'),
   'Check a design': [
     ...inDocs('first-bug', 'your-own-system', 'liveness', 'warnings', 'low-level-systems'),
     'examples/protocols/README.md',
     'examples/protocols/since-2001/README.md',
   ],
   'Check logs and histories': inDocs('traces', 'histories'),
-  'Test and automate': inDocs('vectors', 'in-your-ci', 'long-runs'),
+  'Test and automate': inDocs('vectors', 'in-your-ci'),
+  'Special cases': inDocs('long-runs', 'mit-lab'),
 };
 
 const store: Section = {
@@ -57,7 +66,6 @@ const reference: Section = {
 const background: Section = {
   Evidence: [...inDocs('verified'), 'spec/cross-checks/README.md', ...inDocs('benchmark')],
   Internals: [
-    'spec/README.md',
     'spec/verification/README.md',
     'spec/verification/proofs/README.md',
     'model-check/README.md',
@@ -75,10 +83,10 @@ function readTitle(file: string): string {
   return title;
 }
 
-/** Returns the sidebar of each page. VitePress uses a sidebar for all pages whose path starts with its key. */
+/** Returns the sidebar of each page. VitePress uses the first sidebar with whose key the page's path starts. */
 export function createSidebars(): Record<string, SidebarGroup[]> {
   const sidebars: Record<string, SidebarGroup[]> = {};
-  for (const section of [start, learn, check, store, reference, background]) {
+  for (const section of [start, specification, learn, check, store, reference, background]) {
     const groups = Object.entries(section).map(([text, files]) => ({
       text,
       items: files.map((file) => ({
@@ -86,7 +94,14 @@ export function createSidebars(): Record<string, SidebarGroup[]> {
         link: `/${pageOf(file)}`.replace(/\.md$/, '').replace(/\/index$/, '/'),
       })),
     }));
-    for (const file of Object.values(section).flat()) sidebars[findSidebarKey(file)] = groups;
+    if (section === specification) {
+      const items = listAnnotatedFiles().map(({ path, title }) => ({
+        text: title,
+        link: `/source#path=${path}`,
+      }));
+      groups.push({ text: 'Annotated files', items });
+    }
+    for (const file of Object.values(section).flat()) sidebars[findSidebarKey(file)] ??= groups;
   }
   return sidebars;
 }
@@ -94,5 +109,6 @@ export function createSidebars(): Record<string, SidebarGroup[]> {
 /** The pages of these folders share a key, because the site's data has a copy of the sidebar for each key. */
 function findSidebarKey(file: string): string {
   const path = `/${pageOf(file)}`;
+  if (file === SPECIFICATION_INDEX) return path;
   return /^\/(api|reading)\//.exec(path)?.[0] ?? path;
 }

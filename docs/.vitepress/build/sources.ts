@@ -6,6 +6,8 @@ import { type AnnotatedFile, type Source, sourceDataPath } from '../site/source.
 import { annotate, formatForPhones } from './annotations.ts';
 import { listMistakes } from './mistakes.ts';
 import { root } from './paths.ts';
+import { findProofNote } from './proof-notes.ts';
+import { listStateFields } from './state-table.ts';
 
 /** The files that the source viewer shows: whatever a document links to, except for tests. */
 export function sourceFiles(): string[] {
@@ -72,7 +74,15 @@ export function writeSources(siteFolder: string): void {
       .filter((path) => files.includes(path));
     const narrow = formatForPhones(file, mistakes);
     const sections = annotations.sections.map((section, at) => ({ ...section, narrowCode: narrow[at] }));
-    write(file, { ...annotations, title, sections, importedFiles, next: annotated[index + 1] });
+    write(file, {
+      ...annotations,
+      title,
+      proof: findProofNote(file),
+      state: listStateFields(file),
+      sections,
+      importedFiles,
+      next: annotated[index + 1],
+    });
   }
   for (const [folder, itsFiles] of groupBy(files, dirname)) write(folder, { files: itsFiles });
 }

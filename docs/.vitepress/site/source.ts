@@ -4,10 +4,24 @@ export type Source = { readonly text: string } | AnnotatedSource | { readonly fi
 export interface AnnotatedSource extends Annotations {
   /** The name of the role or the feature, such as "The acceptor". */
   readonly title: string;
+  readonly proof: ProofNote;
+  /** The state of the file's role. The list is empty if the file has no role. */
+  readonly state: readonly StateField[];
   /** The paths of the imported files that the site has. */
   readonly importedFiles: readonly string[];
   /** The file to read next. */
   readonly next: AnnotatedFile | undefined;
+}
+
+export interface ProofNote {
+  readonly status: string;
+  readonly detailHtml: string;
+}
+
+export interface StateField {
+  readonly name: string;
+  readonly meaningHtml: string;
+  readonly isDurable: boolean;
 }
 
 export interface AnnotatedFile {
@@ -22,12 +36,14 @@ export interface Annotations {
 }
 
 export interface AnnotatedSection {
+  /** The name of the section's first declaration, or `role` for the object that joins the rules. */
+  readonly name: string;
   readonly proseHtml: string;
   readonly code: string;
   /** The section's code, in lines that fit on a phone. */
   readonly narrowCode?: string | undefined;
-  /** Whether the section declares a schema or a type, and no function. */
-  readonly isType: boolean;
+  /** The role counts among the rules, and a schema among the types. */
+  readonly group: 'Rules' | 'Definitions' | 'Types';
   /** The mutants that change this code. */
   readonly mistakes: readonly {
     readonly name: string;

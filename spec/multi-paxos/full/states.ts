@@ -15,12 +15,11 @@ import { Change, type Membership } from '../reconfiguration.ts';
 
 export { CatchUp, ReplicaState, Request, TimeOut };
 
-/**
- * What an acceptor remembers: a single promise for all slots, and the highest-numbered accepted proposal of
- * each slot that has one, sorted by slot. All of it is durable, as in single-decree Paxos.
- */
+/** What an acceptor remembers. All of it is durable, as in single-decree Paxos. */
 export const LogAcceptorState = z.strictObject({
+  /** A single promise for all slots. */
   promised: Ballot.nullable(),
+  /** The highest-numbered accepted proposal of each slot that has one, sorted by slot. */
   accepted: z.array(SlotProposal).readonly(),
   /** The last truncated slot, or 0. The acceptor accepts no proposals in this slot or earlier ones. */
   truncated: z.int().min(0),
@@ -157,11 +156,15 @@ export type ReplicaRule = Rule<ReplicaContext, ReplicaState, ReplicaEvent, LogMe
 const Asked = z.strictObject({ kind: z.enum(['command', 'query']), operation: z.string() });
 
 /**
- * The state of a client: the sequence number of its last request, and that request while it is pending. A
- * client has one request pending at a time. The number is durable, because a reused number would be mistaken
- * for a retry.
+ * The state of a client, which has one request pending at a time. The number is durable, because a reused number
+ * would be mistaken for a retry.
  */
-export const ClientState = z.strictObject({ number: z.int().min(0), pending: Asked.nullable() });
+export const ClientState = z.strictObject({
+  /** The sequence number of the client's last request. */
+  number: z.int().min(0),
+  /** That request while it is pending, or null. */
+  pending: Asked.nullable(),
+});
 export type ClientState = z.infer<typeof ClientState>;
 
 /** The application asks the client to send a request. */

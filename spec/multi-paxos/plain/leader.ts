@@ -12,16 +12,19 @@ import { LogMessage, LogReceive } from '../message.ts';
 
 /** Only `ballot` is durable, so that a restarted leader never uses a ballot twice. */
 export const PlainLeaderState = z.strictObject({
-  /** The highest ballot that this leader has started, and the phase of that ballot. */
+  /** The highest ballot that this leader has started. */
   ballot: Ballot.nullable(),
+  /** The phase of that ballot. */
   phase: z.enum(['idle', 'prepare', 'lead']),
   /** The next slot to propose in. */
   next: Slot,
-  /** The acceptors that have promised during phase 1, and their votes in the slots from `next` on. */
+  /** The acceptors that have promised during phase 1. */
   promisedBy: z.array(ActorId),
+  /** The votes that the promises have reported in the slots from `next` on. */
   reported: z.array(SlotProposal),
-  /** The slots that the leader knows to be decided: all up to `chosenUpTo`, and the later ones in `chosen`. */
+  /** The leader knows that all slots up to this one are decided. */
   chosenUpTo: z.int().min(0),
+  /** The later slots that the leader knows to be decided. */
   chosen: z.array(Slot),
   /** The promised round in the nack that preempted the ballot, or 0. */
   seenRound: z.int().min(0),

@@ -13,10 +13,14 @@ import { decide, Replicated, type StateMachine } from '../state-machine.ts';
 const Vote = z.strictObject({ acceptor: ActorId, proposal: SlotProposal });
 
 /**
- * The votes for undecided slots, and the log. The log is durable. It must be written atomically with the state machine
+ * The log is durable. It must be written atomically with the state machine
  * and the sessions, since all three reflect the same applied slot.
  */
-export const ReplicaState = z.strictObject({ votes: z.array(Vote).readonly(), ...Replicated.shape });
+export const ReplicaState = z.strictObject({
+  /** The votes for undecided slots. */
+  votes: z.array(Vote).readonly(),
+  ...Replicated.shape,
+});
 export type ReplicaState = z.infer<typeof ReplicaState>;
 
 /** The replica's timer. It must fire regularly, because a replica cannot know that it has missed the last decision. */
