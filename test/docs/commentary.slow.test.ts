@@ -27,7 +27,7 @@ test("the board tells the checker's run with Ann and Bo, and marks the faulty st
   const { board = [], steps } = await run('own-value');
   expect(board).toHaveLength(steps.length);
   expect(board.filter(({ remark }) => remark).map(({ caption, remark }) => `${caption} ${remark}`)).toEqual([
-    'Bo gets the promise of server 2, and asks for votes for Bo. With every rule in place, Bo gets the promise of server 2, and asks for votes for Ann.',
+    'Bo gets server 2’s promise for try 2, and asks for votes for Bo. With every rule in place, Bo backs the latest vote reported, which is for Ann.',
   ]);
   expect(board.at(-1)?.rows.map(({ votes }) => votes.join())).toEqual([',Ann,Ann', 'Bo,Bo,']);
 });
@@ -87,6 +87,9 @@ test('each explorer preset reaches its coverage goal, and the bar says who knows
 test('the tutorial names the same ballot and slots as its counterexamples', async () => {
   expect((await run('ballot-reused')).facts).toMatch(/^\((\S+), v1\) and \(\1, v2\)/);
   expect(page('index')).toContain('One ballot then has two values');
+  const { steps } = (await answer(experiments.twice.broken!)).broken!;
+  const duplicate = steps.find(({ event }, index) => event === steps[index - 1]?.event);
+  expect(page('log')).toContain(`In step ${duplicate?.number}, the leader receives a duplicate`);
   const [applied, missing] = (await run('gaps')).facts.match(/slot \d/g) ?? [];
   expect(page('log')).toContain(`applies ${applied} before ${missing}`);
 });

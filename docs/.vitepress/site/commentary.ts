@@ -7,6 +7,7 @@ import {
   initialStateUnvalidated,
   stepsFromUnvalidated,
 } from '../../../model-check/internal.ts';
+import { Message } from '../../../spec/message.ts';
 import { findViolationAfterStep } from '../../../src/runs/follow.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { barOf } from './bar.ts';
@@ -119,6 +120,18 @@ export function deviation(correct: AnySystem, steps: readonly CounterexampleStep
     const shown = (messages: typeof sent) =>
       listed(messages.map((message) => correct.show?.(message)).sort());
     if (shown(sent) === shown(step.sent)) continue;
+    const extra = step.sent.filter((message) => !sent.some((other) => shown([other]) === shown([message])));
+    // The text of such a step may describe only its correct messages, so the correction has to name the others.
+    if (sent.length > 0 && extra.length > 0 && step.sent.length === sent.length + extra.length) {
+      const actions = extra.map((message) => {
+        const { data } = Message.safeParse(message);
+        return data?.type === 'decision'
+          ? `announces that ${data.value} is chosen`
+          : `sends ${shown([message])}`;
+      });
+      const text = `it also ${listed(actions)}. With every rule in place, it would send only ${shown(sent)}`;
+      return { number, sent, text };
+    }
     return { number, sent, text: `with every rule in place, it would send ${shown(sent) || 'nothing'}` };
   }
   return undefined;

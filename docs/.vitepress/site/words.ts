@@ -15,3 +15,6 @@ export const servers = (ids: readonly string[]): string =>
 /** With a full stop, and a capital unless it starts with a name such as p1. */
 export const sentence = (text: string): string =>
   text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase()).replace(/(?<![.?!])$/, '.');
+
+/** Prevents a line break inside "try 2". */
+export const keepNumberWithWord = (text: string): string => text.replace(/(?<=\btry) (?=\d)/g, '\u00a0');

@@ -149,6 +149,11 @@ defineExpose({ at, go });
   color: var(--soft);
 }
 
+/* On a long run, a label is wider than its frame. */
+.strip span:first-child {
+  justify-content: safe center;
+}
+
 .strip small {
   padding-top: 3px;
   font-size: 13.5px;

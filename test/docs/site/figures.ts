@@ -68,7 +68,7 @@ export function testFigures(open: OpenSite): void {
     await puzzle.getByText(/cannot sell the seat twice in any of the [\d,]+ states/).waitFor();
     await puzzle.getByRole('switch', { name: 'A latecomer' }).uncheck();
     await askChecker();
-    await puzzle.locator('.live .caption', { hasText: '1. Ann starts a try' }).waitFor();
+    await puzzle.locator('.live .caption', { hasText: '1. Ann starts try 1' }).waitFor();
     const { counterexample } = await synodReport(
       'synod check paxos --acceptors 3 --crashes 1 --mutant own-value',
     );
@@ -76,6 +76,42 @@ export function testFigures(open: OpenSite): void {
     expect(await puzzle.locator('.live .fact').innerText()).toMatch(/^Sold twice/);
     await puzzle.getByRole('button', { name: 'Back to your own run' }).tap();
     expect(await puzzle.getByRole('button', { name: 'may I' }).count()).toBe(6);
+  });
+
+  test.each([
+    ['index', 'Three servers sell', ['Move the slider', 'Server 2 tells him of its vote', 'Each switch']],
+    ['log', 'Phase 1 once', ['The next four bookings', 'It fills the hole']],
+    ['raft', 'One run in Raft', ['Server 3 wins the election', 'turns the rule off', 'its third leader']],
+  ])('in reading/%s, the figure "%s" stays in view with its text', async (path, name, passages) => {
+    const page = await onPhone(`reading/${path}`);
+    for (const viewport of [page.viewportSize()!, { width: 1280, height: 800 }]) {
+      await page.setViewportSize(viewport);
+      for (const passage of passages) {
+        const paragraph = page.locator('.vp-doc :is(p, li)', { hasText: passage });
+        // The paragraph then starts just below the menu.
+        await page.evaluate(`scrollBy(0, ${(await paragraph.boundingBox())!.y - 70})`);
+        const text = (await paragraph.boundingBox())!;
+        const figure = (await page.getByRole('region', { name }).boundingBox())!;
+        expect(figure.y, passage).toBeGreaterThanOrEqual(text.y + text.height);
+        expect(Math.floor(figure.y + figure.height), passage).toBeLessThanOrEqual(viewport.height);
+      }
+    }
+  });
+
+  test('the search finds the answers on stale reads, resent proposals and late prepares', async () => {
+    const page = await onPhone('check');
+    await page.getByRole('button', { name: 'Search' }).click();
+    for (const [query, anchor] of Object.entries({
+      'stale read old leader': 'can-an-old-leader',
+      'resend proposal after timeout': 'may-a-proposer-resend',
+      'late prepare lower ballot': 'why-does-an-acceptor-ignore',
+    })) {
+      await page.getByRole('searchbox').fill(query);
+      const first = page.locator('.VPLocalSearchBox .result').first();
+      await expect
+        .poll(() => first.getAttribute('href'), { timeout: 30_000 })
+        .toContain(`questions.html#${anchor}`);
+    }
   });
 
   test('a tap moves the line of the partition', async () => {

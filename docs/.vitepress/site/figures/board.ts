@@ -4,8 +4,8 @@ import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
 import { Message } from '../../../../spec/message.ts';
 import { includesQuorum, type QuorumSystem } from '../../../../spec/quorum.ts';
 import type { Deviation } from '../commentary.ts';
-import { type Desk, type Frame, PEOPLE } from '../frame.ts';
-import { sentence } from '../words.ts';
+import type { Frame } from '../frame.ts';
+import { Captions, nameOfDesk, nameOfValue, reusesBallot } from './captions.ts';
 import type { ServerCard, VoteRow } from './picture.ts';
 import { seatBar } from './seat.ts';
 
@@ -20,17 +20,10 @@ export interface BoardFrame extends Frame {
 interface Try {
   readonly desk: string;
   readonly ballot: Ballot;
-  /** The number of this try among those of its desk. */
-  readonly number: number;
+  readonly label: string;
   value?: string;
   readonly voters: string[];
 }
-
-const nameOfDesk = (desk: string): string => PEOPLE[desk as Desk] ?? desk;
-const nameOfValue = (value: string): string => nameOfDesk(value.replace('v', 'p'));
-const nameOfServer = (id: string): string => id.replace('a', 'server ');
-const nameOfTry = ({ desk, number }: Try): string =>
-  `${nameOfDesk(desk)}’s try${number > 1 ? ` ${number}` : ''}`;
 
 /** Returns a frame for each step of a run without learners. */
 export function boardOf(
@@ -39,59 +32,39 @@ export function boardOf(
   quorums: QuorumSystem,
   deviation?: Deviation,
 ): BoardFrame[] {
-  const board = new Board(servers, quorums);
+  const captions = new Captions(steps);
+  const board = new Board(servers, quorums, captions);
+  const mistake = steps.find((step) => captions.correct(step, deviation));
   return steps.map((step) => {
     const sent = Message.array().parse(step.sent);
-    const isFaulty = step.number === deviation?.number;
-    const subject = step.actor.startsWith('a') ? nameOfServer(step.actor) : nameOfDesk(step.actor);
-    const instead = isFaulty && board.describe(step, Message.array().parse(deviation.sent));
-    const caption = sentence(`${subject} ${board.describe(step, sent)}`);
-    if (step.rule === '1a') board.startTry(step.actor, sent);
+    if (step.rule === '1a') board.startTry(step, sent);
     for (const message of sent) board.record(step, message);
-    return {
-      caption,
-      ...(instead && { name: 'Mistake', remark: `With every rule in place, ${subject} ${instead}.` }),
-      ...board.draw(),
-    };
+    const remark = step === mistake && captions.correct(step, deviation);
+    return { caption: captions.describe(step), ...(remark && { name: 'Mistake', remark }), ...board.draw() };
   });
 }
 
 class Board {
   private readonly servers: readonly string[];
   private readonly quorums: QuorumSystem;
+  private readonly captions: Captions;
   private readonly tries: Try[] = [];
   /** The highest ballot that each server has promised or voted in. A server that breaks a promise has still given it. */
   private readonly promises = new Map<string, { readonly ballot: Ballot; readonly desk: string }>();
 
-  constructor(servers: readonly string[], quorums: QuorumSystem) {
+  constructor(servers: readonly string[], quorums: QuorumSystem, captions: Captions) {
     this.servers = servers;
     this.quorums = quorums;
+    this.captions = captions;
   }
 
-  /** Says what an actor does in a step if it sends these messages, as the predicate of a sentence. */
-  describe({ rule, event, message }: CounterexampleStep, [sent]: readonly Message[]): string {
-    const received = Message.nullable().parse(message);
-    if (rule === 'crash')
-      return `crashes and restarts${Object(event).lost ? ', before its last write is on disk' : ''}`;
-    if (received === null)
-      return `starts a try${sent ? '' : ' with the same ballot as before'}, and asks for promises`;
-    if (received.type === 'promise') {
-      const promise = `gets the promise of ${nameOfServer(received.from)}`;
-      return sent?.type === 'accept'
-        ? `${promise}, and asks for votes for ${nameOfValue(sent.value)}`
-        : `${promise}, and waits`;
-    }
-    const desk = nameOfDesk(received.from);
-    if (sent?.type === 'accepted') return `votes for ${nameOfValue(sent.value)} in ${desk}’s try`;
-    if (sent?.type !== 'promise') return `refuses ${desk}`;
-    return `promises ${desk}, and reports ${sent.accepted ? `its vote for ${nameOfValue(sent.accepted.value)}` : 'no vote'}`;
-  }
-
-  /** A step lists only new messages, so a proposer that uses its ballot again sends none. */
-  startTry(desk: string, [prepare]: readonly Message[]): void {
-    const earlier = this.tries.filter((each) => each.desk === desk);
-    const ballot = prepare?.type === 'prepare' ? prepare.ballot : earlier.at(-1)?.ballot;
-    if (ballot) this.tries.push({ desk, ballot, number: earlier.length + 1, voters: [] });
+  startTry(step: CounterexampleStep, [prepare]: readonly Message[]): void {
+    const desk = step.actor;
+    const previous = this.tries.findLast((each) => each.desk === desk);
+    const ballot = prepare?.type === 'prepare' ? prepare.ballot : previous?.ballot;
+    if (!ballot) return;
+    const label = `${nameOfDesk(desk)}’s ${this.captions.nameOfTry(ballot)}${reusesBallot(step) ? ' again' : ''}`;
+    this.tries.push({ desk, ballot, label, voters: [] });
   }
 
   record({ actor, message: received }: CounterexampleStep, message: Message): void {
@@ -114,15 +87,22 @@ class Board {
 
   draw(): Pick<BoardFrame, 'cards' | 'rows' | 'bar'> {
     const cards = this.servers.map((id) => {
-      const desk = this.promises.get(id)?.desk;
-      return { id, note: desk ? `promised ${nameOfDesk(desk)}` : '', hue: `of-${desk ?? 'none'}` };
+      const promise = this.promises.get(id);
+      if (!promise) return { id, note: '', hue: 'of-none' };
+      const olderTries = this.tries.filter(({ ballot }) => compareBallots(ballot, promise.ballot) < 0);
+      return {
+        id,
+        note: `promised ${this.captions.nameOfTry(promise.ballot)}`,
+        hue: `of-${promise.desk}`,
+        closedRows: olderTries.map(({ label }) => label),
+      };
     });
     const rows = this.tries
       .toSorted((a, b) => compareBallots(a.ballot, b.ballot))
       .map((each): VoteRow => {
         const name = nameOfValue(each.value ?? '');
         return {
-          label: nameOfTry(each),
+          label: each.label,
           hue: `of-${each.desk}`,
           votes: this.servers.map((id) => (each.voters.includes(id) ? name : '')),
           chosen: includesQuorum(this.quorums.phase2, each.voters) ? name : undefined,

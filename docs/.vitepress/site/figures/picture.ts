@@ -13,6 +13,8 @@ export interface ServerCard {
   readonly id: string;
   readonly note: string;
   readonly hue: string;
+  /** The labels of the rows in which the server has promised not to vote any more. */
+  readonly closedRows?: readonly string[];
 }
 
 /** The votes in one ballot. */

@@ -11,6 +11,7 @@ import { Network } from './network.ts';
 import type { RuleName, ServerCard, VoteRow } from './picture.ts';
 
 const nameOf = ({ proposer }: Ballot) => PEOPLE[proposer as Desk];
+const labelOf = (ballot: Ballot) => `${nameOf(ballot)}’s try${ballot.round > 1 ? ` ${ballot.round}` : ''}`;
 
 export class Seat extends Network<Message> {
   readonly topology;
@@ -61,7 +62,7 @@ export class Seat extends Network<Message> {
     const chosen = findChosenProposals(quorums, box);
     const ballots = sent(this, 'prepare').map(({ ballot }) => ballot);
     return ballots.sort(compareBallots).map((ballot) => ({
-      label: `${nameOf(ballot)}’s try${ballot.round > 1 ? ` ${ballot.round}` : ''}`,
+      label: labelOf(ballot),
       hue: `of-${ballot.proposer}`,
       votes: box.map(({ votes }) => votes.find(belongsToBallot(ballot))?.value ?? ''),
       chosen: chosen.find(belongsToBallot(ballot))?.value,
@@ -76,11 +77,15 @@ export class Seat extends Network<Message> {
         .map(({ ballot }) => ballot)
         .sort(compareBallots)
         .at(-1);
-      if (down.includes(id)) return { id, note: 'down', hue: 'of-none' };
+      const closedRows = sent(this, 'prepare')
+        .filter(({ ballot }) => compareBallots(ballot, promised ?? null) < 0)
+        .map(({ ballot }) => labelOf(ballot));
+      if (down.includes(id)) return { id, note: 'down', hue: 'of-none', closedRows };
       return {
         id,
         note: promised ? `promised ${nameOf(promised)}` : '',
         hue: `of-${promised?.proposer ?? 'none'}`,
+        closedRows,
       };
     });
   }

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import type { BoardFrame } from '../../site/figures/board.ts';
+import { keepNumberWithWord } from '../../site/words.ts';
 import RunPlayer from '../RunPlayer.vue';
 import VoteTable from './VoteTable.vue';
 
@@ -24,7 +25,7 @@ const frames = computed(() =>
   <div class="board-run">
     <RunPlayer v-slot="{ frame }" :frames :opening="autoplay ? 0 : frames.length - 1" :autoplay :pace="2500">
       <VoteTable v-slot="{ card }" :cards="frame.cards" :rows="frame.rows" :caption="frame.caption">
-        <div class="note"><span :class="{ 'wide-only': frame.cards.length > 3 }">{{ card.note }}</span></div>
+        <div class="note"><span :class="{ 'wide-only': frame.cards.length > 3 }">{{ keepNumberWithWord(card.note) }}</span></div>
       </VoteTable>
     </RunPlayer>
     <details class="run-log">
@@ -41,6 +42,13 @@ const frames = computed(() =>
   min-height: 1.4em;
   color: var(--soft);
   font-size: max(12px, 0.85em);
+}
+
+/* The note takes two lines here, and the board must keep its height. */
+@container (max-width: 400px) {
+  .note:not(:has(.wide-only)) {
+    min-height: 2.8em;
+  }
 }
 
 .run-log {

@@ -62,7 +62,9 @@ function flight(letter: Letter) {
       </div>
       <VoteTable :cards="frame.cards" :rows="[...frame.rows, NOT_STARTED].slice(0, 2)" :caption="frame.caption" />
     </RunPlayer>
-    <RuleSwitch v-for="(text, rule) in RULES" :key="rule" :model-value="isOn(rule)" @update:model-value="flip(rule, $event)">{{ text }}</RuleSwitch>
+    <div class="switches">
+      <RuleSwitch v-for="(text, rule) in RULES" :key="rule" :model-value="isOn(rule)" @update:model-value="flip(rule, $event)">{{ text }}</RuleSwitch>
+    </div>
   </section>
 </template>
 

@@ -25,12 +25,12 @@ const HUE_BY_LEADER: Readonly<Record<string, string>> = { p1: 'of-none', p2: 'of
           <tr><th scope="row">Status</th><td v-for="(state, at) in frame.slots" :key="at" :class="state">{{ state }}</td></tr>
         </tbody>
       </table>
-      <p class="key">Gray votes are for the ballot of server 1, and green votes for that of server 2. The counters compare the round trips so far with those that the same bookings would take without a leader.</p>
       <div v-for="(trips, label) in { 'Round trips': frame.trips, 'Without a leader': frame.tripsIfAsking }" :key="label" class="trips">
         <span>{{ label }}</span><i v-for="(type, at) in trips" :key="at" :class="type" /><b>{{ trips.length }}</b>
       </div>
     </RunPlayer>
   </section>
+  <p>Gray votes are for the ballot of server 1, and green votes for that of server 2. The counters compare the round trips so far with those that the same bookings would take without a leader.</p>
 </template>
 
 <style scoped>
@@ -98,13 +98,6 @@ small {
   border-radius: 3px;
   background: var(--ink);
   color: var(--paper);
-}
-
-.figure .key {
-  margin: 0 0 8px;
-  color: var(--soft);
-  font-size: 13px;
-  line-height: 1.4;
 }
 
 .trips {

@@ -1,6 +1,7 @@
 <script setup lang="ts" generic="Card extends ServerCard">
 import type { ServerCard, VoteRow } from '../../site/figures/picture.ts';
 import { hueOfValue } from '../../site/frame.ts';
+import { keepNumberWithWord } from '../../site/words.ts';
 
 /** A column for each server, a row for each ballot, and a band around each majority. */
 defineProps<{
@@ -21,10 +22,11 @@ defineProps<{
       </div>
     </div>
     <div v-for="{ label, hue, votes, chosen } in rows" :key="label" role="row">
-      <div role="rowheader" :class="['label', hue]">{{ label }}<span v-if="chosen" class="visually-hidden">, chosen</span></div>
+      <div role="rowheader" :class="['label', hue]">{{ keepNumberWithWord(label) }}<span v-if="chosen" class="visually-hidden">, chosen</span></div>
       <div v-for="(vote, at) in votes" :key="at" role="cell" :class="['server', hueOfValue(vote), { down: cards[at]?.note === 'down' }]">
         <div :class="['vote', { band: chosen && vote, first: !votes[at - 1], last: !votes[at + 1], empty: !vote }]">
           <span v-if="vote" :class="{ value: vote !== '?' }">{{ vote }}</span>
+          <span v-else-if="cards[at]?.closedRows?.includes(label)" class="closed" role="img" aria-label="closed by a promise">✕</span>
         </div>
       </div>
     </div>
@@ -116,6 +118,10 @@ small {
   inset: 5px;
   border: 1.5px dashed var(--line);
   border-radius: 3px;
+}
+
+.closed {
+  color: var(--soft);
 }
 
 .band::before {
