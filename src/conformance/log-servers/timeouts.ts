@@ -52,6 +52,8 @@ export function probeSilentFollowers(run: LiveRun, members: readonly string[], s
   const before = countAllDecisions();
   const group = new Group(run, members);
   for (const probe of probes) if (run.deliver(probe)) group.exchange();
+  // A leader may count its votes only when a timer fires.
+  if (probes.length > 0) for (const server of members) group.act(server, 'timer');
   return countAllDecisions() > before;
 }
 
