@@ -22,7 +22,8 @@ const MAX_DEPTH = 200;
  * @throws TypeError with the path of the first such part
  */
 export function assertSurvivesCopy(state: object, path: string[] = []): void {
-  if (path.length > MAX_DEPTH) throw new LostInCopy('the state contains itself, and so is not JSON');
+  if (path.length > MAX_DEPTH)
+    throw new LostInCopy('the state is nested too deeply, or contains itself and so is not JSON');
   const keys = Object.keys(state);
   if (Array.isArray(state)) {
     // `Array.prototype` is itself an array, in any realm. The prototype of a subclass is not.

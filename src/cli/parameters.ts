@@ -2,6 +2,7 @@
 
 import type { Parameters } from '../check/select-system.ts';
 import { InputError, previewValue } from '../support/input-error.ts';
+import { assertShallow, tryParseJson } from '../support/json.ts';
 import { listNamesWithSuggestion } from '../support/names.ts';
 
 /** @param place names the flag or the file from which the assignments came, for error messages */
@@ -22,6 +23,7 @@ export function parseParameters(
     if (parameters.has(name)) throw refuse(`${name} is given twice`);
 
     const defaultValue = defaults[name];
+    if (typeof defaultValue !== 'string') assertShallow(tryParseJson(text), place);
     const value = typeof defaultValue === 'string' ? text : parseJson(text);
     // A default of null says nothing about the type, so text that is not JSON counts as a string.
     if (defaultValue === null) parameters.set(name, value === undefined ? text : value);

@@ -39,6 +39,8 @@ export function parseJson(text: string, place: string, isSecret = false): unknow
     // reports a position.
     parse(text);
   } catch (error) {
+    // The value that a duplicate key has replaced may be deep too.
+    if (error instanceof RangeError) throw createNestingError(place);
     if (error instanceof SyntaxError) problem = error;
   }
   // Without a problem, each duplicate key repeats the same value, which is accepted.

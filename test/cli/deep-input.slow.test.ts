@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parseParameters } from '../../src/cli/parameters.ts';
 import { spawnSynod, temporaryFolder } from './run.ts';
 
 const TRACE_HEADER =
@@ -15,6 +16,7 @@ test.each([
   ['trace check FILE', `${TRACE_HEADER}\n{"event":"persisted","actor":"a1","persisted":{"promised":DEEP}}`],
   ['trace check FILE --map FILE', '{"header":DEEP,"lines":[{"when":{"a":DEEP},"becomes":{"a":DEEP}}]}'],
   ['check --config FILE', '{"acceptors":DEEP}'],
+  ['check --config FILE', '{"acceptors":DEEP,"acceptors":1}'],
   ['check --quorums FILE', '{"phase1":DEEP}'],
   ['replay FILE', '{"system":"paxos","configuration":{"ballots":DEEP}}'],
   ['merge FILE', '{"configuration":DEEP}'],
@@ -33,4 +35,10 @@ test.each([
     status: 2,
     stderr: expect.stringContaining('nested too deeply'),
   });
+});
+
+test('--param has the same limit, unless the parameter is a string', () => {
+  const deep = '['.repeat(501) + ']'.repeat(501);
+  expect(() => parseParameters([`a=${deep}`], { a: [] }, '--param')).toThrow('--param: nested too deeply');
+  expect(parseParameters([`a=${deep}`], { a: '' }, '--param')).toEqual({ a: deep });
 });
