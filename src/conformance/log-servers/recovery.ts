@@ -77,6 +77,7 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const stalledMoves = run.moves.slice(stall.length);
     const probeStart = run.length;
     const hasProbeHelped = probeSilentFollowers(run, members, /* stallStart */ stall.length);
+    // The answers to the probe show that a server follows its leader only if they have led to a decision.
     const countsFrom = hasProbeHelped ? probeStart : run.length;
     if (run.isOver) return undefined;
     // A deposed leader need not be told so, because the followers that ignore that leader time out.
