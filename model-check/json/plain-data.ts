@@ -12,7 +12,7 @@ class LostInCopy extends TypeError {
 export const isLostInCopy = (error: unknown): boolean =>
   error instanceof Error && (error.name === 'LostInCopy' || isLostInCopy(error.cause));
 
-/** A value that is nested more deeply than this is taken to contain itself. */
+/** Ends the recursion in a value that contains itself. */
 const MAX_DEPTH = 200;
 
 /**
@@ -23,7 +23,9 @@ const MAX_DEPTH = 200;
  */
 export function assertSurvivesCopy(state: object, path: string[] = []): void {
   if (path.length > MAX_DEPTH)
-    throw new LostInCopy('the state is nested too deeply, or contains itself and so is not JSON');
+    throw new LostInCopy(
+      `the state has more than ${MAX_DEPTH} levels of nesting, or contains itself and so is not JSON`,
+    );
   const keys = Object.keys(state);
   if (Array.isArray(state)) {
     // `Array.prototype` is itself an array, in any realm. The prototype of a subclass is not.
