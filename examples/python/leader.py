@@ -33,7 +33,7 @@ class Leader:
             case "decision":  # Rule decided.
                 self.chosen.add(event["slot"])
                 return self.move_window()
-            case "ask" if event["after"] > self.chosen_up_to:  # Rule skip. The replica on this server has applied these slots.
+            case "ask" if self.is_from_own_server(event) and event["after"] > self.chosen_up_to:  # Rule skip.
                 self.chosen_up_to = event["after"]
                 return self.move_window()
             case "nack" if self.phase != "idle" and event["ballot"] == self.ballot():  # Rule preempted.
@@ -58,6 +58,10 @@ class Leader:
         if quorum(self.me["quorums"]["phase1"], self.promised_by):
             self.phase, self.promised_by = "lead", set()
         return self.propose_reported()
+
+    def is_from_own_server(self, ask):
+        """If a server has one name for all its roles, its `ask` reaches the other leaders too."""
+        return ask["from"] == self.me["id"] or ask["from"] not in self.me["acceptors"]
 
     def move_window(self):
         while self.chosen_up_to + 1 in self.chosen:

@@ -43,7 +43,7 @@ test.each<[string, string, LeaderRule]>([
 });
 
 const context = { id: 'p1', acceptors: ['a1'], quorums: majorities(['a1']), window: 2 };
-const INPUTS = ['time-out', 'promise', 'request', 'decision', 'ask'] as const;
+const INPUTS = ['time-out', 'promise', 'request', 'decision', 'ask', 'foreign ask'] as const;
 
 /** Returns an event about a slot near the start of the leader's window. */
 function createEvent(
@@ -56,6 +56,7 @@ function createEvent(
   const slot = Math.max(1, state.chosenUpTo + offset);
   const to = ['p1'];
   if (type === 'ask') return receive({ type, from: 'r1', to, after: slot });
+  if (type === 'foreign ask') return receive({ type: 'ask', from: 'a1', to, after: slot });
   if (type === 'decision') return receive({ type, from: 'r1', to, slot, value: 'old' });
   if (type === 'request') return { type, value: 'new' };
   if (type === 'time-out' || ballot === null) return { type: 'time-out' };
