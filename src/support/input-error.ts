@@ -13,6 +13,11 @@ export class InputError extends Error {
   override name = 'InputError';
 }
 
+/** Valid input has reached a limit of Synod's. The command line prints the message, and exits with status 3. */
+export class LimitError extends Error {
+  override name = 'LimitError';
+}
+
 /**
  * Turns the path of a value within the input into the place that an error message names, such as
  * `--acceptors` or `bounds.json: acceptors`.

@@ -37,7 +37,13 @@ import {
   toComparisonKey,
 } from '../../runs/follow.ts';
 import { confirmLivenessViolation } from '../../runs/liveness.ts';
-import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../support/input-error.ts';
+import {
+  InputError,
+  LimitError,
+  type PlaceFormatter,
+  parseInput,
+  previewValue,
+} from '../../support/input-error.ts';
 import { describeInputPath, readJson } from '../../support/read-input.ts';
 import { formatCount } from '../../support/words.ts';
 import { type AnySystem, buildSystem } from '../../systems/registry.ts';
@@ -303,7 +309,7 @@ function confirmUnreachable<S, M extends Envelope, E>(
   // There is no result if the limit is exceeded.
   const result = leadsToUnvalidated(system, state, goal, MAX_EXPLORED_STATES);
   if (!result)
-    throw new InputError(
+    throw new LimitError(
       `${locateCounterexample()}: cannot confirm the violation: more than ${MAX_EXPLORED_STATES} states can follow the last step, too many for a replay to explore`,
     );
   const { leads: canReachGoal, met: exploredCount } = result;
