@@ -1,12 +1,21 @@
 /** Every safeguard meets every kind of system, through the command, `--variants` and `assertHolds`, in strict mode. */
 
 import processes, { type ForkOptions } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { assertHolds } from '../../src/index.ts';
-import { built, type Ended, refusal, reportIn, root, synod, temporaryFolder } from '../cli/run.ts';
+import {
+  built,
+  type Ended,
+  refusal,
+  reportIn,
+  root,
+  synod,
+  temporaryFile,
+  temporaryFolder,
+} from '../cli/run.ts';
 import { needsTool } from '../needs.ts';
 import { type Fault, relayCommand, writeDesign, writeLowLevelSystem } from './faulty-systems.ts';
 
@@ -263,6 +272,35 @@ describe.each([
     const options = `${bounds} --random-walks --walks 10 --steps 30`.split(' ');
     expectOutcome(await synod('check', system, flag, python(fault, file), ...options), outcome);
   });
+});
+
+test('--random-walks omits a warning that the design accepts', async () => {
+  const source = writeDesign({ program: 'no-restart' }, true);
+  const accepting = source.replace('crashes: 1,', "crashes: 1, acceptedWarnings: ['no-restart'],");
+  const walk = (text: string) => synod('check', saveModule(text), '--random-walks', '--walks', '5');
+  expectOutcome(await walk(source), [3, /\[no-restart\]/]);
+  expectOutcome(await walk(accepting), [3, /^(?!.*\[no-restart\])/s]);
+});
+
+test('--random-walks repeats few calls if each needs a new process', needsTool('python3'), async () => {
+  const starts = temporaryFile('starts', '');
+  const acceptor = temporaryFile(
+    'acceptor.py',
+    `import json, sys
+with open(sys.argv[1], "a") as starts: starts.write("x")
+seen = []
+for line in sys.stdin:
+    call = json.loads(line)
+    if call["type"] == "step" and call["event"] not in seen: seen.append(call["event"])
+    response = {"state": seen, "send": []} if call["type"] == "step" else {"state": seen}
+    if call["type"] == "hello": response = {"protocol": 1, "kind": "stateful", "freshProcess": True}
+    print(json.dumps({"id": call["id"], **response}), flush=True)
+`,
+  );
+  const options = '--acceptors 1 --ballots 3 --random-walks --walks 5'.split(' ');
+  const ended = await synod('check', 'paxos', '--acceptor', `python3 '${acceptor}' '${starts}'`, ...options);
+  expectOutcome(ended, [3, /no violation in 5 walks/]);
+  expect(readFileSync(starts, 'utf8').length).toBeLessThan(100);
 });
 
 test.each(['--reduce', '--random-walks --walks 5'])(

@@ -21,6 +21,8 @@ import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
 const MAX_RECORDED_CALLS = 40_000;
 /** After uniform walks, this many calls of each program are repeated. Those with the shortest paths cost least. */
 const MAX_REPEATED_CALLS = 1000;
+/** Replaces `MAX_REPEATED_CALLS` for a program that needs a new process for each repeated call. */
+const MAX_FRESH_PROCESS_CALLS = 10;
 /** Walks often use up their time limit, so the repetition gets this much more time. */
 const REPETITION_SECONDS = 1;
 
@@ -71,16 +73,26 @@ export async function walkPrograms(
     ...options,
     signal: AbortSignal.any([abandonment.signal, ...(signal ? [signal] : [])]),
   });
-  const warnings = warnOfNoRestart(system.crashes?.budget ? roles : []);
+  const needsRestarts = system.crashes?.budget && !system.acceptedWarnings?.includes('no-restart');
+  const warnings = warnOfNoRestart(needsRestarts ? roles : []);
   const { timeLimit, ...untimed } = { ...options, ...withoutUndefined({ signal }) };
   const needsRepetition = !options.episodes && (repeatsWalks || report.counterexample);
   const limits = withoutUndefined({ signal, timeLimit: timeLimit && REPETITION_SECONDS });
   const finding = needsRepetition && (await repeatUniformWalks(report, roles, limits));
   if (!finding) return withWalkWarnings(report, warnings);
 
-  // The finding has replaced a recorded response, so the same walks now lead to that finding.
-  const again = await walk({ ...untimed, walks: Math.min(report.walks, report.walked * report.shards.of) });
-  return withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, [
+  // If the finding has replaced a recorded response, the same walks now lead to that finding.
+  const again = await walk({
+    ...untimed,
+    ...(timeLimit && {
+      timeLimit: Math.max(timeLimit - report.seconds, REPETITION_SECONDS),
+      since: performance.now(),
+    }),
+    walks: Math.min(report.walks, report.walked * report.shards.of),
+  });
+  const stopped = again.stopped.length > 0 ? again.stopped : report.stopped;
+  const hasNewResult = again.counterexample || report.counterexample;
+  return withWalkWarnings(hasNewResult ? { ...again, walks: report.walks, stopped } : report, [
     ...warnings,
     { name: 'unrepeated-walk', text: finding },
   ]);
@@ -99,12 +111,8 @@ async function repeatUniformWalks(
     else {
       const transitions = role.successfulTransitions().sort((a, b) => a.path.length - b.path.length);
       const { getStopReason } = createCheckLimits(limits);
-      await repeatBackwards(
-        role,
-        transitions.slice(0, MAX_REPEATED_CALLS),
-        getStopReason,
-        MAX_REPEATED_CALLS,
-      );
+      const maxCalls = role.hello.freshProcess ? MAX_FRESH_PROCESS_CALLS : MAX_REPEATED_CALLS;
+      await repeatBackwards(role, transitions.slice(0, maxCalls), getStopReason, maxCalls);
     }
     if (role.findings[0]) return role.findings[0].text;
   }
