@@ -130,9 +130,18 @@ function mergeTwoReports(left: SimulationReport, right: SimulationReport): Simul
       dropRefutedNotApplicable({ ...goal, walks: goal.walks + (right.reached[index]?.walks ?? 0) }),
     ),
     rules: mergeRuleCounts(left.rules, right.rules),
-    ...(right.namedWarnings && { namedWarnings: left.namedWarnings ?? right.namedWarnings }),
+    ...(right.namedWarnings && {
+      namedWarnings: mergeWarnings(left.namedWarnings ?? [], right.namedWarnings),
+    }),
     ...(counterexampleSource?.counterexample ? { counterexample: counterexampleSource.counterexample } : {}),
   };
+}
+
+type Warnings = NonNullable<SimulationReport['namedWarnings']>;
+
+/** Each shard describes the same problem with a walk of its own, so warnings are compared by name. */
+function mergeWarnings(left: Warnings, right: Warnings): Warnings {
+  return [...left, ...right.filter(({ name }) => !left.some((each) => each.name === name))];
 }
 
 type PropertyResult = SimulationReport['properties'][number];

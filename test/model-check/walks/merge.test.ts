@@ -22,6 +22,16 @@ const shardOf = (index: number, of: number, options = {}) =>
   simulate(ownValue, { walks: 40, ...options, shard: { index, of } });
 
 describe('the reports of all shards', () => {
+  test('keep a warning that only a later shard has', async () => {
+    const common = { name: 'no-restart', text: 'in every shard' } as const;
+    const rare = { name: 'no-recovery', text: 'in one shard' } as const;
+    const { namedWarnings } = mergeSimulations([
+      { ...(await shardOf(0, 2)), namedWarnings: [common] },
+      { ...(await shardOf(1, 2)), namedWarnings: [common, rare] },
+    ]);
+    expect(namedWarnings).toEqual([common, rare]);
+  });
+
   test('merge into the report of an unsharded simulation, in any order and grouping', async () => {
     let violated = 0;
     await fc.assert(
