@@ -6,10 +6,13 @@ import { writeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { killAllPrograms } from '../conformance/programs/child.ts';
 import { renderWithoutColors } from '../report/terminal.ts';
+import type { RunOptions } from './run-options.ts';
 import { findUserModule, locateRunningUserCode } from './user-code.ts';
 
-/** How long a check has to notice a signal by itself, which lets it print a report and save a checkpoint. */
+/** How long a check has to notice a signal by itself, which lets it print a report. */
 const GRACE_MS = 2000;
+/** A batch of slow handlers looks like a loop, and ending that batch would lose the work since the last checkpoint. */
+const CHECKPOINT_GRACE_MS = 60_000;
 const START_TIMEOUT_MS = 5000;
 const OVERDUE_EVENT = 'synod:signal-overdue';
 
@@ -19,7 +22,7 @@ const OVERDUE_EVENT = 'synod:signal-overdue';
  * listens. The check then runs without a watchdog, and notices a signal only between two calls of the user's code.
  */
 const THREAD_SOURCE = `
-  const { parentPort, workerData: hasStarted } = require('node:worker_threads');
+  const { parentPort, workerData: { hasStarted, graceMs } } = require('node:worker_threads');
   try {
     const { Session } = require('node:inspector');
     const { startListeningIfSignal, stopListeningIfSignal } = require('internal/process/signal');
@@ -30,7 +33,7 @@ const THREAD_SOURCE = `
       session.post('Runtime.evaluate', { expression: 'process.emit("${OVERDUE_EVENT}", "' + signal + '")' });
       session.disconnect();
     };
-    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => setInterval(remind, ${GRACE_MS}, signal));
+    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => setInterval(remind, graceMs, signal));
     parentPort.on('message', (signal) => process.kill(process.pid, signal));
   } finally {
     Atomics.store(hasStarted, 0, 1);
@@ -39,14 +42,14 @@ const THREAD_SOURCE = `
 `;
 
 /** Returns undefined if Node refuses the thread or its flag, since a check must not fail for want of a watchdog. */
-function startThread(): Worker | undefined {
+function startThread(graceMs: number): Worker | undefined {
   const hasStarted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   try {
     const thread = new Worker(THREAD_SOURCE, {
       eval: true,
       execArgv: ['--expose-internals'],
       env: {},
-      workerData: hasStarted,
+      workerData: { hasStarted, graceMs },
     });
     thread.on('error', () => {}).unref();
     Atomics.wait(hasStarted, 0, 0, START_TIMEOUT_MS);
@@ -61,9 +64,9 @@ function startThread(): Worker | undefined {
  *
  * @param noticed is aborted when the check has noticed the signal
  */
-export function startLoopWatchdog(noticed: AbortSignal): () => void {
+export function startLoopWatchdog(noticed: AbortSignal, { checkpoint, resume }: RunOptions): () => void {
   if (findUserModule() === undefined) return () => {};
-  const thread = startThread();
+  const thread = startThread(checkpoint || resume ? CHECKPOINT_GRACE_MS : GRACE_MS);
   if (thread === undefined) return () => {};
   const onOverdue = (signal: NodeJS.Signals) => {
     // Synod's own work, such as the growth of a large table, ends by itself.

@@ -50,7 +50,7 @@ export function withWalkOptions<T>(
         },
         statusLine,
       ),
-    { onListening: startLoopWatchdog },
+    { onListening: (signal) => startLoopWatchdog(signal, request.run) },
   );
 }
 
@@ -122,7 +122,7 @@ export async function withSearchOptions<T>(
           },
           statusLine,
         ),
-      { hasLongSetUp, onListening: startLoopWatchdog },
+      { hasLongSetUp, onListening: (signal) => startLoopWatchdog(signal, request.run) },
     );
   }).finally(() => disk.close());
 }

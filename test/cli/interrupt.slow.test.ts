@@ -1,5 +1,5 @@
 /** Ctrl-C: what was covered is reported, in time. The signal goes to Node itself. */
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import {
@@ -119,6 +119,31 @@ test.each([
   const { child, ended } = start([...command, 'check', path, option]);
   expect((await ended).stderr).toMatch(/^\nsynod: .*loops\.mjs: line 3: spin is still running.*\n$/);
   expect(child.signalCode).toBe(signal);
+});
+
+test('SIGTERM during a slow handler still saves the checkpoint', async () => {
+  const design = temporaryFile(
+    'slow.mjs',
+    `let isSent = false;
+    function transition(state) {
+      if (state === 2 && !isSent) {
+        isSent = process.kill(process.pid, 'SIGTERM');
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4000);
+      }
+      return { rule: 'count', state: state + 1, send: [] };
+    }
+    export default {
+      name: 'slow',
+      covers: [],
+      actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'count' }], transition }],
+      properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
+    };`,
+  );
+  const checkpoint = join(temporaryFolder(), 'checkpoint');
+  const check = (...options: string[]) => spawnSynod(['check', design, '--workers', '1', ...options]);
+  const [saving, other] = await Promise.all([check('--checkpoint', checkpoint), check()]);
+  expect([saving.status, existsSync(checkpoint)]).toEqual([3, true]);
+  expect(other.stderr).toContain('is still running');
 });
 
 test.each([
