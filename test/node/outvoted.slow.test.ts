@@ -60,6 +60,18 @@ test('an outvoted node gives no snapshot, even after a restart without its peers
   expect(await total).toBe('1000');
 });
 
+test('the warning says how to go on if only the outvoted node is up to date', async () => {
+  const { n1, n2, n3, restart } = await startDiffering({ n1: 1000, n2: 1000, n3: 1 });
+  await expect.poll(() => n3.status().warnings.join()).toContain('delete the file differs-from-majority');
+  await n1.stop();
+  for (let count = 0; count < 60; count++) await n3.submit('ping');
+  await Promise.all([n2.stop(), n3.stop()]);
+
+  rmSync(join(n3.folder, 'differs-from-majority'));
+  await restart('n3');
+  expect(await (await restart('n1')).read('')).toBe('1');
+});
+
 test('without a majority that agrees, nodes warn, and give snapshots and backups', async () => {
   const { n1, n2, restart, file } = await startDiffering({ n1: 1, n2: 2, n3: 3 });
   await expect.poll(() => n2.status().warnings).toHaveLength(2);
