@@ -84,18 +84,19 @@ export async function walkPrograms(
   // If the finding has replaced a recorded response, the same walks now lead to that finding.
   const again = await walk({
     ...untimed,
-    ...(timeLimit && {
-      timeLimit: Math.max(timeLimit - report.seconds, REPETITION_SECONDS),
-      since: performance.now(),
-    }),
+    // A time limit could end these walks before the one that has the violation.
+    ...(timeLimit &&
+      !report.counterexample && {
+        timeLimit: Math.max(timeLimit - report.seconds, REPETITION_SECONDS),
+        since: performance.now(),
+      }),
     walks: Math.min(report.walks, report.walked * report.shards.of),
   });
-  const stopped = again.stopped.length > 0 ? again.stopped : report.stopped;
   const hasNewResult = again.counterexample || report.counterexample;
-  return withWalkWarnings(hasNewResult ? { ...again, walks: report.walks, stopped } : report, [
-    ...warnings,
-    { name: 'unrepeated-walk', text: finding },
-  ]);
+  return withWalkWarnings(
+    hasNewResult ? { ...again, walks: report.walks, stopped: report.stopped } : report,
+    [...warnings, { name: 'unrepeated-walk', text: finding }],
+  );
 }
 
 /** Repeats calls in a new process, and describes the first response that differs. */
