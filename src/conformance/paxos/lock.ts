@@ -1,6 +1,6 @@
 import type { Confirmation, Lock, LockableCheck } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
-import { describeScope } from '../programs/plan/scope.ts';
+import { describeScope, listsMissingFeatures } from '../programs/plan/scope.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';
 import { describeLabelDifferences } from './label-check.ts';
@@ -8,7 +8,7 @@ import { probePrograms, takeLargeRuns } from './large-runs.ts';
 import type { Plan } from './plan.ts';
 import { checksLabels, type PaxosPrograms, type Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
-import { checkPlan, describeSample, isUnsupported, programsIn } from './suite.ts';
+import { checkPlan, checkUnlessRefused, describeSample, isUnsupported, programsIn } from './suite.ts';
 
 /** Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. */
 export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
@@ -48,14 +48,25 @@ async function confirmLock(
   const confirmation = await confirmSearches(lock, [main, ...further], programs);
   if (!confirmation || !runs) return confirmation;
   const probed = await probePrograms(programs, runs);
-  const hasBecomeSupported = (scenario: Scenario, index: number) =>
-    lock.tables[index + 1]?.length === 0 && !isUnsupported(scenario, probed) && !scenario.isOptional;
-  if (further.some(hasBecomeSupported)) return undefined;
+  for (const [index, scenario] of further.entries()) {
+    if (lock.tables[index + 1]?.length !== 0 || isUnsupported(scenario, probed)) continue;
+    if (!(await isStillLeftOut(scenario, programs))) return undefined;
+  }
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
-  const isSame = describeScope(describeSample(probed, sample)).every((line) =>
-    lock.report.covers.includes(line),
-  );
+  const lines = describeScope(describeSample(probed, sample));
+  const { covers } = lock.report;
+  const isSame =
+    lines.every((line) => covers.includes(line)) &&
+    covers.filter(listsMissingFeatures).every((line) => lines.includes(line));
   return isSame && !sample.failure && !sample.stopped && !sample.warnings?.length ? confirmation : undefined;
+}
+
+/** A lock file has no calls of a search in which a program has failed, so only another attempt can show a change. */
+async function isStillLeftOut(scenario: Scenario, programs: PaxosPrograms): Promise<boolean> {
+  if (!scenario.isOptional) return false;
+  // A substitute is needed only if another search is left out.
+  if (scenario.reach) return true;
+  return (await checkUnlessRefused(scenario, programsIn(scenario, programs))) === undefined;
 }
 
 /**

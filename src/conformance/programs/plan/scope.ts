@@ -76,6 +76,11 @@ const CAUSES = {
   'single-actors': 'programs are assigned to single actors',
 };
 
+const LACKS = 'does not seem to implement';
+
+/** Returns whether a line of `covers` lists the features that a program lacks. */
+export const listsMissingFeatures = (line: string): boolean => line.includes(`${LACKS} them:`);
+
 const LABEL_VERDICTS = {
   holds: 'with other rounds, values or names, a response differs but violates nothing',
   violated: 'the responses depend on how rounds, values or names are written',
@@ -120,8 +125,8 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
       );
       return [
         'notChecked',
-        `${formatList(features)}, which the ${part.role} does not seem to implement`,
-        `not checked, because the ${part.role} does not seem to implement them: ${features.join(', ')}`,
+        `${formatList(features)}, which the ${part.role} ${LACKS}`,
+        `not checked, because the ${part.role} ${LACKS} them: ${features.join(', ')}`,
       ];
     }
     case 'quick':
