@@ -184,6 +184,7 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     "spec/multi-paxos/plain/replica.ts decisions: to.length === 0 ? [] : entries.map(({ slot, value }) => ({ type: 'decision', from, to, slot, value })) -> entries.map(({ slot, value }) => ({ type: 'decision', from, to, slot, value }))",
     "spec/multi-paxos/plain/leader.ts proposeReported: state.phase !== 'lead' || ballot === null || reported.length === 0 -> state.phase !== 'lead' || ballot === null",
     "spec/learner.ts learns: announcesTo.length === 0 ? [] : [{ type: 'decision' as const, from: id, to: announcesTo, value }] -> [{ type: 'decision' as const, from: id, to: announcesTo, value }]",
+    "spec/learner.ts remind: message.type !== 'accepted' || learned === null || context.announcesTo.length === 0 -> message.type !== 'accepted' || learned === null",
     'spec/multi-paxos/full/catch-up.ts supply: send.length === 0 ? undefined : { state, send } -> { state, send }',
   ],
   'The list is sorted only so that equal sets are equal lists, and any order will do.': [
