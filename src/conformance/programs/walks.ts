@@ -84,17 +84,16 @@ export async function walkPrograms(
   // If the finding has replaced a recorded response, the same walks now lead to that finding.
   const again = await walk({
     ...untimed,
-    // A time limit could end these walks before the one that has the violation.
-    ...(timeLimit &&
-      !report.counterexample && {
-        timeLimit: Math.max(timeLimit - report.seconds, REPETITION_SECONDS),
-        since: performance.now(),
-      }),
+    ...(timeLimit && {
+      timeLimit: Math.max(timeLimit - report.seconds, REPETITION_SECONDS),
+      since: performance.now(),
+    }),
     walks: Math.min(report.walks, report.walked * report.shards.of),
   });
-  const hasNewResult = again.counterexample || report.counterexample;
+  // Walks that were stopped early must not hide a violation of the first walks.
+  const isConclusive = again.stopped.length === 0 || again.counterexample?.property === WELL_BEHAVED_PROPERTY;
   return withWalkWarnings(
-    hasNewResult ? { ...again, walks: report.walks, stopped: report.stopped } : report,
+    isConclusive ? { ...again, walks: report.walks, stopped: report.stopped } : report,
     [...warnings, { name: 'unrepeated-walk', text: finding }],
   );
 }
