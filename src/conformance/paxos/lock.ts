@@ -8,7 +8,14 @@ import { probePrograms, takeLargeRuns } from './large-runs.ts';
 import type { Plan } from './plan.ts';
 import { checksLabels, type PaxosPrograms, type Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
-import { checkPlan, checkUnlessRefused, describeSample, isUnsupported, programsIn } from './suite.ts';
+import {
+  checkPlan,
+  checkUnlessRefused,
+  describeSample,
+  isUnsupported,
+  programsIn,
+  REASONS_FOR_SUBSTITUTE,
+} from './suite.ts';
 
 /** Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. */
 export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
@@ -50,7 +57,7 @@ async function confirmLock(
   const probed = await probePrograms(programs, runs);
   for (const [index, scenario] of further.entries()) {
     if (lock.tables[index + 1]?.length !== 0 || isUnsupported(scenario, probed)) continue;
-    if (!(await isStillLeftOut(scenario, programs))) return undefined;
+    if (!(await isStillLeftOut(scenario, lock, programs))) return undefined;
   }
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
   const lines = describeScope(describeSample(probed, sample));
@@ -62,10 +69,14 @@ async function confirmLock(
 }
 
 /** A lock file has no calls of a search in which a program has failed, so only another attempt can show a change. */
-async function isStillLeftOut(scenario: Scenario, programs: PaxosPrograms): Promise<boolean> {
+async function isStillLeftOut(
+  scenario: Scenario,
+  { report }: Lock,
+  programs: PaxosPrograms,
+): Promise<boolean> {
+  if (scenario.reach)
+    return !describeScope(REASONS_FOR_SUBSTITUTE).some((line) => report.covers.includes(line));
   if (!scenario.isOptional) return false;
-  // A substitute is needed only if another search is left out.
-  if (scenario.reach) return true;
   return (await checkUnlessRefused(scenario, programsIn(scenario, programs))) === undefined;
 }
 
