@@ -92,10 +92,10 @@ export async function walkPrograms(
   });
   // Walks that were stopped early must not hide a violation of the first walks.
   const isConclusive = again.stopped.length === 0 || again.counterexample?.property === WELL_BEHAVED_PROPERTY;
-  return withWalkWarnings(
-    isConclusive ? { ...again, walks: report.walks, stopped: report.stopped } : report,
-    [...warnings, { name: 'unrepeated-walk', text: finding }],
-  );
+  warnings.push({ name: 'unrepeated-walk', text: finding });
+  return isConclusive
+    ? withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, warnings)
+    : { ...report, namedWarnings: [...(report.namedWarnings ?? []), ...warnings] };
 }
 
 /** Repeats calls in a new process, and describes the first response that differs. */

@@ -14,7 +14,7 @@ test('an interrupt keeps the violation of a program whose calls cannot be repeat
   const { setup } = createScenario(PaxosConfiguration.parse({ acceptors: 3 }));
   const acceptor = `${relayCommand({ program: 'unrepeatable' })} ${WRONG_ACCEPTOR}`;
   const interrupt = new AbortController();
-  const { counterexample } = await withStartedRoles(setup, { acceptor }, DEFAULT_CALL_LIMITS, (roles) =>
+  const report = await withStartedRoles(setup, { acceptor }, DEFAULT_CALL_LIMITS, (roles) =>
     walkPrograms(withPrograms(setup, roles), roles, {
       walks: 100_000_000,
       properties: ['agreement'],
@@ -22,5 +22,8 @@ test('an interrupt keeps the violation of a program whose calls cannot be repeat
       onProgress: ({ violated }) => violated.length > 0 && interrupt.abort(),
     }),
   );
-  expect(counterexample?.property).toBe('agreement');
+  expect(report).toMatchObject({
+    counterexample: { property: 'agreement' },
+    namedWarnings: [{ name: 'unrepeated-walk' }],
+  });
 });
