@@ -8,14 +8,7 @@ import { probePrograms, takeLargeRuns } from './large-runs.ts';
 import type { Plan } from './plan.ts';
 import { checksLabels, type PaxosPrograms, type Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
-import {
-  checkPlan,
-  checkUnlessRefused,
-  describeSample,
-  isUnsupported,
-  programsIn,
-  REASONS_FOR_SUBSTITUTE,
-} from './suite.ts';
+import { checkPlan, describeSample, isStillLeftOut, isUnsupported, programsIn } from './suite.ts';
 
 /** Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. */
 export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
@@ -57,7 +50,7 @@ async function confirmLock(
   const probed = await probePrograms(programs, runs);
   for (const [index, scenario] of further.entries()) {
     if (lock.tables[index + 1]?.length !== 0 || isUnsupported(scenario, probed)) continue;
-    if (!(await isStillLeftOut(scenario, lock, programs))) return undefined;
+    if (!(await isStillLeftOut(scenario, programs, lock.report.covers))) return undefined;
   }
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
   const lines = describeScope(describeSample(probed, sample));
@@ -66,18 +59,6 @@ async function confirmLock(
     lines.every((line) => covers.includes(line)) &&
     covers.filter(listsMissingFeatures).every((line) => lines.includes(line));
   return isSame && !sample.failure && !sample.stopped && !sample.warnings?.length ? confirmation : undefined;
-}
-
-/** A lock file has no calls of a search in which a program has failed, so only another attempt can show a change. */
-async function isStillLeftOut(
-  scenario: Scenario,
-  { report }: Lock,
-  programs: PaxosPrograms,
-): Promise<boolean> {
-  if (scenario.reach)
-    return !describeScope(REASONS_FOR_SUBSTITUTE).some((line) => report.covers.includes(line));
-  if (!scenario.isOptional) return false;
-  return (await checkUnlessRefused(scenario, programsIn(scenario, programs))) === undefined;
 }
 
 /**
