@@ -188,6 +188,8 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     'spec/multi-paxos/full/catch-up.ts supply: send.length === 0 ? undefined : { state, send } -> { state, send }',
   ],
   'The list is sorted only so that equal sets are equal lists, and any order will do.': [
+    'spec/multi-paxos/reconfiguration.ts withChanges: [...known, ...newChanges].sort((a, b) => a.slot - b.slot) -> [...known, ...newChanges]',
+    'spec/multi-paxos/reconfiguration.ts withChanges: a.slot - b.slot -> a.slot',
     'spec/multi-paxos/entry.ts compareSlotProposals: a.slot - b.slot -> a.slot',
     'spec/multi-paxos/entry.ts compareSlotProposals: a.slot - b.slot || compareBallots(a.ballot, b.ballot) -> compareBallots(a.ballot, b.ballot)',
     'spec/multi-paxos/entry.ts compareSlotProposals: a.slot - b.slot || compareBallots(a.ballot, b.ballot) || (a.value < b.value ? -1 : 1) -> (a.value < b.value ? -1 : 1)',
