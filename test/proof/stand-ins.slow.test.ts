@@ -138,7 +138,7 @@ async function compare(name: string, world: World, args: unknown[], actual: unkn
     declareUnknowns(program.paths, isAllowed),
     `(assert ${isAllowed})`,
   ];
-  return (await solve(script.join('\n'), 'witness')).result;
+  return (await solve(script.join('\n'), 'standIn')).result;
 }
 
 const withoutFirst = (result: Any) => result.slice(1);
@@ -183,6 +183,14 @@ describe.each(FUNCTIONS)('the stand-in of %s', (name, listArguments, plantFault)
     }
     expect(answer).toBe('unsat');
   });
+});
+
+test('the solver decides the largest comparison, in which every slot changes the acceptors', async () => {
+  const world = chooseWorld(new Choices([293, 71, 692, 719, 487, 95]));
+  const args = [world.context, world.changes, world.first, ...world.last];
+  const members = shipped.membersFrom(...args);
+  expect(members).toHaveLength(SLOTS.length + 1);
+  expect(await compare('membersFrom', world, args, members)).toBe('sat');
 });
 
 test('a change that is decoded, encoded and decoded again stays the same', () => {
