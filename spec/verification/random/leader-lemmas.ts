@@ -26,7 +26,7 @@ export const PLAIN_LEADER_LEMMAS = {
   'proposal-is-phase-2a':
     "A leader proposes one value in a ballot and slot, to the slot's acceptors, after a quorum of them has promised and reported on the slot. The value is that of the highest-numbered report. Without a report, it is the requested value, or the no-op in a hole.",
   'within-window':
-    'A leader proposes in slot i only if it knows that all slots up to i - window are decided. It lists no decided slot twice.',
+    'A leader proposes in slot i only if it knows that all slots up to i - window are decided. It lists the decided slots in ascending order, and none twice.',
   'no-hole-left':
     'As soon as its window and its promises allow, a leader proposes in each slot up to the last reported one. After that, it proposes each request in the next slot.',
   'leads-when-elected':
@@ -111,7 +111,8 @@ export class LeaderJudge {
     const { run, term, context } = this;
     const phase = term ? (term.isElected ? 'lead' : 'prepare') : 'idle';
     run.expectEqual('leads-when-elected', 'phase', state.phase, phase);
-    run.expectEqual('within-window', 'the length of chosen', state.chosen.length, new Set(state.chosen).size);
+    const ascending = [...new Set(state.chosen)].sort((a, b) => a - b);
+    run.expectEqual('within-window', 'chosen', state.chosen, ascending);
     const { id: from, election } = context;
     const heartbeats =
       input.type === 'beat' && term?.isElected && election
