@@ -8,6 +8,7 @@ import { NumberedRun } from '../../../src/conformance/paxos/runs/numbered-run.ts
 import type { Players } from '../../../src/conformance/paxos/runs/players.ts';
 import { DEFAULT_CALL_LIMITS } from '../../../src/conformance/programs/limits.ts';
 import { budget } from '../../budget.ts';
+import { report } from '../../cli/run.ts';
 import { fixturePath } from '../../fixtures.ts';
 
 const RUNS = budget({ ci: 40, night: 300 });
@@ -78,4 +79,14 @@ test('a leader that announces skips may turn that rule off only under reconfigur
     return probed?.failedProbe?.feature;
   }
   expect([await findFailedFeature(false), await findFailedFeature(true)]).toEqual(['skips', undefined]);
+});
+
+test('the report says that only the first search changes the acceptors', async () => {
+  const acceptor = `node '${fixturePath('programs/variations/acceptor.mjs')}'`;
+  const { verdict, scope } = await report(
+    ...['multi-paxos', '--acceptor', acceptor, '--quick', '--walks', '3', '--reconfigure', 'a2'],
+    ...'--acceptors 1 --leaders 1 --replicas 1 --slots 2 --window 1 --learning distinguished'.split(' '),
+  );
+  expect(verdict).toBe('holds');
+  expect(scope?.notChecked.join()).toContain('changes of the acceptors outside the first search');
 });
