@@ -2,7 +2,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The commits of the releases, oldest first. Each has its files in `fixtures/released`. */
-export const RELEASED_COMMITS = ['50f0789', '0c6d19c', '53038f0', '1d98376', '0bf596a', '03144a9', '1b0eff8'];
+export const RELEASED_COMMITS = [
+  '50f0789',
+  '0c6d19c',
+  '53038f0',
+  '1d98376',
+  '0bf596a',
+  '03144a9',
+  '1b0eff8',
+  'e6a2ce4',
+];
 
 export function fixturePath(...segments: string[]): string {
   return join(fileURLToPath(new URL('fixtures', import.meta.url)), ...segments);

@@ -11,7 +11,7 @@ import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
 import { built, folderForAll, reportIn, spawnSynod } from './run.ts';
 
-describe.each(['03144a9', '1b0eff8'])('the release %s', needsTool('python3'), (commit) => {
+describe.each(['03144a9', '1b0eff8', 'e6a2ce4'])('the release %s', needsTool('python3'), (commit) => {
   const cwd = folderForAll();
   const read = (name: string): Any => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
   const synod = (...args: string[]) => spawnSynod(args, { cwd });

@@ -35,7 +35,7 @@ test('the folders that 0.3.0 has written open whole, at other addresses', async 
   }
 });
 
-test.for([RELEASES.embedded, RELEASES.protocol5])(
+test.for([RELEASES.embedded, RELEASES.protocol5, RELEASES.protocol6])(
   'a rolling upgrade from %s under load, with a rollback halfway, loses no job',
   skipUnless(hasHistory, 'the git history is missing'),
   async (commit) => {

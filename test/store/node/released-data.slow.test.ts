@@ -67,7 +67,7 @@ async function expectWholeStore(config: NodeConfig, commit: string): Promise<voi
     Object.entries(expected.values_base64 ?? {}).map(
       ([key, value]) => [Buffer.from(key).toString('base64'), value] as const,
     );
-  expect(entries.length).toBeGreaterThanOrEqual(commit === '1b0eff8' ? 181 : 183);
+  expect(entries.length).toBeGreaterThanOrEqual({ '1b0eff8': 181, e6a2ce4: 178 }[commit] ?? 183);
   const client = createClient({ url: `redis://${config.nodes[config.node]?.client}` });
   await client.connect();
   const keys = entries.map(([key]) => Buffer.from(key, 'base64'));
@@ -115,7 +115,7 @@ describe('data written by a released version', () => {
     }
   });
 
-  test.each(['53038f0', '1d98376', '0bf596a', '03144a9', '1b0eff8'])(
+  test.each(['53038f0', '1d98376', '0bf596a', '03144a9', '1b0eff8', 'e6a2ce4'])(
     'is fully restored from the backup of %s',
     async (commit) => {
       const { folder, files } = await unpack(commit);

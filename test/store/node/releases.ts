@@ -11,6 +11,7 @@ export const RELEASES = {
   protocol4: '0bf596a',
   embedded: '03144a9',
   protocol5: '1b0eff8',
+  protocol6: 'e6a2ce4',
 } as const;
 
 /** False in a shallow clone or an unpacked archive. */

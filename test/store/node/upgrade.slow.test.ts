@@ -102,8 +102,8 @@ describe('with released versions', skipUnless(hasHistory, 'the git history is mi
   });
 
   const lastReleases = budget({
-    ci: [RELEASES.embedded, RELEASES.protocol5],
-    night: [RELEASES.protocol4, RELEASES.embedded, RELEASES.protocol5],
+    ci: [RELEASES.embedded, RELEASES.protocol5, RELEASES.protocol6],
+    night: [RELEASES.protocol4, RELEASES.embedded, RELEASES.protocol5, RELEASES.protocol6],
   });
   test.each(lastReleases)(
     'a rolling upgrade from %s under load loses nothing, and the replicas agree',
