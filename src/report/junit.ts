@@ -22,7 +22,7 @@ export interface TestCase {
      */
     readonly kind: 'failure' | 'error' | 'skipped';
     readonly message: string;
-    /** The content of the element, such as a counterexample. */
+    /** The content of the element, such as a counterexample with its reason. The default is the message. */
     readonly lines?: readonly string[];
   };
 }
@@ -67,20 +67,23 @@ export function reportToTestCases(report: AnyReport, system: PrintedSystem): Tes
     // An external program that violates only a lemma differs from Synod's roles, but can be just as safe.
     if (report.verdict === 'holds')
       return { className: groupName, name, ...markSkipped('violated, but not a requirement') };
-    const lines =
-      counterexample?.property === name
-        ? formatCounterexampleLines(counterexample, system, /* lengthRemark */ '')
-        : [];
+    const lines = counterexample?.property === name ? formatRunLines(report, system) : [];
     return {
       className: groupName,
       name,
-      problem: { kind: 'failure', message: `violated: ${statement}`, lines: lines.map(renderWithoutColors) },
+      problem: { kind: 'failure', message: `violated: ${statement}`, lines },
     };
   });
   return [
     ...propertyCases,
     { className: groupName, name: 'explored to the end', seconds, ...getCompletenessResult(report) },
   ];
+}
+
+/** Formats the counterexample of a report as plain text. A report without a counterexample has no lines. */
+export function formatRunLines({ counterexample }: AnyReport, system: PrintedSystem): string[] {
+  if (!counterexample) return [];
+  return formatCounterexampleLines(counterexample, system, /* lengthRemark */ '').map(renderWithoutColors);
 }
 
 /** Lists the scope, the assumptions and the warnings of a report, which a list of test results would otherwise hide. */
@@ -126,6 +129,8 @@ function renderTestCase({ className: groupName, name, seconds = 0, problem }: Te
   const openingTag = `    <testcase classname="${escapeXml(groupName)}" name="${escapeXml(name)}" time="${seconds.toFixed(3)}"`;
   if (!problem) return `${openingTag}/>`;
   const { kind: tag, message, lines = [] } = problem;
-  const text = lines.map(escapeXml).join('\n');
+  // GitLab shows only the content of the element, and not its attribute.
+  const needsMessage = tag !== 'skipped' && lines.length === 0;
+  const text = (needsMessage ? [message] : lines).map(escapeXml).join('\n');
   return `${openingTag}><${tag} message="${escapeXml(message)}">${text}</${tag}></testcase>`;
 }

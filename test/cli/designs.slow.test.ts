@@ -110,6 +110,15 @@ describe('--variants', () => {
     expect(stdout).toContain('  1  client: add\n');
     expect(stdout).toContain('✗ small      violates "within the limit" in 2 steps; expected to hold\n');
     expect(readFileSync(junit, 'utf8')).toContain('tests="4" failures="2"');
+    expect(readFileSync(junit, 'utf8')).toMatch(
+      /<failure [^>]*>violates [^\n]*expected to hold\n[^<]*1 {2}client: add\n/,
+    );
+  });
+
+  test('puts the reason why a variant is incomplete into the body of its JUnit error', async () => {
+    const junit = join(temporaryFolder(), 'junit.xml');
+    expect((await synod('check', path, '--variants', '--max-states', '2', '--junit', junit)).status).toBe(3);
+    expect(readFileSync(junit, 'utf8')).toMatch(/<error [^>]*>incomplete: stopped by /);
   });
 
   test('refuses the options of a single check', async () => {

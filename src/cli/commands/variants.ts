@@ -8,7 +8,13 @@ import {
   selectExpectedProperty,
   type VariantResult,
 } from '../../check/variants.ts';
-import { listReportNotes, renderJunitXml, type TestCase, withFailingWarnings } from '../../report/junit.ts';
+import {
+  formatRunLines,
+  listReportNotes,
+  renderJunitXml,
+  type TestCase,
+  withFailingWarnings,
+} from '../../report/junit.ts';
 import { getSummaryBudgetBytes, renderTextSummary } from '../../report/markdown.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { appendToOutputFile, writeOutputFile } from '../files.ts';
@@ -92,8 +98,7 @@ function toTestCase(className: string, result: VariantResult): TestCase {
   const testCase = { className, name: nameVariant(result), seconds: result.report.seconds };
   if (outcome === 'expected') return testCase;
   const kind = outcome === 'unexpected' ? 'failure' : 'error';
-  return {
-    ...testCase,
-    problem: { kind, message: withFailingWarnings(describeVariantResult(result), result.report) },
-  };
+  const message = withFailingWarnings(describeVariantResult(result), result.report);
+  const lines = [message, ...formatRunLines(result.report, result.system)];
+  return { ...testCase, problem: { kind, message, lines } };
 }
