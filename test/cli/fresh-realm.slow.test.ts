@@ -6,7 +6,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { built, spawnSynod, temporaryFile } from './run.ts';
+import { built, spawnSynod, start, temporaryFile } from './run.ts';
 
 const cache = `const known = new Map();
   export const cached = (key, make) => known.get(key) ?? known.set(key, make()).get(key);`;
@@ -93,7 +93,9 @@ describe('a module that imports synod', () => {
   const checkStep = (body: string) =>
     checkSource(`import { protocol } from 'synod';
       const { actor, always, system } = protocol();
-      const [started, { now }] = [Date.now(), Date];
+      import { hrtime } from 'node:process';
+      import { uptime } from 'node:os';
+      const [started, { now }, startedPair] = [Date.now(), Date, hrtime()];
       const later = (task) => setTimeout(task, 1);
       const sleep = () => new Promise(later);
       const soon = setImmediate;
@@ -111,6 +113,32 @@ describe('a module that imports synod', () => {
   ])('is refused for a handler that does %s', async (body, message) => {
     const { status, stderr } = await checkStep(body);
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+
+  const temporalClocks = [
+    'Temporal.Now.instant().epochMilliseconds > 4e12',
+    'Temporal.Now.plainDateISO().year > 2100',
+  ];
+  test.each([
+    'process.hrtime.bigint() > 10n ** 18n',
+    'hrtime(startedPair)[0] > 3600',
+    'process.uptime() > 3600',
+    'uptime() > 1e9',
+    'performance.now() > 3.6e6',
+    'Date.parse(Date()) > 4e12',
+    "new Intl.DateTimeFormat('en', { year: 'numeric' }).format() > 2100",
+    ...('Temporal' in globalThis ? temporalClocks : []),
+  ])('is refused for a handler that asks whether %s', async (condition) => {
+    const { status, stderr } = await checkStep(`if (${condition}) self.x = 2;`);
+    expect([status, stderr]).toEqual([2, expect.stringContaining('reads the clock, and its result depends')]);
+  });
+
+  test.each([
+    ['if (process.cpuUsage().user > 3.6e9) self.x = 2;', true],
+    ["self.x = new Intl.DateTimeFormat('en', { day: 'numeric', timeZone: 'UTC' }).format(0).length;", false],
+  ])('is told whether a handler reads a clock: %s', async (body, readsClock) => {
+    const { status, stdout } = await checkStep(body);
+    expect([status, stdout.includes('[reads-clock]')]).toEqual([0, readsClock]);
   });
 
   test('gets only a warning if a handler logs the time, now or later', async () => {
@@ -171,4 +199,28 @@ test('a syntax error in a module is reported with its line', async () => {
     2,
     expect.stringContaining('brace.mjs: line 3: cannot be loaded: Unexpected token'),
   ]);
+});
+
+test.each([
+  [['--input-type=module', '-e']],
+  [['--input-type', 'module', '--eval']],
+  [['--inspect=127.0.0.1:0', '--input-type=module', '-e']],
+])('the second process starts although the first has the flags %j', async (flags) => {
+  const file = temporaryFile(
+    'design.mjs',
+    `import { protocol } from 'synod';
+    const { actor, always, system } = protocol();
+    const a = actor('a', { state: { n: 0 }, steps: { go(self) { self.n = globalThis.one; } } });
+    export default system('one', { actors: [a], properties: [always('small', [a], ({ n }) => n < 2)] });`,
+  );
+  const cwd = dirname(file);
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+  // The design needs this module in both processes, as another design needs its loader.
+  writeFileSync(join(cwd, 'one.mjs'), 'globalThis.one = 1;');
+  const code = `import { assertHolds } from 'synod';
+    import design from './design.mjs';
+    await assertHolds(design, { strict: true });`;
+  const ended = await start([process.execPath, '--import', './one.mjs', ...flags, code], { cwd }).ended;
+  expect(ended.status, ended.stderr).toBe(0);
 });

@@ -77,6 +77,22 @@ export async function repeatInNewProcess(request: RealmRequest, label: string): 
   );
 }
 
+/**
+ * The flags of Node that say what to run instead of a file, or that wait for a debugger or for changes. With any of
+ * them, the realm would not start or not end.
+ */
+const FLAG_OF_PARENT_ONLY =
+  /^(-[eip]|-pe|--(eval|print|interactive|input-type|(inspect|watch|test)(-[\w-]+)?))(=|$)/;
+
+/** Returns the flags that the realm needs, such as loaders. An argument that is no flag is the value of the last one. */
+export function listInheritedFlags(execArgv: readonly string[]): string[] {
+  let isInherited = true;
+  return execArgv.filter((argument) => {
+    if (argument.startsWith('-')) isInherited = !FLAG_OF_PARENT_ONLY.test(argument);
+    return isInherited;
+  });
+}
+
 /** A worker thread would start faster, but it lacks some loaders for TypeScript, and parts of `process`. */
 function runInNewProcess(request: RealmRequest): Promise<RealmResult> {
   const { cwd = process.cwd(), env = process.env } = surroundings.get(request.module) ?? {};
@@ -84,6 +100,7 @@ function runInNewProcess(request: RealmRequest): Promise<RealmResult> {
     const child = fork(resolveWorkerScript(import.meta.url, 'realm-worker'), process.argv.slice(2), {
       cwd,
       env: { ...env, [REALM_VARIABLE]: '1' },
+      execArgv: listInheritedFlags(process.execArgv),
       serialization: 'advanced',
       // The first load has already shown what the module prints.
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

@@ -2,6 +2,8 @@
  * Replaces the clocks, the random numbers and the timers of this process, to find the functions that use them. Only
  * the process of a fresh realm may do that, never the user's.
  */
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
 
 export type HostFeature = 'clock' | 'randomness' | 'timers';
 
@@ -16,18 +18,7 @@ export class HostTraps {
 
   /** Install the traps before the user's module is loaded, because the module may keep references to the functions. */
   constructor() {
-    const { now } = Date;
-    const readClock = (real: number) => {
-      this.used?.add('clock');
-      return real + this.clockOffsetMs;
-    };
-    Date.now = () => readClock(now());
-    globalThis.Date = new Proxy(Date, {
-      construct: (target, args, newTarget) =>
-        Reflect.construct(target, args.length > 0 ? args : [Date.now()], newTarget),
-    });
-    const sinceStart = performance.now.bind(performance);
-    performance.now = () => readClock(sinceStart());
+    this.trapClocks();
 
     const { random } = Math;
     Math.random = () => {
@@ -39,6 +30,8 @@ export class HostTraps {
     this.trapTimer(globalThis, 'setInterval', /* takesDelay */ true);
     this.trapTimer(globalThis, 'setImmediate', /* takesDelay */ false);
     this.trapTimer(process, 'nextTick', /* takesDelay */ false);
+    // A module may import the functions by name, as in `import { hrtime } from 'node:process'`.
+    syncBuiltinESMExports();
   }
 
   /** Runs a task, and returns its result and the features that it has used. Its timers fire as microtasks. */
@@ -69,6 +62,63 @@ export class HostTraps {
     }
   }
 
+  private trapClocks(): void {
+    const { now } = Date;
+    const readOffsetMs = () => {
+      this.used?.add('clock');
+      return this.clockOffsetMs;
+    };
+    Date.now = () => now() + readOffsetMs();
+    globalThis.Date = new Proxy(Date, {
+      apply: (target) => new target(Date.now()).toString(),
+      construct: (target, args, newTarget) =>
+        Reflect.construct(target, args.length > 0 ? args : [Date.now()], newTarget),
+    });
+    // Otherwise `new someDate.constructor()` would reach the real clock.
+    Date.prototype.constructor = Date;
+
+    const readOffsetSeconds = () => readOffsetMs() / 1000;
+    wrapResult(performance, 'now', (ms: number) => ms + readOffsetMs());
+    wrapResult(process, 'uptime', (seconds: number) => seconds + readOffsetSeconds());
+    wrapResult(os, 'uptime', (seconds: number) => seconds + readOffsetSeconds());
+    wrapResult(process.hrtime, 'bigint', (ns: bigint) => ns + BigInt(readOffsetMs()) * 1_000_000n);
+    wrapResult(process, 'hrtime', ([seconds = 0, ns = 0]: number[]) => [seconds + readOffsetSeconds(), ns]);
+
+    // A format without a date formats the current time.
+    const formats = Intl.DateTimeFormat.prototype;
+    const { formatToParts } = formats;
+    formats.formatToParts = function (date) {
+      return formatToParts.call(this, date ?? Date.now());
+    };
+    const getFormat = Object.getOwnPropertyDescriptor(formats, 'format')!.get!;
+    Object.defineProperty(formats, 'format', {
+      get() {
+        const format = getFormat.call(this);
+        return (date: unknown) => format(date ?? Date.now());
+      },
+    });
+
+    // Temporal exists from Node 26 on.
+    const temporalNow = Reflect.get(globalThis, 'Temporal')?.Now;
+    if (temporalNow) {
+      const { instant, timeZoneId } = temporalNow;
+      temporalNow.instant = () => instant().add({ milliseconds: readOffsetMs() });
+      const zoned = (zone: unknown = timeZoneId()) => temporalNow.instant().toZonedDateTimeISO(zone);
+      temporalNow.zonedDateTimeISO = zoned;
+      for (const kind of ['DateTime', 'Date', 'Time'])
+        temporalNow[`plain${kind}ISO`] = (zone: unknown) => zoned(zone)[`toPlain${kind}`]();
+    }
+
+    // These clocks are not moved, so a function that reads them gets the warning, or differs when it is repeated.
+    const noteRead = <T>(value: T) => {
+      readOffsetMs();
+      return value;
+    };
+    for (const name of ['cpuUsage', 'threadCpuUsage', 'resourceUsage']) wrapResult(process, name, noteRead);
+    for (const name of ['mark', 'measure', 'eventLoopUtilization']) wrapResult(performance, name, noteRead);
+    wrapResult(os, 'cpus', noteRead);
+  }
+
   private trapTimer(owner: object, name: string, takesDelay: boolean): void {
     const start = (real: () => unknown, [callback, ...rest]: unknown[]) => {
       if (!this.used) return real();
@@ -85,4 +135,12 @@ export class HostTraps {
     });
     Reflect.set(owner, name, trapped);
   }
+}
+
+/** Passes the results of a method through `change`, if this version of Node has the method. */
+function wrapResult<T>(owner: object, name: string, change: (result: T) => T): void {
+  const method: ((...args: unknown[]) => T) | undefined = Reflect.get(owner, name);
+  if (!method) return;
+  const apply = (target: typeof method, _self: unknown, args: unknown[]) => change(target.apply(owner, args));
+  Reflect.set(owner, name, new Proxy(method, { apply }));
 }
