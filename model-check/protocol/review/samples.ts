@@ -57,6 +57,8 @@ export const sampleCalls = (parts: ProtocolParts, explored: Search): Subject => 
   claimTrials: listClaimTrials(parts, explored),
 });
 
+export const placeOfAccepts = (actor: string): string => `"accepts" of ${actor}`;
+
 /** Runs the first alternatives of a function. Returns false if the function throws. */
 export const attempt = (run: () => void): boolean => tryAlternatives(run, MAX_SAMPLED_ALTERNATIVES);
 
@@ -126,7 +128,7 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
         addSamples(toTrial({ ...createEvent(type), messages }), listBatches(messages, gatherer.from));
       if (accepts)
         addSamples(
-          { place: `"accepts" of ${name}`, of, run: ([self], input) => accepts(self, input) },
+          { place: placeOfAccepts(name), of, run: ([self], input) => accepts(self, input) },
           messages,
         );
     }

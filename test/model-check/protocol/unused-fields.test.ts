@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { check } from '../../../model-check/index.ts';
+import type { Any, AnyBehaviour } from '../untyped.ts';
+import { actor, always, system } from './helpers.ts';
+
+/** Returns the warnings about fields for a server that receives a `prepare` with a ballot, and a `read` without. */
+async function listFieldWarnings(behaviour: Partial<AnyBehaviour>) {
+  const client = actor('client', {
+    state: { isDone: false },
+    steps: {
+      start(self, send) {
+        if (self.isDone) return;
+        self.isDone = true;
+        send('server', { type: 'prepare', ballot: 1 });
+        send('server', { type: 'read' });
+      },
+    },
+  });
+  const server = actor('server', {
+    state: { ballot: 0, reads: 0 },
+    ...behaviour,
+    receive: {
+      prepare: (self, { ballot }) => (self.ballot = ballot),
+      read: (self) => (self.reads = 1),
+      ...behaviour.receive,
+    },
+  });
+  const properties = [always('few reads', [server], ({ reads }) => reads < 2)];
+  const report = await check(system('fields', { actors: [client, server], links: 'unordered', properties }));
+  return (report.warnings ?? []).filter((text) => text.includes('never has a value'));
+}
+
+function handleBoth(self: Any, { type, ballot }: Any) {
+  if (type === 'read') self.reads = 1;
+  else self.ballot = ballot;
+}
+
+test.each<[string, Partial<AnyBehaviour>]>([
+  [
+    'accepts',
+    { accepts: (self, { type, ballot }) => (type === 'read' ? self.ballot > 0 : ballot > self.ballot) },
+  ],
+  ['a handler of two types', { receive: { prepare: handleBoth, read: handleBoth } }],
+  // @ts-expect-error TypeScript notices the unused field too.
+  // biome-ignore lint/correctness/noUnusedFunctionParameters: The unused field is what is tested.
+  ['a handler of one type', { receive: { read: (self, { note }) => (self.reads = 1) } }],
+])('a field that is named but not used causes no warning in %s', async (_, behaviour) => {
+  expect(await listFieldWarnings(behaviour)).toEqual([]);
+});
+
+test.each<[string, Partial<AnyBehaviour>, string]>([
+  [
+    'is misspelt',
+    { accepts: (_, { type, balot }) => type === 'read' || balot !== 2 },
+    'did you mean "ballot"?',
+  ],
+  [
+    'is used for a type that lacks it',
+    { accepts: (self, { ballot }) => ballot > self.ballot },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
+    'a handler uses only in a rare branch',
+    { receive: { read: (self, { ballot }) => (self.reads = ballot === 7 ? 0 : 1) } },
+    'the handler "read" of server reads "ballot" of the message "read"',
+  ],
+])('a field that %s still causes a warning', async (_, behaviour, text) => {
+  expect(await listFieldWarnings(behaviour)).toContainEqual(expect.stringContaining(text));
+});
