@@ -1,31 +1,52 @@
 // node --import ./register.mjs main.ts
 //
 // Lets Node run the TypeScript sources without a build, in the main thread and in every worker thread (which inherits --import).
-// ts-node does the translating, without type checking. Its own ESM loader is not used: it replaces Node's resolver, which is slow
-// and warns of a deprecation on newer versions. What has been translated once is kept in node_modules/.cache, so that the next
-// start needs neither ts-node nor the compiler.
+// ts-node translates a TypeScript file, without type checking. Its own ESM loader is not used: it replaces Node's resolver, which
+// is slow and warns of a deprecation on newer versions. For the hundreds of files of the package itself, ts-node would take twenty
+// seconds, so rolldown translates them, as it does in the build. What has been translated once is kept in node_modules/.cache, so
+// that the next start loads neither translator.
 
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import * as nodeModule from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
 import { threadId } from 'node:worker_threads';
 
 const require = nodeModule.createRequire(import.meta.url);
 const root = fileURLToPath(new URL('.', import.meta.url));
 const cache = fileURLToPath(new URL('node_modules/.cache/synod-ts/', import.meta.url));
+const packageFolders = ['spec/', 'model-check/', 'src/'].map((folder) => join(root, folder));
 
 let settings;
 let compiler;
 
 function settingsKey() {
-  settings ??= ['./register.mjs', './tsconfig.json', 'ts-node/package.json', 'typescript/package.json']
+  settings ??= [
+    './register.mjs',
+    './tsconfig.json',
+    'ts-node/package.json',
+    'typescript/package.json',
+    'rolldown/package.json',
+  ]
     .map((file) => readFileSync(require.resolve(file), 'utf8'))
     .join('\0');
   return settings;
 }
 
-function compile(source, path) {
+function compileWithRolldown(source, path) {
+  const { transformSync } = require('rolldown/utils');
+  const options = { tsconfig: false, typescript: { onlyRemoveTypeImports: true }, sourcemap: true };
+  const { code, map, errors } = transformSync(path, source, options);
+  if (errors.length > 0) throw new SyntaxError(stripVTControlCharacters(errors[0].message));
+  // Node parses the map of every file at each start, so the map has only what a stack trace needs.
+  const positions = { version: 3, sources: [pathToFileURL(path).href], names: [], mappings: map.mappings };
+  const encoded = Buffer.from(JSON.stringify(positions)).toString('base64');
+  return `${code}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
+}
+
+function compileWithTsNode(source, path) {
   compiler ??= require('ts-node').create({ cwd: root, transpileOnly: true });
   try {
     return compiler.compile(source, path);
@@ -33,6 +54,13 @@ function compile(source, path) {
     // ts-node's own error does not survive the way from the hooks' thread: Node 20 would print an empty object.
     throw new SyntaxError(error.message);
   }
+}
+
+function compile(source, path) {
+  // Node 21 to 22.11 cannot require rolldown, which is an ES module.
+  const usesRolldown =
+    process.features.require_module && packageFolders.some((folder) => path.startsWith(folder));
+  return usesRolldown ? compileWithRolldown(source, path) : compileWithTsNode(source, path);
 }
 
 function translate(path) {

@@ -1,0 +1,54 @@
+/** register.mjs runs TypeScript in a clone, with rolldown for the package's own files and ts-node for all others. */
+import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { root, start, temporaryFolder } from './cli/run.ts';
+
+/** Creates a clone that has no sources, and has translated nothing yet. */
+function createClone() {
+  const folder = temporaryFolder();
+  for (const name of ['register.mjs', 'package.json', 'tsconfig.json'])
+    cpSync(join(root, name), join(folder, name));
+  mkdirSync(join(folder, 'node_modules'));
+  for (const name of ['ts-node', 'typescript', 'rolldown'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction');
+  const write = (file: string, text: string) => {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  };
+  const run = (file: string, text: string) => {
+    write(file, text);
+    return start([process.execPath, '--import', './register.mjs', file], { cwd: folder }).ended;
+  };
+  return { folder, write, run };
+}
+
+describe.each(['spec/rule.ts', 'vote.ts'])('%s', (file) => {
+  test('an edit takes effect at once', async () => {
+    const { run } = createClone();
+    expect(await run(file, 'console.log(1 as number);')).toEqual({ status: 0, stdout: '1\n', stderr: '' });
+    expect(await run(file, 'console.log(2 as number);')).toEqual({ status: 0, stdout: '2\n', stderr: '' });
+  });
+
+  test('a stack trace names the line of the source', async () => {
+    const source = 'interface Vote {\n  ballot: number;\n}\n\nthrow new Error("no quorum");\n';
+    expect((await createClone().run(file, source)).stderr).toContain(`${file}:5:7`);
+  });
+
+  test('a syntax error names the file and the line', async () => {
+    const { status, stderr } = await createClone().run(file, '\n\nconst = 1;\n');
+    expect([status, stderr]).toEqual([
+      1,
+      expect.stringMatching(new RegExp(`SyntaxError.*${file}[:(]3`, 's')),
+    ]);
+  });
+});
+
+test('only a file outside the package needs ts-node', async () => {
+  const { folder, write, run } = createClone();
+  rmSync(join(folder, 'node_modules/ts-node'));
+  write('node_modules/ts-node/package.json', '{}');
+  for (const file of ['spec/a.ts', 'model-check/a.ts', 'src/a.ts'])
+    expect((await run(file, 'console.log(1 as number);')).stdout).toBe('1\n');
+  expect((await run('special.ts', '')).stderr).toContain("Cannot find module 'ts-node'");
+});
