@@ -76,7 +76,7 @@ export class Graph<S, M extends Envelope, E> {
       },
       /* replayLog */ null,
     );
-    this.enabledSteps = new Steps(system, this.tabulation, this.links);
+    this.enabledSteps = new Steps(system, this.tabulation, this.links, /* splitsJointSteps */ true);
     // Id 0 is the initial content of a link, and no actor has crashed yet.
     this.initials = initialActorStates(system).map((states) => [
       ...states.map((state, actor) => this.tabulation.internInitial(actor, state)),

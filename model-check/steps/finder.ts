@@ -13,7 +13,7 @@ import { TupleInterner } from '../tables/interner.ts';
 import { type SleepSetElement, SleepSets } from './sleep-sets.ts';
 import { StepSources, type StepSourceTables } from './step-sources.ts';
 
-/** Describes a joint step to the finder, in terms of indexes and ids only. */
+/** Describes a joint step, or a part of one, to the finder, in terms of indexes and ids only. */
 export interface JointStepShape {
   /** The index of the actor that takes the step. */
   readonly actor: number;
@@ -28,13 +28,14 @@ export interface JointStepShape {
   readonly guardIds: IntArray;
   /** The id in `guardIds` which means that the guard holds. */
   readonly guardTrueId: number;
+  /** The entry in the sleep sets, which the parts of a joint step share. */
+  readonly element: SleepSetElement;
 }
 
 /** A joint step, with the cache of its transitions. */
 export interface JointStepTable extends JointStepShape {
   /** The index of the joint step in `StepFinder.jointSteps`. */
   readonly index: number;
-  readonly element: SleepSetElement;
   /** Interns the combinations of the views that the step reads. */
   readonly combinations: TupleInterner;
   /** A buffer for the combination that is being looked up. */
@@ -145,21 +146,18 @@ export class StepFinder implements EnabledSteps {
   }
 
   /**
-   * Adds a joint step and returns its sleep set element. Add all joint steps before the first call of `find`.
+   * Adds a joint step, or a part of one. Add all joint steps before the first call of `find`.
    */
-  addJointStep(shape: JointStepShape): SleepSetElement {
+  addJointStep(shape: JointStepShape): void {
     const { actor, readActors } = shape;
-    const element = this.sleepSets.add(actor, /* rank */ 0, readActors);
     this.jointSteps.push({
       ...shape,
       index: this.jointSteps.length,
-      element,
       combinations: new TupleInterner(readActors.length),
       scratch: new Int32Array(readActors.length),
       lists: new PairTable(),
       earlierJointSteps: this.jointSteps.filter((jointStep) => jointStep.actor === actor),
     });
-    return element;
   }
 
   /**

@@ -4,6 +4,7 @@ import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { bindForInterning } from '../gateway/gateway.ts';
 import { EntryKind } from '../gateway/replay-log.ts';
+import { type JointStepPart, readParts } from '../system/joint-step-parts.ts';
 import { sortDistinct } from '../system/select-sent.ts';
 import type { Break, Crash, Envelope, JointStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -21,7 +22,6 @@ import {
   StepFinder,
   type SystemShape,
 } from './finder.ts';
-import type { SleepSetElement } from './sleep-sets.ts';
 
 /** Receives every kind of step. */
 export interface StepVisitor extends MultiActorStepVisitor {
@@ -29,10 +29,13 @@ export interface StepVisitor extends MultiActorStepVisitor {
   visitLocalStep(transition: number): void;
 }
 
-/** A joint step as the system declares it, with its views. */
+/** The only part of a joint step that is not split. */
+const WHOLE_STEP: JointStepPart = { name: '', select: (view) => view };
+
+/** One part of a joint step, with its views. */
 export interface JointStepEntry<S, M extends Envelope, E> extends JointStepShape {
   readonly definition: JointStep<S, M, E>;
-  readonly element: SleepSetElement;
+  readonly partName: string;
   /** The view of each actor that the step reads. */
   readonly viewTables: readonly ViewTable<S, M>[];
 }
@@ -70,13 +73,17 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
    * A hook of the symmetry check. It is called for each new combination of a local state and the views of a
    * joint step, before the resulting transitions are first used.
    */
-  onNewJointStep: ((actor: number, locals: Int32Array) => void) | null = null;
+  onNewJointStep: ((jointStepIndex: number, locals: Int32Array) => void) | null = null;
 
-  /** @param links the ordered links, whose fields follow the fields of the actors */
+  /**
+   * @param links the ordered links, whose fields follow the fields of the actors
+   * @param splitsJointSteps whether each part of a joint step gets tables of its own
+   */
   constructor(
     system: System<S, M, E>,
     tabulation: Tabulation<S, M, E>,
-    links: readonly OrderedLink<S, M, E>[] = [],
+    links: readonly OrderedLink<S, M, E>[],
+    splitsJointSteps: boolean,
   ) {
     this.tabulation = tabulation;
     this.lists = tabulation.lists;
@@ -100,7 +107,9 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       this.addSource(actor, part, (local, outbox) =>
         tabulation.buildDeliveryList(actor, local, part, outbox),
       );
-    this.jointSteps = (system.jointSteps ?? []).map((definition) => this.addJointStep(definition));
+    this.jointSteps = (system.jointSteps ?? []).flatMap((definition) =>
+      this.addJointStep(definition, (splitsJointSteps && readParts(definition.events)) || [WHOLE_STEP]),
+    );
     this.links = links;
     this.hasCapacities = links.some(({ link }) => link.capacity !== undefined);
     this.actions = new Actions(system, tabulation, this.hasCapacities ? this.isBlocked.bind(this) : null);
@@ -151,21 +160,26 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   }
 
   computeJointStepList(jointStepIndex: number, locals: Int32Array): number {
+    const { actor } = this.jointSteps[jointStepIndex] as JointStepEntry<S, M, E>;
+    this.tabulation.replayLog?.append(EntryKind.find, locals);
+    const events = this.listJointStepEvents(jointStepIndex, locals);
+    const list = this.tabulation.buildEventList(actor, locals[actor] as number, events);
+    this.onNewJointStep?.(jointStepIndex, locals);
+    return list;
+  }
+
+  /** Calls the system for the events that a joint step offers in a global state, without testing the guard. */
+  listJointStepEvents(jointStepIndex: number, locals: Int32Array): readonly E[] {
     const { actor, readActors, viewIds, viewTables, definition } = this.jointSteps[
       jointStepIndex
     ] as JointStepEntry<S, M, E>;
-    const local = locals[actor] as number;
-    this.tabulation.replayLog?.append(EntryKind.find, locals);
     const viewValues = viewTables.map(
       ({ interner }, index) =>
         interner.values[
           (viewIds[index] as IntArray).data[locals[readActors[index] as number] as number] as number
         ],
     );
-    const events = definition.events(this.tabulation.localOf(actor, local), viewValues);
-    const list = this.tabulation.buildEventList(actor, local, events);
-    this.onNewJointStep?.(actor, locals);
-    return list;
+    return definition.events(this.tabulation.localOf(actor, locals[actor] as number), viewValues);
   }
 
   countWaysToCrash(group: number, locals: Int32Array): number {
@@ -321,8 +335,11 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     );
   }
 
-  /** Creates the views and the guard of a joint step, and registers the step with the finder. */
-  private addJointStep(definition: JointStep<S, M, E>): JointStepEntry<S, M, E> {
+  /** Creates the views and the guard of a joint step, and registers each of its parts with the finder. */
+  private addJointStep(
+    definition: JointStep<S, M, E>,
+    parts: readonly JointStepPart[],
+  ): JointStepEntry<S, M, E>[] {
     const context = `joint step "${definition.name}"`;
     const actor = this.tabulation.actorIndex(definition.actor, context);
     const readActors = definition.of.map((name) => this.tabulation.actorIndex(name, context));
@@ -332,22 +349,21 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     // distinct result an id.
     const guard = this.tabulation.addView(actor, (local) => definition.when?.(local) ?? true);
     const view = bindForInterning(definition, 'view');
-    const viewTables = readActors.map((readActor, index) =>
-      this.tabulation.addView(readActor, (local) => view(local, definition.of[index] as string)),
-    );
-    const viewIds = viewTables.map(({ ids }) => ids);
-    const shape: JointStepShape = {
-      actor,
-      readActors,
-      viewIds,
-      guardIds: guard.ids,
-      guardTrueId: guard.interner.id(true),
-    };
-    return {
-      ...shape,
-      definition,
-      viewTables,
-      element: this.finder.addJointStep(shape),
-    };
+    const element = this.finder.sleepSets.add(actor, /* rank */ 0, readActors);
+    return parts.map(({ name: partName, select }) => {
+      const viewTables = readActors.map((readActor, index) =>
+        this.tabulation.addView(readActor, (local) => select(view(local, definition.of[index] as string))),
+      );
+      const shape: JointStepShape = {
+        actor,
+        readActors,
+        viewIds: viewTables.map(({ ids }) => ids),
+        guardIds: guard.ids,
+        guardTrueId: guard.interner.id(true),
+        element,
+      };
+      this.finder.addJointStep(shape);
+      return { ...shape, definition, partName, viewTables };
+    });
   }
 }
