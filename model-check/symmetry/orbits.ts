@@ -6,34 +6,36 @@
 
 import type { IntArray } from '../containers/int-array.ts';
 
-/** Describes how one symmetry renames the fields of a global state. */
-export interface FieldRenaming {
-  /** The field from which each field of the image takes its value, indexed by the field of the image. */
-  readonly fromField: Int32Array;
-  /**
-   * The renamed value plus 1, indexed by the original field and value. An entry is 0 or missing if it is not
-   * computed yet.
-   */
-  readonly tables: readonly IntArray[];
-}
-
 /**
  * Finds the representative of a state's orbit, which is the lexicographically smallest image of the state.
  */
 export class Orbits {
-  /** All symmetries, including the identity. */
-  private readonly group: readonly FieldRenaming[];
+  /** The number of symmetries, including the identity. */
+  private readonly order: number;
+  /** For each field of an image, the field from which it takes its value, indexed by symmetry. */
+  private readonly sourceFields: readonly Int32Array[];
+  private readonly images: readonly IntArray[];
   /** A buffer for the indexes of the symmetries that may still yield the smallest image. */
   private readonly candidates: Int32Array;
   private readonly computeImage: (symmetry: number, field: number, value: number) => number;
 
-  /** @param computeImage computes a renamed value that is missing from a symmetry's tables */
+  /**
+   * @param origins for each symmetry, the field from which each field of the image takes its value
+   * @param images for each field, a row for each value, which has 1 plus the value's image under each symmetry. An
+   * entry is 0 or missing if it is not computed yet.
+   * @param computeImage computes an image that is missing
+   */
   constructor(
-    group: readonly FieldRenaming[],
+    origins: readonly Int32Array[],
+    images: readonly IntArray[],
     computeImage: (symmetry: number, field: number, value: number) => number,
   ) {
-    this.group = group;
-    this.candidates = new Int32Array(group.length);
+    this.order = origins.length;
+    this.sourceFields = images.map((_, field) =>
+      Int32Array.from(origins, (origin) => origin[field] as number),
+    );
+    this.images = images;
+    this.candidates = new Int32Array(origins.length);
     this.computeImage = computeImage;
   }
 
@@ -44,20 +46,20 @@ export class Orbits {
    * value remain candidates, so most images are never computed in full.
    */
   canonicalize(locals: Int32Array, into: Int32Array): number {
-    const { group, candidates } = this;
-    for (let index = 0; index < group.length; index++) candidates[index] = index;
-    let candidateCount = group.length;
+    const { order, images, candidates } = this;
+    for (let index = 0; index < order; index++) candidates[index] = index;
+    let candidateCount = order;
 
     for (let field = 0; field < locals.length; field++) {
+      const sourceFields = this.sourceFields[field] as Int32Array;
       // Start above every id.
       let minValue = 0x7fffffff;
       let keptCount = 0;
       for (let index = 0; index < candidateCount; index++) {
         const candidate = candidates[index] as number;
-        const { fromField, tables } = group[candidate] as FieldRenaming;
-        const sourceField = fromField[field] as number;
+        const sourceField = sourceFields[candidate] as number;
         const local = locals[sourceField] as number;
-        const cached = (tables[sourceField] as IntArray).data[local] as number;
+        const cached = (images[sourceField] as IntArray).get(order * local + candidate);
         const value = cached > 0 ? cached - 1 : this.computeImage(candidate, sourceField, local);
         if (value > minValue) continue;
         if (value < minValue) {
@@ -76,6 +78,6 @@ export class Orbits {
 
     // The remaining candidates map the state to its representative. There are as many of them as there are
     // symmetries that leave the representative unchanged, so the orbit-stabilizer theorem gives the size.
-    return group.length / candidateCount;
+    return order / candidateCount;
   }
 }
