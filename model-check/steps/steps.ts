@@ -3,8 +3,8 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { bindForInterning } from '../gateway/gateway.ts';
+import { readPartTypes } from '../gateway/joint-step-parts.ts';
 import { EntryKind } from '../gateway/replay-log.ts';
-import { type JointStepPart, readParts } from '../system/joint-step-parts.ts';
 import { sortDistinct } from '../system/select-sent.ts';
 import type { Break, Crash, Envelope, JointStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -29,13 +29,11 @@ export interface StepVisitor extends MultiActorStepVisitor {
   visitLocalStep(transition: number): void;
 }
 
-/** The only part of a joint step that is not split. */
-const WHOLE_STEP: JointStepPart = { name: '', select: (view) => view };
-
-/** One part of a joint step, with its views. */
+/** A joint step, or one part of it (see joint-step-parts.ts), with its views. */
 export interface JointStepEntry<S, M extends Envelope, E> extends JointStepShape {
   readonly definition: JointStep<S, M, E>;
-  readonly partName: string;
+  /** The type of the messages that this part reads, or null if the step is not split. */
+  readonly partType: string | null;
   /** The view of each actor that the step reads. */
   readonly viewTables: readonly ViewTable<S, M>[];
 }
@@ -108,7 +106,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
         tabulation.buildDeliveryList(actor, local, part, outbox),
       );
     this.jointSteps = (system.jointSteps ?? []).flatMap((definition) =>
-      this.addJointStep(definition, (splitsJointSteps && readParts(definition.events)) || [WHOLE_STEP]),
+      this.addJointStep(definition, (splitsJointSteps && readPartTypes(definition.events)) || [null]),
     );
     this.links = links;
     this.hasCapacities = links.some(({ link }) => link.capacity !== undefined);
@@ -338,7 +336,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   /** Creates the views and the guard of a joint step, and registers each of its parts with the finder. */
   private addJointStep(
     definition: JointStep<S, M, E>,
-    parts: readonly JointStepPart[],
+    partTypes: readonly (string | null)[],
   ): JointStepEntry<S, M, E>[] {
     const context = `joint step "${definition.name}"`;
     const actor = this.tabulation.actorIndex(definition.actor, context);
@@ -350,7 +348,9 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     const guard = this.tabulation.addView(actor, (local) => definition.when?.(local) ?? true);
     const view = bindForInterning(definition, 'view');
     const element = this.finder.sleepSets.add(actor, /* rank */ 0, readActors);
-    return parts.map(({ name: partName, select }) => {
+    return partTypes.map((partType) => {
+      const select = (whole: unknown) =>
+        partType === null ? whole : (whole as { type: string }[]).filter(({ type }) => type === partType);
       const viewTables = readActors.map((readActor, index) =>
         this.tabulation.addView(readActor, (local) => select(view(local, definition.of[index] as string))),
       );
@@ -363,7 +363,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
         element,
       };
       this.finder.addJointStep(shape);
-      return { ...shape, definition, partName, viewTables };
+      return { ...shape, definition, partType, viewTables };
     });
   }
 }
