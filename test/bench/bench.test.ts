@@ -239,6 +239,16 @@ describe('the time to a verdict', () => {
     expect(selectSafetyRequirements(questionNamed('paxos-agreement'))).toEqual(['agreement']);
   });
 
+  test('of Fast Paxos with symmetry is compared with TLC, and with the search without symmetry', () => {
+    const fastPaxos: Timing[] = [
+      { ...timing('fast-paxos', false, 90, [4]), part: 'gather' },
+      { ...timing('fast-paxos-symmetry', false, 9, [3]), part: 'gather', tlcCosts: row('synod', [30]).costs },
+    ];
+    const summary = filled('<!-- summary -->\n<!-- end -->', { ...run, timings: fastPaxos });
+    expect(summary).toContain('and symmetry, Synod takes 0.10 times the processor time of TLC');
+    expect(summary).toContain('Fast Paxos takes 0.75 times the processor time that it takes without');
+  });
+
   test('can be reported without the other parts', () => {
     const text = document({ ...withTimings, rows: [] });
     expect(text.match(/^## .*/gm)).toEqual(['## The same question', '## Large records']);

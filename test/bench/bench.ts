@@ -1,7 +1,8 @@
 /**
  * npm run bench: measures the checker in one run on one machine (docs/benchmark.md). The part `same-space` compares it
- * with Spin, a search in C++ and a bare hash table, `same-question` measures `--reduce`, `paxos-in-tlc` and `large-records`
- * compare it with TLC if the variable TLC holds its class path, and `walks` compares walks with a bare loop of calls.
+ * with Spin, a search in C++ and a bare hash table, `same-question` measures `--reduce`, `paxos-in-tlc`, `large-records`
+ * and `gather` compare it with TLC if the variable TLC holds its class path, and `walks` compares walks with a bare loop
+ * of calls. For `gather`, TLC also needs the variable TLA_EXAMPLES, which holds the path of a clone of tlaplus/Examples.
  * Exits with 1 if a count or a verdict is wrong.
  *
  *   --full        also the largest searches, which take minutes

@@ -7,7 +7,7 @@ import { buildSystem } from '../../src/systems/registry.ts';
 import { timed } from './native.ts';
 import type { Timing } from './results.ts';
 import type { Setup } from './setup.ts';
-import { createDesignModel, measureTlc, readPaxosModel, type TlcModel } from './tlc.ts';
+import { createDesignModel, measureTlc, readFastPaxosModel, readPaxosModel, type TlcModel } from './tlc.ts';
 
 const MODULES = new URL('../../examples/protocols/public/', import.meta.url);
 /** A full search of more states takes minutes, and is not repeated. */
@@ -31,11 +31,11 @@ interface BuiltInQuestion extends Common {
 
 /** A design in examples/protocols/public, which is checked without `--reduce`. */
 interface ModuleQuestion extends Common {
-  readonly part: 'large-records';
+  readonly part: 'large-records' | 'gather';
   readonly file: string;
   readonly options: readonly string[];
   readonly invariants: readonly string[];
-  readonly tlc: TlcModel;
+  readonly tlc?: TlcModel | undefined;
 }
 
 /** Paxos, which is checked for agreement without `--reduce`. */
@@ -90,6 +90,14 @@ function blockingQueue(name: string, producers: number, consumers: number, capac
   };
 }
 
+const fastPaxos = (symmetry: 'on' | 'off', ...options: string[]): ModuleQuestion => ({
+  part: 'gather',
+  name: symmetry === 'on' ? 'fast-paxos-symmetry' : 'fast-paxos',
+  file: 'simplified-fast-paxos.ts',
+  options: ['--symmetry', symmetry, ...options],
+  invariants: ['a decision stays'],
+});
+
 export const questions: readonly Question[] = [
   { ...builtIn('paxos-ballots', 'paxos', { ballots: [3, 2] }), states: 202_083_417 },
   { ...builtIn('raft-entries', 'raft', { campaigns: [2, 1, 0], entries: 2 }), states: 15_453_163 },
@@ -100,6 +108,8 @@ export const questions: readonly Question[] = [
   { ...readersWriters, states: 21_527 },
   { ...blockingQueue('blocking-queue', 4, 3, 3), states: 10_524 },
   blockingQueue('large-blocking-queue', 5, 4, 3),
+  { ...fastPaxos('off'), states: 3_043_684 },
+  { ...fastPaxos('on'), states: 147_615, tlc: readFastPaxosModel() },
 ];
 
 /** Tiny versions, which show only that the benchmark works. */
@@ -113,6 +123,7 @@ export const smallestQuestions: readonly Question[] = [
   },
   blockingQueue('blocking-queue', 4, 3, 1),
   paxosInTlc([1, 1], 2_905),
+  { ...fastPaxos('on', '--param', 'fastBallots=[1]', '--param', 'classicBallots=[2]'), states: 519 },
 ];
 
 /** Returns the searches that answer a question, and how often each is run. */
@@ -157,7 +168,7 @@ export async function measureQuestions(
   const prepare = async (question: Question) => {
     const { part, name } = question;
     const options = listOptions(question);
-    const isModule = question.part === 'large-records';
+    const isModule = 'file' in question;
     const target = isModule ? await compileModule(question.file, setup.folder) : question.system;
     const shown = [isModule ? question.file : question.system, ...options].join(' ');
     const properties = selectSafetyRequirements(question).flatMap((property) => ['--property', property]);
@@ -181,8 +192,11 @@ export async function measureQuestions(
       const label = labelSearch(timing.name, timing.reduce);
       say(`${round + 1}/${times}  ${label}: ${cost.cpuSeconds.toFixed(2)} s of processor`);
       const { classPath } = setup;
-      if (classPath === undefined || question.part === 'same-question') continue;
-      const tlcCost = await measureTlc(question.tlc, timing.states, { ...setup, classPath });
+      if (classPath === undefined || question.part === 'same-question' || !question.tlc) continue;
+      const tlcCost = await measureTlc(question.tlc, question.tlc.states ?? timing.states, {
+        ...setup,
+        classPath,
+      });
       timing.tlcCosts = [...(timing.tlcCosts ?? []), tlcCost];
       say(`${round + 1}/${times}  ${label}, TLC: ${tlcCost.cpuSeconds.toFixed(2)} s of processor`);
     }
@@ -195,7 +209,7 @@ function labelSearch(name: string, reduce: boolean): string {
 }
 
 function listOptions(question: Question): readonly string[] {
-  if (question.part === 'large-records') return question.options;
+  if ('file' in question) return question.options;
   return Object.entries(question.bounds).flatMap(([name, value]) => [`--${name}`, `${value}`]);
 }
 

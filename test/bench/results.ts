@@ -42,7 +42,7 @@ export type Row = z.infer<typeof Row>;
 export const Timing = z.strictObject({
   /** The id of the run that it was measured in. */
   run: z.string(),
-  part: z.enum(['same-question', 'paxos-in-tlc', 'large-records']),
+  part: z.enum(['same-question', 'paxos-in-tlc', 'large-records', 'gather']),
   name: z.string(),
   /** The arguments of `synod check` that select the system. */
   arguments: z.string(),
@@ -51,7 +51,7 @@ export const Timing = z.strictObject({
   states: z.int().min(1),
   /** One cost for each process. */
   costs: z.array(Cost).min(1),
-  /** The same for TLC, if it has searched the same states. */
+  /** The same for TLC, if it has searched the same system. */
   tlcCosts: z.array(Cost).min(1).optional(),
 });
 export type Timing = z.infer<typeof Timing>;

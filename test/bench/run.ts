@@ -58,9 +58,11 @@ export async function runBenchmark(
     const id = randomUUID();
     const before = load();
     const noSpin = await findMissingSpinTool();
+    const lacksTlcModel = questions.some((question) => 'tlc' in question && !question.tlc);
     const skipped = [
       ...(noSpin ? [`Spin: ${noSpin}`] : []),
       ...(tlcPath ? [] : ['TLC: the variable TLC is not set']),
+      ...(tlcPath && lacksTlcModel ? ['TLC on Fast Paxos: the variable TLA_EXAMPLES is not set'] : []),
     ];
     for (const what of skipped) say(`SKIPPED: ${what}`);
     const setup: Setup = {

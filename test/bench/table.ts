@@ -67,6 +67,7 @@ const PARTS = [
     title: 'Large records',
     format: (run: Run) => formatAgainstTlc(run, 'large-records'),
   },
+  { title: 'Gather', format: (run: Run) => formatAgainstTlc(run, 'gather') },
   { title: 'Walks', format: formatWalks },
 ] as const;
 
@@ -133,6 +134,10 @@ function formatSummary({ rows, timings = [], walks = [] }: Run): string {
         ? [cpu(timing) / cpu({ ...timing, costs: timing.tlcCosts })]
         : [],
     );
+  const gatherTime = (wanted: string) => timings.filter(({ name }) => name === wanted).map(cpu);
+  const symmetryRatios = gatherTime('fast-paxos').flatMap((full) =>
+    gatherTime('fast-paxos-symmetry').map((reduced) => reduced / full),
+  );
   const describe = (ratios: readonly number[], sentence: (range: string) => string) => {
     if (ratios.length === 0) return [];
     const ends = new Set([Math.min(...ratios), Math.max(...ratios)].map(formatFigure));
@@ -154,6 +159,15 @@ function formatSummary({ rows, timings = [], walks = [] }: Run): string {
     ...describe(
       againstTlc('large-records'),
       (range) => `On designs with large records, Synod takes ${range} times the processor time of TLC.`,
+    ),
+    ...describe(
+      againstTlc('gather'),
+      (range) =>
+        `On Fast Paxos with \`gather\` and symmetry, Synod takes ${range} times the processor time of TLC.`,
+    ),
+    ...describe(
+      symmetryRatios,
+      (range) => `With symmetry, Fast Paxos takes ${range} times the processor time that it takes without.`,
     ),
     ...describe(
       walks.map(ratioToBareLoop),

@@ -1,6 +1,7 @@
 /** Measures TLC on TLA+ modules that describe the same states as one of Synod's systems. */
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { buildTlcArguments, CROSS_CHECKS_FOLDER } from '../../scripts/cross-check-runs.ts';
 import { timed } from './native.ts';
 import type { Cost } from './results.ts';
@@ -11,6 +12,8 @@ export interface TlcModel {
   readonly module: string;
   /** The text of TLC's configuration file. */
   readonly configuration: string;
+  /** The number of states that TLC must count, if its symmetries are not those of Synod's search. */
+  readonly states?: number;
 }
 
 /** Returns the model of an example design, whose module is in this folder. */
@@ -24,6 +27,15 @@ export function readPaxosModel(name: string): TlcModel {
   const text = readFileSync(new URL(`${name}.cfg`, CROSS_CHECKS_FOLDER), 'utf8');
   const configuration = text.replace(/^INVARIANTS .*/m, 'INVARIANT Agreement');
   return { sources: CROSS_CHECKS_FOLDER, module: 'MCRolePaxos', configuration };
+}
+
+/** Returns SimplifiedFastPaxos as it is published, if the variable TLA_EXAMPLES names a clone of tlaplus/Examples. */
+export function readFastPaxosModel(): TlcModel | undefined {
+  const clone = process.env['TLA_EXAMPLES'];
+  if (!clone) return undefined;
+  const sources = pathToFileURL(join(clone, 'specifications/SimplifiedFastPaxos/'));
+  const configuration = readFileSync(new URL('FastPaxos.cfg', sources), 'utf8');
+  return { sources, module: 'FastPaxos', configuration, states: 25_617 };
 }
 
 /**

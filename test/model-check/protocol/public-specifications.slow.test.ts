@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { check, type Design, unreached } from '../../../model-check/index.ts';
 import { listWarnings } from '../../../model-check/internal.ts';
+import type { Permutation } from '../../../model-check/system/system.ts';
 import { budget } from '../../budget.ts';
 
 const folder = new URL('../../../examples/protocols/public/', import.meta.url);
@@ -29,6 +30,7 @@ const SPECIFICATIONS: readonly Specification[] = [
   { file: 'ping-pong.ts', states: 11, variantStates: { duplicating: 11, lossy: 4_094, 'beyond-max': 11 } },
   { file: 'readers-writers.ts', states: 21_527, slowVariants: /^unfair/ },
   { file: 'simple-allocator.ts', states: 400 },
+  { file: 'simplified-fast-paxos.ts', states: 3_043_684 },
   { file: 'token-ring.ts', states: 46_656, slowVariants: /^unfair$/ },
 ];
 
@@ -42,6 +44,29 @@ const loaded = await Promise.all(
 test('every specification in the folder is checked', () => {
   const files = readdirSync(folder).filter((name) => name.endsWith('.ts'));
   expect(files.sort()).toEqual(SPECIFICATIONS.map(({ file }) => file));
+});
+
+describe('simplified Fast Paxos', () => {
+  const system = loaded.find(({ file }) => file === 'simplified-fast-paxos.ts')!.design.with({});
+
+  test('has the published number of states, up to a renaming of replicas and values', async () => {
+    const { permutations, rename } = system.symmetry!;
+    const ofValues: Permutation[] = [
+      { x: 'y', y: 'x' },
+      { y: 'z', z: 'y' },
+    ];
+    const symmetry = { permutations: [...permutations, ...ofValues], rename };
+    expect(await check({ ...system, symmetry }, { symmetry: true })).toMatchObject({
+      verdict: 'holds',
+      distinctStates: 25_617,
+      symmetry: { order: 144, represented: 3_043_684 },
+    });
+  });
+
+  test('has a table for each gathered type, so that nearly all states are expanded in the kernel', async () => {
+    const { paths } = await check(system, { maxStates: 500_000 });
+    expect(paths?.find(({ path }) => path === 'kernel')?.states).toBeGreaterThan(200_000);
+  });
 });
 
 describe.each(loaded)('$file', ({ file, states, variantStates = {}, slowVariants, design }) => {
