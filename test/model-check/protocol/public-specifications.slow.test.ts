@@ -64,7 +64,7 @@ describe('simplified Fast Paxos', () => {
   });
 
   test('has a table for each gathered type, so that nearly all states are expanded in the kernel', async () => {
-    const { paths } = await check(system, { maxStates: 500_000 });
+    const { paths } = await check(system, { maxStates: 500_000, paths: true });
     expect(paths?.find(({ path }) => path === 'kernel')?.states).toBeGreaterThan(200_000);
   });
 });
