@@ -320,6 +320,7 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
       'spec/multi-paxos/full/reads.ts highestKnownSlot: Math.max(last, slot) -> slot',
     ],
   'The shortcut only saves time, and the test after it gives the same result.': [
+    'spec/multi-paxos/plain/replica.ts remind: !isDecided(state, slot) -> false',
     'spec/multi-paxos/full/reads.ts mayRead: (state.reported.at(-1)?.slot ?? 0) >= lastAsked -> false',
     'spec/multi-paxos/full/reads.ts mayRead: (state.reported.at(-1)?.slot ?? 0) >= lastAsked -> (state.reported.at(-1)?.slot ?? 0) > lastAsked',
     'spec/multi-paxos/full/reads.ts mayRead: state.reported.at(-1)?.slot ?? 0 -> 0',

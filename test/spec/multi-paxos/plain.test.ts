@@ -1,7 +1,7 @@
 /** The plain roles of Multi-Paxos, next to the full roles that extend them. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { logRoles, restart, step } from '../../../spec/index.ts';
+import { fire, logRoles, restart, step } from '../../../spec/index.ts';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { plainRoles } from '../../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import { budget } from '../../budget.ts';
@@ -209,4 +209,22 @@ test('a full replica keeps a change once if a snapshot ends at that change', () 
     }),
   );
   expect(actors.r1.state.decided).toEqual([change]);
+});
+
+test('a vote in a new slot makes the plain replica read only the end of its log', () => {
+  const entries = Array.from({ length: 1000 }, (_, index) => ({ slot: index + 1, value: 'no-op' }));
+  let reads = 0;
+  const decided = new Proxy(entries, {
+    get(target, key) {
+      reads++;
+      return Reflect.get(target, key);
+    },
+  });
+  const { replica } = plainRoles;
+  const context = { id: 'r1', quorums: QUORUMS, announcesTo: ['p1'], peers: [], replies: true };
+  const state = { ...replica.initial, decided, applied: entries.length };
+  const ballot = { round: 1, proposer: 'p1' };
+  const vote = receive({ type: 'accepted', from: 'a1', to: ['r1'], slot: 1001, ballot, value: 'x' });
+  expect(fire(replica, context, state, vote).rule).toBe('learn');
+  expect(reads).toBeLessThan(10);
 });
