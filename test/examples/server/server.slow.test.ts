@@ -1,4 +1,5 @@
 /** The server in examples/server. Its demo runs as a transcript of spec/README.md. */
+import { constants } from 'node:buffer';
 import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -165,6 +166,36 @@ test('a torn last line loses nothing, and other damage stops the server', async 
     stderr: expect.stringContaining('1.jsonl: line 2 is damaged'),
   });
   expect(readFileSync(file, 'utf8')).toBe(damaged);
+});
+
+test('a server restarts from states and replies that are not JSON', async () => {
+  const machine = `const account = {
+    initial: { values: {}, history: null },
+    apply({ values, history }, key) {
+      const value = { none: undefined, nan: NaN, set: new Set(), big: 1n }[key];
+      for (let depth = 0; depth < 20_000; depth++) history = { history };
+      const state = { values: { ...values, [key]: value }, history };
+      return { state, reply: key === 'silent' ? undefined : Object.keys(values).join() };
+    },
+  };`;
+  const cluster = await createCluster(1, ['server.ts', /const account[\s\S]*?\n};/, machine]);
+  const server = await cluster.startServer(1);
+  await cluster.submit('none', 'nan', 'set', 'big');
+  await cluster.sendToFirst(toLines(request('ann:1:silent')));
+  expect(await cluster.submit('last')).toBe('last: none,nan,set,big,silent');
+  await server.kill();
+  await cluster.startServer(1);
+  expect(await cluster.submit('last')).toBe('last: none,nan,set,big,silent,last');
+});
+
+test('a server restarts from a file that is too long for a string', async () => {
+  const cluster = await createCluster(1);
+  const padding = Buffer.alloc(constants.MAX_STRING_LENGTH / 8, ' ');
+  for (const slot of range(8)) {
+    appendFileSync(cluster.fileOf(1), padding);
+    appendFileSync(cluster.fileOf(1), toLines({ decided: { slot, value: `ann:${slot}:+1` } }));
+  }
+  await (await cluster.startServer(1)).waitFor('with 8 slots applied');
 });
 
 describe('after a restart with a long log', () => {
