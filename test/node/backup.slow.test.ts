@@ -1,8 +1,20 @@
-import { existsSync, readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { pathToFileURL } from 'node:url';
+import { expect, onTestFinished, test } from 'vitest';
 import { backup, StorageError } from '../../src/node/index.ts';
-import { temporaryFolder } from '../cli/run.ts';
+import { built, temporaryFolder } from '../cli/run.ts';
 import { needsPosix } from '../needs.ts';
 import { clusterOf, start } from './cluster.ts';
 import { journal } from './journal.ts';
@@ -26,7 +38,6 @@ test('a single node grows into a cluster, whose last survivor starts another clu
     startPeer('n3', options),
   ]);
   expect(await n2.submit('in the cluster')).toBe('3');
-  await expect(backup(n3, restored)).rejects.toThrow('which the node needs at every start');
   await backup(n3, file);
   expect(readState(file)).toEqual({ lines: [...lines, 'in the cluster'] });
 
@@ -85,30 +96,81 @@ test('a backup replaces an earlier backup or an empty file, and no other file', 
   await expect(backup(node, join(other.folder, 'identity.json'))).rejects.toThrow(
     "outside the node's folder",
   );
-  for (const text of ['', '{"lines":["old"]}\n', '\ufeff["an earlier shape"]\r\n']) {
+  for (const text of ['', '{"lines":["old"]}\n', '{"lines":[]}\n\n', '\ufeff["an earlier shape"]\r\n']) {
     writeFileSync(file, text);
     await backup(node, file);
     expect(readState(file)).toEqual({ lines: ['a'] });
   }
 });
 
-test('a routine backup of the initial state is replaced, but not by a node that was restored from it', async () => {
-  const [folder, file] = [temporaryFolder(), join(temporaryFolder(), 'state.json')];
-  const node = await start({ folder });
-  await backup(node, file);
-  await node.submit('a');
-  await node.stop();
-
-  const restored = await start({
-    folder: temporaryFolder(),
-    machine: { ...journal, initial: readState(file) },
-  });
-  await backup(restored, file);
+test('after a restore, backups replace their file, and the error tells how to get the initial state back', async () => {
+  const [folder, files] = [temporaryFolder(), temporaryFolder()];
+  const [file, copy] = [join(files, 'state.json'), join(files, 'restored.json')];
+  const startingFrom = (path: string) => ({ folder, machine: { ...journal, initial: readState(path) } });
+  writeFileSync(file, '{"lines":["a"]}\n');
+  const restored = await start(startingFrom(file));
   await restored.submit('b');
-  await expect(backup(restored, file)).rejects.toThrow('which the node needs at every start');
+  await backup(restored, file);
+  expect(readState(file)).toEqual({ lines: ['a', 'b'] });
+  await restored.stop();
 
-  await backup(await start({ folder }), file);
-  expect(readState(file)).toEqual({ lines: ['a'] });
+  const stored = join(folder, 'initial-state.json');
+  await expect(start(startingFrom(file))).rejects.toThrow(`To get it back, copy ${stored} to`);
+  await expect(backup(startingFrom(file), file)).rejects.toThrow(`To get it back, copy ${stored} to`);
+  copyFileSync(stored, copy);
+  expect(await (await start(startingFrom(copy))).read('')).toBe('a,b');
+});
+
+/** Starts a backup in another process, which stops before it renames its temporary file, until its input ends. */
+async function startPausedBackup(file: string) {
+  const program = `
+    import fs from 'node:fs';
+    import { syncBuiltinESMExports } from 'node:module';
+    import { backup, startNode } from '${pathToFileURL(join(built, 'dist/src/node/index.js'))}';
+    const node = await startNode({ machine: { initial: 'other', apply() {} }, folder: process.argv[1] });
+    const { renameSync } = fs;
+    fs.renameSync = (...paths) => {
+      fs.writeSync(1, 'paused');
+      fs.readSync(0, Buffer.alloc(1));
+      renameSync(...paths);
+    };
+    syncBuiltinESMExports();
+    await backup(node, process.argv[2]);
+    await node.stop();`;
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', program, temporaryFolder(), file]);
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const exited = once(child, 'exit');
+  await once(child.stdout, 'data');
+  return { child, exited };
+}
+
+test('each backup removes what killed backups have left, and nothing else', async () => {
+  const folder = temporaryFolder();
+  const others = ['download.part', 'other.json.0123456789ab.part'];
+  for (const name of [...others, 'monday.json.0123456789ab.part']) writeFileSync(join(folder, name), '');
+  for (const name of ['monday.json', 'monday.json', 'tuesday.json']) {
+    const { child, exited } = await startPausedBackup(join(folder, name));
+    child.kill('SIGKILL');
+    await exited;
+    expect(readdirSync(folder)).toHaveLength(others.length + 1);
+  }
+  await backup(await start({ folder: temporaryFolder() }), join(folder, 'wednesday.json'));
+  expect(readdirSync(folder).sort()).toEqual([...others, 'wednesday.json']);
+});
+
+test.each([false, true])('concurrent backups both succeed, if one loses its part: %s', async (losesPart) => {
+  const folder = temporaryFolder();
+  const file = join(folder, 'state.json');
+  const { child, exited } = await startPausedBackup(file);
+  const [part = ''] = readdirSync(folder);
+  await backup(await start({ folder: temporaryFolder() }), file);
+  expect(readdirSync(folder).sort()).toEqual(['state.json', part]);
+
+  if (losesPart) rmSync(join(folder, part));
+  child.stdin.end();
+  expect(await exited).toEqual([0, null]);
+  expect(readdirSync(folder)).toEqual(['state.json']);
+  expect(readState(file)).toBe('other');
 });
 
 test('a backup follows a symbolic link, and touches no file next to its target', needsPosix, async () => {

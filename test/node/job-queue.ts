@@ -11,17 +11,20 @@ import { freePorts } from '../store/node/machine.ts';
 export const readExample = (name: string) =>
   readFileSync(join(root, 'docs/examples/job-queue', name), 'utf8');
 
-/** @param firstRelease the folder of the package with which the nodes start */
-export async function startJobQueue(firstRelease: string) {
+/**
+ * @param firstRelease the folder of the package with which the nodes start
+ * @param settings the settings that are added to the guide's program
+ */
+export async function startJobQueue(firstRelease: string, settings = {}) {
   const projects = [0, 1, 2].map(() => temporaryFolder());
   const ports = await freePorts(3);
+  const program = readExample('cluster.mjs')
+    .replace(/710(\d)/g, (_, digit) => `${ports[digit - 1]}`)
+    .replace('  id,', `  id, settings: ${JSON.stringify(settings)},`);
   for (const project of projects) {
     mkdirSync(join(project, 'node_modules'));
-    for (const name of ['queue.mjs', 'cluster.mjs'])
-      writeFileSync(
-        join(project, name),
-        readExample(name).replace(/710(\d)/g, (_, digit) => `${ports[digit - 1]}`),
-      );
+    writeFileSync(join(project, 'queue.mjs'), readExample('queue.mjs'));
+    writeFileSync(join(project, 'cluster.mjs'), program);
   }
 
   const acknowledged: { id: number; body: string }[] = [];
@@ -51,34 +54,55 @@ export async function startJobQueue(firstRelease: string) {
       }
     };
     const makesProgress = () => expect.poll(() => count).toBeGreaterThan(acknowledged.length + 5);
-    return { child, ask, makesProgress, loaded: load() };
+    const waitForJobs = (): Promise<{ body: string; priority?: number }[]> =>
+      vi.waitFor(async () => JSON.parse((await ask('list')) ?? ''), 60_000);
+    return { child, ask, makesProgress, waitForJobs, loaded: load() };
   }
 
   const processes = [0, 1, 2].map((index) => startProcess(index, firstRelease, '--first-start'));
+  const kill = async (index: number) => {
+    const { child } = processes[index]!;
+    child.kill('SIGKILL');
+    await once(child, 'exit');
+  };
+  const restart = (index: number, release = firstRelease) => {
+    processes[index] = startProcess(index, release);
+  };
+  /** Waits until a node has acknowledged at least 25 more commands. */
+  const serve = async (index: number) => {
+    for (let round = 0; round < 5; round++) await processes[index]!.makesProgress();
+  };
   return {
     processes,
+    kill,
+    restart,
+    serve,
     async makesProgress() {
       for (const { makesProgress } of processes) await makesProgress();
     },
     async killAndRestart(index: number, release = firstRelease) {
-      const { child } = processes[index]!;
-      child.kill('SIGKILL');
-      await once(child, 'exit');
-      processes[index] = startProcess(index, release);
+      await kill(index);
+      restart(index, release);
     },
+    /** Restarts a node with another machine, after the other nodes have gone on without it. */
+    async deploy(index: number, machineSource: string, release = firstRelease) {
+      await kill(index);
+      await serve((index + 1) % 3);
+      writeFileSync(join(projects[index]!, 'new.mjs'), machineSource);
+      writeFileSync(join(projects[index]!, 'cluster.mjs'), program.replace('./queue.mjs', './new.mjs'));
+      restart(index, release);
+    },
+    getWarnings: () => warnings,
     /** Ends the load, and checks that every node has each acknowledged job once. */
-    async expectAllJobs() {
+    async expectAllJobs({ mayDiffer = false } = {}) {
       isLoaded = false;
       await Promise.all(processes.map(({ loaded }) => loaded));
-      for (const { ask } of processes) {
-        const jobs: typeof acknowledged = await vi.waitFor(
-          async () => JSON.parse((await ask('list')) ?? ''),
-          60_000,
-        );
+      for (const { waitForJobs } of processes) {
+        const jobs = await waitForJobs();
         expect(acknowledged.filter(({ id, body }) => jobs[id - 1]?.body !== body)).toEqual([]);
         expect(new Set(jobs.map(({ body }) => body)).size).toBe(jobs.length);
       }
-      expect(warnings).not.toMatch(/differ|deterministic/);
+      if (!mayDiffer) expect(warnings).not.toMatch(/differ|deterministic/);
     },
   };
 }

@@ -1,4 +1,4 @@
-/** The folders and the processes of embedded nodes of 0.3.0, with today's nodes. */
+/** The folders and the processes of embedded nodes of earlier releases, with today's nodes. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import { fixturePath } from '../fixtures.ts';
 import { skipUnless } from '../needs.ts';
 import { buildRelease, hasHistory, RELEASES } from '../store/node/releases.ts';
 import { clusterOf } from './cluster.ts';
-import { startJobQueue } from './job-queue.ts';
+import { readExample, startJobQueue } from './job-queue.ts';
 
 test('the folders that 0.3.0 has written open whole, at other addresses', async () => {
   const folder = temporaryFolder();
@@ -54,5 +54,31 @@ test.for([RELEASES.embedded, RELEASES.protocol5, RELEASES.protocol6])(
     }
     await queue.makesProgress();
     await queue.expectAllJobs();
+  },
+);
+
+test.for(['0.5.0', 'today'])(
+  'nodes of 0.5.0 catch up from the only node that is up to date, which was outvoted under %s',
+  skipUnless(hasHistory, 'the git history is missing'),
+  async (outvotedUnder) => {
+    const released = dirname(dirname(dirname(buildRelease(RELEASES.protocol6, temporaryFolder()))));
+    const queue = await startJobQueue(released, { keptSlots: 5 });
+    const { processes } = queue;
+    const withField = readExample('queue.mjs').replace('{ id, body', '{ id, priority: 0, body');
+    await queue.makesProgress();
+    await queue.deploy(0, withField, outvotedUnder === 'today' ? built : released);
+    await expect.poll(queue.getWarnings).toContain('the state of n1 differs from that of a majority');
+
+    // n1 serves with one other node at a time, and n2 returns only when n3 has left.
+    await queue.kill(1);
+    await queue.serve(0);
+    await queue.kill(2);
+    queue.restart(1);
+    await queue.serve(0);
+    if (outvotedUnder === '0.5.0') await queue.killAndRestart(0, built);
+    await processes[1]!.waitForJobs();
+    expect(queue.getWarnings()).toContain('n2 takes the state of n1');
+    queue.restart(2);
+    await queue.expectAllJobs({ mayDiffer: true });
   },
 );

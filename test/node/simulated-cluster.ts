@@ -22,7 +22,9 @@ interface ClusterOptions {
   readonly protocolByNode?: ReadonlyMap<string, number>;
   readonly settings?: Partial<Settings>;
   readonly machine?: Machine<Any>;
-  readonly onWarning?: (text: string) => void;
+  /** Replaces `machine` if the nodes run different code. */
+  readonly machineOf?: (id: string) => Machine<Any>;
+  readonly onWarning?: (text: string, id: string) => void;
 }
 
 function refuseWarning(text: string): never {
@@ -38,6 +40,7 @@ export async function startCluster(options: ClusterOptions = {}) {
     protocolByNode,
     settings = {},
     machine = journal,
+    machineOf = () => machine,
     onWarning = refuseWarning,
   } = options;
   const nodes = Array.from({ length: size }, (_, index) => `n${index + 1}`);
@@ -71,14 +74,15 @@ export async function startCluster(options: ClusterOptions = {}) {
       throw error;
     },
   };
-  const createMachine = () => new MachineHost(machine, new Warnings(onWarning));
+  const createMachine = (id: string) =>
+    new MachineHost(machineOf(id), new Warnings((text) => onWarning(text, id)));
   const hosts = nodes.map(
     (id) =>
       new Host(id, environment, (nodeOptions, ports) => {
         const protocolOf = (peer: string) =>
           protocolByNode?.get(id) ?? protocolByNode?.get(peer) ?? ports.transport.protocolOf(peer);
         const transport = { ...ports.transport, protocolOf };
-        return startMachineRuntime(createMachine(), nodeOptions, { ...ports, transport });
+        return startMachineRuntime(createMachine(id), nodeOptions, { ...ports, transport });
       }),
   );
   type Node = Host<MachineRuntime>;

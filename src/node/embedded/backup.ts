@@ -1,16 +1,15 @@
 /** Saves the state of a user's machine as a JSON file, which can be the initial state of a new cluster. */
-import { join } from 'node:path';
 import { setTimeout as sleep, setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { InputError } from '../../support/input-error.ts';
 import { StorageError } from '../ports/interfaces.ts';
 import { StepInterrupted } from '../runtime/user-machine.ts';
 import { readIdentity } from '../storage/identity.ts';
-import { OUTVOTED_FILE, openStorage } from '../storage/open.ts';
+import { openStorage } from '../storage/open.ts';
+import { isMarkedOutvoted } from '../storage/outvoted-marker.ts';
 import { parseDurableState } from '../storage/rows.ts';
 import { writeBackupFile } from './backup-file.ts';
-import { serializeInitialState } from './initial-state.ts';
+import { adviseOnInitialState, serializeInitialState } from './initial-state.ts';
 import { MachineHost } from './machine-host.ts';
-import { isMarkedOutvoted } from './majority.ts';
 import { describeMachine, type Machine } from './options.ts';
 import { sendRequest } from './requests.ts';
 import type { MachineRuntime } from './runtime.ts';
@@ -51,16 +50,21 @@ export async function readRunningNode(
 }
 
 /** @throws StorageError if the folder is in use, is damaged, or belongs to another machine or an outvoted node */
-export async function readStoppedNode(machine: Machine<unknown>, folder: string): Promise<BackupSource> {
+export async function readStoppedNode(
+  machine: Machine<unknown>,
+  folder: string,
+  allowOutvoted: boolean,
+): Promise<BackupSource> {
   const identity = readIdentity(folder);
   if (!identity) throw new StorageError(`${folder} has no data of a node`);
   const initialJson = serializeInitialState(folder, machine.initial);
   const name = describeMachine(machine, initialJson);
+  const advice = adviseOnInitialState(identity.cluster, name, folder);
   if (!identity.cluster.startsWith(name))
-    throw new StorageError(`${folder}: data of cluster ${identity.cluster}; expected ${name}`);
-  if (isMarkedOutvoted(folder))
+    throw new StorageError(`${folder}: data of cluster ${identity.cluster}; expected ${name}${advice}`);
+  if (isMarkedOutvoted(folder) && !allowOutvoted)
     throw new StorageError(
-      `backup: the state of ${identity.node} differs from that of a majority: back up another node, or delete ${join(folder, OUTVOTED_FILE)} to save this state anyway`,
+      `backup: the state of ${identity.node} differs from that of a majority: back up another node, or add allowOutvoted: true next to folder to save this state anyway`,
     );
   const storage = await openStorage({
     folder,
@@ -97,7 +101,7 @@ export async function writeBackup(
   announceWork?.(chars);
   const { notJson } = findJsonProblems(state, 'state');
   if (notJson) throw new InputError(`backup: ${notJson}`);
-  writeBackupFile(file, { folder, initialJson, stateJson: JSON.stringify(state) });
+  writeBackupFile(file, folder, JSON.stringify(state));
 }
 
 async function loadInTurns(host: MachineHost<unknown>, saved: SavedState): Promise<unknown> {

@@ -24,7 +24,11 @@ const SlotDigest = z.strictObject({
 });
 type SlotDigest = z.infer<typeof SlotDigest>;
 
-export const Digests = z.strictObject({ type: z.literal('digests'), slots: z.array(SlotDigest).readonly() });
+export const Digests = z.strictObject({
+  type: z.literal('digests'),
+  slots: z.array(SlotDigest).readonly(),
+  isOutvoted: z.boolean().optional(),
+});
 export type Digests = z.infer<typeof Digests>;
 
 declare module '../ports/interfaces.ts' {

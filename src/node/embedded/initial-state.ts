@@ -34,3 +34,11 @@ export function storeInitialState(folder: string, json: string): void {
     throw toStorageError(folder, error as Error);
   }
 }
+
+/** Returns a sentence to add to an error, or '' unless the identity differs from the machine's name in the initial state. */
+export function adviseOnInitialState(identity: string, name: string, folder?: string): string {
+  if (identity.startsWith(name) || !identity.startsWith(name.slice(0, name.lastIndexOf(' ') + 1))) return '';
+  const isStored = folder !== undefined && readStored(folder) !== undefined;
+  const source = isStored ? join(folder, INITIAL_STATE_FILE) : `${INITIAL_STATE_FILE} from an original node`;
+  return `. The machine needs the initial state with which the cluster began, with its keys in the same order. To get it back, copy ${source} to a file that no backup replaces, and use the JSON in that file as machine.initial.`;
+}

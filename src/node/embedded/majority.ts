@@ -1,15 +1,9 @@
 /**
- * A node is *outvoted* if a majority of the voters agree on a state that differs from its own. Such a node must give
- * its state to nobody. The node stays outvoted while those voters are down, because that is when they fall behind and
- * will need a snapshot.
+ * A node is *outvoted* if a majority of the voters agree on a state that differs from its own, or if it has taken its
+ * state from such a node. It stays outvoted while those voters are down, because they will then need a snapshot.
  */
-import { existsSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { getOrAdd } from '../../support/collections.ts';
-import { toStorageError } from '../ports/disk-error.ts';
 import type { NodeId } from '../ports/interfaces.ts';
-import { OUTVOTED_FILE } from '../storage/open.ts';
-import { replaceFile } from '../storage/replace-file.ts';
 
 const MAX_OPEN_SLOTS = 8192;
 
@@ -55,18 +49,5 @@ export class MajorityTally {
     // A tie with a single rival, as while a lost voter is being replaced, does not show that this node is right again.
     const areRivalsSplit = rivals.length > 1 && !isMajority(rivalCount + countVotes(undefined));
     return areRivalsSplit ? false : undefined;
-  }
-}
-
-export const isMarkedOutvoted = (folder: string): boolean => existsSync(join(folder, OUTVOTED_FILE));
-
-/** Records the verdict in the node's folder, for the next start and for a backup of the stopped node. */
-export function markOutvoted(folder: string, isOutvoted: boolean): void {
-  const file = join(folder, OUTVOTED_FILE);
-  try {
-    if (isOutvoted) replaceFile(file, 'The state of this node differs from that of a majority.\n');
-    else rmSync(file, { force: true });
-  } catch (error) {
-    throw toStorageError(folder, error as Error);
   }
 }
