@@ -23,6 +23,23 @@ test("a rollback to the guide's queue is refused instead of losing a newer comma
   expect(await (await start(newer)).read('list')).toBe('[]');
 });
 
+test("the guide's steps add a field under load, and no node ever differs", async () => {
+  const queue = await startJobQueue(built, { keptSlots: 5 });
+  const { processes } = queue;
+  await queue.makesProgress();
+  for (const index of [0, 1, 2]) {
+    await queue.deploy(index, `${readExample('priorities.mjs')}export { queueWithPriorities as queue };`);
+    await processes[index]!.waitForJobs();
+  }
+  for (const { ask } of processes) {
+    await expect.poll(() => ask('use priorities')).toBe('ok');
+    await queue.makesProgress();
+  }
+  await queue.expectAllJobs();
+  for (const { waitForJobs } of processes)
+    expect(new Set((await waitForJobs()).map(({ priority }) => priority))).toEqual(new Set([0]));
+});
+
 test('no acknowledged job is lost or repeated through kills and pauses', needsPosix, async () => {
   const queue = await startJobQueue(built);
   const { processes } = queue;

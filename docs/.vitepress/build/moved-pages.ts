@@ -55,7 +55,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   'docs/decisions/0018-journal.md': 'src/store/README.md#the-journal',
   'docs/decisions/0019-members.md': 'src/store/README.md#membership',
   'docs/decisions/0020-kernel.md': 'model-check/architecture.md#the-kernel',
-  'docs/decisions/0021-path.md': 'src/store/README.md#the-latency-of-a-write',
+  'docs/decisions/0021-path.md': 'src/store/README.md#the-event-loop',
   'docs/decisions/0022-actions-and-links.md': 'model-check/architecture.md#actions-initial-states-and-links',
   'docs/decisions/0023-states.md': 'model-check/architecture.md#packed-states',
   'docs/decisions/0024-lease-clock.md': 'src/store/README.md#the-lease-clock',
