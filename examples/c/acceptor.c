@@ -1,7 +1,7 @@
 /*
  * An acceptor in C that keeps its state and reports it: cc -o acceptor acceptor.c, then synod check paxos --acceptor ./acceptor
  *
- * It reads no JSON in general, only what it is asked: names and values of a configuration have no quotes in them. Compiled with
+ * It reads no JSON in general, only what it is asked, and keeps each text with its JSON escapes. Compiled with
  * -DACCEPTS_LOWER it has a mistake: it compares ballots in phase 1, and forgets to compare them again in phase 2.
  */
 #include <stdbool.h>
@@ -37,7 +37,9 @@ static void text_of(const char *line, const char *name, char *into) {
     exit(1);
   }
   from += strlen(key);
-  snprintf(into, TEXT, "%.*s", (int)strcspn(from, "\""), from);
+  int length = 0;
+  while (from[length] != '"' && from[length] != '\0') length += from[length] == '\\' ? 2 : 1;
+  snprintf(into, TEXT, "%.*s", length, from);
 }
 
 static long long number_of(const char *line, const char *name) {
@@ -86,6 +88,12 @@ static void receive(FILE *out, const char *line) {
     fprintf(out, "{\"type\":\"accepted\",\"ballot\":");
     print_ballot(out, &ballot);
     fprintf(out, ",\"value\":\"%s\"}", state.value);
+  } else if (order < 0) {
+    fprintf(out, "{\"type\":\"nack\",\"ballot\":");
+    print_ballot(out, &ballot);
+    fprintf(out, ",\"promised\":");
+    print_ballot(out, &state.promised);
+    fprintf(out, "}");
   }
 }
 

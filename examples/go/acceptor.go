@@ -19,6 +19,8 @@ func (a *Acceptor) Receive(m Message) []any {
 		a.Promised = m.Ballot
 		a.Accepted = &Proposal{m.Ballot, m.Value}
 		return []any{Accepted(*a.Accepted)}
+	case m.Ballot.Less(a.Promised):
+		return []any{Nack{m.Ballot, a.Promised}}
 	}
 	return nil
 }

@@ -26,14 +26,15 @@ func (l *Learner) Receive(m Message) []any {
 // count learns a value from a quorum of votes for proposals that are alike.
 func (l *Learner) count(m Message, alike func(one, other Proposal) bool) []any {
 	if l.Learned != nil {
-		// The first announcement may have been lost, so a distinguished learner repeats it after each vote.
-		if m.Type == "accepted" && len(l.self.AnnouncesTo) > 0 {
+		// The first announcement may have been lost, so a learner repeats it after each vote.
+		if m.Type == "accepted" {
 			return l.learn(*l.Learned)
 		}
 		return nil
 	}
 	if m.Type == "decision" {
-		return l.learn(m.Value)
+		l.Learned, l.Votes = &m.Value, nil
+		return nil
 	}
 	vote := Vote{Proposal{m.Ballot, m.Value}, m.From}
 	voted := map[string]bool{vote.Acceptor: true}
@@ -60,6 +61,9 @@ func (l *Learner) count(m Message, alike func(one, other Proposal) bool) []any {
 
 func (l *Learner) learn(value string) []any {
 	l.Learned, l.Votes = &value, nil
+	if len(l.self.AnnouncesTo) == 0 {
+		return nil
+	}
 	return []any{Decision{value}}
 }
 

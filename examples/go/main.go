@@ -1,8 +1,8 @@
 // Roles of Paxos in Go under Synod's checker:
 //
-//	go build -o paxos . && synod check paxos --acceptor "./paxos acceptor" --proposer "./paxos proposer"
+//	go build -o paxos . && synod check paxos --roles ./paxos
 //
-// and against its vectors: ./paxos vectors FOLDER
+// An argument selects one of the roles in role.go instead. To run the roles against its vectors: ./paxos vectors FOLDER
 package main
 
 import (
@@ -16,6 +16,7 @@ import (
 type Question struct {
 	ID    int             `json:"id"`
 	Type  string          `json:"type"`
+	Role  string          `json:"role"`
 	Self  *Self           `json:"self"`
 	State json.RawMessage `json:"state"`
 	Event Event           `json:"event"`
@@ -38,6 +39,7 @@ func take(role Role, event Event) []any {
 }
 
 // serve answers the questions on standard input, as a program that is handed its state, or as one that keeps it.
+// If make is nil, the program plays the role that hello names.
 func serve(make func(Self) Role, kind string) {
 	questions := bufio.NewScanner(os.Stdin)
 	questions.Buffer(nil, 1<<20)
@@ -48,6 +50,9 @@ func serve(make func(Self) Role, kind string) {
 		check(json.Unmarshal(questions.Bytes(), &question))
 		answer := fields{"id": question.ID}
 		if question.Type == "hello" {
+			if make == nil {
+				make = findRole(question.Role)
+			}
 			answer["protocol"], answer["kind"], answer["restart"] = 1, kind, true
 			check(answers.Encode(answer))
 			continue
@@ -69,6 +74,14 @@ func serve(make func(Self) Role, kind string) {
 	}
 }
 
+func findRole(name string) func(Self) Role {
+	make, isRole := Roles[name]
+	if !isRole {
+		log.Fatalf("%s: expected one of the roles in role.go", name)
+	}
+	return make
+}
+
 func check(err error) {
 	if err != nil {
 		log.Fatal(err)
@@ -78,19 +91,16 @@ func check(err error) {
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) < 2 {
-		log.Fatal("expected a role, or: vectors FOLDER")
+		serve(nil, "stateless")
+		return
 	}
 	if os.Args[1] == "vectors" && len(os.Args) > 2 {
 		runVectors(os.Args[2])
 		return
 	}
-	make, isRole := Roles[os.Args[1]]
-	if !isRole {
-		log.Fatalf("%s: expected one of the roles in role.go", os.Args[1])
-	}
 	kind := "stateless"
 	if len(os.Args) > 2 {
 		kind = os.Args[2]
 	}
-	serve(make, kind)
+	serve(findRole(os.Args[1]), kind)
 }

@@ -28,6 +28,7 @@ type Message struct {
 	Ballot   Ballot    `json:"ballot"`
 	Value    string    `json:"value"`
 	Accepted *Proposal `json:"accepted"`
+	Promised Ballot    `json:"promised"`
 }
 
 // What is sent: the checker, or the network, knows from whom and to whom.
@@ -39,6 +40,7 @@ type Promise struct {
 }
 type Accept Proposal
 type Accepted Proposal
+type Nack struct{ Ballot, Promised Ballot }
 type Decision struct{ Value string }
 
 type fields map[string]any
@@ -54,6 +56,9 @@ func (m Accept) MarshalJSON() ([]byte, error) {
 }
 func (m Accepted) MarshalJSON() ([]byte, error) {
 	return json.Marshal(fields{"type": "accepted", "ballot": m.Ballot, "value": m.Value})
+}
+func (m Nack) MarshalJSON() ([]byte, error) {
+	return json.Marshal(fields{"type": "nack", "ballot": m.Ballot, "promised": m.Promised})
 }
 func (m Decision) MarshalJSON() ([]byte, error) {
 	return json.Marshal(fields{"type": "decision", "value": m.Value})

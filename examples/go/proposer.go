@@ -2,34 +2,35 @@ package main
 
 // Proposer has its round on disk before a prepare request leaves, and nothing else.
 type Proposer struct {
-	self     Self
-	Round    int
-	Value    string
-	Promises map[string]*Proposal // nil unless it waits for promises
+	self      Self
+	Round     int
+	Phase     string // "prepare" or "accept", and empty while no ballot is in progress
+	Value     string
+	Promises  map[string]*Proposal
+	SeenRound int // the round that a nack has reported
 }
 
-func (p *Proposer) Restart() { p.Value, p.Promises = "", nil }
+func (p *Proposer) Restart() { *p = Proposer{self: p.self, Round: p.Round} }
 
 func (p *Proposer) Start(value string) []any {
-	p.Round++
-	p.Value, p.Promises = value, map[string]*Proposal{}
+	if p.SeenRound > p.Round {
+		p.Round = p.SeenRound
+	}
+	*p = Proposer{self: p.self, Round: p.Round + 1, Phase: "prepare", Value: value, Promises: map[string]*Proposal{}}
 	return []any{Prepare{p.ballot()}}
 }
 
 func (p *Proposer) Receive(m Message) []any {
-	if m.Ballot != p.ballot() || p.Promises == nil {
-		return nil
-	}
-	switch m.Type {
-	case "nack":
-		p.Restart()
-	case "promise":
+	switch {
+	case m.Ballot != p.ballot():
+	case m.Type == "nack" && p.Phase != "":
+		*p = Proposer{self: p.self, Round: p.Round, SeenRound: m.Promised.Round}
+	case m.Type == "promise" && p.Phase == "prepare":
 		p.Promises[m.From] = m.Accepted
 		promised := func(acceptor string) bool { _, did := p.Promises[acceptor]; return did }
 		if includes(p.self.Quorums.Phase1, promised) {
-			value := p.choose()
-			p.Restart()
-			return []any{Accept{p.ballot(), value}}
+			p.Phase, p.Value, p.Promises = "accept", p.choose(), nil
+			return []any{Accept{p.ballot(), p.Value}}
 		}
 	}
 	return nil

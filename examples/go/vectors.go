@@ -43,7 +43,7 @@ func runVectors(folder string) {
 			for at, step := range vector.Steps {
 				if step.Type == "restart" {
 					role.Restart()
-				} else if sent := bare(take(role, step.Event)); !fits(sent, bare(step.Send), bare(step.May)) {
+				} else if sent := bare(takeAndShow(role, step.Event)); !fits(sent, bare(step.Send), bare(step.May)) {
 					log.Fatalf("%s: line %d: step %d: sends %v, expected %v", entry.File, number, at, sent, bare(step.Send))
 				}
 			}
@@ -51,6 +51,17 @@ func runVectors(folder string) {
 		check(lines.Err())
 		fmt.Printf("%s: %d vectors passed\n", entry.File, entry.Vectors)
 	}
+}
+
+// takeAndShow adds the decision by which a vector shows that a learner has learned, even if it informs nobody.
+func takeAndShow(role Role, event Event) []any {
+	learner, isLearner := role.(*Learner)
+	mayLearn := isLearner && learner.Learned == nil
+	sent := take(role, event)
+	if mayLearn && learner.Learned != nil {
+		return []any{Decision{*learner.Learned}}
+	}
+	return sent
 }
 
 // fits tells whether all that is needed is sent, and nothing but that and what may be sent as well.

@@ -14,6 +14,8 @@ def step(_actor, state, event):
     if message["type"] == "accept" and key(ballot) >= key(state["promised"]):
         proposal = {"ballot": ballot, "value": message["value"]}
         return {"promised": ballot, "accepted": proposal}, [{"type": "accepted", **proposal}]
+    if key(ballot) < key(state["promised"]):
+        return state, [{"type": "nack", "ballot": ballot, "promised": state["promised"]}]
     return state, []
 
 

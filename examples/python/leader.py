@@ -50,6 +50,9 @@ class Leader:
 
     def collect(self, promise):
         """Rules collect and 2a. Each slot is an instance of Paxos, so reports are compared slot by slot."""
+        # A promise that leaves out a slot from `next_slot` on could hide a chosen value.
+        if promise["first"] > self.next_slot or promise["truncated"] >= self.next_slot:
+            return []
         self.promised_by.add(promise["from"])
         for report in promise["accepted"]:
             highest = self.reported.get(report["slot"])
@@ -61,7 +64,8 @@ class Leader:
 
     def is_from_own_server(self, ask):
         """If a server has one name for all its roles, its `ask` reaches the other leaders too."""
-        return ask["from"] == self.me["id"] or ask["from"] not in self.me["acceptors"]
+        is_other_server = ask["from"] != self.me["id"] and ask["from"] in self.me["acceptors"]
+        return not is_other_server and self.me["id"] in ask["to"]
 
     def move_window(self):
         while self.chosen_up_to + 1 in self.chosen:

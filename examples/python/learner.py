@@ -15,10 +15,11 @@ class Learner:
 
     def receive(self, message):
         if self.learned is not None:
-            # The first announcement may have been lost, so a distinguished learner repeats it after each vote.
-            return self.learn(self.learned) if message["type"] == "accepted" and self.announces else []
-        if message["type"] == "decision":
-            return self.learn(message["value"])
+            # Rule remind. The first announcement may have been lost, so a learner repeats it after each vote.
+            return self.announce() if message["type"] == "accepted" else []
+        if message["type"] == "decision":  # Rule learn-decision.
+            self.learned, self.votes = message["value"], set()
+            return []
         self.votes.add((key(message["ballot"]), message["value"], message["from"]))
         return self.learn(message["value"]) if quorum(self.quorums, self.voters(message)) else []
 
@@ -29,7 +30,10 @@ class Learner:
     def learn(self, value):
         self.learned = value
         self.votes = set()
-        return [{"type": "decision", "value": value}]
+        return self.announce()
+
+    def announce(self):
+        return [{"type": "decision", "value": self.learned}] if self.announces else []
 
     def state(self):
         # A set has no order of its own, and another one in each process.

@@ -1,6 +1,6 @@
 """An acceptor of plain Multi-Paxos: synod check multi-paxos --acceptor "python3 examples/python/log_acceptor.py"
 
-The comments name the rules of spec/multi-paxos/plain/acceptor.ts. This acceptor sends no nacks, which are optional."""
+The comments name the rules of spec/multi-paxos/plain/acceptor.ts."""
 
 from synod import key, log_role
 
@@ -22,6 +22,8 @@ class LogAcceptor:
                 disk["promised"] = ballot
                 disk["accepted"][slot] = {"slot": slot, "ballot": ballot, "value": message["value"]}
                 return [{"type": "accepted", **disk["accepted"][slot]}]
+            case {"type": "prepare" | "accept", "ballot": ballot} if key(ballot) < key(disk["promised"]):  # Rule nack.
+                return [{"type": "nack", "ballot": ballot, "promised": disk["promised"]}]
         return []
 
     def state(self):

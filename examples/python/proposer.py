@@ -8,31 +8,31 @@ class Proposer:
         self.id = actor["id"]
         self.quorums = actor["quorums"]["phase1"]
         self.round = 0  # The one thing that must be on disk before a prepare request leaves.
+        self.restart()
+
+    def restart(self):
+        self.seen_round = 0  # The round that a nack has reported.
         self.abandon()
 
     def abandon(self):
-        self.value = None
-        self.promises = None  # Once it has proposed, or has nothing to propose, promises are of no use.
-
-    restart = abandon
+        self.phase, self.value, self.promises = "idle", None, {}
 
     def start(self, value):
-        self.round += 1
-        self.value = value
-        self.promises = {}
+        self.round, self.seen_round = max(self.round, self.seen_round) + 1, 0
+        self.phase, self.value, self.promises = "prepare", value, {}
         return [{"type": "prepare", "ballot": self.ballot()}]
 
     def receive(self, message):
-        if message["type"] == "nack" and message["ballot"] == self.ballot():
+        if message["type"] == "nack" and message["ballot"] == self.ballot() and self.phase != "idle":
+            self.seen_round = message["promised"]["round"]
             self.abandon()
-        if message["type"] != "promise" or message["ballot"] != self.ballot() or self.promises is None:
+        if message["type"] != "promise" or message["ballot"] != self.ballot() or self.phase != "prepare":
             return []
         self.promises[message["from"]] = message["accepted"]
         if not quorum(self.quorums, self.promises):
             return []
-        value = self.choose()
-        self.abandon()
-        return [{"type": "accept", "ballot": self.ballot(), "value": value}]
+        self.phase, self.value, self.promises = "accept", self.choose(), {}
+        return [{"type": "accept", "ballot": self.ballot(), "value": self.value}]
 
     def choose(self):
         """The value of the highest-numbered proposal that the promises report; its own if they report none."""
@@ -43,7 +43,7 @@ class Proposer:
         return {"round": self.round, "proposer": self.id}
 
     def state(self):
-        return {"round": self.round, "value": self.value, "promises": self.promises}
+        return {name: getattr(self, name) for name in ("round", "seen_round", "phase", "value", "promises")}
 
 
 if __name__ == "__main__":

@@ -26,7 +26,11 @@ def take(actor, step):
     if step["type"] == "restart":
         return actor.restart() or []
     event = step["event"]
-    return actor.start(event["value"]) if event["type"] == "start" else actor.receive(event["message"])
+    had_learned = getattr(actor, "learned", None) is not None
+    sent = actor.start(event["value"]) if event["type"] == "start" else actor.receive(event["message"])
+    # A vector shows the step in which a learner learns as a decision, even if the learner informs nobody.
+    has_learned = getattr(actor, "learned", None) is not None
+    return sent or ([{"type": "decision", "value": actor.learned}] if has_learned and not had_learned else [])
 
 
 def bare(messages):

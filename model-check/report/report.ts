@@ -133,6 +133,17 @@ export const Report = z.strictObject({
   covers: z.array(z.string()),
   /** Present in the check of a role or of whole servers, unless the verdict is `violated`. */
   scope: Scope.optional(),
+  /** Present if the roles of a port were checked one by one. A role without a `verdict` was not reached. */
+  roles: z
+    .array(
+      z.strictObject({
+        role: z.string(),
+        verdict: z.enum(['holds', 'violated', 'incomplete']).optional(),
+        /** The rules of Synod's plain role that the program lacks. Absent unless the check has shown that. */
+        missingRules: z.array(z.string()).optional(),
+      }),
+    )
+    .optional(),
   /**
    * A description of the explored runs, if the system restricts the search to some of the runs within its
    * bounds. The verdict is then never `holds`, and a counterexample is the shortest among the explored runs.

@@ -3,6 +3,7 @@
  * table in run-options.ts.
  */
 import { InputError, type PlaceFormatter, previewValue } from '../support/input-error.ts';
+import { isForSingleActor } from '../systems/assignment.ts';
 import type { CheckMode, RunOption } from './option-definition.ts';
 import { toFlagName } from './options.ts';
 import {
@@ -126,11 +127,24 @@ export function assertExternalProgramsAllowed(
       throw new InputError(
         `${errorPrefix}: requires the system ${systems.join(' or ')}, not ${previewValue(system)}`,
       );
+    if (role === 'roles') assertOneProgramForAll(run, errorPrefix);
     if (mutant !== undefined)
       throw new InputError(
         `${errorPrefix}: cannot be combined with --mutant ${previewValue(mutant)}: mutants apply only to Synod's own roles`,
       );
   }
+}
+
+function assertOneProgramForAll(run: RunOptions, errorPrefix: string): void {
+  const other = EXTERNAL_PROGRAM_ROLES.find((role) => role !== 'roles' && run[role] !== undefined);
+  if (other)
+    throw new InputError(
+      `${errorPrefix}: cannot be combined with ${toFlagName(other)}: one program plays every role`,
+    );
+  if (run.roles?.length !== 1 || run.roles.some(isForSingleActor))
+    throw new InputError(
+      `${errorPrefix}: expected one command for all actors; to replace a single actor, use the option of its role`,
+    );
 }
 
 /**

@@ -4,6 +4,7 @@ import { escapeXml } from '../support/escape.ts';
 import { formatAssumptions, formatWarnings } from './caveats.ts';
 import { formatCounterexampleLines, type PrintedSystem } from './counterexample.ts';
 import { formatReportHeading } from './print.ts';
+import { describeRole, formatCompleteness, formatRoleLines, listRoleRows, type RoleRow } from './roles.ts';
 import { type AnyReport, buildPropertyRows } from './rows.ts';
 import { formatScope } from './scope.ts';
 import { renderWithoutColors } from './terminal.ts';
@@ -76,6 +77,11 @@ export function reportToTestCases(report: AnyReport, system: PrintedSystem): Tes
   });
   return [
     ...propertyCases,
+    ...listRoleRows(report).map((row) => ({
+      className: groupName,
+      name: `the ${row.role}`,
+      ...getRoleResult(row),
+    })),
     { className: groupName, name: 'explored to the end', seconds, ...getCompletenessResult(report) },
   ];
 }
@@ -89,6 +95,8 @@ export function formatRunLines({ counterexample }: AnyReport, system: PrintedSys
 /** Lists the scope, the assumptions and the warnings of a report, which a list of test results would otherwise hide. */
 export const listReportNotes = (report: AnyReport): string[] => [
   ...(report.verdict === 'violated' ? [] : [nameScope(report), ...formatScope(report, /* verbose */ false)]),
+  ...formatRoleLines(report).map(renderWithoutColors),
+  ...formatCompleteness(report),
   ...formatAssumptions(report),
   ...formatWarnings(report),
 ];
@@ -104,6 +112,13 @@ const markSkipped = (message: string): Pick<TestCase, 'problem'> => ({
 /** Returns the title of a report as plain text: the system and its bounds. */
 export function formatReportTitle(report: AnyReport): string {
   return renderWithoutColors(formatReportHeading(report)).replace(/ +/g, ' ');
+}
+
+/** The tests of the properties and of the completeness have the details. */
+function getRoleResult(row: RoleRow): Pick<TestCase, 'problem'> {
+  if (row.verdict === 'holds') return {};
+  const message = `the ${row.role}: ${describeRole(row)}`;
+  return row.verdict === 'violated' ? { problem: { kind: 'failure', message } } : markSkipped(message);
 }
 
 /** Returns the result of the test "explored to the end". Random walks never pass this test. */

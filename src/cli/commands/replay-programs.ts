@@ -58,6 +58,8 @@ const LargeRunReport = z.object({
   counterexample: z.object({ steps: z.array(z.object({ event: RunEvent })) }),
 });
 
+const PlayedRoles = z.object({ foreign: z.array(z.object({ role: z.string() })).optional() });
+
 /** Gives the programs that the options name the steps of a report. */
 export function replayReport(
   report: Pick<Report, 'system' | 'configuration'> & { readonly counterexample: Counterexample },
@@ -93,7 +95,11 @@ export function replayReport(
     );
   const schema = system === 'paxos' ? PaxosConfiguration : MultiPaxosConfiguration;
   const { setup } = createScenario(parseBounds(schema, 'largeRun' in report ? {} : configuration));
-  const commands = getCommandsByRole(setup, run);
+  // Of a program that plays every role, the check may have used only one.
+  const played = parseInput(PlayedRoles, run.roles ? report : {}, locate).foreign?.map(({ role }) => role);
+  const commands = Object.fromEntries(
+    Object.entries(getCommandsByRole(setup, run)).filter(([role]) => played?.includes(role) ?? true),
+  );
   if ('largeRun' in report) {
     const { selves, labelSet } = parseInput(LargeRunReport, report, locate).largeRun;
     const cluster = toCluster(selves);

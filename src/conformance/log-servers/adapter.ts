@@ -7,6 +7,7 @@ import { canonical } from '../../../model-check/internal.ts';
 import { previewValue, zodToInputError } from '../../support/input-error.ts';
 import type { LineResponse } from '../programs/child.ts';
 import { parseExactJson } from '../programs/exact-json.ts';
+import { parseWithoutNulls } from '../programs/null-fields.ts';
 import type { OutputLine } from '../programs/output-lines.ts';
 import type { LineTransport } from '../programs/protocol-client.ts';
 import {
@@ -87,7 +88,7 @@ export class ServerAdapter implements LineTransport {
       // `ProtocolClient` explains a line that is no response to this call.
       if ('problem' in parsed || Object(parsed.value).id !== call.id)
         return { ...result, lines: [...lines, line] };
-      const { error } = (call.type === 'hello' ? Hello : Response).safeParse(parsed.value);
+      const { error } = parseWithoutNulls(call.type === 'hello' ? Hello : Response, parsed.value);
       if (error) {
         const { message } = zodToInputError(error, parsed.value, (path) => path.join('.') || 'the response');
         const text = `writes output line ${line.number}, which is not a valid response: ${message}: ${previewValue(line.text)}`;

@@ -5,7 +5,7 @@
 import { canonical } from '../../../model-check/internal.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
 import { getOrAdd } from '../../support/collections.ts';
-import type { AnyMessage, ExternalResponse, Input, LocalState } from '../programs/local-state.ts';
+import type { AnyMessage, Input, LocalState } from '../programs/local-state.ts';
 import { groupCallsByState } from '../programs/reachable-calls.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { MealyMachine } from './vectors/machine.ts';
@@ -106,7 +106,13 @@ export function compareWithOurRole(
       steps += 1;
       const theirMessages = result.kind === 'valid' ? result.response.send : [];
       const kind =
-        result.kind === 'finding' ? 'finding' : classifyDifference(ourOutcome.send, result.response, sent);
+        result.kind === 'finding'
+          ? 'finding'
+          : classifyDifference(
+              ourOutcome.send,
+              alignDecisions(theirMessages, ourOutcome.send, input, sent),
+              sent,
+            );
       if (kind) {
         const textField = result.kind === 'finding' ? { text: result.finding.text } : {};
         recordDifference(differences, kind, {
@@ -140,11 +146,27 @@ function countCrashes(path: readonly Input[]): number {
 }
 
 /**
+ * A decision without recipients only shows that a learner has learned. A program need not send that decision after
+ * it has received one, and may repeat its own.
+ */
+function alignDecisions(
+  theirs: readonly AnyMessage[],
+  ours: readonly AnyMessage[],
+  input: Input,
+  sentEarlier: ReadonlySet<string>,
+): readonly AnyMessage[] {
+  const isUnaddressed = ({ type, to }: AnyMessage) => type === 'decision' && to.length === 0;
+  if (inputTypeOf(input) === 'decision' && theirs.length === 0) return ours.filter(isUnaddressed);
+  if (ours.length > 0) return theirs;
+  return theirs.filter((message) => !isUnaddressed(message) || !sentEarlier.has(canonical(message)));
+}
+
+/**
  * Returns the most serious kind of difference between two sets of messages, or undefined if they are equal.
  */
 function classifyDifference(
   ourMessages: readonly AnyMessage[],
-  { send }: ExternalResponse,
+  send: readonly AnyMessage[],
   sentEarlier: ReadonlySet<string>,
 ): DifferenceKind | undefined {
   const ourKeys = new Set(ourMessages.map(canonical));

@@ -20,6 +20,7 @@ export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): L
     checkInputs: {
       properties: programs.checkOptions.properties ?? null,
       ...(programs.checkOptions.reduce && { reduce: true }),
+      ...(plan.isPort && { isPort: true }),
       largeRuns: plan.runs ?? null,
       sampling: { calls: plan.callsPerRole ?? null, ...programs.sampling },
       skippedLemmas: programs.skippedLemmas ?? null,
@@ -41,9 +42,10 @@ export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): L
 /** A lock file does not have the calls of the random walks, so the runs are taken again. */
 async function confirmLock(
   lock: Lock,
-  { main, further, runs, callsPerRole }: Plan,
+  plan: Plan,
   programs: PaxosPrograms,
 ): ReturnType<LockableCheck['confirm']> {
+  const { main, further, runs, callsPerRole } = plan;
   programs.callOptions.status?.beginStage('lock file');
   const confirmation = await confirmSearches(lock, [main, ...further], programs);
   if (!confirmation || !runs) return confirmation;
@@ -53,7 +55,7 @@ async function confirmLock(
     if (!(await isStillLeftOut(scenario, programs, lock.report.covers))) return undefined;
   }
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
-  const lines = describeScope(describeSample(probed, sample));
+  const lines = describeScope(describeSample(probed, sample, plan));
   const { covers } = lock.report;
   const isSame =
     lines.every((line) => covers.includes(line)) &&

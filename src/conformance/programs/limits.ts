@@ -1,6 +1,6 @@
 /** The limits of a whole check of programs, and of each call. */
 import type { CheckOptions, StopReason, Warning } from '../../../model-check/internal.ts';
-import type { StderrListener } from './child.ts';
+import type { ChildProgram, StderrListener } from './child.ts';
 
 export interface ExternalCheckOptions extends CheckOptions {
   /**
@@ -58,6 +58,8 @@ export interface CallOptions {
   readonly maxDeliveries: number;
   readonly status?: Status | undefined;
   readonly onStderr?: StderrListener;
+  /** Plays the roles of Paxos in this process. A command is then only a name for the report. */
+  readonly createTransport?: () => Pick<ChildProgram, 'exchange' | 'stop'>;
   /** Gets a warning as soon as it is found, if the check goes on. It may get a warning more than once. */
   readonly onWarning?: (warning: Warning) => void;
 }

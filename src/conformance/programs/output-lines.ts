@@ -2,6 +2,8 @@ import { isUtf8 } from 'node:buffer';
 
 const MAX_LINE_BYTES = 1 << 20;
 const NEWLINE_BYTE = 10;
+/** .NET and PowerShell write this character at the start of their output. */
+const BYTE_ORDER_MARK = '\ufeff';
 
 /** A line that a program has written to its standard output. */
 export interface OutputLine {
@@ -36,8 +38,13 @@ export class OutputLines {
   private decode(bytes: Buffer): void {
     this.partial = [];
     this.partialBytes = 0;
-    if (isUtf8(bytes)) this.ready.push({ number: ++this.count, text: bytes.toString() });
-    else this.refuse('is not UTF-8');
+    if (!isUtf8(bytes)) {
+      this.refuse('is not UTF-8');
+      return;
+    }
+    const text = bytes.toString();
+    const hasMark = this.count === 0 && text.startsWith(BYTE_ORDER_MARK);
+    this.ready.push({ number: ++this.count, text: hasMark ? text.slice(1) : text });
   }
 
   private refuse(reason: string): void {

@@ -6,6 +6,7 @@ import type { ChildProgram, LineResponse } from './child.ts';
 import { parseExactJson } from './exact-json.ts';
 import type { AnyMessage, Finding } from './local-state.ts';
 import { normalizeForLinks, sortPromiseBySlot } from './normalize-messages.ts';
+import { parseWithoutNulls } from './null-fields.ts';
 import { OutboxWatch, UNCLEARED_OUTBOX } from './outbox-watch.ts';
 import type { OutputLine } from './output-lines.ts';
 import {
@@ -275,8 +276,9 @@ const sortDecisions = (log: Replicated): Replicated => ({
   decided: [...log.decided].sort((a, b) => a.slot - b.slot),
 });
 
-/** Returns the start of an error message about a line. */
-const formatLinePrefix = (line: OutputLine) => `writes output line ${line.number}, which`;
+/** Returns the start of an error message about a line. A line that no process has written has the number 0. */
+const formatLinePrefix = ({ number }: OutputLine) =>
+  number === 0 ? 'returns a value that' : `writes output line ${number}, which`;
 
 const createMalformedError = (line: JsonLine, { message }: Error, callIndex: number) =>
   new ProgramError(
@@ -289,7 +291,7 @@ const createMalformedError = (line: JsonLine, { message }: Error, callIndex: num
   );
 
 export function validateLine<S extends z.ZodType>(schema: S, line: JsonLine, callIndex: number): z.infer<S> {
-  const { success, data, error } = schema.safeParse(line.value);
+  const { success, data, error } = parseWithoutNulls(schema, line.value);
   if (success) return data;
   const formatPath = (path: readonly PropertyKey[]) => path.map(String).join('.') || 'the response';
   throw createMalformedError(line, zodToInputError(error, line.value, formatPath), callIndex);

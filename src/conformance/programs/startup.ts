@@ -41,6 +41,8 @@ export function startProgram(role: Pick<ExternalRole, 'name' | 'options' | 'star
     role.start();
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
+    if (role.options.createTransport)
+      throw new InputError(`${role.options.command}, when initialized, ${error.message}`);
     const page =
       role.options.adaptedProtocol?.page ??
       (role.name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md');

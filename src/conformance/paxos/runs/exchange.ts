@@ -9,7 +9,7 @@ export const PROGRESS_PROPERTY = 'makes-progress';
 
 /** An exchange with more steps counts as endless. A correct replica may ask for the whole log after each message. */
 const ENDLESS_STEPS = { base: 2000, perSlot: 200, perSquaredSlot: 20 };
-/** Limits Synod's memory. In a long log, a correct program may need more steps. */
+/** Limits Synod's time. In a long log, a correct program may need more steps. */
 const MAX_STEPS = 90_000;
 const MAX_SHOWN_EXCHANGE_STEPS = 40;
 const DELIVERIES_PER_PAUSE = 16;
@@ -30,6 +30,7 @@ export async function exchange(run: PortRun, actor: string, event: RunEvent): Pr
     run.network.flush(undefined, () => ++deliveries > DELIVERIES_PER_PAUSE);
     await run.players.pause?.();
     if (deliveries <= DELIVERIES_PER_PAUSE) return;
+    if (run.isLogRunningAway) throw describeEndlessExchange(run, start, steps.length - start);
   }
   if (limit < MAX_STEPS || isCircular(run, start)) throw describeEndlessExchange(run, start, limit);
   throw new RunStopped({ kind: 'exchange-limit', steps: limit });

@@ -13,7 +13,10 @@ export type RunEvent = AnyEvent | ClientEvent | { readonly type: 'crash'; readon
 
 export interface Outcome {
   readonly send: readonly AnyMessage[];
-  readonly state?: unknown;
+  /** Whether one of Synod's own learners has learned a value. */
+  readonly learned?: boolean;
+  /** Whether a program's learner has reported the same state as before the step. */
+  readonly isIgnored?: boolean;
   /** The log of a replica after the step. */
   readonly log?: Replicated | undefined;
 }

@@ -55,7 +55,7 @@ function memoizeResponses(actor: PaxosActor): MealyMachine['take'] {
  * Returns the response of an actor to an input.
  *
  * Only messages can be compared with an external program. So when an actor learns its value without sending a
- * decision, this function adds the decision that an external learner must send. The added decision has no
+ * decision, this function adds a decision that shows what the actor has learned. The added decision has no
  * recipients.
  */
 export function computeResponse(

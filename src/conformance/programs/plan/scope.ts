@@ -39,7 +39,10 @@ interface WalkScope {
   readonly features: readonly string[];
 }
 
-export type ScopePart =
+/** The summary leaves out a part that `isDetail`, and only `covers` has it. */
+export type ScopePart = AnyScopePart & { readonly isDetail?: boolean };
+
+type AnyScopePart =
   | SearchScope
   | WalkScope
   | ({ readonly kind: 'large-runs'; readonly seed: number } & LargeRuns)
@@ -198,7 +201,7 @@ export function summarizeScope(scope: readonly ScopePart[]): Summary {
   if (explored.length > 0 && !explored.some(({ features }) => features?.includes('crashes')))
     summary.notChecked.push('crashes');
   for (const part of scope) {
-    if (part.kind === 'search' || part.kind === 'walks') continue;
+    if (part.kind === 'search' || part.kind === 'walks' || part.isDetail) continue;
     const [heading, text] = describePart(part);
     // A remark on the searches has nothing to qualify if none is finished.
     if (heading === 'searched' && finished.length === 0) continue;

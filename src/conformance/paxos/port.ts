@@ -1,0 +1,124 @@
+/**
+ * Checks a *port*: a program that plays several roles. Each role gets the whole check among Synod's other roles,
+ * because another role of the same program could hide its mistake. Then the roles run together.
+ */
+import { failOnWarnings, type Report } from '../../../model-check/internal.ts';
+import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
+import { createCheckLimits } from '../programs/limits.ts';
+import type { LockableCheck } from '../programs/lock/lock.ts';
+import type { ConformanceResult } from '../programs/plan/stage.ts';
+import type { BuiltInRoleName } from '../programs/protocol.ts';
+import { probePrograms } from './large-runs.ts';
+import { createLockablePaxosCheck } from './lock.ts';
+import { type Plan, planCheck } from './plan.ts';
+import { mergeReports, type RoleResult } from './port-report.ts';
+import { PROGRESS_PROPERTY } from './runs/exchange.ts';
+import { PLAIN_RULE_BY_FEATURE } from './runs/features.ts';
+import type { PaxosPrograms } from './scenario.ts';
+import type { RoleCommands } from './startup.ts';
+
+/** The learner and the replica come last, because their searches are the largest. */
+export const ROLES_BY_SYSTEM = {
+  paxos: ['acceptor', 'proposer', 'learner'],
+  'multi-paxos': ['log-acceptor', 'leader', 'replica'],
+} as const satisfies Record<string, readonly BuiltInRoleName[]>;
+
+export interface PortOptions {
+  readonly system: keyof typeof ROLES_BY_SYSTEM;
+  /** The bounds that the user has set. */
+  readonly bounds: object;
+  readonly isQuick: boolean;
+  readonly isStrict: boolean;
+}
+
+export type CheckResult = Omit<ConformanceResult, 'roles'>;
+
+/** The walks of all roles together look only for mistakes that the roles make with one another. */
+const CALLS_PER_ROLE_TOGETHER = 5000;
+
+/** Returns the bounds, with one learner or replica if a program plays that role and the user has set no number. */
+export function withDefaultLearners(bounds: object, { learner, replica }: RoleCommands): object {
+  return { ...(learner && { learners: 1 }), ...(replica && { replicas: 1 }), ...bounds };
+}
+
+/** @param firstBounds defaults for the first search, which the programs may not rely on */
+export function planRoles(
+  commands: RoleCommands,
+  { system, bounds, isQuick }: PortOptions,
+  firstBounds = {},
+): Plan {
+  const schema = system === 'paxos' ? PaxosConfiguration : MultiPaxosConfiguration;
+  const configuration = schema.parse({ ...firstBounds, ...withDefaultLearners(bounds, commands) });
+  return planCheck(configuration, commands, { given: Object.keys(bounds), isQuick });
+}
+
+/** @param runCheck runs one part of the check, or takes its result from a lock file */
+export async function checkPort(
+  programs: PaxosPrograms,
+  options: PortOptions,
+  runCheck: (check: LockableCheck) => Promise<CheckResult>,
+): Promise<CheckResult> {
+  const limits = createCheckLimits(programs.checkOptions);
+  const run = (plan: Plan, commands: RoleCommands, label: string) =>
+    runCheck(
+      createLockablePaxosCheck({ ...plan, isPort: true }, withLabel({ ...programs, commands }, label)),
+    );
+  const roles = ROLES_BY_SYSTEM[options.system].filter((role) => role in programs.commands);
+  const results: RoleResult[] = [];
+  const isOver = () => results.at(-1)?.report.verdict === 'violated' || limits.getStopReason() !== null;
+
+  for (const role of roles) {
+    if (results.length > 0 && isOver()) break;
+    const commands = { [role]: programs.commands[role] };
+    const plan = planRoles(commands, options);
+    const { report, system } = await run(plan, commands, role);
+    const missingRules = await listMissingRules(report, plan, { ...programs, commands });
+    const { internalProperties } = plan.main.setup;
+    results.push({
+      role,
+      report: options.isStrict ? failOnWarnings(report) : report,
+      system,
+      missingRules,
+      internalProperties: internalProperties[role] ?? [],
+    });
+  }
+  const together = isOver()
+    ? undefined
+    : await run(planTogether(programs.commands, options), programs.commands, 'all roles');
+  const merged = mergeReports(roles, results, together, limits);
+  return options.isStrict ? { ...merged, report: failOnWarnings(merged.report) } : merged;
+}
+
+function planTogether(commands: RoleCommands, options: PortOptions): Plan {
+  const fixesAcceptors = 'quorums' in options.bounds || 'reconfigure' in options.bounds;
+  const plan = planRoles(commands, { ...options, isQuick: true }, fixesAcceptors ? {} : { acceptors: 1 });
+  return { ...plan, leftOut: [], ...(!options.isQuick && { callsPerRole: CALLS_PER_ROLE_TOGETHER }) };
+}
+
+/** Returns undefined unless the role has made progress, which shows that it has the other rules. */
+async function listMissingRules(
+  { verdict, properties }: Report,
+  { runs }: Plan,
+  programs: PaxosPrograms,
+): Promise<string[] | undefined> {
+  const makesProgress = properties.some(
+    (each) => each.name === PROGRESS_PROPERTY && each.verdict === 'holds',
+  );
+  if (verdict !== 'holds' || !makesProgress || !runs) return undefined;
+  return (await probePrograms(programs, runs)).flatMap(({ role, lacks }) =>
+    lacks
+      // Reconfiguration rules out `skip`.
+      .filter((feature) => feature !== 'skips' || !runs.hasChangesAfter)
+      .flatMap((feature) => PLAIN_RULE_BY_FEATURE[role][feature] ?? []),
+  );
+}
+
+/** Puts the name of the role in front of each stage in the progress line. */
+function withLabel(programs: PaxosPrograms, label: string): PaxosPrograms {
+  const { status } = programs.callOptions;
+  const labelled = status && {
+    beginStage: (name: string) => status.beginStage(`${label}: ${name}`),
+    update: (activity: string) => status.update(activity),
+  };
+  return { ...programs, callOptions: { ...programs.callOptions, status: labelled } };
+}
