@@ -26,7 +26,7 @@ const PARTS = [
 
 const FEW_RECOVER = 'a server crashes only while a majority of other servers is not recovering';
 const FOLLOWER_TIMES_OUT =
-  'a follower starts an election if it hears no leader, or ignores its leader because of a rival ballot';
+  'a follower starts an election if it hears no leader, or ignores its leader because of a rival ballot, and a leader does so if it has started its own timer election';
 
 export const ClusterSize = z.literal([3, 4, 5], { error: 'expected 3, 4 or 5' });
 

@@ -9,6 +9,7 @@ import {
   type StepEvent,
 } from '../../../model-check/internal.ts';
 import { getOrAdd } from '../../support/collections.ts';
+import { createHeapError, isHeapNearlyFull } from '../programs/heap.ts';
 import { inferRule } from '../programs/infer-rule.ts';
 import { type AnyMessage, type ExternalResponse, eventToInput } from '../programs/local-state.ts';
 import { ProgramError } from '../programs/protocol-client.ts';
@@ -189,6 +190,7 @@ export class LiveRun implements ServerRun {
   }
 
   private takeStep(actor: string, event: RunEvent, send?: ServerSend): Step {
+    if (isHeapNearlyFull()) throw createHeapError();
     const server = this.cluster.servers.get(actor) as LiveServer;
     const before = this.stateOf(actor);
     const sent = this.catchFailure(actor, event, () => server.take(event));

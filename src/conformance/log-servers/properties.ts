@@ -36,7 +36,7 @@ export const IS_RECOVERING = 'is-recovering';
 /** No state shows this goal, so the recovery marks it as reached. */
 export const NEEDS_TIMEOUT = {
   name: 'needs-timeout',
-  statement: 'The servers recover only after a follower has started an election against a leader.',
+  statement: 'The servers recover only after an election has started although a server leads.',
   isReached: () => false,
 };
 

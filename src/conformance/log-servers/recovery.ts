@@ -41,10 +41,16 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   /** Why the rounds of some walk were cut short, so that the walks do not count as finished. */
   stopReason: StopReason | null = null;
   private readonly limits: CheckLimits;
+  private readonly mayLeaderTimeOut: boolean;
   private onStall: 'fail' | 'warn' | 'ignore';
 
   /** A stall is a warning by default, since the wrapper's timers may be its cause. */
-  constructor(selectedProperties: readonly string[] | undefined, limits: CheckLimits) {
+  constructor(
+    selectedProperties: readonly string[] | undefined,
+    limits: CheckLimits,
+    mayLeaderTimeOut = false,
+  ) {
+    this.mayLeaderTimeOut = mayLeaderTimeOut;
     this.limits = limits;
     if (!selectedProperties) this.onStall = 'warn';
     else this.onStall = selectedProperties.includes(RECOVERS.name) ? 'fail' : 'ignore';
@@ -82,7 +88,7 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     if (run.isOver) return undefined;
     // A deposed leader need not be told so, because the followers that ignore that leader time out.
     const listCandidates = () =>
-      listTimedOut(run, members, [...stalledMoves, ...run.moves.slice(countsFrom)]);
+      listTimedOut(run, members, [...stalledMoves, ...run.moves.slice(countsFrom)], this.mayLeaderTimeOut);
     if (listCandidates().length > 0 && !findStall(listCandidates)) {
       run.reachedGoals.add(NEEDS_TIMEOUT);
       return undefined;

@@ -1,10 +1,10 @@
 /**
- * Finds the followers whose election timer could expire although a connected server believes that it leads.
+ * Finds the servers whose election timer could expire although a connected server believes that it leads.
  * An election repairs almost any stall, so the checker would hide bugs if it fired that timer without such evidence.
  */
 import type { Envelope, Move } from '../../../model-check/internal.ts';
 import { sumOf } from '../../support/collections.ts';
-import { countDecisions, Group } from './group.ts';
+import { countDecisions, Group, listServers } from './group.ts';
 import type { LiveRun } from './live-run.ts';
 import type { ServerEvent } from './protocol.ts';
 
@@ -16,6 +16,7 @@ export function listTimedOut(
   run: LiveRun,
   members: readonly string[],
   stalledMoves: LiveRun['moves'],
+  includesLeaders = false,
 ): string[] {
   const leaders = members.filter((server) => run.stateOf(server).leads);
   if (leaders.length === 0) return [];
@@ -29,8 +30,25 @@ export function listTimedOut(
   return members.filter(
     (server) =>
       run.stateOf(server).timers.includes('election') &&
-      !leaders.some((leader) => leader === server || follows(server, leader)),
+      (leaders.includes(server) ? includesLeaders : !leaders.some((leader) => follows(server, leader))),
   );
+}
+
+/**
+ * Returns whether an idle leader goes without the timer `election`. A leader that lists the timer has then started it,
+ * to retry in a new ballot. Other wrappers list that timer in every state, although no leader would fire it.
+ *
+ * @param run a new run, which this function uses up
+ */
+export function stopsElectionTimer(run: LiveRun): boolean {
+  const servers = listServers(run);
+  const group = new Group(run, servers);
+  const leader = servers[0]!;
+  for (const server of servers) group.act(server, 'start');
+  group.act(leader, 'election');
+  const hasStopped = () => run.moves.some(({ after }) => after.leads && !after.timers.includes('election'));
+  if (!hasStopped() && group.hasLeader) group.act(leader, 'timer');
+  return hasStopped();
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   type StopReason,
 } from '../../../model-check/internal.ts';
 import { formatInteger } from '../../support/words.ts';
+import { HEAP_LIMIT_TEXT } from './heap.ts';
 
 /**
  * Why a check of external programs is incomplete: a reason of the search, or a reason due to the programs.
@@ -27,8 +28,8 @@ export type ConformanceStopReason =
   | { readonly kind: 'large-runs-incomplete'; readonly cause: ConformanceStopReason }
   /** One event of a random walk has caused more messages than Synod can follow. */
   | { readonly kind: 'exchange-limit'; readonly steps: number }
-  /** The messages and logs of one random walk need more memory than Synod allows. */
-  | { readonly kind: 'run-size-limit'; readonly bytes: number }
+  /** The messages and states of one random walk have filled the memory. */
+  | { readonly kind: 'heap-limit' }
   /** The programs have done nothing that a selected property judges. */
   | { readonly kind: 'not-exercised' }
   /** No property is violated, but only because the Raft servers miss a coverage goal. */
@@ -60,8 +61,8 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
       return `${describeConformanceStop(reason.cause)}, before the random walks were finished`;
     case 'exchange-limit':
       return `Synod's limit of ${formatInteger(reason.steps)} deliveries after one event in a long log`;
-    case 'run-size-limit':
-      return `Synod's limit of ${reason.bytes / 2 ** 20} MB for the messages and logs of one walk`;
+    case 'heap-limit':
+      return HEAP_LIMIT_TEXT;
     case 'not-exercised':
       return 'the end of the runs, none of which has exercised a selected property';
     case 'vacuous':

@@ -9,6 +9,7 @@ import {
   type Warning,
 } from '../../../model-check/internal.ts';
 import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
+import { createHeapError, isHeapNearlyFull } from './heap.ts';
 import { createCheckLimits } from './limits.ts';
 import type { AnyEvent, AnyMessage, OpaqueSystem } from './local-state.ts';
 import { warnOfNoRestart } from './no-restart.ts';
@@ -41,12 +42,14 @@ export async function walkPrograms(
   repeatsWalks = true,
 ): Promise<SimulationReport> {
   const abandonment = new AbortController();
+  let isHeapFull = false;
   for (const role of roles) {
     role.prepareForWalks();
     // A program that has hung is no longer called, and would seem to ignore its inputs while a run is shortened.
     role.shouldStop = () => {
-      if (role.isAbandoned) abandonment.abort();
-      return false;
+      isHeapFull ||= isHeapNearlyFull();
+      if (role.isAbandoned || isHeapFull) abandonment.abort();
+      return isHeapFull;
     };
   }
   let forgottenCalls = 0;
@@ -73,6 +76,8 @@ export async function walkPrograms(
     ...options,
     signal: AbortSignal.any([abandonment.signal, ...(signal ? [signal] : [])]),
   });
+  // Calls were left out, so not even a violation can be trusted.
+  if (isHeapFull) throw createHeapError();
   const needsRestarts = system.crashes?.budget && !system.acceptedWarnings?.includes('no-restart');
   const warnings = warnOfNoRestart(needsRestarts ? roles : []);
   const { timeLimit, ...untimed } = { ...options, ...withoutUndefined({ signal }) };

@@ -22,16 +22,19 @@ test('refuses an unknown actor and two programs for one actor', () => {
   expect(() => of('./new', './old')).toThrow('to give one actor another, write a1=COMMAND');
 });
 
-test.each(EXTERNAL_PROGRAM_ROLES)('the help of --%s names an actor of that role', (role) => {
-  const help = checkOptions.find(({ long }) => long === `--${role}`)?.description;
-  const selves = [
-    ...createPaxosSetup(PaxosConfiguration.parse({ learners: 1 })).selves,
-    ...createLogSetup(MultiPaxosConfiguration.parse({ replicas: 1 })).selves,
-    ...raftTopologyOf({}).servers.map((id) => ({ role: 'server', id })),
-  ];
-  const [first] = selves.filter((self) => self.role === role);
-  expect(help).toContain(`use ${first?.id}=<command>`);
-});
+test.each(EXTERNAL_PROGRAM_ROLES.filter((role) => role !== 'roles'))(
+  'the help of --%s names an actor of that role',
+  (role) => {
+    const help = checkOptions.find(({ long }) => long === `--${role}`)?.description;
+    const selves = [
+      ...createPaxosSetup(PaxosConfiguration.parse({ learners: 1 })).selves,
+      ...createLogSetup(MultiPaxosConfiguration.parse({ replicas: 1 })).selves,
+      ...raftTopologyOf({}).servers.map((id) => ({ role: 'server', id })),
+    ];
+    const [first] = selves.filter((self) => self.role === role);
+    expect(help).toContain(`use ${first?.id}=<command>`);
+  },
+);
 
 test('catches a forgetful acceptor that runs next to a correct one', async () => {
   const two = PaxosConfiguration.parse({

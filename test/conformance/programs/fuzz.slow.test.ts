@@ -213,7 +213,9 @@ describe.each<Kind>(['stateless', 'stateful'])('5,000 corrupted responses of a %
       }
       counts.taken += 1;
       // A valid answer has the content of its JSON, and nothing else.
-      const json = JSON.parse(line) as { state?: unknown; send?: object[] };
+      const json = JSON.parse(line, (key, value) =>
+        ['to', 'send'].includes(key) ? (value ?? undefined) : value,
+      ) as { state?: unknown; send?: object[] };
       expect(canonical(answer?.state ?? null), label).toBe(canonical(json.state ?? null));
       expect(answer?.send.length, label).toBe(json.send?.length ?? 0);
       for (const [at, message] of (answer?.send ?? []).entries()) {
