@@ -12,10 +12,10 @@ function exchangesIn(name: string): string[][] {
   const page = readFileSync(join(root, 'docs', name), 'utf8');
   return [...page.matchAll(/```json\n([\s\S]*?)```/g)].map(([, text]) => (text as string).trim().split('\n'));
 }
-const exchanges = exchangesIn('your-own-implementation.md');
+const exchanges = exchangesIn('port-protocol.md');
 
 test.each([
-  ['your-own-implementation.md', [2, 6, 4, 8, 4]],
+  ['port-protocol.md', [2, 6, 4, 8, 4]],
   ['your-own-raft.md', [4]],
 ])('the JSON lines in %s alternate between valid calls and responses', (name, lengths) => {
   const shown = exchangesIn(name);

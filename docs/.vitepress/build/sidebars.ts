@@ -38,7 +38,12 @@ const learn: Section = {
 };
 
 const check: Section = {
-  'Check Paxos code': inDocs('is-my-code-paxos', 'your-own-implementation', 'multi-paxos-server'),
+  'Check Paxos code': inDocs(
+    'is-my-code-paxos',
+    'your-own-implementation',
+    'port-protocol',
+    'multi-paxos-server',
+  ),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft'),
   'Check a design': [
     ...inDocs('first-bug', 'your-own-system', 'liveness', 'warnings', 'low-level-systems'),

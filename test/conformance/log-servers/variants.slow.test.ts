@@ -1,6 +1,7 @@
 /** The guide's advice on leases, batches, snapshots and a single decree, each with a right and a wrong server. */
 import { describe, expect, test } from 'vitest';
 import { assertMultiPaxosSample } from '../../../src/index.ts';
+import { fixturePath } from '../../fixtures.ts';
 import { python, variant } from './servers.ts';
 
 const SAFETY = { properties: ['validity', 'agreement', 'stability'] };
@@ -32,5 +33,23 @@ describe('a server in the shape of a real library', python, () => {
     ['forgets-votes Decree', 'agreement is violated', SAFETY],
   ])('fails with %s: %s', async (words, text, options) => {
     await expect(assertSample(words, options)).rejects.toThrow(text);
+  });
+});
+
+describe('a leader that does not resend a lost proposal', () => {
+  const assertElected = (words: string) =>
+    assertMultiPaxosSample(`node '${fixturePath('programs/elected.mjs')}' ${words}`, {
+      servers: 3,
+      walks: 60,
+      strict: true,
+    });
+
+  test('passes if it then starts its timer election, and the report says so', async () => {
+    const { scope } = await assertElected('retries-by-election');
+    expect(scope?.assumed).toEqual([expect.stringContaining('its own timer election')]);
+  });
+
+  test.each(['never-retries', 'never-retries lists-election'])('fails with %s', async (words) => {
+    await expect(assertElected(words)).rejects.toThrow('no-recovery');
   });
 });

@@ -1,26 +1,16 @@
 /** Synod's own roles pass the runs of servers. Without processes, there is time for many more runs than a check takes. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { fire, plainAcceptor, plainLeader, plainReplicaOf, restart } from '../../../spec/index.ts';
-import { journal } from '../../../spec/multi-paxos/model/journal.ts';
 import type { FixedBounds } from '../../../src/conformance/paxos/runs/cluster.ts';
 import { exchange } from '../../../src/conformance/paxos/runs/exchange.ts';
-import type { ProbedProgram } from '../../../src/conformance/paxos/runs/features.ts';
 import { isRepeatable, NumberedRun } from '../../../src/conformance/paxos/runs/numbered-run.ts';
 import { LONG_OUTAGE, playOutage } from '../../../src/conformance/paxos/runs/outage.ts';
 import type { Players } from '../../../src/conformance/paxos/runs/players.ts';
 import { Processes } from '../../../src/conformance/paxos/runs/processes.ts';
 import { createCheckLimits, DEFAULT_CALL_LIMITS } from '../../../src/conformance/programs/limits.ts';
 import { budget } from '../../budget.ts';
+import { createPlayers, PLAIN_ROLES, withPrograms } from './exported-roles.ts';
 
 const RUNS = budget({ ci: 25, night: 600 });
-const PLAIN_ROLES = { 'log-acceptor': plainAcceptor, leader: plainLeader, replica: plainReplicaOf(journal) };
-const lacks = ['reads', 'snapshots', 'heartbeats', 'resends'];
-const PLAIN_PROGRAM = {
-  command: '',
-  hello: { restart: true },
-  lacks,
-  failsOn: lacks,
-} as unknown as ProbedProgram;
 const BOUNDS: FixedBounds[] = [
   {},
   {},
@@ -29,37 +19,32 @@ const BOUNDS: FixedBounds[] = [
   { acceptors: 5, leaders: 4 },
 ];
 
+const probing = createPlayers(PLAIN_ROLES);
 const plainPlayers: Players = {
-  beginRun() {},
-  createPlayer(_command, self) {
-    const role = PLAIN_ROLES[self.role as 'replica'];
-    let state = role.initial;
-    return (event) => {
-      const outcome =
-        event.type === 'crash'
-          ? { state: restart(role, state), send: [] }
-          : fire(role, { ...self, nacks: true } as never, state, event as never);
-      state = outcome.state;
-      return { send: outcome.send, log: self.role === 'replica' ? state : undefined };
-    };
-  },
+  beginRun: (cluster) => probing.beginRun(cluster),
+  createPlayer: (command, self) => probing.createPlayer(command, self),
 };
 
 test.each([[[]], [['log-acceptor']], [['leader']], [['replica']], [Object.keys(PLAIN_ROLES)]])(
   'no run fails with the plain roles %j among the full ones',
   async (roles: string[]) => {
     for (let number = 0; number < RUNS; number++) {
-      const { run, violation } = await new NumberedRun(/* seed */ 1, number, {
-        isLog: true,
-        servers: { skips: number % 2 === 1 },
-        fixed: BOUNDS[number % BOUNDS.length] as FixedBounds,
-        learners: 1,
-        hasElection: number % 3 === 0,
-        hasChangesAfter: false,
-        properties: undefined,
-        assignPrograms: ({ selves }) =>
-          new Map(selves.filter(({ role }) => roles.includes(role)).map(({ id }) => [id, PLAIN_PROGRAM])),
-      }).play(plainPlayers);
+      const { run, violation } = await new NumberedRun(
+        /* seed */ 1,
+        number,
+        withPrograms(
+          {
+            isLog: true,
+            servers: { skips: number % 2 === 1 },
+            fixed: BOUNDS[number % BOUNDS.length] as FixedBounds,
+            learners: 1,
+            hasElection: number % 3 === 0,
+            hasChangesAfter: false,
+          },
+          probing,
+          roles,
+        ),
+      ).play(plainPlayers);
       expect.soft(violation?.message, `run ${number}`).toBeUndefined();
       expect(run.ledger.chosenUpTo).toBeGreaterThan(2);
     }
@@ -70,17 +55,18 @@ describe('a long log', () => {
   const play = (players: Players, role: string) =>
     playOutage(
       players,
-      {
-        isLog: true,
-        servers: { skips: false },
-        fixed: {},
-        learners: 1,
-        hasElection: false,
-        hasChangesAfter: false,
-        properties: undefined,
-        assignPrograms: ({ selves }) =>
-          new Map(selves.filter((self) => self.role === role).map(({ id }) => [id, PLAIN_PROGRAM])),
-      },
+      withPrograms(
+        {
+          isLog: true,
+          servers: { skips: false },
+          fixed: {},
+          learners: 1,
+          hasElection: false,
+          hasChangesAfter: false,
+        },
+        probing,
+        [role],
+      ),
       { ...LONG_OUTAGE, slots: 50 },
     );
 

@@ -1,0 +1,200 @@
+/** `--roles`, and what a faithful port may rely on. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { budget } from '../../budget.ts';
+import { command, refusal, report, start, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
+import { needsTool } from '../../needs.ts';
+import { reference } from './reference.ts';
+
+const SMALL = { paxos: ['--quick'], 'multi-paxos': ['--quick', '--slots', '1'] };
+const verdictsOf = ({
+  roles = [],
+}: {
+  roles?: { role: string; verdict?: string | undefined }[] | undefined;
+}) => Object.fromEntries(roles.map(({ role, verdict }) => [role, verdict]));
+
+describe.each(['paxos', 'multi-paxos'] as const)('%s --roles', (system) => {
+  const check = (program: string, ...options: string[]) =>
+    synod('check', system, '--strict', '--roles', program, ...options);
+
+  test('passes the exported roles, and presents no other feature as a gap', async () => {
+    const junit = join(temporaryFolder(), 'junit.xml');
+    const { status, stdout } = await check(
+      reference(),
+      ...budget({ ci: SMALL[system], night: [] }),
+      '--junit',
+      junit,
+    );
+    expect(status, stdout).toBe(0);
+    expect(stdout.match(/^✓ \w+ +holds, and has every rule$/gm)).toHaveLength(3);
+    expect(stdout).toMatch(/The program has every rule of the plain roles\.\n$/);
+    expect(stdout).not.toMatch(/snapshots|heartbeats|changes of the acceptors/);
+    expect(readFileSync(junit, 'utf8')).toMatch(
+      /failures="0" errors="0".*name="the acceptor" time="0.000"\/>/s,
+    );
+  });
+
+  test('names a missing rule, which does not fail the check', async () => {
+    const { status, stdout } = await check(reference('no-nacks'), ...SMALL[system]);
+    expect(status).toBe(0);
+    expect(stdout).toMatch(/acceptor +holds, and lacks the rule nack\n.*The program lacks rules/s);
+  });
+
+  test('finds that the Python examples have every rule', needsTool('python3'), async () => {
+    const { stdout } = await check(
+      'python3 -B examples/python/roles.py',
+      ...budget({ ci: SMALL[system], night: [] }),
+    );
+    expect(stdout).toContain('The program has every rule of the plain roles.');
+  });
+});
+
+describe('--roles', () => {
+  test('names the role at fault, does not claim the later roles, and replays the run', async () => {
+    const junit = join(temporaryFolder(), 'junit.xml');
+    const found = await report('paxos', '--roles', reference('own-value'), '--quick', '--junit', junit);
+    expect(verdictsOf(found)).toEqual({ acceptor: 'holds', proposer: 'violated', learner: undefined });
+    expect(readFileSync(junit, 'utf8')).toMatch(
+      /name="the proposer"[^>]*><failure .*name="the learner"[^>]*><skipped /s,
+    );
+    const saved = temporaryFile('report.json', found);
+    expect((await synod('replay', saved, '--roles', reference('own-value'))).status).toBe(1);
+    expect((await synod('replay', saved, '--roles', reference())).status).toBe(2);
+  });
+
+  test('reuses a lock file, until a response of one role changes', async () => {
+    const lock = join(temporaryFolder(), 'port.lock');
+    const check = (...changes: string[]) =>
+      report('paxos', '--roles', reference(...changes), '--quick', '--lock', lock);
+    expect((await check()).verdict).toBe('holds');
+    expect(await check()).toMatchObject({
+      verdict: 'holds',
+      lock: { unchanged: true },
+      roles: { length: 3 },
+    });
+    const changed = await check('believes-one-vote');
+    expect(changed).toMatchObject({ verdict: 'violated', lock: { unchanged: false } });
+    expect(verdictsOf(changed)['learner']).toBe('violated');
+  });
+
+  test('is incomplete if the time ends before the last role', async () => {
+    const { status, stdout } = await synod('check', 'paxos', '--roles', reference(), '--time-limit', '0.5');
+    expect([status, stdout.includes('every rule of the plain roles')]).toEqual([3, false]);
+    expect(stdout).toMatch(/learner +not checked/);
+  });
+
+  test('accepts a property that judges only one role', async () => {
+    const found = await report('paxos', '--roles', reference(), '--quick', '--property', 'keeps-promises');
+    expect(found.verdict).toBe('holds');
+    expect(found.roles?.map(({ missingRules }) => missingRules)).toEqual([undefined, undefined, undefined]);
+  });
+
+  test.each([
+    [['paxos', '--roles', 'x', '--acceptor', 'y'], 'cannot be combined with --acceptor'],
+    [['paxos', '--roles', 'a1=x'], 'expected one command for all actors'],
+    [['raft', '--roles', 'x'], 'requires the system paxos or multi-paxos'],
+  ])('refuses %j', async (args, message) => {
+    expect(refusal(await synod('check', ...args))).toContain(message);
+  });
+});
+
+describe('a learner that sends nothing without recipients', () => {
+  test.each([
+    ['believes-one-vote', [], 'learned-is-chosen'],
+    ['ignores-decisions', [], 'makes-progress'],
+    ['ignores-decisions', ['--acceptors', '1'], 'makes-progress'],
+  ])('is caught with the mistake %s %j', async (mistake, bounds, property) => {
+    const found = await report('paxos', '--learner', reference(mistake), '--quick', ...bounds);
+    expect(found.counterexample?.property).toBe(property);
+  });
+
+  test('has no difference from the specification', async () => {
+    const { status, stdout } = await synod(
+      'diff',
+      '--learner',
+      reference(),
+      '--learners',
+      '2',
+      '--learning',
+      'distinguished',
+    );
+    expect(status, stdout).toBe(0);
+    expect(stdout).not.toContain('the program sends');
+  });
+});
+
+describe('a disk that damages values', () => {
+  const disks = ['length-in-chars', 'splits-at-space', 'splits-at-comma', 'drops-quotes', 'reads-one-line'];
+  const roles = [
+    ['paxos', '--acceptor'],
+    ['paxos', '--learner'],
+    ['multi-paxos', '--acceptor'],
+    ['multi-paxos', '--replica'],
+  ] as const;
+  const cases = disks.flatMap((disk, index) =>
+    budget({ ci: [roles[index % roles.length]!], night: [...roles] }).map((role) => [disk, ...role] as const),
+  );
+
+  test.each(cases)('%s fails %s %s, with both values in the cause', async (disk, system, role) => {
+    const bounds = system === 'paxos' ? [] : ['--slots', '1'];
+    const found = await report(system, role, reference(disk), ...bounds, '--quick', '--walks', '200');
+    expect(found.guiltyAnswers?.answers[0]?.text).toMatch(
+      /restarts.*, "[^"]*, \\"Zoë's\\" 李\\r\\n", and not/s,
+    );
+  });
+});
+
+test.each(['nulls', 'byte-order-mark'])('ordinary output is accepted: %s', async (style) => {
+  expect((await report('paxos', '--acceptor', reference(style), '--quick')).verdict).toBe('holds');
+});
+
+test('a replica that asks after its last decided slot gets that cause', async () => {
+  const found = await report(
+    'multi-paxos',
+    '--replica',
+    reference('asks-after-last-decided'),
+    '--slots',
+    '1',
+  );
+  expect(found.guiltyAnswers?.answers[0]?.text).toContain('the last one that it has applied');
+});
+
+describe('messages that never end', () => {
+  const checkInSmallHeap = (...args: string[]) =>
+    start([command[0], '--max-old-space-size=200', ...command.slice(1), 'check', 'multi-paxos', ...args])
+      .ended;
+
+  test('are a violation if a leader fills the log', async () => {
+    const { status, stdout } = await checkInSmallHeap(
+      '--leader',
+      reference('fills-forever'),
+      '--slots',
+      '1',
+      '--quick',
+    );
+    expect([status, stdout]).toEqual([1, expect.stringContaining('the messages never end')]);
+  });
+
+  test('end the check of a server before the heap is full', async () => {
+    const server = temporaryFile(
+      'server.mjs',
+      `import { createInterface } from 'node:readline';
+      for await (const line of createInterface({ input: process.stdin })) {
+        const { id, type } = JSON.parse(line);
+        const send = type === 'step' ? [{ to: ['s1', 's2', 's3'], padding: 'x'.repeat(500_000) }] : [];
+        const response = type === 'hello' ? { protocol: 1, kind: 'stateful' } : { send, decided: [], timers: ['election'] };
+        console.log(JSON.stringify({ id, ...response }));
+      }`,
+    );
+    const { status, stderr } = await checkInSmallHeap(
+      '--server',
+      `node ${server}`,
+      '--servers',
+      '3',
+      '--workers',
+      '1',
+    );
+    expect([status, stderr]).toEqual([3, expect.stringContaining("Node's limit on memory")]);
+  });
+});
