@@ -121,24 +121,28 @@ test.each([
   expect(child.signalCode).toBe(signal);
 });
 
-test('SIGTERM during a slow handler still saves the checkpoint', async () => {
-  const design = temporaryFile(
-    'slow.mjs',
+/** Writes a design whose handler sends SIGTERM once, and then takes this long to return. */
+const writeSignallingDesign = (delayMs: number) =>
+  temporaryFile(
+    'counts.mjs',
     `let isSent = false;
     function transition(state) {
       if (state === 2 && !isSent) {
         isSent = process.kill(process.pid, 'SIGTERM');
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4000);
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${delayMs});
       }
       return { rule: 'count', state: state + 1, send: [] };
     }
     export default {
-      name: 'slow',
+      name: 'counts',
       covers: [],
       actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'count' }], transition }],
       properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
     };`,
   );
+
+test('SIGTERM during a slow handler still saves the checkpoint', async () => {
+  const design = writeSignallingDesign(4000);
   const checkpoint = join(temporaryFolder(), 'checkpoint');
   const check = (...options: string[]) => spawnSynod(['check', design, '--workers', '1', ...options]);
   const [saving, other] = await Promise.all([check('--checkpoint', checkpoint), check()]);
@@ -161,20 +165,7 @@ test.each([
       }
     };`,
   );
-  const design = temporaryFile(
-    'counts.mjs',
-    `let isSent = false;
-    function transition(state) {
-      if (state === 2 && !isSent) isSent = process.kill(process.pid, 'SIGTERM');
-      return { rule: 'count', state: state + 1, send: [] };
-    }
-    export default {
-      name: 'counts',
-      covers: [],
-      actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'count' }], transition }],
-      properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
-    };`,
-  );
+  const design = writeSignallingDesign(0);
   const [node, ...entry] = command;
   const { ended } = start([node, '--require', otherNode, ...entry, 'check', design, '--workers', '1']);
   expect(await ended).toMatchObject({

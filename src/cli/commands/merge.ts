@@ -3,8 +3,8 @@ import { formatReportLines } from '../../report/print.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { InputError, parseInput } from '../../support/input-error.ts';
 import { readJsonLines } from '../../support/read-input.ts';
+import { EXIT_STATUS_BY_VERDICT } from '../exit-status.ts';
 import { placeInFile } from '../files.ts';
-import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import { rebuildReportedSystem } from './replay.ts';
 
 /**

@@ -22,9 +22,9 @@ import { createRaftWalkRecorder } from '../../traces/raft/walks.ts';
 import { openTrace } from '../../traces/read.ts';
 import type { TraceReport } from '../../traces/report.ts';
 import { createTraceRecorder } from '../../traces/walks.ts';
+import { EXIT_STATUS_BY_VERDICT } from '../exit-status.ts';
 import { placeInFile, writeOutputFile } from '../files.ts';
 import { loadRequestedSystem } from '../load-system.ts';
-import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import { parseCountText } from '../quantities.ts';
 import { buildCheckRequest } from '../request.ts';
 

@@ -17,10 +17,10 @@ import {
 } from '../../report/junit.ts';
 import { getSummaryBudgetBytes, renderTextSummary } from '../../report/markdown.ts';
 import { print, printJson } from '../../report/terminal.ts';
+import { EXIT_STATUS_BY_VERDICT } from '../exit-status.ts';
 import { appendToOutputFile, writeOutputFile } from '../files.ts';
 import { type LoadedSystem, loadRequestedSystem } from '../load-system.ts';
 import { loadDesign, withModuleErrors } from '../module.ts';
-import { EXIT_STATUS_BY_VERDICT } from '../output.ts';
 import type { CheckRequest } from '../request.ts';
 import { runSearch } from './check.ts';
 

@@ -8,7 +8,7 @@ import { probePrograms, takeLargeRuns } from './large-runs.ts';
 import type { Plan } from './plan.ts';
 import { checksLabels, type PaxosPrograms, type Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
-import { checkPlan, describeSample, isStillLeftOut, isUnsupported, programsIn } from './suite.ts';
+import { areStillLeftOut, checkPlan, describeSample, programsIn } from './suite.ts';
 
 /** Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. */
 export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
@@ -50,10 +50,8 @@ async function confirmLock(
   const confirmation = await confirmSearches(lock, [main, ...further], programs);
   if (!confirmation || !runs) return confirmation;
   const probed = await probePrograms(programs, runs);
-  for (const [index, scenario] of further.entries()) {
-    if (lock.tables[index + 1]?.length !== 0 || isUnsupported(scenario, probed)) continue;
-    if (!(await isStillLeftOut(scenario, programs, lock.report.covers))) return undefined;
-  }
+  const leftOut = further.filter((_, index) => lock.tables[index + 1]?.length === 0);
+  if (!(await areStillLeftOut(leftOut, programs, probed, lock.report.covers))) return undefined;
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
   const lines = describeScope(describeSample(probed, sample, plan));
   const { covers } = lock.report;

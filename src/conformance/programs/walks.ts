@@ -78,13 +78,13 @@ export async function walkPrograms(
   });
   // Calls were left out, so not even a violation can be trusted.
   if (isHeapFull) throw createHeapError();
-  const needsRestarts = system.crashes?.budget && !system.acceptedWarnings?.includes('no-restart');
-  const warnings = warnOfNoRestart(needsRestarts ? roles : []);
+  const isWanted = ({ name }: Warning) => !system.acceptedWarnings?.includes(name);
+  const warnings = warnOfNoRestart(system.crashes?.budget ? roles : []);
   const { timeLimit, ...untimed } = { ...options, ...withoutUndefined({ signal }) };
   const needsRepetition = !options.episodes && (repeatsWalks || report.counterexample);
   const limits = withoutUndefined({ signal, timeLimit: timeLimit && REPETITION_SECONDS });
   const finding = needsRepetition && (await repeatUniformWalks(report, roles, limits));
-  if (!finding) return withWalkWarnings(report, warnings);
+  if (!finding) return withWalkWarnings(report, warnings.filter(isWanted));
 
   // If the finding has replaced a recorded response, the same walks now lead to that finding.
   const again = await walk({
@@ -99,8 +99,8 @@ export async function walkPrograms(
   const isConclusive = again.stopped.length === 0 || again.counterexample?.property === WELL_BEHAVED_PROPERTY;
   warnings.push({ name: 'unrepeated-walk', text: finding });
   return isConclusive
-    ? withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, warnings)
-    : { ...report, namedWarnings: [...(report.namedWarnings ?? []), ...warnings] };
+    ? withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, warnings.filter(isWanted))
+    : addWalkWarnings(report, warnings.filter(isWanted));
 }
 
 /** Repeats calls in a new process, and describes the first response that differs. */
@@ -126,7 +126,11 @@ async function repeatUniformWalks(
 
 /** Adds warnings to a report that has no violation. */
 export function withWalkWarnings(report: SimulationReport, added: readonly Warning[]): SimulationReport {
-  if (report.counterexample || added.length === 0) return report;
+  return report.counterexample ? report : addWalkWarnings(report, added);
+}
+
+function addWalkWarnings(report: SimulationReport, added: readonly Warning[]): SimulationReport {
+  if (added.length === 0) return report;
   return {
     ...report,
     namedWarnings: uniqueBy([...(report.namedWarnings ?? []), ...added], ({ text }) => text),

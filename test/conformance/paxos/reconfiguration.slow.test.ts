@@ -7,9 +7,11 @@ import { probePrograms } from '../../../src/conformance/paxos/large-runs.ts';
 import { NumberedRun } from '../../../src/conformance/paxos/runs/numbered-run.ts';
 import type { Processes } from '../../../src/conformance/paxos/runs/processes.ts';
 import { DEFAULT_CALL_LIMITS } from '../../../src/conformance/programs/limits.ts';
+import { assertRoles } from '../../../src/index.ts';
 import { budget } from '../../budget.ts';
 import { report } from '../../cli/run.ts';
 import { fixturePath } from '../../fixtures.ts';
+import type { Any } from '../../model-check/untyped.ts';
 import { createPlayers, FULL_ROLES, withPrograms } from './exported-roles.ts';
 
 const RUNS = budget({ ci: 40, night: 300 });
@@ -88,3 +90,20 @@ test('the report says that only the first search changes the acceptors', async (
   expect(verdict).toBe('holds');
   expect(scope?.notChecked.join()).toContain('changes of the acceptors outside the first search');
 });
+
+test.each([
+  [{}, true],
+  [{ reconfigure: 'a2', window: 1, learning: 'distinguished', commands: 1 }, false],
+] as const)(
+  "with the bounds %j, a replica has Synod's leader among its peers: %s",
+  async (bounds, isPeer) => {
+    const peers = new Set<string>();
+    function initial(self: Any) {
+      for (const id of self.peers) peers.add(id);
+      return FULL_ROLES.replica.initial(self);
+    }
+    const options = { quick: true, walks: 2, bounds: { acceptors: 1, ...bounds } };
+    await assertRoles('multi-paxos', { replica: { ...FULL_ROLES.replica, initial } as Any }, options);
+    expect(peers.has('p1')).toBe(isPeer);
+  },
+);

@@ -35,6 +35,15 @@ export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
   };
 }
 
+/** Returns whether a replica's `ask` would have made its leader skip a slot that the replica lacks. */
+export function hasUnsafeAsk({ steps, settings: { cluster } }: PortRun): boolean {
+  return steps.some(({ send, log }) =>
+    selectByType(send, 'ask').some(
+      ({ after, to }) => after > (log?.applied ?? 0) && to.some((id) => cluster.proposers.includes(id)),
+    ),
+  );
+}
+
 /** Returns the properties that have had something to judge in a run. The duty of one role needs a program in that role. */
 export function listExercised(run: PortRun): string[] {
   const {
