@@ -10,7 +10,7 @@ const CURRENT_NAMES = { readings: 'jointSteps', situations: 'coverageGoals', tel
 /**
  * Records the values that `addFormerNames` gave to the former names. If a former name later has a different
  * value, the user has overridden it. An object spread copies symbol keys, so this also works for a copy of
- * the system. spec/shared/former-names.ts uses the same key.
+ * the system. spec/shared/compatibility.ts uses the same key.
  */
 const ADDED_ALIASES = Symbol.for('synod.addedAliases');
 

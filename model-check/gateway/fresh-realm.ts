@@ -17,9 +17,9 @@ import { toPlainSystem, wrapSystem } from './wrap-system.ts';
  * order matters because a recorded call names its function by index.
  */
 interface CallRecording {
-  /** The names of the properties that were checked. */
+  /** The names of the properties and of the coverage goals that were checked. */
   readonly properties: readonly string[];
-  readonly hasCoverageGoals: boolean;
+  readonly coverageGoals: readonly string[];
   readonly calls: readonly RecordedCall[];
 }
 
@@ -116,7 +116,7 @@ export async function verifyPurity(
   if (calls.length > 0)
     recordings?.searches.push({
       properties: properties.map(({ name }) => name),
-      hasCoverageGoals: coverageGoals.length > 0,
+      coverageGoals: coverageGoals.map(({ name }) => name),
       calls,
     });
   return true;
@@ -138,13 +138,13 @@ export async function repeatInFreshRealm(
 /** Runs in the fresh realm: returns the call log that can repeat the calls of a recording. */
 export function prepareRepetition<S, M extends Envelope, E>(
   original: System<S, M, E>,
-  { properties: names, hasCoverageGoals }: CallRecording,
+  { properties: names, coverageGoals: goalNames }: CallRecording,
 ): Pick<CallLog, 'describeCall' | 'respondsAsRecorded'> {
   // The initial states are not needed to repeat calls, and copying many of them takes long.
   const { coverageGoals = [], initials: _, ...system } = toPlainSystem(original);
   const properties = names.map(
     (name) => system.properties.find((property) => property.name === name) as Property<S, M, E>,
   );
-  return wrapSystem({ ...system, properties, coverageGoals: hasCoverageGoals ? coverageGoals : [] }).gateway
-    .callLog;
+  const goals = coverageGoals.filter(({ name }) => goalNames.includes(name));
+  return wrapSystem({ ...system, properties, coverageGoals: goals }).gateway.callLog;
 }

@@ -13,7 +13,7 @@ import {
   proposer,
 } from '../proposer.ts';
 import { actorOf, type Role } from '../role.ts';
-import { addFormerNames } from '../shared/former-names.ts';
+import { keepCompatible } from '../shared/compatibility.ts';
 import { createRenamingSymmetries, neighbourSwaps, quorumSymmetries } from '../shared/symmetry.ts';
 import { announcesTo, PaxosConfiguration, type Topology, topologyOf } from './configuration.ts';
 import { describePaxosCoverage, findIdlePaxosRules, listPaxosCoverage } from './coverage.ts';
@@ -81,7 +81,7 @@ export function paxos(
     describe: describePaxosStep,
     show,
   };
-  return addFormerNames(
+  return keepCompatible(
     configuration.distinguishedProposer ? withDistinguishedProposer(system, topology) : system,
   );
 }

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Fact, Local, LocalStep, System } from '../../../model-check/index.ts';
 import { parse } from '../../parse.ts';
 import { clause, notApplicableUnless, viewsOf } from '../../shared/clause.ts';
-import { addFormerNames } from '../../shared/former-names.ts';
+import { keepCompatible } from '../../shared/compatibility.ts';
 import { countSchema, numberedNames, plural } from '../../single-decree/configuration.ts';
 import { NETWORK_COVERAGE } from '../../single-decree/coverage.ts';
 import {
@@ -108,7 +108,7 @@ export function buildLocks(configuration: LocksConfiguration, rules: LockRules):
     ({ state }: Local<State, Message>) => (state as ClientState).token,
   );
 
-  return addFormerNames({
+  return keepCompatible({
     name: 'locks',
     bounds: configuration,
     covers: [

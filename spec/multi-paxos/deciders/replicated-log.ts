@@ -10,7 +10,7 @@ import { parse } from '../../parse.ts';
 import type { Value } from '../../proposal.ts';
 import { actorOf } from '../../role.ts';
 import { clause, notApplicableUnless, predicate } from '../../shared/clause.ts';
-import { addFormerNames } from '../../shared/former-names.ts';
+import { keepCompatible } from '../../shared/compatibility.ts';
 import { createRenamingSymmetries, neighbourSwaps } from '../../shared/symmetry.ts';
 import { countSchema, plural } from '../../single-decree/configuration.ts';
 import { describeCrashCoverage, keepIdleReasons, NETWORK_COVERAGE } from '../../single-decree/coverage.ts';
@@ -119,7 +119,7 @@ export function replicatedLog(
   const context = { quorums: decider.quorums, announcesTo: [], replies: false, peers: [], acceptors: [] };
   const replicas = topology.replicas.map((id): DeciderActor => actorOf(replica, { id, ...context }));
   const mayCrash = unrepaired ? deciderActors : [...deciderActors, ...replicas];
-  return addFormerNames({
+  return keepCompatible({
     name: 'replicated-log',
     bounds: configuration,
     covers: describeCoverage(configuration, topology, decider),

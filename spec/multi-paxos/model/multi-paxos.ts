@@ -7,7 +7,7 @@ import type { Actor, JointStep, System } from '../../../model-check/index.ts';
 import type { ActorId, Ballot } from '../../ballot.ts';
 import { parse } from '../../parse.ts';
 import { actorOf, type Role } from '../../role.ts';
-import { addFormerNames } from '../../shared/former-names.ts';
+import { keepCompatible } from '../../shared/compatibility.ts';
 import { createRenamingSymmetries, neighbourSwaps, quorumSymmetries } from '../../shared/symmetry.ts';
 import type { Slot } from '../entry.ts';
 import { logAcceptor } from '../full/acceptor.ts';
@@ -85,7 +85,7 @@ export function multiPaxos(
   const topology = customTopology ?? logTopologyOf(configuration);
   const facts = logFactsOf(topology);
   const { crashes, nacks } = configuration;
-  return addFormerNames({
+  return keepCompatible({
     name: 'multi-paxos',
     bounds: configuration,
     covers: logCoverage(configuration, topology),

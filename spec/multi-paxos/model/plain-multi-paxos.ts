@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { ActorId } from '../../ballot.ts';
 import { parse } from '../../parse.ts';
 import { actorOf } from '../../role.ts';
-import { addFormerNames } from '../../shared/former-names.ts';
+import { keepCompatible } from '../../shared/compatibility.ts';
 import { createRenamingSymmetries, quorumSymmetries } from '../../shared/symmetry.ts';
 import { countSchema } from '../../single-decree/configuration.ts';
 import { plainAcceptor } from '../plain/acceptor.ts';
@@ -110,7 +110,7 @@ export function plainMultiPaxos(
   const idleRules = Object.entries(logIdleRules(configuration, topology));
   if (!skip) idleRules.push(['skip', 'no leader receives the catch-up requests of a replica']);
   const propertyNames = skip ? [...PROPERTIES, ...WINDOW_PROPERTIES] : PROPERTIES;
-  return addFormerNames({
+  return keepCompatible({
     name: 'plain-multi-paxos',
     bounds,
     covers: [

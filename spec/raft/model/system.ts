@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { JointStep, Permutation, System } from '../../../model-check/index.ts';
 import type { ActorId } from '../../ballot.ts';
 import { actorOf } from '../../role.ts';
-import { addFormerNames } from '../../shared/former-names.ts';
+import { keepCompatible } from '../../shared/compatibility.ts';
 import { createRenamingSymmetries } from '../../shared/symmetry.ts';
 import { sent } from '../../single-decree/facts.ts';
 import { lastOf } from '../log.ts';
@@ -34,7 +34,7 @@ export function raft(
   const { servers, crashes, queries } = topology;
   const facts = raftFactsOf(topology);
   const extensions = extensionCoverage(topology);
-  return addFormerNames({
+  return keepCompatible({
     name: 'raft',
     bounds: RaftConfiguration.parse(configuration),
     covers: [...describeRaftCoverage(topology), ...extensions.covers],
