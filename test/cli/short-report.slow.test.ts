@@ -17,7 +17,7 @@ describe('a report', () => {
       expect(verbose).toContain(part);
       expect(short).not.toContain(part);
     }
-    expect(short).toContain('\nchecked: validity, agreement, and 10 lemmas; 4 not applicable');
+    expect(short).toContain('\nchecked: validity, agreement, and 11 lemmas; 4 not applicable');
     expect(short.slice(short.indexOf('✓ holds in'))).toBe(verbose.slice(verbose.indexOf('✓ holds in')));
   });
 
