@@ -32,10 +32,11 @@ export function wouldCoveringPay<S, M extends Envelope, E>(
   // The covering search explores all renamings of a core, so it must make up for the symmetry.
   const maxCores = frontier / (minStatesPerCore * (symmetry?.order ?? 1));
   const cores = new TupleInterner(fields.count);
-  search.forEachState(search.depth, /* onlyExpanded */ false, (locals) => {
-    if (cores.size > maxCores) return;
+  const addCore = (locals: Int32Array) => {
     for (const field of channels) locals[field] = 0;
     cores.id(locals);
-  });
-  return cores.size <= maxCores;
+  };
+  const hasTooManyCores = () => cores.size > maxCores;
+  search.forEachState(search.depth, /* onlyExpanded */ false, addCore, hasTooManyCores);
+  return !hasTooManyCores();
 }

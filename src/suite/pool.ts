@@ -7,11 +7,10 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { Progress, Report } from '../../model-check/index.ts';
 import { resolveWorkerScript } from '../workers/file.ts';
-import type { SuiteEntry } from './entry.ts';
 import type { StatementVerdict } from './statement.ts';
+import { type SuiteTask, TaskQueue } from './task-queue.ts';
 
-/** One unit of work for a worker: an entry to check, or the name of a statement to check. */
-export type SuiteTask = SuiteEntry | { readonly statement: string };
+export type { SuiteTask };
 
 /**
  * A message from a worker about its current task. Any number of `progress` messages are followed by one final
@@ -24,8 +23,8 @@ export type SuiteWorkerMessage =
   | { readonly kind: 'error'; readonly message: string };
 
 /**
- * Runs tasks on worker threads, with at most one thread for each core. Tasks start in the given order, but
- * may finish in any order. If the signal aborts, the workers are terminated and the function returns
+ * Runs tasks on worker threads, with at most one thread for each core. Tasks start roughly in the given order
+ * (see `TaskQueue`), and may finish in any order. If the signal aborts, the workers are terminated and the function returns
  * normally.
  *
  * @param onMessage is called for each message of a worker, as soon as the message arrives
@@ -35,14 +34,16 @@ export async function runSuiteTasks<T extends SuiteTask>(
   signal: AbortSignal,
   onMessage: (task: T, message: SuiteWorkerMessage) => void,
 ): Promise<void> {
-  const queue = [...tasks];
+  const queue = new TaskQueue(tasks);
   const threadCount = Math.max(1, Math.min(availableParallelism(), tasks.length));
-  await Promise.all(Array.from({ length: threadCount }, () => runWorker(queue, signal, onMessage)));
+  await Promise.all(
+    Array.from({ length: threadCount }, (_, index) => runWorker(() => queue.take(index), signal, onMessage)),
+  );
 }
 
-/** Starts one worker, and gives it one task at a time from the shared queue until the queue is empty. */
+/** Starts one worker, and gives it one task at a time until no task is left. */
 async function runWorker<T extends SuiteTask>(
-  queue: T[],
+  takeTask: () => T | undefined,
   signal: AbortSignal,
   onMessage: (task: T, message: SuiteWorkerMessage) => void,
 ): Promise<void> {
@@ -50,14 +51,14 @@ async function runWorker<T extends SuiteTask>(
   try {
     // The iterator ends if the worker exits, and throws if the worker fails or the signal aborts.
     const messages = on(worker, 'message', { signal, close: ['exit'] });
-    let task = queue.shift();
+    let task = takeTask();
     if (!task) return;
     worker.postMessage(task);
 
     for await (const [message] of messages as AsyncIterable<[SuiteWorkerMessage]>) {
       onMessage(task, message);
       if (message.kind === 'progress') continue;
-      task = queue.shift();
+      task = takeTask();
       if (!task) return;
       worker.postMessage(task);
     }
