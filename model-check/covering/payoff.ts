@@ -23,7 +23,7 @@ export function wouldCoveringPay<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   { minCoveringStates, minStatesPerCore, minFrontierShare }: Tuning,
 ): boolean {
-  const { fields, observers, size, frontier, symmetry, tally } = search;
+  const { fields, observers, size, frontier, symmetry, tally, layout, queue, levels, depth } = search;
   // The covering search explores receive-only actors too, and it is not known how much deriving them saves.
   if (size < minCoveringStates || frontier < minFrontierShare * size || tally) return false;
   const channels = observers.flatMap((table, index) =>
@@ -31,12 +31,17 @@ export function wouldCoveringPay<S, M extends Envelope, E>(
   );
   // The covering search explores all renamings of a core, so it must make up for the symmetry.
   const maxCores = frontier / (minStatesPerCore * (symmetry?.order ?? 1));
-  const cores = new TupleInterner(fields.count);
-  const addCore = (locals: Int32Array) => {
-    for (const field of channels) locals[field] = 0;
-    cores.id(locals);
-  };
-  const hasTooManyCores = () => cores.size > maxCores;
-  search.forEachState(search.depth, /* onlyExpanded */ false, addCore, hasTooManyCores);
-  return !hasTooManyCores();
+  // A state's core is its queue record without the bits of the channels, and without the last word, which is a note.
+  const coreBits = new Int32Array(queue.recordWords);
+  for (const [bit, field] of layout.bitFields.entries())
+    if (!channels.includes(field)) coreBits[bit >> 5]! |= 1 << (bit & 31);
+  const cores = new TupleInterner(queue.recordWords);
+  const record = new Int32Array(queue.recordWords);
+  const end = levels[depth + 1] ?? size;
+  for (let index = levels[depth] ?? end; index < end && cores.size <= maxCores; index++) {
+    queue.read(index, record);
+    for (let word = 0; word < record.length; word++) record[word]! &= coreBits[word] as number;
+    cores.id(record);
+  }
+  return cores.size <= maxCores;
 }

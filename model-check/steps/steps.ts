@@ -5,6 +5,7 @@ import { PairTable } from '../containers/pair-table.ts';
 import { bindForInterning } from '../gateway/gateway.ts';
 import { readPartTypes } from '../gateway/joint-step-parts.ts';
 import { EntryKind } from '../gateway/replay-log.ts';
+import { frozenCopy } from '../json/canonical.ts';
 import { sortDistinct } from '../system/select-sent.ts';
 import type { Break, Crash, Envelope, JointStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -347,12 +348,13 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     // distinct result an id.
     const guard = this.tabulation.addView(actor, (local) => definition.when?.(local) ?? true);
     const view = bindForInterning(definition, 'view');
+    const wholeViews = readActors.map((readActor, index) =>
+      this.tabulation.addView(readActor, (local) => view(local, definition.of[index] as string)),
+    );
     const element = this.finder.sleepSets.add(actor, /* rank */ 0, readActors);
     return partTypes.map((partType) => {
-      const select = (whole: unknown) =>
-        partType === null ? whole : (whole as { type: string }[]).filter(({ type }) => type === partType);
-      const viewTables = readActors.map((readActor, index) =>
-        this.tabulation.addView(readActor, (local) => select(view(local, definition.of[index] as string))),
+      const viewTables = wholeViews.map((whole, index) =>
+        partType === null ? whole : this.addPartView(readActors[index] as number, whole, partType),
       );
       const shape: JointStepShape = {
         actor,
@@ -364,6 +366,18 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       };
       this.finder.addJointStep(shape);
       return { ...shape, definition, partType, viewTables };
+    });
+  }
+
+  /** Registers the view that has only the messages of one type from another view of the same actor. */
+  private addPartView(actor: number, whole: ViewTable<S, M>, partType: string): ViewTable<S, M> {
+    // Many local states have the same whole view. A frozen part is hashed only once.
+    const partsByWholeId: unknown[] = [];
+    return this.tabulation.addView(actor, (_, localId) => {
+      const wholeId = whole.ids.get(localId);
+      const messages = whole.interner.values[wholeId] as readonly { type: string }[];
+      partsByWholeId[wholeId] ??= frozenCopy(messages.filter(({ type }) => type === partType));
+      return partsByWholeId[wholeId];
     });
   }
 }

@@ -134,7 +134,7 @@ export class LocalStates<S, M extends Envelope, E> {
   }
 
   /** Registers a view of an actor. The returned table covers all present and future local states. */
-  addView(actor: number, computeView: (local: Local<S, M>) => unknown): ViewTable<S, M> {
+  addView(actor: number, computeView: (local: Local<S, M>, localId: number) => unknown): ViewTable<S, M> {
     const table = this.tableOf(actor);
     const view = new ViewTable<S, M>(computeView);
     table.views.push(view);

@@ -14,9 +14,9 @@ export interface ViewIds {
 export class ViewTable<S, M> implements ViewIds {
   readonly ids = new IntArray();
   readonly interner = new Interner<unknown>();
-  private readonly computeView: (local: Local<S, M>) => unknown;
+  private readonly computeView: (local: Local<S, M>, localId: number) => unknown;
 
-  constructor(computeView: (local: Local<S, M>) => unknown) {
+  constructor(computeView: (local: Local<S, M>, localId: number) => unknown) {
     this.computeView = computeView;
   }
 
@@ -24,6 +24,6 @@ export class ViewTable<S, M> implements ViewIds {
    * Computes the view of a new local state. Must be called for each local state, in the order of their ids.
    */
   add(local: Local<S, M>): void {
-    this.ids.push(this.interner.id(this.computeView(local)));
+    this.ids.push(this.interner.id(this.computeView(local, /* localId */ this.ids.length)));
   }
 }
