@@ -13,8 +13,9 @@ const PART_TYPES = Symbol.for('synod: the message types by which a joint step ca
 
 /**
  * Declares that each view of a joint step is a list of messages, and that the step's events are those for the messages
- * of the first type alone, followed by those for the second type, and so on. The mark is on the function `events`, so
- * it is lost if a user replaces that function.
+ * of the first type alone, followed by those for the second type, and so on. They do not depend on what the step's own
+ * actor has sent, except through its view. The mark is on the function `events`, so it is lost if a user replaces that
+ * function.
  */
 export const markPartTypes = <F extends object>(events: F, types: readonly string[]): F =>
   Object.assign(events, { [PART_TYPES]: types });
