@@ -31,9 +31,7 @@ function run(program: 'server' | 'client', ...args: string[]) {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   children.push(child);
-  child.on('exit', (status) => {
-    if (status) process.exit(status);
-  });
+  child.on('exit', (status) => status && process.exit(status));
   return createInterface(child.stdout).on('line', (line) => {
     console.log(line);
     if (line.includes(' leads ')) leader = child;

@@ -12,11 +12,12 @@ afterEach(() => {
 });
 
 test('the timeout doubles with each ballot up to a limit, and progress resets it', () => {
-  const timer = new BallotTimer(() => timer.onBallot());
+  const timer = new BallotTimer();
+  const startBallot = () => timer.onBallot();
   const measureTimeoutMs = () => {
     const start = Date.now();
-    timer.onRequest('x');
-    timer.onRequest('x');
+    timer.onRequest('x', startBallot);
+    timer.onRequest('x', startBallot);
     vi.runAllTimers();
     return Date.now() - start;
   };
@@ -29,11 +30,11 @@ test('the timeout doubles with each ballot up to a limit, and progress resets it
 
 test('no ballot starts while the log moves, or for a request that arrives after its command is applied', () => {
   const startBallot = vi.fn();
-  const timer = new BallotTimer(startBallot);
-  timer.onRequest('x');
-  timer.onRequest('x');
+  const timer = new BallotTimer();
+  timer.onRequest('x', startBallot);
+  timer.onRequest('x', startBallot);
   timer.onProgress();
-  timer.onRequest('x');
+  timer.onRequest('x', startBallot);
   vi.runAllTimers();
   expect(startBallot).not.toHaveBeenCalled();
 });

@@ -188,6 +188,16 @@ test('a server restarts from states and replies that are not JSON', async () => 
   expect(await cluster.submit('last')).toBe('last: none,nan,set,big,silent,last');
 });
 
+test('a command whose apply throws ends no server, neither at once nor after a restart', async () => {
+  const cluster = await createCluster(3, ['server.ts', 'Number(amount)', 'Number(BigInt(amount))']);
+  for (const balance of [1, 2]) {
+    const servers = await Promise.all(SERVERS.map(cluster.startServer));
+    expect(await cluster.submit('ten')).toMatch(/^ten: failed: SyntaxError/);
+    expect(await cluster.submit('+1')).toBe(`+1: balance ${balance}`);
+    await Promise.all(servers.map(({ kill }) => kill()));
+  }
+});
+
 test('a server restarts from a file that is too long for a string', async () => {
   const cluster = await createCluster(1);
   const padding = Buffer.alloc(constants.MAX_STRING_LENGTH / 8, ' ');
