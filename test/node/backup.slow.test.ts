@@ -115,10 +115,30 @@ test('after a restore, backups replace their file, and the error tells how to ge
   await restored.stop();
 
   const stored = join(folder, 'initial-state.json');
-  await expect(start(startingFrom(file))).rejects.toThrow(`To get it back, copy ${stored} to`);
-  await expect(backup(startingFrom(file), file)).rejects.toThrow(`To get it back, copy ${stored} to`);
+  const advice = 'To get it back, copy initial-state.json from the folder of a node that has joined';
+  await expect(start(startingFrom(file))).rejects.toThrow(advice);
+  await expect(backup(startingFrom(file), file)).rejects.toThrow(advice);
   copyFileSync(stored, copy);
   expect(await (await start(startingFrom(copy))).read('')).toBe('a,b');
+});
+
+test('a node that has first started from the wrong file joins by following the advice', async () => {
+  const { startPeer } = await clusterOf(3);
+  const [n1] = await Promise.all([startPeer('n1'), startPeer('n2')]);
+  await n1.submit('a');
+  const mistaken = await startPeer('n3', { machine: { ...journal, initial: { lines: ['wrong'] } } });
+  const advice = 'also needs an empty folder and firstStart';
+  await expect.poll(() => mistaken.status().warnings.join()).toContain(advice);
+  await mistaken.stop();
+  const machine = { ...journal, initial: readState(join(n1.folder, 'initial-state.json')) };
+  await expect(startPeer('n3', { machine, firstStart: false })).rejects.toThrow(advice);
+  expect(await (await startPeer('n3', { machine, folder: temporaryFolder() })).read('')).toBe('a');
+});
+
+test('the name of a backup may be as long as the name of a file can be', needsPosix, async () => {
+  const file = join(temporaryFolder(), 'x'.repeat(255));
+  await backup(await start({ folder: temporaryFolder() }), file);
+  expect(readState(file)).toEqual({ lines: [] });
 });
 
 /** Starts a backup in another process, which stops before it renames its temporary file, until its input ends. */
@@ -146,8 +166,8 @@ async function startPausedBackup(file: string) {
 
 test('each backup removes what killed backups have left, and nothing else', async () => {
   const folder = temporaryFolder();
-  const others = ['download.part', 'other.json.0123456789ab.part'];
-  for (const name of [...others, 'monday.json.0123456789ab.part']) writeFileSync(join(folder, name), '');
+  const others = ['download.part', 'monday.json.202701011200.part'];
+  for (const name of others) writeFileSync(join(folder, name), '');
   for (const name of ['monday.json', 'monday.json', 'tuesday.json']) {
     const { child, exited } = await startPausedBackup(join(folder, name));
     child.kill('SIGKILL');

@@ -1,22 +1,22 @@
 /** Writes the file of a backup, which may replace an earlier backup but nothing else. */
 import { constants } from 'node:buffer';
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, sep } from 'node:path';
 import { InputError } from '../../support/input-error.ts';
 import { tryParseJson } from '../../support/json.ts';
 import { resolveLinkTarget } from '../../support/link-target.ts';
+import { replaceThroughPart } from '../../support/part-files.ts';
 import { identityPath } from '../storage/identity.ts';
 import { NODE_FILES } from '../storage/open.ts';
-import { replaceSharedFile } from '../storage/replace-shared-file.ts';
 
 /** @throws InputError if the file is not the backup's to replace */
-export function writeBackupFile(file: string, nodeFolder: string, json: string): void {
+export async function writeBackupFile(file: string, nodeFolder: string, json: string): Promise<void> {
   const target = resolveLinkTarget(file);
   if (isNodeData(target, nodeFolder))
     throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
   if (!isReplaceable(target))
     throw new InputError(`backup: ${file} exists and is not a backup: delete it, or choose another file`);
-  replaceSharedFile(target, `${json}\n`);
+  await replaceThroughPart(target, (part) => writeFileSync(part, `${json}\n`, { flag: 'r+' }));
 }
 
 /** Returns whether a path is in this node's folder, or is one of the files of another node. */

@@ -8,7 +8,7 @@ import { openStorage } from '../storage/open.ts';
 import { isMarkedOutvoted } from '../storage/outvoted-marker.ts';
 import { parseDurableState } from '../storage/rows.ts';
 import { writeBackupFile } from './backup-file.ts';
-import { adviseOnInitialState, serializeInitialState } from './initial-state.ts';
+import { explainOtherInitialState, serializeInitialState } from './initial-state.ts';
 import { MachineHost } from './machine-host.ts';
 import { describeMachine, type Machine } from './options.ts';
 import { sendRequest } from './requests.ts';
@@ -38,8 +38,9 @@ export async function readRunningNode(
   runtime: MachineRuntime,
 ): Promise<BackupSource> {
   await sendRequest(runtime, { kind: 'query', text: null });
-  const { savedState: saved } = runtime;
-  const { applied: slot } = runtime.status();
+  const { replica } = runtime.states();
+  const saved = replica.machine as unknown as SavedState;
+  const slot = replica.applied;
   // The last command may have made this node differ, and the peers' digests of its slot are still to come.
   for (let turn = 0; turn < MAX_COMPARISON_TURNS && runtime.awaitsDigests(slot); turn++) await sleep(TURN_MS);
   if (runtime.isOutvoted)
@@ -59,9 +60,11 @@ export async function readStoppedNode(
   if (!identity) throw new StorageError(`${folder} has no data of a node`);
   const initialJson = serializeInitialState(folder, machine.initial);
   const name = describeMachine(machine, initialJson);
-  const advice = adviseOnInitialState(identity.cluster, name, folder);
   if (!identity.cluster.startsWith(name))
-    throw new StorageError(`${folder}: data of cluster ${identity.cluster}; expected ${name}${advice}`);
+    throw new StorageError(
+      explainOtherInitialState(folder, identity.cluster, name) ??
+        `${folder}: data of cluster ${identity.cluster}; expected ${name}`,
+    );
   if (isMarkedOutvoted(folder) && !allowOutvoted)
     throw new StorageError(
       `backup: the state of ${identity.node} differs from that of a majority: back up another node, or add allowOutvoted: true next to folder to save this state anyway`,
@@ -101,7 +104,7 @@ export async function writeBackup(
   announceWork?.(chars);
   const { notJson } = findJsonProblems(state, 'state');
   if (notJson) throw new InputError(`backup: ${notJson}`);
-  writeBackupFile(file, folder, JSON.stringify(state));
+  await writeBackupFile(file, folder, JSON.stringify(state));
 }
 
 async function loadInTurns(host: MachineHost<unknown>, saved: SavedState): Promise<unknown> {

@@ -35,10 +35,8 @@ export function storeInitialState(folder: string, json: string): void {
   }
 }
 
-/** Returns a sentence to add to an error, or '' unless the identity differs from the machine's name in the initial state. */
-export function adviseOnInitialState(identity: string, name: string, folder?: string): string {
-  if (identity.startsWith(name) || !identity.startsWith(name.slice(0, name.lastIndexOf(' ') + 1))) return '';
-  const isStored = folder !== undefined && readStored(folder) !== undefined;
-  const source = isStored ? join(folder, INITIAL_STATE_FILE) : `${INITIAL_STATE_FILE} from an original node`;
-  return `. The machine needs the initial state with which the cluster began, with its keys in the same order. To get it back, copy ${source} to a file that no backup replaces, and use the JSON in that file as machine.initial.`;
+/** Returns an error's text if a cluster's identity differs from a machine's name only in the initial state. */
+export function explainOtherInitialState(holder: string, identity: string, name: string): string | undefined {
+  if (identity.startsWith(name) || !identity.startsWith(name.slice(0, name.lastIndexOf(' ') + 1))) return;
+  return `${holder}: data of cluster ${identity}; expected ${name}. The machine needs the initial state with which the cluster began, with its keys in the same order. To get it back, copy ${INITIAL_STATE_FILE} from the folder of a node that has joined the cluster, and use the JSON in the copy as machine.initial. A node that has never joined, because its first start had another initial state, also needs an empty folder and firstStart.`;
 }

@@ -1,4 +1,5 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createClient } from '@redis/client';
@@ -179,4 +180,28 @@ test('downloading the store requires the cluster key, and a request cannot be re
     status: 2,
     stderr: 'synod: key: expected the key of the running cluster\n',
   });
+});
+
+test('a backup removes the part of a killed backup, and starts over if its own part is removed', async () => {
+  const where = await place(1);
+  const node = await runNode(where.configs[0]!, { firstStart: true });
+  const folder = temporaryFolder();
+  const [file, killed] = [
+    join(folder, 'store.backup'),
+    `synod-${spawnSync(process.execPath, ['-v']).pid}-0123abcd.part`,
+  ];
+  writeFileSync(join(folder, killed), '');
+  onTestFinished(async () => {
+    await node.stop();
+    where.remove();
+  });
+  await vi.waitUntil(() => node.runtime.status().leader !== null, 20_000);
+  const ended = synod('backup', file, '--config', where.files[0]!);
+  // The command runs in this process, and needs several turns of the event loop after it has created its part.
+  const findOwnPart = () => readdirSync(folder).find((name) => name !== killed);
+  while (!findOwnPart()) await new Promise(setImmediate);
+  expect(findOwnPart()).toMatch(/\.part$/);
+  rmSync(join(folder, findOwnPart()!));
+  expect(await ended).toMatchObject({ status: 0 });
+  expect(readdirSync(folder)).toEqual(['store.backup']);
 });
