@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { budget } from '../budget.ts';
 import { built, root, temporaryFolder } from '../cli/run.ts';
 import { needsPosix } from '../needs.ts';
-import { start } from './cluster.ts';
+import { clusterOf, start } from './cluster.ts';
 import { readExample, startJobQueue } from './job-queue.ts';
+import { journal } from './journal.ts';
 
 test.each(['queue.mjs', 'single.mjs', 'cluster.mjs'])('the guide shows %s', (name) => {
   expect(readFileSync(join(root, 'docs/your-own-server.md'), 'utf8')).toContain(readExample(name));
@@ -38,6 +39,17 @@ test("the guide's steps add a field under load, and no node ever differs", async
   await queue.expectAllJobs();
   for (const { waitForJobs } of processes)
     expect(new Set((await waitForJobs()).map(({ priority }) => priority))).toEqual(new Set([0]));
+});
+
+test('without a query, a read rejects with machine-failed only once the node has caught up', async () => {
+  const { startPeer } = await clusterOf(3);
+  const machine = { ...journal, query: undefined };
+  const [n1] = await Promise.all([startPeer('n1', { machine }), startPeer('n2', { machine })]);
+  for (let count = 0; count < 30; count++) await n1.submit('a');
+  const { applied } = n1.status();
+  const late = await startPeer('n3', { machine });
+  await expect(late.read('')).rejects.toMatchObject({ reason: 'machine-failed' });
+  expect(late.status().applied).toBeGreaterThanOrEqual(applied);
 });
 
 test('no acknowledged job is lost or repeated through kills and pauses', needsPosix, async () => {

@@ -70,6 +70,7 @@ test('an outvoted node waits for a better source, even after a restart without i
 test('if only the outvoted node is up to date, a node takes its state, and both warn', async () => {
   const restart = await strandFirstNode();
   const nodes = [await restart('n1'), await restart('n3')];
+  await expect.poll(() => nodes[0]!.status().warnings.join()).toContain('n1 is behind n3');
   for (const node of nodes) {
     expect(await node.read('')).toBe('1');
     await expect.poll(() => node.status().warnings).toEqual([expect.stringContaining(SPREAD)]);

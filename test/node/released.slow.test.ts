@@ -54,6 +54,7 @@ test.for([RELEASES.embedded, RELEASES.protocol5, RELEASES.protocol6])(
     }
     await queue.makesProgress();
     await queue.expectAllJobs();
+    if (commit === RELEASES.protocol6) expect(queue.getWarnings()).not.toContain('a caller is refused');
   },
 );
 

@@ -1,5 +1,6 @@
 /** From which node does a node that is behind take its snapshot, if some nodes are outvoted? */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import type { SavedState } from '../../src/node/embedded/saved-state.ts';
 import { budget } from '../budget.ts';
 import { startCluster } from './simulated-cluster.ts';
 
@@ -9,16 +10,16 @@ const SEEDS = Array.from({ length: budget({ ci: 4, night: 40 }) }, (_, index) =>
  * Outvotes as many nodes as possible, and lets the others fall behind, except `right`. The leader is outvoted, because
  * it gets most requests. At the end, all nodes that are behind are down.
  */
-async function startWithNodesBehind(options: { size?: number; seed: number; protocol?: number }) {
+async function startWithNodesBehind(options: { size?: number; seed: number }, padding = '') {
   const warnings: string[] = [];
   const bonuses = new Map<string, number>();
   const cluster = await startCluster({
     ...options,
     settings: { keptSlots: 5 },
     machineOf: (id) => ({
-      initial: 0,
-      apply: (total, command) => ({
-        state: command === 'bonus' ? (bonuses.get(id) ?? 1000) : total,
+      initial: [0, ''],
+      apply: (state, command) => ({
+        state: command === 'bonus' ? [bonuses.get(id) ?? 1000, padding] : state,
         reply: '',
       }),
     }),
@@ -42,24 +43,25 @@ async function startWithNodesBehind(options: { size?: number; seed: number; prot
     /** Returns the time that a node needs to catch up, and its state. */
     async catchUp(host: Node) {
       const { applied } = leader.runtime!.status();
-      await start(host);
+      if (!host.runtime) await start(host);
       let ms = 0;
       for (; ms < 120_000 && host.runtime!.status().applied < applied; ms += 100) advance(100);
       await new Promise(setImmediate);
-      return { ms, total: host.runtime!.savedState.base.join('') };
+      const { base } = host.runtime!.states().replica.machine as unknown as SavedState;
+      return { ms, total: String(JSON.parse(base.join(''))[0]) };
     },
-    listWarnersOfSpread: () =>
-      warnings.filter((text) => text.includes('takes the state')).map((text) => text.split(':')[0]),
+    listWarners: (phrase: string) =>
+      warnings.filter((text) => text.includes(phrase)).map((text) => text.split(':')[0]),
   };
 }
 
 const CLUSTERS = [{ size: 3 }, { size: 5 }].flatMap((cluster) => SEEDS.map((seed) => ({ ...cluster, seed })));
 
 describe.each(CLUSTERS)('%j', (options) => {
-  test.each([7, 6])('a node that agrees with the majority is preferred, in protocol %i', async (protocol) => {
-    const cluster = await startWithNodesBehind({ ...options, protocol });
+  test('a node that agrees with the majority is preferred', async () => {
+    const cluster = await startWithNodesBehind(options);
     for (const host of cluster.behind) expect(await cluster.catchUp(host)).toMatchObject({ total: '1000' });
-    expect(cluster.listWarnersOfSpread()).toEqual([]);
+    expect(cluster.listWarners('takes the state')).toEqual([]);
   });
 
   test('a node on a slow link is still preferred', async () => {
@@ -68,23 +70,43 @@ describe.each(CLUSTERS)('%j', (options) => {
     expect(await catchUp(behind[0])).toMatchObject({ total: '1000' });
   });
 
-  test('a node that starts a moment too late is still preferred', async () => {
-    const { right, behind, start, advance, catchUp } = await startWithNodesBehind(options);
-    right.crash(1);
-    await start(behind[0]);
-    advance(2000);
-    await start(right);
+  test.each(['crashed', 'blocked'])('a node that is %s for 9 s is still preferred', async (fault) => {
+    const { right, behind, scheduler, start, advance, catchUp } = await startWithNodesBehind(options);
+    if (fault === 'crashed') right.crash(1);
+    else right.pause(scheduler.now + 9000);
+    for (const host of behind) await start(host);
+    advance(9000);
+    if (fault === 'crashed') await start(right);
     expect(await catchUp(behind[0])).toMatchObject({ total: '1000' });
   });
 
   test('without such a node, an outvoted node gives its state, and both warn', async () => {
-    const { right, behind, catchUp, listWarnersOfSpread } = await startWithNodesBehind(options);
+    const { right, behind, start, catchUp, listWarners } = await startWithNodesBehind(options);
     right.crash(1);
+    for (const host of behind) await start(host);
     const { ms, total } = await catchUp(behind[0]);
     expect(total).toBe('1');
-    expect(ms).toBeLessThan(8000);
-    expect(listWarnersOfSpread()).toEqual([expect.any(String), behind[0].id]);
+    expect(ms).toBeGreaterThanOrEqual(14_900);
+    expect(ms).toBeLessThan(25_000);
+    expect(listWarners('is behind')).toContain(behind[0].id);
+    // Among five nodes, the first to take the state makes it that of a majority.
+    const taker = listWarners('takes the state').find((id) => behind.some((host) => host.id === id));
+    expect(listWarners(`${taker} takes the state`)).toEqual([expect.any(String), taker]);
   });
+
+  test.each([2500, 20_000])(
+    'a node that is blocked for %i ms again and again catches up',
+    async (pauseMs) => {
+      const { right, behind, scheduler, start, advance, catchUp } = await startWithNodesBehind(options);
+      right.crash(1);
+      for (const host of behind) await start(host);
+      for (let count = 0; count < 20; count++) {
+        behind[0].pause(scheduler.now + pauseMs);
+        advance(pauseMs + 2500);
+      }
+      expect(await catchUp(behind[0])).toEqual({ ms: 0, total: '1' });
+    },
+  );
 
   test('a node that only the outvoted nodes can reach does not delay the snapshot for good', async () => {
     const { right, behind, network, catchUp } = await startWithNodesBehind(options);
@@ -96,13 +118,49 @@ describe.each(CLUSTERS)('%j', (options) => {
   });
 });
 
+test.each(SEEDS)('time without a majority does not count as waiting, with seed %i', async (seed) => {
+  const cluster = await startWithNodesBehind({ size: 5, seed });
+  const { hosts, leader, right, behind, start, advance, catchUp, listWarners } = cluster;
+  for (const host of hosts) if (host !== leader) host.crash(1);
+  await start(behind[0]);
+  advance(60_000);
+  await start(behind[1]!);
+  advance(5000);
+  await start(right);
+  expect(await catchUp(behind[0])).toMatchObject({ total: '1000' });
+  expect(listWarners('is behind')).toContain(behind[0].id);
+});
+
+test('a slow transfer of the right state survives the truncations of a busy log', async () => {
+  const cluster = await startWithNodesBehind({ seed: 1 }, 'x'.repeat(2_000_000));
+  const { leader, right, behind, network, start, advance, send, catchUp, listWarners } = cluster;
+  network.limitBandwidth(right.id, behind[0].id, 100);
+  await start(behind[0]);
+  const { applied } = leader.runtime!.status();
+  for (let ms = 0; ms < 60_000 && behind[0].runtime!.status().applied < applied; ms += 25) {
+    void send(leader, 'ping');
+    advance(25);
+  }
+  expect(behind[0].runtime!.status().applied).toBeGreaterThanOrEqual(applied);
+  expect(await catchUp(behind[0])).toMatchObject({ total: '1000' });
+  expect([...listWarners('takes the state'), ...listWarners('is behind')]).toEqual([]);
+});
+
 test('a node that has taken an outvoted state is outvoted too, until a majority has that state', async () => {
-  const { hosts, leader, behind, advance, catchUp } = await startWithNodesBehind({ size: 5, seed: 1 });
+  const cluster = await startWithNodesBehind({ size: 5, seed: 1 });
+  const { hosts, leader, behind, network, start, advance, catchUp } = cluster;
   const [first, second] = behind;
   for (const host of hosts) if (host !== leader) host.crash(1);
+  await start(second!);
+  // The second node completes the majority, but can get no snapshot yet.
+  const { send: deliver } = network;
+  const spy = vi.spyOn(network, 'send').mockImplementation((from, to, text) => {
+    if (to !== second!.id || !text.includes('snapshot-offer')) deliver.call(network, from, to, text);
+  });
   await catchUp(first);
   advance(1000);
   expect(first.runtime?.isOutvoted).toBe(true);
+  spy.mockRestore();
   await catchUp(second!);
   advance(1000);
   expect([leader, first, second!].map(({ runtime }) => runtime?.isOutvoted)).toEqual([false, false, false]);

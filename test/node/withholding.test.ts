@@ -1,21 +1,47 @@
 import { expect, test } from 'vitest';
 import { SnapshotWithholding } from '../../src/node/runtime/snapshots/withholding.ts';
 
-test('a peer that is being served does not wait again, until it has stopped requesting', () => {
-  const withholding = new SnapshotWithholding(250);
-  expect([0, 2999, 3000].map((now) => withholding.admitRequest('n1', now))).toEqual([false, false, true]);
-  withholding.notePeer('n1', 100, true);
-  expect(withholding.admitRequest('n1', 3100)).toBe(true);
-  withholding.notePeer('n1', 200, true);
-  expect(withholding.admitRequest('n1', 60_000)).toBe(false);
+function createSender(resend = 250) {
+  let now = 0;
+  const withholding = new SnapshotWithholding(resend, { now: () => now });
+  return {
+    /** Lets a peer ask after a gap, and then every second for a while. Returns whether the peer is served. */
+    ask({ gap = 1, seconds = 0, applied = 1, doesMajorityRun = true }) {
+      for (let second = 0; second <= seconds; second++) {
+        now += 1000 * (second === 0 ? gap : 1);
+        withholding.noteRequest('n1', applied, doesMajorityRun);
+      }
+      return withholding.hasWaitedEnough('n1');
+    },
+    fetch(seconds: number) {
+      for (let second = 0; second < seconds; second++, now += 1000) withholding.noteFetch('n1');
+    },
+  };
+}
+
+test.each([
+  [10, 15],
+  [250, 15],
+  [1000, 60],
+])('with resend %i, a peer waits for %i s', (resend, seconds) => {
+  const { ask } = createSender(resend);
+  expect([ask({ seconds: seconds - 1 }), ask({})]).toEqual([false, true]);
 });
 
-test("neither a peer's progress nor its long transfer from another node counts as waiting", () => {
-  const withholding = new SnapshotWithholding(250);
-  withholding.notePeer('n2', 1000, false);
-  expect([0, 60_000].map((now) => withholding.admitRequest('n1', now))).toEqual([false, false]);
-  for (let applied = 1; applied < 60; applied++) {
-    withholding.notePeer('n1', applied, false);
-    expect(withholding.admitRequest('n1', 60_000 + 1000 * applied)).toBe(false);
-  }
+test('time without a majority neither counts nor starts the wait over', () => {
+  const { ask } = createSender();
+  expect([ask({ seconds: 14 }), ask({ seconds: 100, doesMajorityRun: false })]).toEqual([false, false]);
+  expect(ask({})).toBe(true);
+});
+
+test("a peer's progress starts the wait over, and a transfer from another node counts for little", () => {
+  const { ask } = createSender();
+  expect([ask({ seconds: 14 }), ask({ applied: 2 }), ask({ applied: 2, gap: 50 })]).not.toContain(true);
+});
+
+test('a peer that is being served does not wait again, until it has been silent for a minute', () => {
+  const { ask, fetch } = createSender();
+  ask({ seconds: 15 });
+  fetch(100);
+  expect([ask({ applied: 100 }), ask({ applied: 100, gap: 61 })]).toEqual([true, false]);
 });

@@ -24,12 +24,11 @@ const SlotDigest = z.strictObject({
 });
 type SlotDigest = z.infer<typeof SlotDigest>;
 
-export const Digests = z.strictObject({
-  type: z.literal('digests'),
-  slots: z.array(SlotDigest).readonly(),
-  isOutvoted: z.boolean().optional(),
-});
+export const Digests = z.strictObject({ type: z.literal('digests'), slots: z.array(SlotDigest).readonly() });
 export type Digests = z.infer<typeof Digests>;
+
+/** An outvoted node sends this after its digests. Earlier releases ignore the notice, but would refuse a new field. */
+export const OUTVOTED_NOTICE: Digests = { type: 'digests', slots: [] };
 
 declare module '../ports/interfaces.ts' {
   interface ServiceMessages {

@@ -12,12 +12,14 @@ export class MajorityTally {
   /** The latest slot whose digests have shown whether this node is outvoted. */
   judgedSlot = -1;
   private readonly self: NodeId;
+  private readonly onChange: () => void;
   /** The digest of each node's state, for the slots after `judgedSlot`. A peer may be ahead of this node. */
   private readonly openSlots = new Map<number, Map<NodeId, string>>();
 
-  constructor(self: NodeId, wasOutvoted: boolean) {
+  constructor(self: NodeId, wasOutvoted: boolean, onChange = () => {}) {
     this.self = self;
     this.isOutvoted = wasOutvoted;
+    this.onChange = onChange;
   }
 
   add(node: NodeId, slot: number, digest: string, voters: readonly NodeId[]): void {
@@ -25,13 +27,19 @@ export class MajorityTally {
     if (this.openSlots.size >= MAX_OPEN_SLOTS) this.openSlots.clear();
     const digests = getOrAdd(this.openSlots, slot, () => new Map<NodeId, string>()).set(node, digest);
     const isOutvoted = this.judge(digests, voters);
-    if (isOutvoted === undefined) return;
-    this.isOutvoted = isOutvoted;
+    if (isOutvoted !== undefined) this.recordVerdict(slot, isOutvoted);
+  }
+
+  /** Only the digests of a later slot can change the verdict again. */
+  recordVerdict(slot: number, isOutvoted: boolean): void {
     this.judgedSlot = slot;
     for (const open of this.openSlots.keys()) {
       if (open > slot) break;
       this.openSlots.delete(open);
     }
+    if (isOutvoted === this.isOutvoted) return;
+    this.isOutvoted = isOutvoted;
+    this.onChange();
   }
 
   /** Returns whether the digests of one slot outvote this node, or undefined if they leave that open. */

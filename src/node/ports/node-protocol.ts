@@ -1,7 +1,7 @@
 /** The versions of the protocol between nodes. docs/upgrades.md lists what each version has added. */
 
 /** The latest version, which this release speaks. */
-export const PROTOCOL = 7;
+export const PROTOCOL = 6;
 /**
  * The latest version that has added commands to the replicated log (`sinceProtocol` of the store's commands). Only this
  * version is ever recorded in the log, so a later version that adds no command can be rolled back.
@@ -11,8 +11,6 @@ export const COMMAND_PROTOCOL = 4;
 export const PULSE_PROTOCOL = 5;
 /** The first version in which nodes send probes. */
 export const PROBE_PROTOCOL = 6;
-/** The first version in which digests say whether their sender is outvoted. */
-export const OUTVOTED_PROTOCOL = 7;
 /** The oldest version, which this release still speaks with old peers. */
 export const FIRST_PROTOCOL = 1;
 

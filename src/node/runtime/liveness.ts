@@ -31,6 +31,12 @@ export class Liveness {
     return roles.leader.state.phase === 'lead' && !this.holdsForMajority((id) => flow.isInReach(id));
   }
 
+  /** A leader needs a majority to be elected, and falls silent when it no longer hears from one. */
+  get doesMajorityRun(): boolean {
+    const { flow, router } = this.parts;
+    return router.leader !== null && flow.isInReach(router.leader) && !this.isLeaderCutOff;
+  }
+
   /** Whether this node is applying a long batch, or some node handles or transfers much data. */
   get isClusterSlow(): boolean {
     const { flow, router, replicaDriver } = this.parts;

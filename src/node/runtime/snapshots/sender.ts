@@ -113,10 +113,13 @@ export class SnapshotSender {
     return peer.transfer?.snapshot.last === last ? peer.transfer.getPiece(piece, targetBytes) : undefined;
   }
 
-  /** Counts a truncation of the local log, and forgets the peers that have stopped fetching. */
-  noteTruncation(): void {
+  /**
+   * Counts a truncation of the local log, and forgets the peers that have stopped fetching. On a slow link, a busy log
+   * is truncated many times while one piece is being delivered, so those truncations do not count.
+   */
+  noteTruncation(isDeliveringTo: (peer: NodeId) => boolean): void {
     for (const [to, peer] of this.peers)
-      if (++peer.idleTruncations > MAX_IDLE_TRUNCATIONS) this.peers.delete(to);
+      if (!isDeliveringTo(to) && ++peer.idleTruncations > MAX_IDLE_TRUNCATIONS) this.peers.delete(to);
   }
 
   /**

@@ -1,69 +1,59 @@
 /**
- * Decides when an outvoted node (../../embedded/majority.ts) gives its snapshot to a peer that is behind. The peer asks
- * all nodes at random, so the outvoted node waits for another node to answer. It never waits forever, because the peer
- * could otherwise stay behind for good. The sender decides, so that peers of earlier releases are protected too.
+ * The wait of a node that gives its snapshot only as a last resort. A peer that is behind asks all nodes at random, so
+ * this node ignores the peer until the peer has been asking for a good while without progress. The sender decides,
+ * because a receiver of an earlier release takes any snapshot.
  */
-import { getOrAdd } from '../../../support/collections.ts';
-import type { NodeId } from '../../ports/interfaces.ts';
+import type { Clock, NodeId } from '../../ports/interfaces.ts';
 
-/** The waits are measured in intervals between a peer's requests. A short wait leaves other nodes time to connect. */
-const SHORT_WAIT_INTERVALS = 12;
-/** A node that seems able to help may have no link to the peer, or may be outvoted without saying so. */
-const LONG_WAIT_INTERVALS = 60;
-/** Faster requests make nodes neither connect nor report their progress any sooner. */
+/** The durations are multiples of the interval between a peer's requests. The wait is 15 s by default. */
+const WAIT_INTERVALS = 60;
+/** No more of a gap between two requests counts as waiting, because a peer does not ask while another node helps it. */
+const MAX_COUNTED_GAP_INTERVALS = 12;
+/** After this gap, a peer's requests belong to a new attempt to catch up. */
+const EXPIRY_INTERVALS = 240;
+/** Faster requests do not make an absent node return any sooner. */
 const MIN_INTERVAL_MS = 250;
 
-class Peer {
-  applied = 0;
-  isOutvoted = false;
-  /** The time for which the peer has been requesting a snapshot without making progress. */
-  waitedMs = 0;
-  requestedAt: number | undefined;
-  /** Under load, a peer needs further snapshots after the first, and would fall behind again if each had to wait. */
-  servedUntil = Number.NEGATIVE_INFINITY;
+interface Wait {
+  /** The last slot that the peer had applied when the wait began. */
+  readonly applied: number;
+  waitedMs: number;
+  requestedAt: number;
 }
 
 export class SnapshotWithholding {
   private readonly intervalMs: number;
-  private readonly peers = new Map<NodeId, Peer>();
+  private readonly clock: Pick<Clock, 'now'>;
+  private readonly waits = new Map<NodeId, Wait>();
 
-  constructor(requestIntervalMs: number) {
+  constructor(requestIntervalMs: number, clock: Pick<Clock, 'now'>) {
     this.intervalMs = Math.max(requestIntervalMs, MIN_INTERVAL_MS);
+    this.clock = clock;
   }
 
-  /** Records what a peer has reported about itself. */
-  notePeer(id: NodeId, applied: number, isOutvoted: boolean): void {
-    const peer = this.peerOf(id);
-    if (applied !== peer.applied) Object.assign(peer, { applied, waitedMs: 0, requestedAt: undefined });
-    peer.isOutvoted = isOutvoted;
+  hasWaitedEnough(peer: NodeId): boolean {
+    return (this.waits.get(peer)?.waitedMs ?? 0) >= WAIT_INTERVALS * this.intervalMs;
   }
 
-  isOutvoted(id: NodeId): boolean {
-    return this.peers.get(id)?.isOutvoted ?? false;
+  /** Time without a majority does not count, because the peer could serve nobody even if it were up to date. */
+  noteRequest(peer: NodeId, applied: number, doesMajorityRun: boolean): void {
+    const now = this.clock.now();
+    const wait = this.waits.get(peer);
+    const hasExpired = !wait || now - wait.requestedAt > EXPIRY_INTERVALS * this.intervalMs;
+    // After the wait, the progress comes from this node. Under load, the peer then needs further snapshots at once.
+    const hasGotOtherHelp = applied !== wait?.applied && !this.hasWaitedEnough(peer);
+    if (hasExpired || hasGotOtherHelp) {
+      this.waits.set(peer, { applied, waitedMs: 0, requestedAt: now });
+      return;
+    }
+    const countedMs = Math.min(now - wait.requestedAt, MAX_COUNTED_GAP_INTERVALS * this.intervalMs);
+    if (doesMajorityRun) wait.waitedMs += countedMs;
+    wait.requestedAt = now;
   }
 
-  forgetPeers(isGone: (id: NodeId) => boolean): void {
-    for (const id of this.peers.keys()) if (isGone(id)) this.peers.delete(id);
-  }
-
-  /** Counts a peer's request for a snapshot or a piece, and returns whether the peer has waited long enough. */
-  admitRequest(id: NodeId, now: number): boolean {
-    const peer = this.peerOf(id);
-    const shortWaitMs = SHORT_WAIT_INTERVALS * this.intervalMs;
-    // During a longer pause, the peer may have been fetching from another node.
-    peer.waitedMs += Math.min(now - (peer.requestedAt ?? now), shortWaitMs);
-    peer.requestedAt = now;
-
-    const canOtherHelp = [...this.peers.values()].some(
-      ({ applied, isOutvoted }) => applied > peer.applied && !isOutvoted,
-    );
-    const waitMs = canOtherHelp ? LONG_WAIT_INTERVALS * this.intervalMs : shortWaitMs;
-    if (peer.waitedMs < waitMs && now > peer.servedUntil) return false;
-    peer.servedUntil = now + shortWaitMs;
-    return true;
-  }
-
-  private peerOf(id: NodeId): Peer {
-    return getOrAdd(this.peers, id, () => new Peer());
+  /** Keeps a peer's wait from expiring during a long transfer from this node. */
+  noteFetch(peer: NodeId): void {
+    const wait = this.waits.get(peer);
+    if (wait) wait.requestedAt = this.clock.now();
   }
 }
