@@ -12,7 +12,7 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       # Tests wait until the processes that they have killed are gone.
       options: --init
     timeout-minutes: 45
@@ -31,11 +31,11 @@ jobs:
           - manual
           - package
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # One test installs the package from this checkout's git address, and another builds the last release.
           fetch-depth: 0
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.25'
           cache: false

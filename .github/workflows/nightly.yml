@@ -9,7 +9,7 @@ jobs:
   tests:
     runs-on: ubuntu-latest
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       options: --init
     timeout-minutes: 120
     strategy:
@@ -17,11 +17,11 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # A test builds the last release from the history.
           fetch-depth: 0
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.25'
           cache: false
@@ -42,10 +42,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: npm ci
       - run: npm run gallery -- --check
       - run: npm run mutate

@@ -21,7 +21,7 @@ describe('--junit', () => {
   test('a check that holds has a test case per property, one for completion, and no failures', async () => {
     const { xml, status } = await tested('paxos', '--acceptors', '1', '--learners', '1');
     expect(status).toBe(0);
-    expect(count(xml, /<testcase /g)).toBe(17);
+    expect(count(xml, /<testcase /g)).toBe(18);
     expect(xml).toContain('failures="0" errors="0" skipped="2"');
     expect(xml).toMatch(/<testcase classname="paxos" name="agreement" time="0.000"\/>/);
     expect(xml).toMatch(/name="explored to the end" time="\d+\.\d{3}"\/>/);
