@@ -131,6 +131,26 @@ test.each(SEEDS)('time without a majority does not count as waiting, with seed %
   expect(listWarners('is behind')).toContain(behind[0].id);
 });
 
+test.each(SEEDS)('a node catches up although no leader can be elected, with seed %i', async (seed) => {
+  const { leader, right, behind, network, start, advance, send, catchUp } = await startWithNodesBehind({
+    seed,
+  });
+  right.crash(1);
+  // A candidate that is behind cannot be elected, but its ballots can defeat those of the outvoted node for minutes.
+  const { send: deliver } = network;
+  vi.spyOn(network, 'send').mockImplementation((from, to, text) => {
+    if (from !== leader.id || !/"(prepare|heartbeat)"/.test(text)) deliver.call(network, from, to, text);
+  });
+  await start(behind[0]);
+  advance(3000);
+  void send(leader, 'ping');
+  advance(1000);
+  expect([leader, behind[0]].map(({ runtime }) => runtime?.status().leads)).toEqual([false, false]);
+  const { ms, total } = await catchUp(behind[0]);
+  expect(total).toBe('1');
+  expect(ms).toBeLessThan(20_000);
+});
+
 test('a slow transfer of the right state survives the truncations of a busy log', async () => {
   const cluster = await startWithNodesBehind({ seed: 1 }, 'x'.repeat(2_000_000));
   const { leader, right, behind, network, start, advance, send, catchUp, listWarners } = cluster;

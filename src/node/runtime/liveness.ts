@@ -27,14 +27,12 @@ export class Liveness {
 
   /** Whether this node's leader role leads, but hears from no majority. */
   get isLeaderCutOff(): boolean {
-    const { flow, roles } = this.parts;
-    return roles.leader.state.phase === 'lead' && !this.holdsForMajority((id) => flow.isInReach(id));
+    return this.parts.roles.leader.state.phase === 'lead' && !this.doesMajorityRun;
   }
 
-  /** A leader needs a majority to be elected, and falls silent when it no longer hears from one. */
+  /** A majority may run without a leader, because a candidate that is behind cannot be elected before it catches up. */
   get doesMajorityRun(): boolean {
-    const { flow, router } = this.parts;
-    return router.leader !== null && flow.isInReach(router.leader) && !this.isLeaderCutOff;
+    return this.holdsForMajority((id) => this.parts.flow.isInReach(id));
   }
 
   /** Whether this node is applying a long batch, or some node handles or transfers much data. */
