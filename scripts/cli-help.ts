@@ -28,6 +28,9 @@ const TERMINAL_COLUMNS = 100_000;
 
 const ITEM_PATTERN = /^ {2}(\S.*?) {2,}(\S.*)$/;
 
+/** Matches an entry that only names several commands. */
+const NAMES_PATTERN = /^ {2}[a-z]+(, [a-z]+)+$/;
+
 /** Returns the help of a command, given the words after `synod`. */
 export async function readHelp(words: readonly string[]): Promise<Help> {
   const { stdout } = process;
@@ -67,7 +70,13 @@ function parseHelp(text: string): Help {
 /** Parses a heading with a list of items. Returns undefined for any other paragraph. */
 function parseList(paragraph: string): HelpList | undefined {
   const [heading = '', ...lines] = paragraph.split('\n');
-  if (!heading.endsWith(':') || !lines.some((line) => ITEM_PATTERN.test(line))) return undefined;
+  if (!heading.endsWith(':')) return undefined;
+  const [firstLine = ''] = lines;
+  if (NAMES_PATTERN.test(firstLine)) {
+    const names = firstLine.trim().split(', ');
+    return { heading: heading.slice(0, -1), items: names.map((term) => ({ term, description: '' })) };
+  }
+  if (!lines.some((line) => ITEM_PATTERN.test(line))) return undefined;
   const items = lines.map((line) => {
     const [, term, description] = ITEM_PATTERN.exec(line) ?? [];
     if (!term || !description) throw new Error(`${heading} ${line.trim()}: expected a help text of one line`);

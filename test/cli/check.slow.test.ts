@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { exploreByReferenceUnvalidated, Report } from '../../model-check/internal.ts';
-import { checkOptions } from '../../src/cli/options.ts';
 import { createProgressLine, describeProgress } from '../../src/report/progress.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
 import { report, reportIn, root, spawnSynod, synod, timeless } from './run.ts';
@@ -245,7 +244,7 @@ test.each([
 describe('help', () => {
   test.each([
     [[], ['check', 'suite', 'replay', 'list']],
-    [['check'], checkOptions.filter(({ hidden }) => !hidden).map(({ long }) => long as string)],
+    [['check'], ['--acceptor', '--server', '--strict', '--json']],
     [['suite'], ['--json', '--quiet']],
     [['replay'], ['<file>', '--json']],
     [['list'], ['--json']],

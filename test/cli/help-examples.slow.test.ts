@@ -29,7 +29,7 @@ test('the examples in the help run', async () => {
   // The commands of docs/long-runs.md use checkpoints in the same way.
   const examples = all.filter((example) =>
     budget({
-      ci: !/python3|random-walks|merge|--learners|--ballots 3|checkpoint/.test(example),
+      ci: !/python3|random-walks|merge|--crashes 1$|--ballots 3|checkpoint/.test(example),
       night: hasPython || !example.includes('python3'),
     }),
   );

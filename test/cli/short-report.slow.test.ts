@@ -26,6 +26,17 @@ describe('a report', () => {
     expect((await synod('check', ...SMALL, '--learners', '1')).stdout).not.toContain('not checked');
   });
 
+  test("with the default bounds, gives a command that checks all three of the paper's requirements", async () => {
+    const { stdout } = await synod('check', 'paxos');
+    expect(stdout).toMatch(/^paxos {2}acceptors 3, proposers 2, learners 0, ballots 1, crashes 0\n/);
+    const [, command = ''] = /^to check all three .*: synod (.*)$/m.exec(stdout) ?? [];
+    expect(await synod(...command.split(' '))).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('\nchecked: validity, agreement, learned-is-chosen,'),
+    });
+    expect((await synod('check', ...SMALL)).stdout).not.toContain('to check all three');
+  });
+
   test('lists the goals that an incomplete search has missed, and no other goal', async () => {
     const { stdout } = await synod('check', 'paxos', '--max-states', '1500');
     expect(stdout).toMatch(/\n {2}\? chosen-twice +not reached so far/);

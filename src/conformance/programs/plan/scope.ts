@@ -15,7 +15,7 @@ export interface LargeRuns {
   readonly features: readonly string[];
 }
 
-export const PROGRESS_FEATURE = 'progress with a bare quorum';
+export const PROGRESS_FEATURE = 'progress while only a quorum is up';
 
 export interface SearchScope {
   readonly kind: 'search';
