@@ -11,6 +11,7 @@ import { countSteps, renderExperiment, renderOnBoard } from './checks.ts';
 import { excerpt } from './excerpt.ts';
 import { formatPart, listParts, type Part, replaceParts } from './parts.ts';
 import { embedPicture } from './pictures.ts';
+import { renderRule } from './rules.ts';
 import { renderStill } from './stills.ts';
 
 export function listGeneratedPages(): string[] {
@@ -40,6 +41,10 @@ async function renderPart(path: string, { kind, argument }: Part): Promise<strin
       return embedPicture(path, argument);
     case 'source':
       return `[${first}](${linkFrom(path, first)})\n\n${fence('ts', excerpt(first, others))}`;
+    case 'rule': {
+      const [declaration = '', ...mutantNames] = others;
+      return renderRule(path, first, declaration, mutantNames);
+    }
     case 'steps':
       return String(await countSteps(first, others.join(' ')));
     case 'list':

@@ -4,16 +4,17 @@
  *     still <TryIt name="halves" />     what plain Markdown shows in place of a component of the site
  *     picture latecomer-revealed        a picture that the site shows too
  *     source spec/acceptor.ts phase1b   declarations of a source file
+ *     rule FILE NAME MUTANT...          a declaration with its comment as prose, and the mistakes that it prevents
  *     steps first-come open             the length of the run in which an experiment violates a property
  *     list commands                     the reference of the commands; `list mutants` is the gallery
  */
 export interface Part {
-  readonly kind: 'still' | 'picture' | 'source' | 'steps' | 'list';
+  readonly kind: 'still' | 'picture' | 'source' | 'rule' | 'steps' | 'list';
   readonly argument: string;
   readonly content: string;
 }
 
-const PART = /<!-- (still|picture|source|steps|list) (.+?) -->([\s\S]*?)(<!--.*?-->|$)/g;
+const PART = /<!-- (still|picture|source|rule|steps|list) (.+?) -->([\s\S]*?)(<!--.*?-->|$)/g;
 const END = '<!-- end -->';
 
 /** Replaces each part, including its markers. */

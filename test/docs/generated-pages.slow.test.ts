@@ -17,6 +17,7 @@ test.each([
   ['docs/reading/argument.md', /(?<=open -->)\d+/],
   ['docs/reading/argument.md', /is violated/],
   ['docs/reading/log.md', /const phase1b/],
+  ['docs/reading/specification.md', /const phase2a/],
   ['docs/cli.md', /--max-states/],
   ['spec/raft/mutants/README.md', /`votes-twice`/],
 ])('%s is repaired after an edit of %s', async (path, generatedText) => {

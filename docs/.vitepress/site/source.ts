@@ -52,5 +52,18 @@ export interface AnnotatedSection {
   }[];
 }
 
+/** Returns the heading of a section, given its name. */
+export function headingOf(name: string): string {
+  return name === 'role' ? 'The whole role' : name.replace(/^phase(?=\d[ab]$)/, 'Phase ');
+}
+
+/** The comment of a rule starts with the name of its phase, which a heading above the comment already gives. */
+export function withoutHeading(prose: string, name: string): string {
+  const heading = new RegExp(`(?<=^(?:<p>)?)${headingOf(name)}(?<=\\d[ab])[,:]? (?:\\((section .+?)\\))?(.)`);
+  return prose.replace(heading, (_match, section = '', next: string) => sentenceCase(`${section}${next}`));
+}
+
+const sentenceCase = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+
 /** Returns where on the site the `Source` of a file or a folder is. */
 export const sourceDataPath = (path: string): string => `/sources/${path}.json`;
