@@ -6,6 +6,7 @@ import { root } from '../../docs/.vitepress/build/paths.ts';
 import { findProofNote } from '../../docs/.vitepress/build/proof-notes.ts';
 import { listAnnotatedFiles } from '../../docs/.vitepress/build/sources.ts';
 import { listStateFields } from '../../docs/.vitepress/build/state-table.ts';
+import { withoutHeading } from '../../docs/.vitepress/site/source.ts';
 import { parseSource } from '../../scripts/pages/excerpt.ts';
 import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
 import { paxosProtocol } from '../../scripts/proof/paxos.ts';
@@ -27,7 +28,7 @@ const findSections = (mutant: string) =>
   );
 
 test('an annotated file has every word of its source, in order', () => {
-  const toText = (html: string) => html.replace(/<\/?\w+>|&\w+;/g, ' ');
+  const toText = (html: string) => html.replace(/<\/?\w+( href=".*?")?>|&\w+;/g, ' ');
   expect(files.length).toBeGreaterThan(10);
   for (const { file, introductionHtml, imports, sections } of files) {
     const parts = [
@@ -92,6 +93,14 @@ test.each(roles)('$file has a table of its state, and a section for each rule', 
     const { sections } = files.find((annotated) => annotated.file === declaration.file)!;
     expect(sections.find(({ name }) => name === declaration.name)?.group, rule).toBe('Rules');
   }
+});
+
+test('no section repeats its phase below its heading', () => {
+  const phases = files.flatMap(({ sections }) => sections.filter(({ name }) => /^phase\d/.test(name)));
+  const texts = phases.map(({ name, proseHtml }) => withoutHeading(proseHtml, name));
+  expect(texts).toHaveLength(12);
+  expect(texts[0]).toMatch(/^<p>Section 2\.2: <q>If an acceptor/);
+  expect(texts.filter((text) => !/^<p>(?!Phase)(<q>)?[A-Z]/.test(text))).toEqual([]);
 });
 
 test('no two headings of a file have the same name', () => {

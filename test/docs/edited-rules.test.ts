@@ -130,6 +130,13 @@ describe('an edit', () => {
 
   test.each([
     ['<= 0) return', '<= 0 return', /^Line 3 fails: /],
+    [
+      'prepare(state,',
+      'prepare(state: State,',
+      /^Line 2 fails: unexpected ":"\. The editor takes JavaScript/,
+    ],
+    ['state.accepted }', 'state.accepted as Vote }', /^Line 6 fails: .* takes JavaScript/],
+    ['function prepare', 'type Round = number; function prepare', /^Line 2 fails: .* takes JavaScript/],
     ['value }],\n  };\n}', 'value }],\n  };\n}\n}', /^Line 18 fails: unexpected "}"\.$/],
     ['value }],\n  };\n}', 'value }],\n  };', /^Line 16 fails: the code ends too early/],
     ['ballot, value }],', 'ballot, valu }],', /^Line 15 fails: valu is not defined\.$/],

@@ -3,6 +3,11 @@ import { expect, test } from 'vitest';
 import { pageOf, root } from '../../docs/.vitepress/build/paths.ts';
 import { createSidebars } from '../../docs/.vitepress/build/sidebars.ts';
 
+test('the source viewer has the list of the annotated files', () => {
+  const links = createSidebars()['/source.md']?.flatMap(({ items }) => items.map(({ link }) => link));
+  expect(links).toContain('/source#path=spec/acceptor.ts');
+});
+
 test('every page of the manual but the front page and the source viewer has a sidebar that lists it', () => {
   const sidebars = Object.entries(createSidebars());
   const files = ['docs', 'docs/reading']

@@ -111,7 +111,7 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
   });
 
   test("an annotated rule has the paper's sentence beside it, or above it on a phone, and links to its mistakes", async () => {
-    const { page, context, complaints } = await open.page({ viewport: { width: 1280, height: 900 } });
+    const { page, context, complaints } = await open.page({ viewport: { width: 1600, height: 900 } });
     await visit(page, `${open.url}/source.html#path=spec/acceptor.ts`);
     const rule = page.locator('section', { hasText: 'const phase2b' });
     const findBoxes = async () => ({
@@ -122,6 +122,11 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     expect(await page.locator('h1:visible').allInnerTexts()).toEqual(['The acceptor']);
     expect(await page.locator('.annotated section').first().innerText()).toContain('const phase1b');
     expect(wide.sentence.x + wide.sentence.width).toBeLessThan(wide.code.x);
+    expect(await page.locator('.VPSidebar .is-active').innerText()).toBe('The acceptor');
+    expect((await rule.innerText()).match(/Phase 2b/g)).toHaveLength(1);
+    expect(await rule.getByRole('link', { name: 'mutants/README.md' }).getAttribute('href')).toBe(
+      'spec/mutants/index.html',
+    );
     await page.setViewportSize({ width: 390, height: 800 });
     const narrow = await findBoxes();
     expect(narrow.sentence.y + narrow.sentence.height).toBeLessThan(narrow.code.y);

@@ -1,12 +1,13 @@
 /** Splits a file of the specification into sections, in which a doc comment stands as prose next to its code. */
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
+import { posix } from 'node:path';
 import ts from 'typescript';
 import { declares, parseSource } from '../../../scripts/pages/excerpt.ts';
 import type { AnnotatedSection, Annotations } from '../site/source.ts';
 import { declaresRule, findRole } from './declarations.ts';
 import type { Mistake } from './mistakes.ts';
-import { root } from './paths.ts';
+import { pageOf, root } from './paths.ts';
 
 /**
  * Returns the file's opening comment, its imports, and a section for each documented declaration. A declaration
@@ -26,7 +27,7 @@ export function annotate(
   const findComment = (position: number) =>
     ts.getLeadingCommentRanges(text, position)?.find(({ pos }) => text.startsWith('/**', pos));
   const toProse = (comment?: ts.TextRange) =>
-    comment ? renderComment(text.slice(comment.pos, comment.end)) : '';
+    comment ? linkPages(file, renderComment(text.slice(comment.pos, comment.end))) : '';
   const mistakes = allMistakes
     .filter((mistake) => mistake.file === file)
     .map(({ name, mutant }) => {
@@ -124,6 +125,14 @@ export function renderComment(comment: string): string {
     .split(/\n\n|\n(?=- |\d\. |@)/)
     .map((paragraph) => `<p>${renderInline(paragraph.replace(/\s+/g, ' '))}</p>`)
     .join('');
+}
+
+/** Links each page that a comment of the file names. The source viewer is at the top of the site, under any base. */
+function linkPages(file: string, html: string): string {
+  return html.replace(/[\w./-]+\.md\b/g, (path) => {
+    const page = pageOf(posix.join(file, '..', path));
+    return `<a href="${page.replace(/\.md$/, '.html')}">${path}</a>`;
+  });
 }
 
 /** Marks up code, emphasis and quotations, and escapes all other text. */

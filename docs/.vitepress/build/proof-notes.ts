@@ -22,7 +22,7 @@ const NOTES: readonly (ProofNote & { readonly files: readonly string[] })[] = [
       inLog(`full/${name}`),
     ),
     status: 'Proved safe',
-    detailHtml: `${LOG} covers these rules for any number of servers, if <code>changesAfter</code> is set, as on a node. Progress is not proved.`,
+    detailHtml: `${LOG} covers these rules for any number of servers, if changes of the acceptors are turned on with the setting <code>changesAfter</code>, as in Synod's own servers. Progress is not proved.`,
   },
   {
     files: [...inSpec('ballot', 'proposal', 'message'), ...inLog('full/states')],

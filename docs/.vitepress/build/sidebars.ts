@@ -105,6 +105,7 @@ export function createSidebars(): Record<string, SidebarGroup[]> {
         link: `/source#path=${path}`,
       }));
       groups.push({ text: 'Annotated files', items });
+      sidebars[findSidebarKey('docs/source.md')] = groups;
     }
     for (const file of Object.values(section).flat()) sidebars[findSidebarKey(file)] ??= groups;
   }

@@ -194,6 +194,9 @@ const lineOf = (error: unknown): number | undefined => {
   return line === undefined ? undefined : Number(line);
 };
 
+/** Matches the tokens at which the parser stops in TypeScript, as in `x: T`, `x as T`, `x!` and `type T`. */
+const TYPESCRIPT_TOKEN = /^([:<!?]|as|satisfies|interface|enum|[A-Z]\w*)$/;
+
 /** A browser would name no line, and would blame the program around the code for an unbalanced brace. */
 function checkSyntax(code: string): void {
   const program = `'use strict'; ${code.trimEnd()}`;
@@ -204,7 +207,8 @@ function checkSyntax(code: string): void {
     const token = /^(\w+|\S)/u.exec(program.slice(pos))?.[0];
     const unexpected = token ? `unexpected "${token}"` : 'the code ends too early, perhaps without a "}"';
     const cause = message.startsWith('Unexpected token') ? unexpected : message.replace(/ \(\d+:\d+\)$/, '');
-    throw new SystemError(`Line ${loc.line} fails: ${cause}`);
+    const hint = TYPESCRIPT_TOKEN.test(token ?? '') ? '. The editor takes JavaScript, without types' : '';
+    throw new SystemError(`Line ${loc.line} fails: ${cause}${hint}`);
   }
 }
 

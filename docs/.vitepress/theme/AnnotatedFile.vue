@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { withBase } from 'vitepress';
 import { computed, onMounted } from 'vue';
-import type { AnnotatedSource } from '../site/source.ts';
+import { type AnnotatedSource, headingOf, withoutHeading } from '../site/source.ts';
 import SourceCode from './SourceCode.vue';
 
 const { source, path } = defineProps<{ source: AnnotatedSource; path: string }>();
@@ -15,8 +15,6 @@ const groups = computed(() =>
 
 /** The address names the file after its #, so the id of a heading must name the file too. */
 const idOf = (name: string) => `path=${path}&at=${name}`;
-const headingOf = (name: string) =>
-  name === 'role' ? 'The whole role' : name.replace(/^phase(?=\d[ab]$)/, 'Phase ');
 
 // The file arrives after the browser has looked for the heading.
 onMounted(() => document.getElementById(location.hash.slice(1))?.scrollIntoView());
@@ -54,7 +52,7 @@ const MAX_UNFOLDED_MISTAKES = 4;
       <h2>{{ title }}</h2>
       <section v-for="{ name, proseHtml, code, narrowCode, mistakes } in sections" :key="code">
         <h3 :id="idOf(name)">{{ headingOf(name) }}</h3>
-        <div class="prose" v-html="proseHtml" />
+        <div class="prose" v-html="withoutHeading(proseHtml, name)" />
         <div>
           <div class="wide-code"><SourceCode :code="code" language="typescript" /></div>
           <div class="narrow-code"><SourceCode :code="narrowCode ?? code" language="typescript" /></div>
@@ -165,7 +163,8 @@ const MAX_UNFOLDED_MISTAKES = 4;
   }
 }
 
-@media (min-width: 1024px) {
+/* In a narrower window, the list of files leaves no room for a sentence beside a long line of code. */
+@media (min-width: 1600px) {
   .annotated section {
     display: grid;
     grid-template-columns: minmax(0, 26fr) minmax(0, 74fr);

@@ -3,6 +3,7 @@ import { computed } from 'vue';
 import type { Moment } from '../../../src/runs/stepping.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { votesIn } from '../site/votes.ts';
+import PropertyList from './PropertyList.vue';
 
 /** What is the case at a moment: what each actor remembers, who voted for what, and which properties hold. */
 const { moment, system } = defineProps<{ moment: Moment; system: AnySystem }>();
@@ -27,6 +28,9 @@ const votes = computed(() => votesIn(moment, system));
 const properties = computed(() =>
   system.properties.filter(({ notApplicable }) => notApplicable === undefined),
 );
+const isProminent = ({ name, kind }: AnySystem['properties'][number]) =>
+  kind !== 'lemma' || name in moment.violations;
+const lemmas = computed(() => properties.value.filter((property) => !isProminent(property)));
 const coverageGoals = computed(() =>
   (system.coverageGoals ?? []).filter(({ name }) => moment.reachedGoals.includes(name)),
 );
@@ -66,15 +70,11 @@ const coverageGoals = computed(() =>
     </div>
     <div class="watched">
       <h2 id="watched">Properties</h2>
-      <ul class="marked">
-        <li v-for="{ name, statement, alwaysReachable } in properties" :key="name"
-          :class="moment.violations[name] ? 'violated' : alwaysReachable ? 'silent' : 'holds'">
-          <span class="mark" aria-hidden="true">{{ moment.violations[name] ? '✗' : alwaysReachable ? '–' : '✓' }}</span>
-          <strong :title="statement">{{ name }}</strong>
-          <template v-if="alwaysReachable"> is about all that can follow, which is not checked here</template>
-          <template v-if="moment.violations[name]"> is violated: {{ moment.violations[name] }}</template>
-        </li>
-      </ul>
+      <PropertyList :properties="properties.filter(isProminent)" :violations="moment.violations" />
+      <details v-if="lemmas.length > 0">
+        <summary>Lemmas, which explain why the requirements hold ({{ lemmas.length }})</summary>
+        <PropertyList :properties="lemmas" :violations="moment.violations" />
+      </details>
       <p v-for="{ name, statement } in coverageGoals" :key="name" class="coverage-goal">Here {{ statement }}.</p>
     </div>
   </div>

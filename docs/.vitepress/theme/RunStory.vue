@@ -28,7 +28,7 @@ watch(
 </script>
 
 <template>
-  <div :class="['run-story', { tall: story.steps.length > 16 }]">
+  <div class="run-story">
     <RunPlayer ref="player" :frames :opening="frames.length - 1" :pace="2500">
       <template #common="{ at }">
         <div class="annotated" :style="{ '--height': `${sizeOf(story).height}px` }">
@@ -104,24 +104,6 @@ watch(
 .run-story :deep(.caption) {
   margin-bottom: 0;
   font-size: 15px;
-}
-
-/* The bar and the keys of a long run stay in view. */
-@media screen and (scripting: enabled) and (min-height: 600px) {
-  .tall :deep(.player > .live) {
-    position: sticky;
-    bottom: 64px;
-    display: flow-root;
-    background: var(--paper);
-  }
-
-  .tall :deep(.player > .keys) {
-    position: sticky;
-    bottom: 0;
-    margin: 0;
-    padding: 10px 0;
-    background: var(--paper);
-  }
 }
 
 .run-story .legend {

@@ -3,6 +3,7 @@ import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { everyNth } from '../../budget.ts';
 import { type OpenSite, visit } from '../site.ts';
+import { findCoveredText } from './covered-text.ts';
 import { findings } from './pages.ts';
 import { synodReport } from './reports.ts';
 
@@ -78,33 +79,37 @@ export function testFigures(open: OpenSite): void {
     expect(await puzzle.getByRole('button', { name: 'may I' }).count()).toBe(6);
   });
 
-  test.each([
-    ['index', 'Three servers sell', ['Move the slider', 'Server 2 tells him of its vote', 'Each switch']],
-    ['log', 'Phase 1 once', ['The next four bookings', 'It fills the hole']],
-    ['raft', 'One run in Raft', ['Server 3 wins the election', 'turns the rule off', 'its third leader']],
-  ])('in reading/%s, the figure "%s" stays in view with its text', async (path, name, passages) => {
-    const page = await onPhone(`reading/${path}`);
-    for (const viewport of [page.viewportSize()!, { width: 1280, height: 800 }]) {
-      await page.setViewportSize(viewport);
-      for (const passage of passages) {
-        const paragraph = page.locator('.vp-doc :is(p, li)', { hasText: passage });
-        // The paragraph then starts just below the menu.
-        await page.evaluate(`scrollBy(0, ${(await paragraph.boundingBox())!.y - 70})`);
-        const text = (await paragraph.boundingBox())!;
-        const figure = (await page.getByRole('region', { name }).boundingBox())!;
-        expect(figure.y, passage).toBeGreaterThanOrEqual(text.y + text.height);
-        expect(Math.floor(figure.y + figure.height), passage).toBeLessThanOrEqual(viewport.height);
+  test.each(['index', 'log', 'raft', 'questions'])(
+    'in reading/%s, nothing covers the text at any scroll position',
+    async (path) => {
+      const page = await onPhone(`reading/${path}`);
+      await page.evaluate("document.querySelectorAll('details').forEach((fold) => { fold.open = true; })");
+      for (const viewport of [page.viewportSize()!, { width: 1280, height: 900 }]) {
+        await page.setViewportSize(viewport);
+        const { seenLines, covered } = await findCoveredText(page);
+        expect(covered).toEqual([]);
+        expect(seenLines).toBeGreaterThan(100);
       }
-    }
+    },
+  );
+
+  test('a figure that is pinned over its text is noticed', async () => {
+    const page = await onPhone('reading/index');
+    await page.addStyleTag({ content: '.figure { position: sticky; bottom: 0; z-index: 2; }' });
+    expect((await findCoveredText(page)).covered).toContainEqual(expect.stringMatching(/^Promise\./));
   });
 
-  test('the search finds the answers on stale reads, resent proposals and late prepares', async () => {
+  test('the search finds the answer to a question first', async () => {
     const page = await onPhone('check');
     await page.getByRole('button', { name: 'Search' }).click();
     for (const [query, anchor] of Object.entries({
       'stale read old leader': 'can-an-old-leader',
       'resend proposal after timeout': 'may-a-proposer-resend',
       'late prepare lower ballot': 'why-does-an-acceptor-ignore',
+      'does prepare carry the value': 'does-prepare-carry',
+      'learn without voting': 'can-a-server-learn',
+      'fill gap no-op': 'why-may-a-leader-fill',
+      'trade-offs coordination': 'what-are-the-trade-offs',
     })) {
       await page.getByRole('searchbox').fill(query);
       const first = page.locator('.VPLocalSearchBox .result').first();
