@@ -20,6 +20,14 @@ test('server.ts imports only the package, so users can copy it', () => {
   expect(program.match(/ from '[^']+';/g)).toEqual([" from 'synod/spec';"]);
 });
 
+test('the contexts of the leaders and replicas are within the scope of the proof', () => {
+  const start = '  return {\n    state: role.initial,';
+  const printed = run(program.replace(start, `console.log(JSON.stringify(context));${start}`), 0);
+  const contexts = printed.match(/^\{"id":"[pr].*/gm)!.map((line) => JSON.parse(line));
+  expect(contexts.map(({ changesAfter }) => changesAfter)).toEqual([10, 10, 10, 10, 10, 10]);
+  expect(contexts.flatMap(({ window }) => window ?? [])).toEqual([10, 10, 10]);
+});
+
 test.each(['time-out', 'resend'])('without the event %s the log stops', (event) => {
   const changed = program.replace(new RegExp(`\\w\\.take\\(\\{ type: '${event}' \\}\\)`), 'void 0');
   expect(changed).not.toBe(program);
