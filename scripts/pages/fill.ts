@@ -13,6 +13,7 @@ import { formatPart, listParts, type Part, replaceParts } from './parts.ts';
 import { embedPicture } from './pictures.ts';
 import { renderRule } from './rules.ts';
 import { renderStill } from './stills.ts';
+import { renderTheoremPart } from './theorem.ts';
 
 export function listGeneratedPages(): string[] {
   const manual = ['docs', 'docs/reading', 'examples/protocols/since-2001']
@@ -48,8 +49,9 @@ async function renderPart(path: string, { kind, argument }: Part): Promise<strin
     case 'steps':
       return String(await countSteps(first, others.join(' ')));
     case 'list':
+      if (first === 'theorem') return renderTheoremPart(others.join(' '));
       if (argument === 'commands') return renderCliPage();
       if (argument === 'mutants') return renderGalleryIndex();
-      throw new Error(`${path}: list ${argument}: expected commands or mutants`);
+      throw new Error(`${path}: list ${argument}: expected commands, mutants or theorem`);
   }
 }

@@ -38,8 +38,16 @@ export class Example {
     this.mentioned = new Set(listSymbols(script));
     this.literals = findTexts(script).map((text) => [text, this.probe(encodeText(text))]);
     this.hasLengths = script.includes('(text-length ');
+    this.demandPositiveSettings(inputs['context']);
     const printers = Object.entries(inputs).map(([name, value]) => [name, this.describe(value)] as const);
     this.print = (probes) => printers.map(([name, print]) => `${name}: ${print(probes)}`).join('\n');
+  }
+
+  /** Most claims hold for any `window` and `changesAfter`, but an example should show settings that occur. */
+  private demandPositiveSettings(context: Value | undefined): void {
+    if (context?.kind !== 'object') return;
+    for (const setting of context.fields.values())
+      if (setting.kind === 'number') this.lines.push(`(assert (>= ${setting.term} 1))`);
   }
 
   private probe(term: Term, sort = 'Int'): string {

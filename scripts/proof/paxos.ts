@@ -1,5 +1,7 @@
 /** How the single-decree acceptor, proposer and learner relate to spec/verification/proofs/paxos.ts. */
 import { paxos } from '../../spec/verification/proofs/paxos.ts';
+import { expand } from '../../spec/verification/proofs/statement.ts';
+import { paxosTheorem } from '../../spec/verification/proofs/theorem.ts';
 import { get, getBallot, getString, getType, type Protocol, type RoleProof, unlessNull } from './protocol.ts';
 import { encodeText, equals, implies, not } from './translator/terms.ts';
 import { asList, entriesOf, termOf, type Value } from './translator/values.ts';
@@ -10,8 +12,7 @@ const valueIn = (proposal: Value) =>
   unlessNull(proposal, 'nothing', (present) => getString(present, 'value'));
 const pairOf = (proposal: Value) => `${ballotOf(proposal)} ${valueIn(proposal)}`;
 
-const isChosen = (value: string) =>
-  `(exists ((k Ballot) (u Phase2Quorum)) (forall ((b Acceptor)) (=> (in2 b u) (accepted b k ${value}))))`;
+const isChosen = (value: string) => `(let ((v ${value})) ${expand(paxosTheorem, '(chosen v)')})`;
 
 const acceptor: RoleProof = {
   file: 'spec/acceptor.ts',
@@ -94,19 +95,16 @@ const learner: RoleProof = {
 
 export const paxosProtocol: Protocol = {
   theory: paxos,
-  theorem: ['only a proposed value is chosen', 'only one value is chosen', 'only a chosen value is learned'],
+  theorem: paxosTheorem,
   symbols: { nothing: '() Value' },
   definitions: {},
   lemmas: {},
-  assumedAxioms: ['quorums meet'],
   usedConjuncts: [],
+  usedRequirements: [],
   alwaysHolds: 'true',
   isListed: () => 'true',
-  clientEvent: 'start',
   isGenuine(message) {
     switch (getType(message)) {
-      case 'start':
-        return `(input ${valueIn(message)})`;
       case 'promise':
         return `(promise ${getString(message, 'from')} ${getBallot(message)} ${pairOf(get(message, 'accepted'))})`;
       case 'accept':

@@ -17,6 +17,11 @@ export type RoleResult =
 
 const SUBSET = 'spec/verification/proofs/README.md#the-subset';
 
+/** The proof knows less than Node does, so no failure shows that the code is wrong. */
+const fail = (place: string, problem: string, advice: string): RoleResult => ({
+  failure: `${place}\n  ${problem}\n  Safe code can fail the proof too. If yours is safe, ${advice}.`,
+});
+
 export async function proveRole(
   protocol: Protocol,
   role: RoleProof,
@@ -28,7 +33,7 @@ export async function proveRole(
     obligations = new Obligations(protocol, role, read);
   } catch (error) {
     if (!(error instanceof Unsupported)) throw error;
-    return { failure: describeRefusal(error, role) };
+    return describeRefusal(error, role);
   }
 
   const claims = new Map(obligations.claims.map((claim) => [createScript(obligations, claim.lines), claim]));
@@ -36,12 +41,11 @@ export async function proveRole(
     const { result } = await solve(script, 'code');
     if (result === 'unsat') continue;
     const example = await findExample(obligations, claim, solve);
-    const reason = result === 'sat' || example ? 'The solver has a counterexample' : 'The solver gave up';
-    const advice = `If the code is safe, update ${role.describedIn}, which says what the state means and which rules take an action.`;
-    const details = example ? `:\n${example.replace(/^/gm, '    ')}` : `. ${advice}`;
-    return {
-      failure: `${role.file}, ${claim.occasion}\n  Not proved: ${claim.claim}.\n  ${reason}${details}`,
-    };
+    const details = example
+      ? `These inputs break the claim, but a run may never reach them:\n${example.replace(/^/gm, '    ')}`
+      : `The solver ${result === 'sat' ? 'has refuted the claim, but found no small inputs' : 'gave up'}.`;
+    const advice = `update ${role.describedIn}, which says what the state means and which steps take an action, or stay closer to ${SUBSET}, which ignores the order of arrays`;
+    return fail(`${role.file}, ${claim.occasion}`, `Not proved: ${claim.claim}.\n  ${details}`, advice);
   }
 
   // Contradictory assumptions would make every claim true, so each rule must also be possible.
@@ -55,13 +59,11 @@ export async function proveRole(
 }
 
 /** A refusal without a place comes from the description of the role, which has not found what it expects. */
-function describeRefusal(error: Unsupported, role: RoleProof): string {
+function describeRefusal(error: Unsupported, role: RoleProof): RoleResult {
   const isOutdated = error instanceof Outdated || error.place === undefined;
   const file = (error instanceof Outdated && error.file) || role.describedIn;
-  const advice = isOutdated
-    ? `Update ${file} to match the code.`
-    : `The code may be right, but must stay within ${SUBSET}.`;
-  return `${error.place ?? role.file}\n  The proof does not understand this code: ${error.message}.\n  ${advice}`;
+  const advice = isOutdated ? `update ${file} to match the code` : `rewrite it within ${SUBSET}`;
+  return fail(error.place ?? role.file, `The proof does not understand this code: ${error.message}.`, advice);
 }
 
 export async function checkWitnesses(
@@ -77,7 +79,8 @@ export async function checkWitnesses(
     const problem = step
       ? await checkWitness(obligations, step, solve)
       : `The rule does not fire in the run of ${file}.`;
-    if (problem) return { failure: `${role.file}, rule ${rule}\n  ${problem}` };
+    if (problem)
+      return fail(`${role.file}, rule ${rule}`, problem, `update the run in ${file}, or ${role.describedIn}`);
   }
   return { summary: `each of ${formatCount(rules.length, 'rule')} has a witness` };
 }
@@ -85,18 +88,21 @@ export async function checkWitnesses(
 async function findPossiblePaths(obligations: Obligations, solve: Solve): Promise<RoleResult> {
   const { role, rules, questions } = obligations;
   const possible: PathQuestion[] = [];
+  const advice = `update ${role.describedIn}, which says what states the role can have`;
   for (const path of questions) {
     const hasExample = (await findExample(obligations, path, solve)) !== undefined;
     const answer = hasExample ? 'sat' : await decide(obligations, path, solve);
     if (answer === 'unknown')
-      return {
-        failure: `${role.file}, ${path.occasion}\n  The solver cannot tell whether a path is possible or dead.`,
-      };
+      return fail(
+        `${role.file}, ${path.occasion}`,
+        'The solver cannot tell whether a path is possible or dead.',
+        advice,
+      );
     if (answer === 'sat') possible.push(path);
   }
   const idleRule = rules.find((rule) => !possible.some((path) => path.rule === rule));
   if (idleRule !== undefined)
-    return { failure: `${role.file}, rule ${idleRule}\n  The rule can never fire.` };
+    return fail(`${role.file}, rule ${idleRule}`, 'The rule can never fire.', advice);
   return {
     summary: `${formatCount(possible.length, 'path')} possible, ${questions.length - possible.length} dead`,
   };

@@ -10,6 +10,8 @@ import { paxosControls } from '../../spec/verification/proofs/paxos-controls.ts'
 import { buildProofQueries } from '../../spec/verification/proofs/queries.ts';
 import { raft } from '../../spec/verification/proofs/raft.ts';
 import { raftControls } from '../../spec/verification/proofs/raft-controls.ts';
+import { listRequirements, type Theorem } from '../../spec/verification/proofs/statement.ts';
+import { logTheorem, paxosTheorem } from '../../spec/verification/proofs/theorem.ts';
 
 test.each([
   ['Paxos', theory, paxosControls],
@@ -37,5 +39,21 @@ test.each([paxosProtocol, plainLogProtocol, fullLogProtocol].flatMap(({ roles })
     const path = new URL(`../../${file}`, import.meta.url).href;
     expect(spec).toHaveProperty(name);
     expect({ ...spec }[name]).toBe((await import(path))[name]);
+  },
+);
+
+test.each([
+  ['Paxos', paxosTheorem, [paxosProtocol]],
+  ['the log', logTheorem, [plainLogProtocol, fullLogProtocol]],
+])(
+  '%s: the prover gets the formulas of the theorem, for the files that the theorem names',
+  (_, theorem: Theorem, protocols) => {
+    expect(protocols.flatMap(({ roles }) => roles.map(({ file }) => file))).toEqual(theorem.files);
+    for (const { stateOf = [] } of Object.values(theorem.conclusions))
+      expect(theorem.files).toEqual(expect.arrayContaining([...stateOf]));
+    for (const protocol of protocols) {
+      expect(protocol.theorem).toBe(theorem);
+      expect(protocol.theory.requirements).toMatchObject(listRequirements(theorem));
+    }
   },
 );

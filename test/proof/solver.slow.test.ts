@@ -4,11 +4,14 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { root } from '../cli/run.ts';
 
+const prove = (argument: string) =>
+  promisify(execFile)('npm', ['run', '-s', 'prove', '--', argument], { cwd: root });
+
 // The proof of single-decree Paxos runs as a transcript of docs/verified.md.
 test.each([
   [
     'multi-paxos',
-    'only a submitted value or the no-op is chosen, a slot has one chosen value, only chosen values are learned, only chosen slots are truncated, a read index covers every slot that its membership had chosen, and the slot after a read index was not chosen when the read arrived',
+    'only chosen values are learned, a read index covers every slot that its membership had chosen, the slot after a read index was not chosen when the read arrived, only a submitted value or the no-op is chosen, a slot has one chosen value, and only chosen slots are truncated',
     [
       'spec/multi-paxos/plain/acceptor.ts',
       'spec/multi-paxos/plain/leader.ts',
@@ -20,8 +23,33 @@ test.each([
   ],
   ['raft', 'election safety, log matching, leader completeness, and state machine safety', []],
 ])('%s is proved, and each control of its model fails', async (model, theorem, files) => {
-  const { stdout } = await promisify(execFile)('npm', ['run', '-s', 'prove', '--', model], { cwd: root });
+  const { stdout } = await prove(model);
   expect(stdout).toContain(`✓ proved of the model: ${theorem}`);
   expect([...stdout.matchAll(/^✓ (\S+): \d+ claims proved/gm)].map(([, file]) => file)).toEqual(files);
   expect(stdout.includes('✓ proved of the code')).toBe(files.length > 0);
+  expect(/\n {2}if .*`changesAfter`.*\n$/.test(stdout)).toBe(files.length > 0);
+  expect(stdout).toMatch(/^The proof notices [1-9]\d+ deliberate mistakes/m);
+  expect(stdout).not.toContain('The proof fails');
+});
+
+test('one role is proved alone, and the output does not claim the theorem', async () => {
+  const { stdout } = await prove('./spec/learner.ts');
+  expect(stdout.split('\n')).toEqual([
+    expect.stringMatching(/^✓ spec\/learner.ts: \d+ claims proved/),
+    '',
+    'Only this role is proved. The theorem needs: npm run prove -- paxos',
+    '',
+  ]);
+});
+
+test('a file without a role is refused with the list of the roles', async () => {
+  await expect(prove('spec/ballot.ts')).rejects.toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('\n  spec/multi-paxos/full/leader.ts\n'),
+  });
+});
+
+test('the intended failures are printed on request', async () => {
+  const { stdout } = await prove('--controls');
+  expect(stdout).toContain('a proposer proposes twice in one ballot\n  The proof fails in "Phase 2a"');
 });

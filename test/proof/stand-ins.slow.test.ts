@@ -138,7 +138,7 @@ async function compare(name: string, world: World, args: unknown[], actual: unkn
     declareUnknowns(program.paths, isAllowed),
     `(assert ${isAllowed})`,
   ];
-  return (await solve(script.join('\n'), 'standIn')).result;
+  return (await solve(script.join('\n'), 'witness')).result;
 }
 
 const withoutFirst = (result: Any) => result.slice(1);

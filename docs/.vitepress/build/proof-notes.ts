@@ -1,4 +1,4 @@
-/** What each annotated file says about its proof. docs/verified.md has the claims and the assumptions in full. */
+/** What each annotated file says about its proof. docs/theorem.md has the claims and the assumptions in full. */
 import type { ProofNote } from '../site/source.ts';
 
 const PAXOS = '<code>npm run prove</code>';

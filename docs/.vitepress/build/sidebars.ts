@@ -69,7 +69,7 @@ const reference: Section = {
 };
 
 const background: Section = {
-  Evidence: [...inDocs('verified'), 'spec/cross-checks/README.md', ...inDocs('benchmark')],
+  Evidence: [...inDocs('verified', 'theorem'), 'spec/cross-checks/README.md', ...inDocs('benchmark')],
   Internals: [
     'spec/verification/README.md',
     'spec/verification/proofs/README.md',

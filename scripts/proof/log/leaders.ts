@@ -16,7 +16,14 @@ import { and, encodeText, equals, implies, not, or } from '../translator/terms.t
 import { entriesOf, isSingle, number, refuse, termOf, type Value } from '../translator/values.ts';
 import { FRONTIER, forSlotsUpTo, getProposal, hasProposal, slotOf, tripleOf } from './chosen.ts';
 import { hasNoLowerProposal, LEADER_CONTRACTS } from './leader-contracts.ts';
-import { areChosenChanges, ERAS, GHOST_HAS_DERIVED, knowsChangeIn, membershipOf } from './memberships.ts';
+import {
+  areChosenChanges,
+  ERAS,
+  GHOST_HAS_DERIVED,
+  knowsChangeIn,
+  membershipOf,
+  WINDOW_FITS_INTO_DELAY,
+} from './memberships.ts';
 import { isWholePromise, readOf } from './messages.ts';
 import { createMembership } from './stand-ins.ts';
 
@@ -113,6 +120,7 @@ function couplePhases(state: Value, paths: Paths): Claims {
   return {
     'phase 1 starts from the decided prefix': and(
       `(<= 0 ${covered} ${chosenUpTo})`,
+      `(<= 1 ${next})`,
       implies(prepares(state), `(<= ${next} (+ ${chosenUpTo} 1))`),
     ),
     'the leader counts only promises whose reports it holds': implies(
@@ -142,7 +150,7 @@ function coupleReads(state: Value, paths: Paths): Claims {
     const slot = `(+ ${getNumber(waiting, 'index')} 1)`;
     return and(
       `(reading ${read} ${ballot} ${slot} ${membershipOf(slot)})`,
-      `(<= ${slot} (+ ${getNumber(state, 'chosenUpTo')} alpha))`,
+      `(<= 1 ${slot} (+ ${getNumber(state, 'chosenUpTo')} alpha))`,
       `(asked ${request} ${getString(waiting, 'query')})`,
       paths.every(
         getList(waiting, 'confirmed'),
@@ -175,7 +183,7 @@ export const fullLeader: RoleProof = {
   createSettings: (paths) => ({ ...createMembership(paths), window: number('window') }),
   hasExactSums: true,
   contracts: LEADER_CONTRACTS,
-  background: ['(<= 1 alpha)', '(<= window alpha)', FRONTIER, GHOST_HAS_DERIVED, ERAS],
+  background: [WINDOW_FITS_INTO_DELAY, FRONTIER, GHOST_HAS_DERIVED, ERAS],
   owns: { ...plainLeader.owns, 'Start a read': IS_OWN_READ, 'Forward a read': IS_OWN_READ },
   couple: (state, paths) => ({
     ...coupleBallot(state, paths),
@@ -183,10 +191,11 @@ export const fullLeader: RoleProof = {
     ...couplePhases(state, paths),
     ...coupleReads(state, paths),
   }),
-  findMove(message, after, rule) {
+  findMove(message, before, after) {
     const type = getType(message);
     // A proposal that is sent again takes no action, so it is genuine only if the model already has it.
-    if (type === 'accept' && rule !== 'resend')
+    const hasAdvanced = get(after, 'next') !== get(before, 'next');
+    if (type === 'accept' && hasAdvanced)
       return {
         action: 'Phase 2a',
         parameters: { ...getProposal(message), C: membershipOf(slotOf(message)) },

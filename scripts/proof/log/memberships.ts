@@ -2,6 +2,7 @@
  * Which acceptors the chosen log gives to each slot. An *era* is named by the slot of a change that takes effect, or
  * by 0 for the initial acceptors.
  */
+import { logTheorem } from '../../../spec/verification/proofs/theorem.ts';
 import type { Formula } from '../../../spec/verification/proofs/theory.ts';
 import { get } from '../protocol.ts';
 import type { Claims, Paths } from '../translator/paths.ts';
@@ -33,6 +34,9 @@ export const MEMBERSHIP_SYMBOLS = {
   /** The initial membership for 0, and otherwise the membership that the change in that slot of `log` creates. */
   membership: '(Slot) Membership',
 };
+
+export const WINDOW_FITS_INTO_DELAY: Formula =
+  logTheorem.assumptions['the window fits into the delay'].formula;
 
 export const membershipOf = (slot: Formula): Formula => `(membership (since ${slot}))`;
 

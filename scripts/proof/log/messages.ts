@@ -30,7 +30,7 @@ export function isWholePromise(by: string, report: Value, first: Formula, paths:
 function isForwarded(client: Formula, number: Formula, query: Formula, last: Formula): Formula {
   const read = `(read n ${client} ${number})`;
   return `(and (asked ${client} ${number} ${query})
-    (exists ((n Ballot) (s Slot) (e Membership)) (and (forwarded ${read}) (reading ${read} n s e) (<= s (+ ${last} 1)))))`;
+    (exists ((n Ballot) (s Slot) (e Membership)) (and (forwarded ${read}) (reading ${read} n s e) (<= 1 s (+ ${last} 1)))))`;
 }
 
 /** Says that the slots up to `last` are chosen, and that the message lists exactly their changes. */
@@ -60,8 +60,6 @@ export function isGenuine(message: Value, paths: Paths): Formula {
   const text = (name: string) => getString(message, name);
   const number = (name: string) => getNumber(message, name);
   switch (getType(message)) {
-    case 'request':
-      return `(submitted ${text('value')})`;
     case 'promise':
       return isWholePromise(`${text('from')} ${getBallot(message)}`, message, number('first'), paths);
     case 'accept':
@@ -77,8 +75,6 @@ export function isGenuine(message: Value, paths: Paths): Formula {
         isChosenPrefix(message, paths),
         ...Object.values(isResultOfPrefix(message, number('last'), paths)),
       );
-    case 'read':
-      return `(asked ${text('from')} ${number('number')} ${text('query')})`;
     case 'confirm':
       return `(exists ((s Slot) (c Membership)) (reading ${readOf(message)} ${getBallot(message)} s c))`;
     case 'confirmed':

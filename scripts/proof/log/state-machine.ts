@@ -1,4 +1,6 @@
 /** What it means to run any deterministic state machine on the chosen log. This is the specification of `decide`. */
+import { expand } from '../../../spec/verification/proofs/statement.ts';
+import { logTheorem } from '../../../spec/verification/proofs/theorem.ts';
 import type { Formula } from '../../../spec/verification/proofs/theory.ts';
 import { get, getNumber, getString } from '../protocol.ts';
 import { exactly } from '../translator/library.ts';
@@ -57,32 +59,15 @@ export const ANY_MACHINE: Value = {
   ]),
 };
 
-/** A slot runs its command if the command's number is above that of the client's last command. */
-const runs = (slot: Formula): Formula =>
-  `(and (is-command (log ${slot})) (> (number-of (log ${slot})) (last-number (- ${slot} 1) (client-of (log ${slot})))))`;
+export const NO_SESSIONS_AT_START: Formula = logTheorem.assumptions['no sessions at the start'].formula;
 
-export const NO_SESSIONS_AT_START: Formula = '(forall ((c Int)) (= (last-number 0 c) 0))';
+const MACHINE_STEP = expand(logTheorem, logTheorem.assumptions['the machine takes a step'].formula);
 
 /**
  * Defines the machine and the sessions after slot k + 1. The solver gets only the instances that it needs, because it
  * would unfold the definition forever.
  */
-export const defineSlotAfter = (k: Formula): Formula => `(=> (>= ${k} 0)
-  (let ((s (+ ${k} 1)) (v (log (+ ${k} 1))) (m (machine-after ${k}))) (and
-    (=> (is-command v) (>= (number-of v) 1))
-    (= (machine-after s) (ite ${runs('s')} (new-state m (operation-of v)) m))
-    (forall ((c Int)) (ite (and ${runs('s')} (= c (client-of v)))
-      (and (= (last-number s c) (number-of v)) (= (last-reply s c) (output m (operation-of v))))
-      (and (= (last-number s c) (last-number ${k} c)) (= (last-reply s c) (last-reply ${k} c))))))))`;
-
-/** The start and the step of an induction over k: once slot j has run a command, no later slot runs that number. */
-export const AT_MOST_ONCE: Formula = `(forall ((j Int) (k Int))
-  (let ((client (client-of (log j))) (number (number-of (log j))))
-    (=> (and (>= k 0) ${defineSlotAfter('k')} ${runs('j')} (or (= j (+ k 1)) (>= (last-number k client) number)))
-      (and
-        (>= (last-number (+ k 1) client) number)
-        (=> (and (<= j k) ${runs('(+ k 1)')} (= (client-of (log (+ k 1))) client))
-          (> (number-of (log (+ k 1))) number))))))`;
+export const defineSlotAfter = (k: Formula): Formula => `(let ((k ${k})) (=> (>= k 0) ${MACHINE_STEP}))`;
 
 /** Says that `answer` has the number and the output of the client's last command up to a slot. */
 export const isAnswerAt = (slot: Formula, client: Formula, answer: Value): Formula =>

@@ -4,6 +4,8 @@
  * index, which is the first slot that the reply may leave out.
  */
 import { areEmpty, isChosen, multiPaxosWithoutReads as log } from './multi-paxos.ts';
+import { listRequirements } from './statement.ts';
+import { logTheorem } from './theorem.ts';
 import type { Action, Theory } from './theory.ts';
 
 const state = {
@@ -101,5 +103,5 @@ export const multiPaxos: Theory = {
   initially: `(and ${log.initially} ${areEmpty(state)})`,
   actions: [...log.actions, startRead, confirmRead, forwardRead],
   invariant: { ...log.invariant, ...invariant },
-  requirements: { ...log.requirements, ...requirements },
+  requirements: { ...log.requirements, ...requirements, ...listRequirements(logTheorem) },
 };

@@ -12,6 +12,8 @@
  * Unlike those of paxos.ts, these formulas are not in a decidable fragment. After an edit, the solver may
  * reach its limit of steps and answer "unknown", which fails the proof.
  */
+import { expand } from './statement.ts';
+import { logTheorem } from './theorem.ts';
 import type { Action, Formula, Theory } from './theory.ts';
 
 /** The immutable relations. */
@@ -70,8 +72,7 @@ const axioms: Theory['axioms'] = {
     (=> (and (below k m) (below m n)) (below k n))
     (or (below m n) (= m n) (below n m))))`,
   'no slot is before itself': '(forall ((s Slot)) (not (before s s)))',
-  'quorums of one membership meet': `(forall ((c Membership) (q Phase1Quorum) (u Phase2Quorum))
-    (=> (and (of1 q c) (of2 u c)) (exists ((a Acceptor)) (and (in1 a q) (in2 a u)))))`,
+  'quorums of one membership meet': logTheorem.assumptions['quorums of one membership meet'].formula,
   'all actors use the same α': `(forall ((s Slot) (p Slot) (t Slot) (p2 Slot) (t2 Slot))
     (=> (and (follows s p t) (follows s p2 t2)) (and (not (early s)) (= p p2) (= t t2))))`,
   'a change is deterministic': `(forall ((c Membership) (t Slot) (v Value) (d Membership) (e Membership))
@@ -92,11 +93,8 @@ const initially: Formula = `(and
   ${areEmpty(initiallyEmpty)}
   (forall (${members}) (= (members s c) (and (early s) (= c initial)))))`;
 
-/** A value is chosen in a slot if a phase 2 quorum of the slot's membership has accepted one proposal of it. */
-export const isChosen = (slot: string, value: string): Formula => `
-  (exists ((k Ballot) (e Membership) (u Phase2Quorum)) (and
-    (accept ${slot} k ${value}) (members ${slot} e) (of2 u e)
-    (forall ((b Acceptor)) (=> (in2 b u) (accepted b ${slot} k ${value})))))`;
+export const isChosen = (slot: string, value: string): Formula =>
+  expand(logTheorem, `(chosen ${slot} ${value})`);
 
 /** A leader is asked to propose V: a command, or a change of the acceptors. */
 const submit: Action = {
@@ -218,9 +216,6 @@ const deriveMembership: Action = {
   next: { members: '(or (members s c) (and (= s S) (= c D)))' },
 };
 
-const learnedIsChosen: Formula = `
-  (forall ((s Slot) (v Value)) (=> (exists ((r Replica)) (learned r s v)) ${isChosen('s', 'v')}))`;
-
 /** The conjuncts of the invariant, by name. Their conjunction is inductive. */
 const invariant: Theory['invariant'] = {
   'an acceptor remembers its highest vote until it truncates the slot': `
@@ -254,7 +249,8 @@ const invariant: Theory['invariant'] = {
       (=> (exists ((n Ballot) (v Value) (c Membership))
           (and (accept s n v) (below m n) (not (= v w)) (members s c) (of2 q c)))
         (exists ((a Acceptor)) (and (in2 a q) (refuses a m) (not (accepted a s m w))))))`,
-  'what is learned is chosen': learnedIsChosen,
+  'what is learned is chosen': `
+    (forall ((s Slot) (v Value)) (=> (exists ((r Replica)) (learned r s v)) ${isChosen('s', 'v')}))`,
   'a snapshot has no holes': `
     (forall ((r Replica) (s Slot) (t Slot))
       (=> (and (snapshot r t) (inLog s) (not (before t s))) (exists ((v Value)) (learned r s v))))`,
@@ -276,15 +272,10 @@ const lemmas = {
       (=> (and (learned r s v) (learned p s w)) (= v w)))`,
 };
 
-/** The consequences of the invariant. The first three are the paper's requirements (section 2.1) in each slot. */
+/** The proof of the code uses this consequence of the invariant. multi-paxos-reads.ts adds those of theorem.ts. */
 const requirements: Theory['requirements'] = {
-  'only a submitted value or the no-op is chosen': `
-    (forall ((s Slot) (v Value)) (=> ${isChosen('s', 'v')} (or (submitted v) (= v no-op))))`,
-  'a slot has one chosen value': `
-    (forall ((s Slot) (v Value) (w Value)) (=> (and ${isChosen('s', 'v')} ${isChosen('s', 'w')}) (= v w)))`,
-  'only chosen values are learned': learnedIsChosen,
-  'only chosen slots are truncated': `
-    (forall ((a Acceptor) (s Slot)) (=> (and (inLog s) (truncated a s)) (exists ((v Value)) ${isChosen('s', 'v')})))`,
+  'only chosen values are learned': `
+    (forall ((r Replica) (s Slot) (v Value)) (=> (learned r s v) ${isChosen('s', 'v')}))`,
 };
 
 export const multiPaxosWithoutReads: Theory = {

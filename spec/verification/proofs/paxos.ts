@@ -5,6 +5,8 @@
  * They are in a decidable fragment, so the solver always terminates: the quantifier alternations are acyclic, from
  * quorums, ballots and values to acceptors only (see "Paxos Made EPR", Padon, Losa, Sagiv and Shoham, 2017).
  */
+import { listRequirements } from './statement.ts';
+import { paxosTheorem } from './theorem.ts';
 import type { Action, Formula, Theory } from './theory.ts';
 
 /**
@@ -44,8 +46,7 @@ const axioms: Readonly<Record<string, Formula>> = {
     (=> (and (below k m) (below m n)) (below k n))
     (or (below m n) (= m n) (below n m))
     (or (= n none) (below none n))))`,
-  'quorums meet': `(forall ((s Phase1Quorum) (t Phase2Quorum))
-    (exists ((a Acceptor)) (and (in1 a s) (in2 a t))))`,
+  'quorums meet': paxosTheorem.assumptions['quorums meet'].formula,
 };
 
 /** The initial state. */
@@ -131,19 +132,6 @@ const invariant: Readonly<Record<string, Formula>> = {
         (exists ((a Acceptor)) (and (in2 a t) (refuses a m) (not (accepted a m w))))))`,
 };
 
-/** The consequences of the invariant: the paper's requirements (section 2.1). */
-const requirements: Readonly<Record<string, Formula>> = {
-  'only a value that has been proposed is chosen': `
-    (forall ((n Ballot) (v Value) (s Phase2Quorum))
-      (=> (forall ((a Acceptor)) (=> (in2 a s) (accepted a n v))) (input v)))`,
-  'only a single value is chosen': `
-    (forall ((m Ballot) (n Ballot) (v Value) (w Value) (s Phase2Quorum) (t Phase2Quorum))
-      (=> (and
-          (forall ((a Acceptor)) (=> (in2 a s) (accepted a m v)))
-          (forall ((a Acceptor)) (=> (in2 a t) (accepted a n w))))
-        (= v w)))`,
-};
-
 export const paxos: Theory = {
   constants: '(none Ballot) (nothing Value)',
   fixed,
@@ -152,5 +140,5 @@ export const paxos: Theory = {
   initially,
   actions: [phase1b, phase2a, phase2b],
   invariant,
-  requirements,
+  requirements: listRequirements(paxosTheorem),
 };

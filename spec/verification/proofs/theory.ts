@@ -4,7 +4,7 @@
  */
 /** A formula in SMT-LIB, the language of SMT solvers. */
 export type Formula = string;
-type Named<T> = Readonly<Record<string, T>>;
+export type Named<T> = Readonly<Record<string, T>>;
 
 /** One kind of step of the algorithm. */
 export interface Action {
