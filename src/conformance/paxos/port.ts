@@ -105,12 +105,13 @@ async function listMissingRules(
     (each) => each.name === PROGRESS_PROPERTY && each.verdict === 'holds',
   );
   if (verdict !== 'holds' || !makesProgress || !runs) return undefined;
-  return (await probePrograms(programs, runs)).flatMap(({ role, lacks }) =>
-    lacks
+  return (await probePrograms(programs, runs)).flatMap(({ role, lacks, needsPlainOperations }) => [
+    ...lacks
       // Reconfiguration rules out `skip`.
       .filter((feature) => feature !== 'skips' || !runs.hasChangesAfter)
       .flatMap((feature) => PLAIN_RULE_BY_FEATURE[role][feature] ?? []),
-  );
+    ...(needsPlainOperations ? ['operations with any characters'] : []),
+  ]);
 }
 
 /** Puts the name of the role in front of each stage in the progress line. */

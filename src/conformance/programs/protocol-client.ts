@@ -23,6 +23,9 @@ import {
 import { SERVER_CAPABILITIES } from './server-state.ts';
 import { LOGGING_HINT, withQuotedStderr } from './stderr.ts';
 
+/** Follows the description of a line that begins like a response, but is not JSON. */
+const ESCAPING_HINT = 'write each response on one line, and escape its strings as JSON';
+
 /**
  * Thrown when a program misbehaves. The message has no subject ("does not respond within ..."), so that the
  * caller can put the actor and the call in front of it.
@@ -207,7 +210,7 @@ export class ProtocolClient {
       if ('problem' in parsed)
         throw closeWithError(
           'garbage',
-          `${formatLinePrefix(line)} ${parsed.problem}: ${previewValue(line.text)} (${LOGGING_HINT})`,
+          `${formatLinePrefix(line)} ${parsed.problem}: ${previewValue(line.text)} (${line.text.startsWith('{"') ? ESCAPING_HINT : LOGGING_HINT})`,
           index,
         );
       const { id } = Object(parsed.value) as { id?: unknown };

@@ -145,6 +145,47 @@ describe('a disk that damages values', () => {
   });
 });
 
+test('a replica that damages a value before it decides fails', async () => {
+  const found = await report(
+    'multi-paxos',
+    '--replica',
+    reference('replica-keeps-ascii'),
+    '--slots',
+    '1',
+    '--quick',
+  );
+  expect(found.counterexample?.property).toBe('learned-is-chosen');
+});
+
+test('a replica that applies only one letter holds, but is no complete port', async () => {
+  const found = await report(
+    'multi-paxos',
+    '--roles',
+    reference('one-letter'),
+    '--quick',
+    ...SMALL['multi-paxos'],
+  );
+  expect(found.verdict).toBe('holds');
+  expect(found.roles?.map(({ missingRules }) => missingRules)).toEqual([
+    [],
+    [],
+    ['operations with any characters'],
+  ]);
+});
+
+test('a program that does not escape its strings is told so', async () => {
+  const { stdout } = await synod(
+    'check',
+    'paxos',
+    '--acceptor',
+    reference('no-escapes'),
+    '--quick',
+    '--walks',
+    '200',
+  );
+  expect(stdout.replace(/\s+/g, ' ')).toContain('escape its strings as JSON');
+});
+
 test.each(['nulls', 'byte-order-mark'])('ordinary output is accepted: %s', async (style) => {
   expect((await report('paxos', '--acceptor', reference(style), '--quick')).verdict).toBe('holds');
 });

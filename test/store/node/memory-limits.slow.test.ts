@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { usableHeapBytes } from '../../../src/node/runtime/log-limits.ts';
 import { fetchFromNode } from '../../../src/store/http/fetch.ts';
 import { fetchWithPermit } from '../../../src/store/http/permit.ts';
 import { computeHeapForStore, computeMemoryLimits } from '../../../src/store/node/memory-limits.ts';
+import { usableHeapBytes } from '../../../src/support/heap-size.ts';
 import { synod } from '../../cli/run.ts';
 import { nodes } from './running.ts';
 

@@ -1,0 +1,17 @@
+import { getHeapStatistics } from 'node:v8';
+
+/**
+ * Returns the size of the heap that can hold long-lived data. V8's limit also counts the young generation,
+ * which keeps its size when `--max-old-space-size` shrinks the old generation. Without that option, the young
+ * generation is only a few percent of the limit.
+ *
+ * @param nodeOptions the options of Node.js; a later option overrides an earlier one
+ */
+export function usableHeapBytes(
+  limitBytes: number = getHeapStatistics().heap_size_limit,
+  nodeOptions: string = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' '),
+): number {
+  const oldSpaceOptions = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)];
+  const oldSpaceMib = Number(oldSpaceOptions.at(-1)?.[1]);
+  return oldSpaceMib > 0 ? Math.min(limitBytes, oldSpaceMib * 2 ** 20) : limitBytes;
+}
