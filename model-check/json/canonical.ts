@@ -72,8 +72,10 @@ export function assertJson(value: unknown): void {
   }
 }
 
-const notJsonError = (value: object) =>
-  new TypeError(`not a JSON value: ${Object.prototype.toString.call(value)}`);
+function notJsonError(value: object): TypeError {
+  const tag = Object.prototype.toString.call(value);
+  return new TypeError(`not a JSON value: ${tag === '[object Object]' ? 'an instance of a class' : tag}`);
+}
 
 /**
  * Returns whether a value is a plain object. The last test accepts plain objects from another realm, such as

@@ -20,9 +20,11 @@ export function createAdaptiveBatchSize(maxBatchSize: number): () => number {
   };
 }
 
+/** The timer is read at once, because a test may later install fake timers, which never fire. */
+const { setImmediate = setTimeout } = globalThis as { setImmediate?: (callback: () => void) => unknown };
+
 /** Yields to the event loop. Browsers lack `setImmediate` and get a timer, which idles for a millisecond. */
 export function yieldToEventLoop(): Promise<void> {
-  const { setImmediate = setTimeout } = globalThis as { setImmediate?: (callback: () => void) => unknown };
   return new Promise((resolve) => setImmediate(resolve));
 }
 

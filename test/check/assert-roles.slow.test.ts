@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as spec from '../../spec/index.ts';
 import { assertRoles, type RoleFunctions } from '../../src/index.ts';
 import { budget, everyNth } from '../budget.ts';
@@ -143,6 +143,7 @@ describe('a role', () => {
   });
 
   test.each<[Any, string]>([
+    [() => ({ state: new (class State {})() }), 'not a JSON value: an instance of a class'],
     [() => ({ state: new Map() }), 'not a JSON value: [object Map]'],
     [async () => ({ state: 1 }), 'returns a promise'],
     [() => undefined, 'returns no state'],
@@ -181,3 +182,9 @@ test.each<[Any[], string]>([
 ])('refuses bad arguments: %#', async (args, message) => {
   await expect((assertRoles as Any)(...args)).rejects.toThrow(message);
 });
+
+test('fake timers do not stop the check', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  expect((await assertRoles('paxos', { acceptor: spec.acceptor }, QUICK)).verdict).toBe('holds');
+}, 60_000);

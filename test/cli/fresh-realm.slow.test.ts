@@ -135,6 +135,9 @@ describe('a module that imports synod', () => {
 
   test.each([
     ['if (process.cpuUsage().user > 3.6e9) self.x = 2;', true],
+    ["if (new Event('tick').timeStamp > 3.6e9) self.x = 2;", true],
+    ["if (new File([], 'a').lastModified > 4e12) self.x = 2;", true],
+    ['if (performance.nodeTiming.duration > 3.6e9) self.x = 2;', true],
     ["self.x = new Intl.DateTimeFormat('en', { day: 'numeric', timeZone: 'UTC' }).format(0).length;", false],
   ])('is told whether a handler reads a clock: %s', async (body, readsClock) => {
     const { status, stdout } = await checkStep(body);

@@ -6,6 +6,8 @@ import { listHandlers, onlyNamesField } from './source-text.ts';
 
 /** The number of different values with which an absent field is tried. */
 const MAX_LENT_VALUES = 8;
+/** These values show a comparison that `undefined` and all explored values happen to fail alike. */
+const EXTREME_VALUES = [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
 
 /** Maps the place of each handler and of each `accepts` to the user's function. */
 function mapFunctions(subject: Subject) {
@@ -38,9 +40,9 @@ export function isMeantForOtherTypes(
     return getsOneMessage && isSameFunction ? [{ trial, message: trial.input as AnyMessage }] : [];
   });
   const lent = calls.flatMap(({ message }) => (field in message ? [Reflect.get(message, field)] : []));
-  const values = [...new Set(lent)].slice(0, MAX_LENT_VALUES);
+  const values = [...EXTREME_VALUES, ...[...new Set(lent)].slice(0, MAX_LENT_VALUES)];
   const borrowers = calls.filter(({ trial, message }) => trial.place === place && lacksField(message));
-  if (values.length === 0 || borrowers.length === 0) return false;
+  if (lent.length === 0 || borrowers.length === 0) return false;
   return borrowers.every(({ trial, message }) => {
     const without = describeOutcome(trial, message);
     return values.every((value) => describeOutcome(trial, { ...message, [field]: value }) === without);

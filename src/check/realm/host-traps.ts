@@ -117,6 +117,18 @@ export class HostTraps {
     for (const name of ['cpuUsage', 'threadCpuUsage', 'resourceUsage']) wrapResult(process, name, noteRead);
     for (const name of ['mark', 'measure', 'eventLoopUtilization']) wrapResult(performance, name, noteRead);
     wrapResult(os, 'cpus', noteRead);
+    for (const [owner, name] of [
+      [Event.prototype, 'timeStamp'],
+      [File.prototype, 'lastModified'],
+      [performance.nodeTiming, 'duration'],
+    ] as const) {
+      const { get } = Object.getOwnPropertyDescriptor(owner, name)!;
+      Object.defineProperty(owner, name, {
+        get() {
+          return noteRead(get!.call(this));
+        },
+      });
+    }
   }
 
   private trapTimer(owner: object, name: string, takesDelay: boolean): void {

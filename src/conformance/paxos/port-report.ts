@@ -52,9 +52,12 @@ export function mergeReports(
   const exercised = all.filter(({ report }) => report.stopped !== NOT_EXERCISED);
   const incomplete = exercised.filter(({ report }) => report.verdict === 'incomplete');
   const unfinished = incomplete.find(({ report }) => !report.failedByWarnings);
+  // The merged report takes its verdict and its reason from the worst part: one that has not finished, or else one
+  // that warnings have failed. Without such a part, the last role's report serves.
   const base =
     unfinished ?? incomplete[0] ?? results.findLast((each) => exercised.includes(each)) ?? results[0]!;
   const { warnings: _, namedWarnings: __, failedByWarnings, ...fields } = base.report;
+  // A limit may also end the check between two parts, each of which has finished.
   const isCut = !together && !unfinished;
   const report: Report = {
     ...fields,

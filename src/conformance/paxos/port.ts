@@ -105,12 +105,12 @@ async function listMissingRules(
     (each) => each.name === PROGRESS_PROPERTY && each.verdict === 'holds',
   );
   if (verdict !== 'holds' || !makesProgress || !runs) return undefined;
-  return (await probePrograms(programs, runs)).flatMap(({ role, lacks, needsPlainOperations }) => [
+  return (await probePrograms(programs, runs)).flatMap(({ role, lacks, missingRules = [] }) => [
     ...lacks
       // Reconfiguration rules out `skip`.
       .filter((feature) => feature !== 'skips' || !runs.hasChangesAfter)
       .flatMap((feature) => PLAIN_RULE_BY_FEATURE[role][feature] ?? []),
-    ...(needsPlainOperations ? ['operations with any characters'] : []),
+    ...missingRules,
   ]);
 }
 

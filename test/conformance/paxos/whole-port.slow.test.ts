@@ -125,7 +125,14 @@ describe('a learner that sends nothing without recipients', () => {
 });
 
 describe('a disk that damages values', () => {
-  const disks = ['length-in-chars', 'splits-at-space', 'splits-at-comma', 'drops-quotes', 'reads-one-line'];
+  const disks = [
+    'length-in-chars',
+    'splits-at-space',
+    'splits-at-comma',
+    'drops-quotes',
+    'reads-one-line',
+    'drops-backslashes',
+  ];
   const roles = [
     ['paxos', '--acceptor'],
     ['paxos', '--learner'],
@@ -140,7 +147,7 @@ describe('a disk that damages values', () => {
     const bounds = system === 'paxos' ? [] : ['--slots', '1'];
     const found = await report(system, role, reference(disk), ...bounds, '--quick', '--walks', '200');
     expect(found.guiltyAnswers?.answers[0]?.text).toMatch(
-      /restarts.*, "[^"]*, \\"Zoë's\\" 李\\r\\n", and not/s,
+      /restarts.*, "[^"]*, \\"Zoë's\\" 李\\\\\\r\\n", and not/s,
     );
   });
 });
@@ -157,20 +164,25 @@ test('a replica that damages a value before it decides fails', async () => {
   expect(found.counterexample?.property).toBe('learned-is-chosen');
 });
 
-test('a replica that applies only one letter holds, but is no complete port', async () => {
+test('roles that take only some commands hold, but are no complete port', async () => {
   const found = await report(
     'multi-paxos',
     '--roles',
-    reference('one-letter'),
+    reference('one-letter', 'no-request-messages'),
     '--quick',
     ...SMALL['multi-paxos'],
   );
   expect(found.verdict).toBe('holds');
   expect(found.roles?.map(({ missingRules }) => missingRules)).toEqual([
     [],
-    [],
+    ['the message request'],
     ['operations with any characters'],
   ]);
+});
+
+test('a learner without the rule remind is no complete port, even if one walk shows no stall', async () => {
+  const found = await report('paxos', '--roles', reference('no-remind'), '--quick', '--walks', '1');
+  expect(found.roles?.at(-1)).toMatchObject({ verdict: 'holds', missingRules: ['the rule remind'] });
 });
 
 test('a program that does not escape its strings is told so', async () => {

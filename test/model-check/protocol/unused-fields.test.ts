@@ -43,7 +43,7 @@ test.each<[string, Partial<AnyBehaviour>]>([
   ['a handler of two types', { receive: { prepare: handleBoth, read: handleBoth } }],
   // @ts-expect-error TypeScript notices the unused field too.
   // biome-ignore lint/correctness/noUnusedFunctionParameters: The unused field is what is tested.
-  ['a handler of one type', { receive: { read: (self, { note }) => (self.reads = 1) } }],
+  ['a handler of one type', { receive: { read: (self, { reads }) => (self.reads = 1) } }],
 ])('a field that is named but not used causes no warning in %s', async (_, behaviour) => {
   expect(await listFieldWarnings(behaviour)).toEqual([]);
 });
@@ -58,6 +58,16 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     'is used for a type that lacks it',
     { accepts: (self, { ballot }) => ballot > self.ballot },
     '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
+    'the sender has forgotten, and that no explored value would change,',
+    { accepts: (_, { ballot }) => !(ballot > 5) },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
+    'a handler spreads',
+    { receive: { read: (self, { ballot }) => (self.reads = Object.keys({ ...ballot }).length) } },
+    'the handler "read" of server reads "ballot" of the message "read"',
   ],
   [
     'a handler uses only in a rare branch',
