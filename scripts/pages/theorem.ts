@@ -11,6 +11,16 @@ import { TRUSTED } from '../proof/trusted.ts';
 
 const PAGE = 'docs/theorem.md';
 
+/** These files of the prover say what is assumed about trusted code, the settings and the state machine. */
+const ASSUMING_FILES = [
+  'trusted',
+  'settings',
+  'log/stand-ins',
+  'log/memberships',
+  'log/chosen',
+  'log/state-machine',
+];
+
 /** Removes the indentation that a formula has in its source file. */
 function dedent(formula: string): string {
   const [, indentation = ''] = /^\n( *)/.exec(formula) ?? [];
@@ -53,11 +63,9 @@ function renderTheorem({
 /** The fingerprint makes an edit of trusted code, or of what the proof assumes about that code, show on the page. */
 function renderTrustedCode(): string {
   const names = Object.keys(TRUSTED.declarations).map((key) => `\`${key.split('#')[1]}\``);
-  const hash = createHash('sha256')
-    .update(JSON.stringify(TRUSTED.hashes))
-    .update(readGeneratedFile(TRUSTED.standInFile));
-  const fingerprint = hash.digest('hex').slice(0, 12);
-  return `These are ${names.join(', ')}, and all that they use, such as \`majorities\`. Their fingerprint, which also covers what is assumed about them, is \`${fingerprint}\`.`;
+  const sources = ASSUMING_FILES.map((name) => readGeneratedFile(`scripts/proof/${name}.ts`));
+  const fingerprint = createHash('sha256').update(sources.join('')).digest('hex').slice(0, 12);
+  return `These are ${names.join(', ')}, and all that they use, such as \`majorities\`. Their fingerprint, which also covers what is assumed about them and about the settings, is \`${fingerprint}\`.`;
 }
 
 /** Lists whatever else the descriptions of the roles let the solver assume, so that such an assumption shows on the page. */
@@ -67,12 +75,12 @@ function renderFurtherFacts(): string {
     'The plain log': plainLogProtocol,
     'The full log': fullLogProtocol,
   };
-  const groups = Object.entries(protocols).flatMap(([name, { theorem, definitions, roles }]) => {
+  const groups = Object.entries(protocols).map(([name, { theorem, definitions, isListed, roles }]) => {
     const assumed = roles
       .flatMap(({ background = [] }) => background)
       .filter((fact) => !isAssumed(theorem, fact));
-    const facts = new Set([...Object.values(definitions), ...assumed]);
-    return facts.size === 0 ? [] : [`; ${name}`, ...facts].join('\n');
+    const quorums = `; The context lists a quorum q if: ${isListed(1, 'q')}, or in phase 2: ${isListed(2, 'q')}`;
+    return [`; ${name}`, quorums, ...new Set([...Object.values(definitions), ...assumed])].join('\n');
   });
   const formulas = fence('lisp', groups.join('\n\n'));
   return ['<details>\n<summary>The facts as formulas</summary>', formulas, '</details>'].join('\n\n');

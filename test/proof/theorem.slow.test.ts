@@ -60,6 +60,18 @@ test.each<[string, string, Change, string]>([
   expect(isRefuted || (await decide(obligations, obligation!, solve)) === 'sat').toBe(true);
 });
 
+test('a list that the proof takes for sorted must stay sorted', async () => {
+  const read = readEdited([
+    'spec/multi-paxos/full/snapshots.ts',
+    'accepted, truncated }, send',
+    'accepted: accepted.toSorted((a, b) => b.slot - a.slot), truncated }, send',
+  ]);
+  const obligations = new Obligations(...findProof('logAcceptor'), read);
+  const claims = obligations.claims.filter(({ claim }) => claim === '`accepted` is sorted by slot');
+  expect(claims.map(({ occasion }) => occasion)).toEqual(['rule forget, given truncated']);
+  expect(await findExample(obligations, claims[0]!, solve)).toBeDefined();
+});
+
 test('a conclusion about a message that the code lacks is not skipped', async () => {
   const rename = withConclusion('an announced value is chosen', () => ({ sent: 'announcement' }));
   const { failure } = await proveRole(...rename(...findProof('learner')), readEdited(), solve);

@@ -9,8 +9,10 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { isValue } from '../../scripts/proof/comparison.ts';
+import { sortedLists } from '../../scripts/proof/log/stand-ins.ts';
 import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
 import { paxosProtocol } from '../../scripts/proof/paxos.ts';
+import { get } from '../../scripts/proof/protocol.ts';
 import { RoleCode } from '../../scripts/proof/role-code.ts';
 import { createScript, declareLiterals, declareUnknowns } from '../../scripts/proof/script.ts';
 import { SETTINGS } from '../../scripts/proof/settings.ts';
@@ -177,7 +179,7 @@ describe('the rules', () => {
     const [context, state] = [CONTEXT, code.getSchema('state')].map((schema) =>
       createArbitrary(code.paths, schema, 'input'),
     ) as Any[];
-    proof.assumeOfState?.(state);
+    if (proof.sortedField) sortedLists.add(get(state, proof.sortedField));
     const events = code
       .createEvents()
       .map(({ event }) => ({ event, steps: code.fire(context, state, event) }));
@@ -204,7 +206,7 @@ describe('the rules', () => {
       const { message = {} } = input.event;
       if (input.isCurrent && message.ballot) message.ballot = input.state.ballot ?? message.ballot;
       if (input.isCurrent && message.truncated) Object.assign(message, { first: 1, truncated: 0 });
-      if (proof.assumeOfState) input.state.accepted = sortBySlot(input.state.accepted);
+      if (proof.sortedField) input.state.accepted = sortBySlot(input.state.accepted);
       const actual = spec.fire(role, input.context, input.state, input.event);
       // Steps that send nothing, one message or several get equal shares.
       const share = `${actual.rule} ${Math.min(actual.send.length, 2)}`;

@@ -5,7 +5,6 @@ import { equals } from '../translator/terms.ts';
 import { columnOf, entriesOf, type List, type Value } from '../translator/values.ts';
 import { FRONTIER, GHOST_HAS_SNAPSHOTS, getProposal, hasProposal } from './chosen.ts';
 import { readOf } from './messages.ts';
-import { isSorted, sortedLists } from './stand-ins.ts';
 
 function coupleAcceptor(state: Value, votes: List, paths: Paths): Claims {
   const promised = getBallot(state, 'promised');
@@ -73,14 +72,13 @@ export const fullAcceptor: RoleProof = {
   owns: ACCEPTOR_ACTIONS,
   couple: (state, paths) => ({
     ...coupleAcceptor(state, getList(state, 'accepted'), paths),
-    'the votes are sorted by slot': `${isSorted(getList(state, 'accepted'))}`,
     'the acceptor knows what it has truncated': `(and (>= ${getNumber(state, 'truncated')} 0)
       (forall ((s Slot)) (=> (truncated id s) (<= s ${getNumber(state, 'truncated')}))))`,
   }),
   findMove: findAcceptorMove,
   checkMessage,
   background: [FRONTIER, GHOST_HAS_SNAPSHOTS],
-  assumeOfState: (state) => sortedLists.add(get(state, 'accepted')),
+  sortedField: 'accepted',
   findSilentMove: (before, after) =>
     get(before, 'truncated') === get(after, 'truncated')
       ? undefined

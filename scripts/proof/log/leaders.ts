@@ -13,7 +13,7 @@ import {
 } from '../protocol.ts';
 import type { Claims, Paths } from '../translator/paths.ts';
 import { and, encodeText, equals, implies, not, or } from '../translator/terms.ts';
-import { entriesOf, isSingle, number, refuse, termOf, type Value } from '../translator/values.ts';
+import { entriesOf, isSingle, refuse, termOf, type Value } from '../translator/values.ts';
 import { FRONTIER, forSlotsUpTo, getProposal, hasProposal, slotOf, tripleOf } from './chosen.ts';
 import { hasNoLowerProposal, LEADER_CONTRACTS } from './leader-contracts.ts';
 import {
@@ -25,7 +25,6 @@ import {
   WINDOW_FITS_INTO_DELAY,
 } from './memberships.ts';
 import { isWholePromise, readOf } from './messages.ts';
-import { createMembership } from './stand-ins.ts';
 
 const prepares = (state: Value): Formula => equals(getString(state, 'phase'), encodeText('prepare'));
 const leads = (state: Value): Formula => equals(getString(state, 'phase'), encodeText('lead'));
@@ -180,7 +179,7 @@ export const fullLeader: RoleProof = {
   name: 'leader',
   describedIn: 'scripts/proof/log/leaders.ts',
   context: [...plainLeader.context, 'changesAfter', 'replicas', 'election'],
-  createSettings: (paths) => ({ ...createMembership(paths), window: number('window') }),
+  hasMemberships: true,
   hasExactSums: true,
   contracts: LEADER_CONTRACTS,
   background: [WINDOW_FITS_INTO_DELAY, FRONTIER, GHOST_HAS_DERIVED, ERAS],

@@ -9,14 +9,7 @@ import { byCases, type Value } from '../translator/values.ts';
 import { FRONTIER, forSlotsUpTo, GHOST_HAS_LEARNED, hasSlot, isChosen, slotOf, tripleOf } from './chosen.ts';
 import { GHOST_HAS_DERIVED, knowsChangeIn, REENCODING_KEEPS_A_CHANGE, reencode } from './memberships.ts';
 import { isGenuine } from './messages.ts';
-import { createMembership } from './stand-ins.ts';
-import {
-  ANY_MACHINE,
-  defineSlotAfter,
-  isAnswerAt,
-  isResultOfPrefix,
-  NO_SESSIONS_AT_START,
-} from './state-machine.ts';
+import { isAnswerAt, isResultOfPrefix, NO_SESSIONS_AT_START } from './state-machine.ts';
 
 function coupleLog(state: Value, paths: Paths): Claims {
   const applied = getNumber(state, 'applied');
@@ -81,7 +74,7 @@ function describeApplyReady({ paths }: Program, stateSchema: Value): Contract {
     loop: {
       accumulator: result,
       holds: (done, _seen, machine, before) => ensures(done, machine, before),
-      unfold: (done) => defineSlotAfter(getNumber(done, 'state.applied')),
+      unfoldAt: (done) => getNumber(done, 'state.applied'),
     },
   };
 }
@@ -122,7 +115,7 @@ export const plainReplica: RoleProof = {
   file: 'spec/multi-paxos/plain/replica.ts',
   name: 'plainReplicaOf',
   describedIn: FILE,
-  machine: ANY_MACHINE,
+  takesMachine: true,
   context: ['id', 'quorums', 'announcesTo', 'replies', 'peers'],
   hasExactSums: true,
   contracts: {
@@ -146,7 +139,7 @@ export const fullReplica: RoleProof = {
   file: 'spec/multi-paxos/full/replica.ts',
   name: 'replicaOf',
   context: [...plainReplica.context, 'acceptors', 'changesAfter', 'snapshots'],
-  createSettings: createMembership,
+  hasMemberships: true,
   contracts: {
     file: FILE,
     functions: {

@@ -22,13 +22,14 @@ export interface Contract {
 interface LoopInvariant {
   readonly accumulator: Schema;
   holds(accumulator: Value, seen: List, ...args: Value[]): Claims;
-  /** Returns the instance of a recursive definition that the next iteration needs. */
-  unfold?(accumulator: Value): Term;
+  /** Returns the index at which the next iteration needs the program's recursive definition. */
+  unfoldAt?(accumulator: Value): Term;
 }
 
 interface Translator {
   readonly paths: Paths;
   readonly library: Library;
+  readonly options: { readonly unfoldDefinition?: (index: Term) => Term };
 }
 
 interface SourceFunction {
@@ -85,7 +86,7 @@ function demandContract(
 }
 
 function summarizeByInvariant(
-  { paths, library }: Translator,
+  { paths, library, options }: Translator,
   loop: LoopInvariant,
   args: readonly Value[],
 ): SummarizeLoop {
@@ -95,7 +96,8 @@ function summarizeByInvariant(
     paths.explore(() => {
       const [seen, next] = [library.takeSome(elements), library.pickAny(elements)];
       const before = assumeSome(paths, loop.accumulator, (value) => holds(value, seen));
-      paths.assume(loop.unfold?.(before) ?? 'true');
+      const index = loop.unfoldAt?.(before);
+      if (index && options.unfoldDefinition) paths.assume(options.unfoldDefinition(index));
       paths.demand(holds(call(step, before, next), list([...seen.parts, single(next)])));
     });
     return assumeSome(paths, loop.accumulator, (value) => holds(value, elements));
