@@ -30,6 +30,7 @@ export function renderRule(
   const mistakes = mutantNames.map((name) => renderMistake(file, name));
   return [
     ...(setOffQuotation(linked) ?? [`**\`${declaration}\`.** ${linked}`]),
+    `[${file}](${linkFrom(page, file)})`,
     fence('ts', code),
     ...mistakes,
   ].join('\n\n');

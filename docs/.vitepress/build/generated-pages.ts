@@ -21,6 +21,7 @@ function toSitePart({ kind, argument, content }: Part): string {
   if (kind === 'list' && argument === 'mutants') return galleryText();
   // The first line of an excerpt is the link to its file.
   if (kind === 'source') return unwrapComments(content).replace('\n', ' {.source-of}\n');
+  if (kind === 'rule') return content.replace('\n\n```ts', ' {.source-of}$&');
   return content;
 }
 

@@ -134,8 +134,8 @@ export function testFigures(open: OpenSite): void {
     expect(await page.locator('.VPNav').isVisible()).toBe(false);
   });
 
-  test('excerpts are not cut off', async () => {
-    const page = await onPhone('reading/index');
+  test.each(['index', 'specification'])('in reading/%s, excerpts are not cut off', async (path) => {
+    const page = await onPhone(`reading/${path}`);
     const hidden = "[...document.querySelectorAll('pre')].map((pre) => pre.scrollWidth - pre.clientWidth)";
     expect(new Set(await page.evaluate<number[]>(hidden))).toEqual(new Set([0]));
   });
