@@ -3,9 +3,9 @@
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { bindForInterning } from '../gateway/gateway.ts';
-import { readPartTypes } from '../gateway/joint-step-parts.ts';
+import { listParts } from '../gateway/joint-step-parts.ts';
 import { EntryKind } from '../gateway/replay-log.ts';
-import { frozenCopy } from '../json/canonical.ts';
+import { canonicalSet, frozenCopy } from '../json/canonical.ts';
 import { sortDistinct } from '../system/select-sent.ts';
 import type { Break, Crash, Envelope, JointStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -33,8 +33,8 @@ export interface StepVisitor extends MultiActorStepVisitor {
 /** A joint step, or one part of it (see joint-step-parts.ts), with its views. */
 export interface JointStepEntry<S, M extends Envelope, E> extends JointStepShape {
   readonly definition: JointStep<S, M, E>;
-  /** The type of the messages that this part reads, or null if the step is not split. */
-  readonly partType: string | null;
+  /** Identifies the set of message types that this part reads. It is null if the step is not split. */
+  readonly partKey: string | null;
   /** The view of each actor that the step reads. */
   readonly viewTables: readonly ViewTable<S, M>[];
 }
@@ -107,7 +107,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
         tabulation.buildDeliveryList(actor, local, part, outbox),
       );
     this.jointSteps = (system.jointSteps ?? []).flatMap((definition) =>
-      this.addJointStep(definition, (splitsJointSteps && readPartTypes(definition.events)) || [null]),
+      this.addJointStep(definition, (splitsJointSteps && listParts(definition.events)) || [null]),
     );
     this.links = links;
     this.hasCapacities = links.some(({ link }) => link.capacity !== undefined);
@@ -337,7 +337,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   /** Creates the views and the guard of a joint step, and registers each of its parts with the finder. */
   private addJointStep(
     definition: JointStep<S, M, E>,
-    partTypes: readonly (string | null)[],
+    parts: readonly (readonly string[] | null)[],
   ): JointStepEntry<S, M, E>[] {
     const context = `joint step "${definition.name}"`;
     const actor = this.tabulation.actorIndex(definition.actor, context);
@@ -352,9 +352,9 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       this.tabulation.addView(readActor, (local) => view(local, definition.of[index] as string)),
     );
     const element = this.finder.sleepSets.add(actor, /* rank */ 0, readActors);
-    return partTypes.map((partType) => {
+    return parts.map((types) => {
       const viewTables = wholeViews.map((whole, index) =>
-        partType === null ? whole : this.addPartView(readActors[index] as number, whole, partType),
+        types ? this.addPartView(readActors[index] as number, whole, types) : whole,
       );
       const shape: JointStepShape = {
         actor,
@@ -365,18 +365,18 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
         element,
       };
       this.finder.addJointStep(shape);
-      return { ...shape, definition, partType, viewTables };
+      return { ...shape, definition, partKey: types && canonicalSet(types), viewTables };
     });
   }
 
-  /** Registers the view that has only the messages of one type from another view of the same actor. */
-  private addPartView(actor: number, whole: ViewTable<S, M>, partType: string): ViewTable<S, M> {
+  /** Registers the view that has only the messages of some types from another view of the same actor. */
+  private addPartView(actor: number, whole: ViewTable<S, M>, types: readonly string[]): ViewTable<S, M> {
     // Many local states have the same whole view. A frozen part is hashed only once.
     const partsByWholeId: unknown[] = [];
     return this.tabulation.addView(actor, (_, localId) => {
       const wholeId = whole.ids.get(localId);
       const messages = whole.interner.values[wholeId] as readonly { type: string }[];
-      partsByWholeId[wholeId] ??= frozenCopy(messages.filter(({ type }) => type === partType));
+      partsByWholeId[wholeId] ??= frozenCopy(messages.filter(({ type }) => types.includes(type)));
       return partsByWholeId[wholeId];
     });
   }

@@ -82,6 +82,22 @@ test.each([
   expect(await findDifference(tuning)).toBeUndefined();
 });
 
+// The design of seed 2 has too many states with five types.
+test.each([0, 1, 3])(
+  'five types share four parts, and agree with the plain checker: seed %i',
+  async (seed) => {
+    const build = (asymmetry?: (typeof ASYMMETRIES)[number]) =>
+      buildGatherDesign(seed, asymmetry, ['t', 'u', 'v', 'w', 'x']) as AnySystem;
+    const { steps, system } = new BreadthFirstSearch(build());
+    expect(steps.jointSteps).toHaveLength(4 * system.jointSteps!.length);
+    expect(await byEngine(build())).toEqual(byOracle(build()));
+    for (const asymmetry of [undefined, ...ASYMMETRIES]) {
+      const isRefused = (await withSymmetry(build(asymmetry)).catch(toRefusal)) === REFUSED;
+      expect(isRefused, asymmetry).toBe(isRefusedByOldCalls(build(asymmetry)));
+    }
+  },
+);
+
 test('a search that is saved and resumed ends like one that is not', () => {
   for (const { label, build } of trueCases.slice(0, 8)) {
     const { stopped, straight } = bothWays({ build, symmetric: true }, 4, () => true);

@@ -20,10 +20,10 @@ export const ASYMMETRIES = [
 export type Asymmetry = (typeof ASYMMETRIES)[number];
 
 /** Builds the same design for the same arguments. An asymmetry need not be reachable. */
-export function buildGatherDesign(seed: number, asymmetry?: Asymmetry) {
+export function buildGatherDesign(seed: number, asymmetry?: Asymmetry, givenTypes?: string[]) {
   const pick = createPicker(seed);
   // A symmetry renames the last types, since they are the names of the voters.
-  const types = pick([['vote', 'ack'], ['vote', 'ack'], ['vote', 'ack'], ['vote'], VOTERS]);
+  const types = givenTypes ?? pick([['vote', 'ack'], ['vote', 'ack'], ['vote', 'ack'], ['vote'], VOTERS]);
   const hasNamedTypes = types === VOTERS;
   const groupSizes = types.map(() => (hasNamedTypes ? 2 : pick([1, 2, 2, 3])));
   const outsider = pick(VOTERS);
@@ -73,7 +73,9 @@ export function buildGatherDesign(seed: number, asymmetry?: Asymmetry) {
             ? name
             : doVotersGather
               ? choose(types)
-              : types[self.sent % types.length];
+              : givenTypes
+                ? choose(types.filter((_, index) => index % 2 === self.sent))
+                : types[self.sent % types.length];
           send(recipients, { type, content: self.sent++ === 0 && !doVotersGather ? choose(options) : 1 });
         },
       },
