@@ -25,6 +25,8 @@ const { setImmediate = setTimeout } = globalThis as { setImmediate?: (callback: 
 
 /** Yields to the event loop. Browsers lack `setImmediate` and get a timer, which idles for a millisecond. */
 export function yieldToEventLoop(): Promise<void> {
+  // The fake timers of Vitest and Jest have this field, and may have been installed before this module was loaded.
+  if ('clock' in setImmediate) return Promise.resolve();
   return new Promise((resolve) => setImmediate(resolve));
 }
 

@@ -183,6 +183,26 @@ test.each<[Any[], string]>([
   await expect((assertRoles as Any)(...args)).rejects.toThrow(message);
 });
 
+test('a replica that throws on some characters of a command fails', async () => {
+  const replica = (machine: spec.StateMachine) =>
+    spec.plainReplicaOf({
+      ...machine,
+      apply: (state, operation) => machine.apply(state, atob(btoa(operation))),
+    });
+  const checked = assertRoles('multi-paxos', { replica }, { ...QUICK, bounds: { slots: 1 } });
+  await expect(checked).rejects.toThrow('InvalidCharacterError');
+});
+
+test('a replica without the rule remind is told so', async () => {
+  const replica = (machine: spec.StateMachine) => {
+    const role = spec.plainReplicaOf(machine);
+    return { ...role, rules: { ...role.rules, remind: () => undefined } };
+  };
+  const roles = { acceptor: spec.plainAcceptor, replica };
+  const found = await assertRoles('multi-paxos', roles, { ...QUICK, bounds: { slots: 1 } });
+  expect(found.roles?.map(({ missingRules }) => missingRules)).toEqual([[], ['the rule remind']]);
+});
+
 test('fake timers do not stop the check', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

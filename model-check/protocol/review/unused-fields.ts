@@ -6,7 +6,7 @@ import { listHandlers, onlyNamesField } from './source-text.ts';
 
 /** The number of different values with which an absent field is tried. */
 const MAX_LENT_VALUES = 8;
-/** These values show a comparison that `undefined` and all explored values happen to fail alike. */
+/** `ballot > 5` is false for `undefined` and for small ballots. Only an extreme value shows that it uses the field. */
 const EXTREME_VALUES = [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
 
 /** Maps the place of each handler and of each `accepts` to the user's function. */

@@ -164,7 +164,7 @@ test('a replica that damages a value before it decides fails', async () => {
   expect(found.counterexample?.property).toBe('learned-is-chosen');
 });
 
-test('roles that take only some commands hold, but are no complete port', async () => {
+test('roles that lack parts of the role files hold, but are no complete port', async () => {
   const found = await report(
     'multi-paxos',
     '--roles',
@@ -175,8 +175,8 @@ test('roles that take only some commands hold, but are no complete port', async 
   expect(found.verdict).toBe('holds');
   expect(found.roles?.map(({ missingRules }) => missingRules)).toEqual([
     [],
-    ['the message request'],
-    ['operations with any characters'],
+    ['the handling of the message request'],
+    ['a state machine for longer operations'],
   ]);
 });
 
