@@ -141,7 +141,7 @@ if (failureCount > 0) {
 if (wholeProof) {
   print(`\n✓ proved of the model: ${joinWithAnd(Object.keys(proof.theory.requirements))}`);
   if (proof.theorem) {
-    print(`✓ proved of the code: ${proof.theorem.summary}`);
+    print(`✓ proved of the code: ${proof.theorem.summary.join('; ')}`);
     print(`  if ${proof.theorem.conditions}; docs/theorem.md has all assumptions`);
   }
 } else print(`\nOnly this role is proved. The theorem needs: npm run prove -- ${proof.name}`);

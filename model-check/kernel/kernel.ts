@@ -2,6 +2,18 @@
  * The search's entry point to the kernel.
  *
  * The kernel's memory has three parts: the tables, the blocks, and the set of visited states.
+ *
+ * The kernel is fast for these reasons:
+ *
+ * - Most deliveries need no look-up. A message stays in the network forever, but its recipient soon ignores it. The
+ *   kernel therefore keeps two sets of messages as bits: those that the sender has sent, and those that are known to
+ *   have no effect on the recipient. It looks up only the messages that are in the first set and not in the second,
+ *   and usually there are none.
+ * - One kind of table finds all steps, and a look-up in it needs no loop (assembly/pairs.ts). A delivery depends on two
+ *   actors, so one table of pairs is enough. A joint step, a crash or an action may depend on more actors, and uses a
+ *   chain of such tables.
+ * - Look-ups are batched. The kernel takes 64 states at once through each table, with SIMD instructions, which handle
+ *   four integers at a time. That pays only if many states need the table.
  */
 
 import { IntArray } from '../containers/int-array.ts';

@@ -32,6 +32,10 @@ interface Searches<S, M extends Envelope, E> {
  * contradicts the assumption, for example by sending a message, the search starts again with that actor
  * explored.
  *
+ * The checker could also derive which nacks may have been sent, since a nack leaves the acceptor's variables
+ * unchanged. It does not do so, because counterexamples would no longer be the shortest, and because a property
+ * may read which nacks were sent.
+ *
  * If the reduced system has a violation or an error, the full system is checked too, so that the
  * counterexample or error is the same as without the reduction.
  */

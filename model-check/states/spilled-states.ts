@@ -3,6 +3,9 @@
  *
  * States are stored as their keys. The top bits of the hash assign each key to a segment, and the segments
  * are merged with the disk one at a time.
+ *
+ * The new states must still enter the queue in the order in which they were found. Sleep sets rely on that
+ * order, and could otherwise miss a state ("Why every state is found" in model-check/reductions.md).
  */
 
 import { BitSet } from '../containers/bits.ts';

@@ -1,16 +1,19 @@
 /** Renders a rule of single-decree Paxos as plain Markdown: the paper's sentence, the code, and the mistakes. */
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { listMistakes } from '../../docs/.vitepress/build/mistakes.ts';
 import { withoutHeading } from '../../docs/.vitepress/site/source.ts';
-import { GALLERY_FOLDERS, type GalleryEntry } from '../gallery-entry.ts';
+import { groupBy } from '../../src/support/collections.ts';
+import { formatCount } from '../../src/support/words.ts';
+import { GALLERY_FOLDERS, type GalleryEntry, type GalleryResult } from '../gallery-entry.ts';
 import { readGeneratedFile } from '../generated.ts';
 import { escapeText, fence, linkFrom } from '../markdown.ts';
 import { excerpt } from './excerpt.ts';
 
 const HARM_BY_REQUIREMENT: Readonly<Record<string, string>> = {
-  validity: 'a value is chosen that nobody proposed',
-  agreement: 'two different values are chosen',
-  'learned-is-chosen': 'a value is learned that is not chosen',
+  validity: 'a value can be chosen that nobody proposed',
+  agreement: 'two different values can be chosen',
+  'learned-is-chosen': 'a value can be learned that is not chosen',
 };
 
 /** @throws Error if a mutant changes nothing in the file, or violates no requirement */
@@ -27,12 +30,11 @@ export function renderRule(
     /[\w./-]+\.md\b/g,
     (path) => `[${path}](${linkFrom(page, posix.join(file, '..', path))})`,
   );
-  const mistakes = mutantNames.map((name) => renderMistake(file, name));
   return [
     ...(setOffQuotation(linked) ?? [`**\`${declaration}\`.** ${linked}`]),
     `[${file}](${linkFrom(page, file)})`,
     fence('ts', code),
-    ...mistakes,
+    ...renderMistakes(file, mutantNames),
   ].join('\n\n');
 }
 
@@ -43,14 +45,40 @@ function setOffQuotation(prose: string): string[] | undefined {
   return [`> ${sentence} (Section ${section})`, ...(rest ? [rest] : [])];
 }
 
-function renderMistake(file: string, name: string): string {
+/** Lists the mistakes under the harm that they do. */
+function renderMistakes(file: string, names: readonly string[]): string[] {
+  const mistakes = names.map((name) => describeMistake(file, name));
+  return [...groupBy(mistakes, ({ harm }) => harm)].flatMap(([harm, group]) => [
+    `With ${group.length === 1 ? 'this mistake' : 'each of these mistakes'}, ${harm}:`,
+    group.map(({ item }) => `- ${item}`).join('\n'),
+  ]);
+}
+
+function describeMistake(file: string, name: string): { harm: string; item: string } {
   const mistake = listMistakes().find((each) => each.file === file && each.mutant.name === name);
   if (!mistake) throw new Error(`${name}: expected a mutant that changes ${file}`);
   const entries: GalleryEntry[] = JSON.parse(
     readGeneratedFile(`${GALLERY_FOLDERS['paxos']}/gallery.json`),
   ).mutants;
-  const [violation] = entries.find((entry) => entry.name === name)!.smallest.requirements;
+  const { configuration, requirements } = selectResult(entries.find((entry) => entry.name === name)!);
+  const [violation] = requirements;
   if (!violation) throw new Error(`${name}: expected a mutant that violates a requirement`);
-  const outcome = `The checker then finds a run of ${violation.length} steps in which ${HARM_BY_REQUIREMENT[violation.name]}.`;
-  return `**The mistake \`${name}\`.** ${escapeText(mistake.mutant.breaks)} ${outcome}`;
+  const size = `${formatCount(Number(configuration['acceptors']), 'acceptor')}, ${violation.length} steps`;
+  return {
+    harm: HARM_BY_REQUIREMENT[violation.name]!,
+    item: `**\`${name}\`** (${size}). ${escapeText(mistake.mutant.breaks)}`,
+  };
+}
+
+/**
+ * Prefers a cluster of three or more acceptors. Its other bounds must be those of the smallest configuration, so that
+ * `--mutant` and `--acceptors` are enough to repeat the result.
+ */
+function selectResult({ smallest, also }: GalleryEntry): GalleryResult {
+  const isSuitable = ({ configuration, requirements }: GalleryResult) => {
+    const acceptors = Number(configuration['acceptors']);
+    const hasSameBounds = isDeepStrictEqual(configuration, { ...smallest.configuration, acceptors });
+    return acceptors >= 3 && hasSameBounds && requirements.length > 0;
+  };
+  return [smallest, ...also].find(isSuitable) ?? smallest;
 }

@@ -30,6 +30,9 @@ function dedent(formula: string): string {
 const renderStatement = ({ meaning, formula }: Assumption): string[] =>
   formula === undefined ? [meaning] : [meaning, fence('lisp', dedent(formula))];
 
+const renderSummary = (claims: readonly string[]): string =>
+  claims.length === 1 ? ` ${claims[0]}.` : `:\n\n${claims.map((claim) => `- ${claim}`).join(';\n')}.`;
+
 function renderTheorem({
   files,
   summary,
@@ -47,7 +50,8 @@ function renderTheorem({
     fence('lisp', `${head} :=\n${dedent(formula).replace(/^/gm, '  ')}`),
   ]);
   return [
-    `**If** ${conditions}, **then** ${summary}. The code is in ${links.join(', ')}.`,
+    `**If** ${conditions}, **then**${renderSummary(summary)}`,
+    `The code is in ${links.join(', ')}.`,
     '### Terms',
     Object.entries(vocabulary)
       .map(([symbol, meaning]) => `- \`${symbol}\`: ${meaning}`)
@@ -68,6 +72,11 @@ function renderTrustedCode(): string {
   return `These are ${names.join(', ')}, and all that they use, such as \`majorities\`. Their fingerprint, which also covers what is assumed about them and about the settings, is \`${fingerprint}\`.`;
 }
 
+function describeListedQuorums(phase: 1 | 2, condition: string): string {
+  const restriction = condition === 'true' ? '' : ` q with ${condition}`;
+  return `; The setting quorums.phase${phase} lists every phase ${phase} quorum${restriction}.`;
+}
+
 /** Lists whatever else the descriptions of the roles let the solver assume, so that such an assumption shows on the page. */
 function renderFurtherFacts(): string {
   const protocols = {
@@ -79,8 +88,8 @@ function renderFurtherFacts(): string {
     const assumed = roles
       .flatMap(({ background = [] }) => background)
       .filter((fact) => !isAssumed(theorem, fact));
-    const quorums = `; The context lists a quorum q if: ${isListed(1, 'q')}, or in phase 2: ${isListed(2, 'q')}`;
-    return [`; ${name}`, quorums, ...new Set([...Object.values(definitions), ...assumed])].join('\n');
+    const quorums = ([1, 2] as const).map((phase) => describeListedQuorums(phase, isListed(phase, 'q')));
+    return [`; ${name}`, ...quorums, ...new Set([...Object.values(definitions), ...assumed])].join('\n');
   });
   const formulas = fence('lisp', groups.join('\n\n'));
   return ['<details>\n<summary>The facts as formulas</summary>', formulas, '</details>'].join('\n\n');

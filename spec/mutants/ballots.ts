@@ -48,7 +48,7 @@ export const ballotMutants: readonly Mutant[] = [
   {
     name: 'shared-ballots',
     breaks:
-      'Two proposers use the same ballots, and each takes a promise for its own that was given to the other.',
+      'Two proposers use the same ballots, so each also counts the promises that were given to the other.',
     who: 'Ballots as bare counters, without the proposer in them, and promises that are broadcast.',
     roles: (roles, topology) =>
       withPromiseRecipients(withSharedBallots(roles, topology), () => topology.proposers),
@@ -58,7 +58,7 @@ export const ballotMutants: readonly Mutant[] = [
   {
     name: 'shared-ballots-promised-again',
     breaks:
-      'Two proposers use the same ballots; promises go only to the one that asked, and an acceptor promises again for a ballot equal to its promise.',
+      'This combines two mistakes: two proposers use the same ballots, and an acceptor promises the same ballot again. Both proposers can then collect a quorum, although each promise goes only to the one that asked.',
     who: 'Ballots as bare counters together with >= for >: each alone is harmless, the two together are not.',
     roles: (roles, topology) => withAcceptor(withSharedBallots(roles, topology), { '1b': promisesAgain }),
     smallest: { acceptors: 1, proposers: 2, ballots: 1 },

@@ -42,7 +42,7 @@ export const literalPaperMutants: readonly Mutant[] = [
   {
     name: 'accepting-is-no-promise',
     breaks:
-      'Accepting a proposal does not promise its ballot, accept requests go to all acceptors, and an acceptor remembers the proposal that it accepted last.',
+      'An acceptor that accepts a proposal does not promise its ballot, and remembers only the proposal that it accepted last. Since accept requests go to all acceptors, a late request can then replace a higher vote.',
     who: 'Implementations of section 2.2 of the paper with a register that each accept request overwrites; the paper has "the highest-numbered proposal that it has ever accepted".',
     source: AMBIGUITY_SOURCES,
     roles: (roles) => withLiteralPhase2b(roles, keepLast),

@@ -1,7 +1,8 @@
 /**
  * The search behind `synod trace check --bridge`. It looks for hidden steps, which the real system took
- * without logging them, to explain a line that cannot be explained otherwise. See
- * model-check/architecture.md.
+ * without logging them, to explain a line that cannot be explained otherwise. The resulting run is replayed as
+ * a whole, so the result "explained" never rests on a guess. Hidden steps are taken as early as possible,
+ * because only their own actor could tell the difference.
  *
  * When the run with a `HiddenStepPlan` gets stuck, a few actors are the cause: the actor whose line is
  * refused, or the actors that have not sent an awaited message. Every larger plan that gets further has an

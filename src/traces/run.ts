@@ -1,10 +1,16 @@
 /**
- * Builds a run of the specification that explains the lines of a trace. See model-check/architecture.md.
+ * Builds a run of the specification that explains the lines of a trace.
  *
  * The lines of one node are in order, but the order between nodes is uncertain: the receipt of a message may
  * come before its sending. So each node has a queue of unexplained lines. A line that receives an unsent
  * message blocks its queue until another node sends that message. No backtracking is needed, because the set
  * of sent messages only grows.
+ *
+ * Lines may wait for one another within a window, the *skew*. The report names the first line after which no
+ * explanation exists, given the messages that later lines within the skew may have sent.
+ *
+ * With `"writes": "told"`, a message is held back until a line says that the state on which it depends is on
+ * disk. Learners and replicas may send before they write, because they can learn again what they lose.
  */
 import type { ActorId } from '../../spec/index.ts';
 import { getOrAdd } from '../support/collections.ts';

@@ -13,7 +13,7 @@ test.each(['phase1a', 'phase1b', 'phase2a', 'phase2b', 'learn'])(
     const { content } = parts.find(({ argument }) => argument.split(' ')[1] === rule)!;
     expect(content).toMatch(
       new RegExp(
-        `^> .+ \\(Section 2\\.\\d\\)\n.*\nconst ${rule}: .*\n\\*\\*The mistake .* steps in which (two|a value)`,
+        `^> .+ \\(Section 2\\.\\d\\)\n.*\nconst ${rule}: .*\nWith (this|each of these) mistakes?, (two|a value).* \\(\\d acceptors, \\d+ steps\\)`,
         's',
       ),
     );

@@ -24,6 +24,7 @@ export function ask<Result = Response>(
     const checker = new Checker();
     worker = checker;
     checker.onmessage = ({ data }: MessageEvent<Result & object>) => {
+      // Ending the worker frees the memory of its search.
       if (!('progress' in data)) checker.terminate();
       receive(data);
     };

@@ -26,7 +26,7 @@ export interface Conclusion extends Statement {
 
 export interface Theorem {
   /** The conclusions and the main conditions in a few words, with which a successful proof ends. */
-  readonly summary: string;
+  readonly summary: readonly string[];
   readonly conditions: string;
   /** The files of the roles. */
   readonly files: readonly string[];

@@ -10,19 +10,19 @@ export const ENVIRONMENT: readonly Assumption[] = [
   { meaning: 'Messages may be lost, repeated, reordered and misdelivered, but not forged or altered.' },
   {
     meaning:
-      "An actor may crash between any two steps, and keeps only its durable fields, which it stores atomically. Acceptors, proposers and leaders store them before they send the messages of a step. A learner or replica may send first, and restart from older durable fields, as in Synod's store.",
+      "An actor may crash between any two steps, and keeps only its durable fields, which it stores atomically. Acceptors, proposers and leaders store them before they send the messages of a step. A learner or replica may send its messages before it has stored its fields, as in Synod's store. After a crash, it may therefore restart from an older state.",
   },
   {
     meaning: 'A step that throws has no effect. The store relies on this to interrupt a slow state machine.',
   },
   {
     meaning:
-      'States and events match their schemas, which `fire` does not enforce. Settings have their declared types, and numeric settings are integers. No round, slot, request number or sum comes close to 2^53.',
+      'States and events match their schemas, although the function `fire`, which applies a rule, does not check this. Settings have their declared types, and numeric settings are integers. No round, slot, request number or sum comes close to 2^53.',
   },
 ];
 
 export const paxosTheorem = {
-  summary: 'only a proposed value is chosen, only one value is chosen, and only a chosen value is learned',
+  summary: ['only a proposed value is chosen, only one value is chosen, and only a chosen value is learned'],
   conditions: 'quorums intersect',
   files: ['spec/acceptor.ts', 'spec/proposer.ts', 'spec/learner.ts'],
   vocabulary: {
@@ -96,8 +96,13 @@ const machineStep: Statement = {
 };
 
 export const logTheorem = {
-  summary:
-    "a slot has one chosen value, which was requested or is the no-op; a replica's state results from a prefix of the chosen commands; a command takes effect at most once; a reply is the machine's output; and a read sees every slot that was applied before the read arrived",
+  summary: [
+    'a slot has one chosen value, which was requested or is the no-op',
+    "a replica's state results from a prefix of the chosen commands",
+    'a command takes effect at most once',
+    "a reply is the machine's output",
+    'a read sees every slot that was applied before the read arrived',
+  ],
   conditions:
     "quorums intersect, and all full leaders and replicas set the same `changesAfter`, which is at least 1 and at least the leader's `window`",
   files: [
@@ -242,7 +247,7 @@ export const logTheorem = {
     },
     'a reply is right': {
       meaning:
-        "A `reply` comes from some chosen prefix, the slots 1 to k. Either it is the output of the client's command with that number. Or it answers the client's query after slot k, and some slot up to k + 1 was not yet chosen when a leader took on that read. No replica had then applied a slot beyond k, so the read is not stale.",
+        "A `reply` comes from some chosen prefix, the slots 1 to k. The reply to a command is the output of the client's command with that number. The reply to a read is the result of the client's query in the state after slot k. That state is not stale: when a leader took on the read, one of the slots 1 to k + 1 was not yet chosen, so no replica had applied more than k slots.",
       sent: 'reply',
       formula: `
         (exists ((k Slot)) (and (chosen-up-to k) (or

@@ -2,6 +2,10 @@
  * Ends a follower's patience with a leader whose links alone are slow. A time limit cannot do that well: if all links
  * are slow, an election only throws away the transfer in progress. So a follower whose leader lags sends probes to the
  * other voters, and starts a ballot only if it reaches a majority much faster than it reaches the leader.
+ *
+ * The probes start when the leader's echo lags by a second on a link below 1 MB/s, and either the follower's clients
+ * wait or the log has stood still for a minute. The ballot starts if the majority is four times as fast, and either
+ * sees the lag too, or the log stands still.
  */
 
 import type { Clock, NodeId, Transport } from '../ports/interfaces.ts';

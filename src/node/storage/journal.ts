@@ -7,6 +7,9 @@
  * file's length would have to be written as well. Each record starts in a new block of the disk, so that a
  * write that a power failure interrupts cannot damage records that are already synced. See
  * src/store/README.md.
+ *
+ * The files are not opened with `O_DSYNC`, because that flag is invisible to some of the user-space file
+ * systems that test power failures.
  */
 import { createHash } from 'node:crypto';
 import {

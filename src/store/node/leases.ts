@@ -110,7 +110,8 @@ export class Leases {
     const isNewEpoch = after.epoch !== before.epoch;
     if (isNewEpoch) this.queue.now = this.reading;
     // A new epoch only postpones the ends of leases, so the queue stays valid. The exception is epoch 0,
-    // whose readings cannot be compared with those of later epochs.
+    // whose readings cannot be compared with those of later epochs. Each lease is checked again when its old
+    // end comes. If a new timekeeper visited all leases, a store with a million would stall in every election.
     const leavesEpochZero = isNewEpoch && before.epoch === 0;
     if (leavesEpochZero || this.queue.size > 2 * this.running.size + MAX_STALE_ENTRIES) this.rebuildQueue();
   }

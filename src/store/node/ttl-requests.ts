@@ -5,6 +5,9 @@
  * query*, and gets a *report* of the time left. The node then executes the commands together with a read of
  * the epoch. The report is valid if the epoch is still the same. Asking the timekeeper afterwards would fail
  * for a request that also deletes the key.
+ *
+ * A bound computed from the replicated state alone would need no message, but would be too low by up to two
+ * seconds. TTL does not write a log entry either, because reads would then need the disk.
  */
 
 import { leaseClockRules } from '../../../spec/leases/lease-clock/rules.ts';

@@ -2,6 +2,14 @@
  * Runs a whole cluster in this process: the real code of the nodes on a simulated clock, network and disks,
  * all determined by a seed. First the planned requests and faults run. Then the faults are healed, all keys
  * are read back, and the result is checked. See docs/verified.md.
+ *
+ * - The node's runtime has no hooks for faults. Mutants replace the disk or the roles instead.
+ * - The simulated disk may tear a record that is not synced. If every write were atomic, a node that does not
+ *   wait for the sync would go unnoticed.
+ * - The clients, the faults, the network and each incarnation of a node have separate random streams, so
+ *   removing one fault changes none of the others.
+ * - A fault may target whichever node leads when the fault starts. Each client has habits: how often it reads,
+ *   and whether it prefers one node. Both are needed because uniformly drawn faults rarely find stale reads.
  */
 
 import { createHash } from 'node:crypto';
