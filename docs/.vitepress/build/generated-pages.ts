@@ -12,7 +12,8 @@ const SITE_ONLY_TEXT = /<!-- site: (.+?) -->/g;
 
 /** Returns the Markdown that the site renders for a page, given the page's path in the repository. */
 export function toSitePage(file: string, page: string): string {
-  if (!/^(docs|examples)\//.test(file)) return fillGalleryTables(file, page, { hasAllRuns: true });
+  if (!/^(docs\/|examples\/|README\.md$)/.test(file))
+    return fillGalleryTables(file, page, { hasAllRuns: true });
   return replaceParts(page, toSitePart).replace(SITE_ONLY_TEXT, '$1');
 }
 
