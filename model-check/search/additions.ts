@@ -13,27 +13,53 @@ type Additions = z.infer<typeof Additions>;
 
 const NO_ADDITIONS: Additions = { properties: [], coverageGoals: [], bounds: [] };
 
-/** spec/shared/compatibility.ts lists the additions under this key, which an object spread copies along. */
-const ADDITIONS = Symbol.for('synod.additions');
+/**
+ * spec/shared/compatibility.ts marks a property, a goal or `bounds` with its new names under this key. An object spread
+ * copies the mark along, but a copy with another name is the user's own.
+ */
+const ADDED_NAMES = Symbol.for('synod.addedNames');
+
+const isAdded = (part: unknown, name: string): boolean =>
+  (part as { readonly [ADDED_NAMES]?: readonly string[] })[ADDED_NAMES]?.includes(name) ?? false;
+
+export function findAdditions<S, M extends Envelope, E>(system: System<S, M, E>): Additions {
+  const { properties, coverageGoals = [], bounds } = system;
+  const listAdded = (parts: readonly { readonly name: string }[]) =>
+    parts.filter((part) => isAdded(part, part.name)).map(({ name }) => name);
+  return {
+    properties: listAdded(properties),
+    coverageGoals: listAdded(coverageGoals),
+    bounds: Object.keys(bounds ?? {}).filter((name) => isAdded(bounds, name)),
+  };
+}
+
+/** A search sees only some of the properties, so `withoutLaterAdditions` records all additions on the system. */
+const ADDITIONS = Symbol('additions');
 
 export const additionsOf = (system: object): Additions | undefined =>
   (system as { readonly [ADDITIONS]?: Additions })[ADDITIONS];
 
+interface SavedPosition {
+  readonly additions?: Additions | undefined;
+  /** The properties that the user has selected, if not all. */
+  readonly properties?: readonly string[] | undefined;
+}
+
 /**
  * Returns the system as it was when a checkpoint was saved, and the lines that the report must add to `covers`.
- * Without a checkpoint, the system is returned as it is.
+ * Without a checkpoint, the system keeps all its parts.
  */
 export function withoutLaterAdditions<S, M extends Envelope, E>(
   original: System<S, M, E>,
-  position: { readonly additions?: Additions | undefined } | undefined,
+  position: SavedPosition | undefined,
 ): { readonly system: System<S, M, E>; readonly notChecked: readonly string[] } {
-  const current = position && additionsOf(original);
-  if (!current) return { system: original, notChecked: [] };
+  const plain = toPlainSystem(original);
+  const current = findAdditions(plain);
+  if (Object.values(current).flat().length === 0) return { system: original, notChecked: [] };
 
-  const { additions: saved = NO_ADDITIONS } = position;
+  const saved = position ? (position.additions ?? NO_ADDITIONS) : current;
   const isLater = (kind: keyof Additions, name: string) =>
     current[kind].includes(name) && !saved[kind].includes(name);
-  const plain = toPlainSystem(original);
   const { properties, coverageGoals, bounds } = plain;
   const settings = Object.entries(bounds ?? {});
   const earlierSettings = settings.filter(([name]) => !isLater('bounds', name));
@@ -54,7 +80,8 @@ export function withoutLaterAdditions<S, M extends Envelope, E>(
   return {
     system,
     notChecked: [
-      ...describeLater('property', 'properties'),
+      // A selection that is older than a property cannot include that property.
+      ...(position?.properties ? [] : describeLater('property', 'properties')),
       ...describeLater('coverage goal', 'coverageGoals'),
     ],
   };

@@ -7,7 +7,8 @@ import { RELEASED_NAMES } from './released-names.ts';
 
 /** Every built-in system passes through this function, once it has all its properties and coverage goals. */
 export function keepCompatible<S, M extends Envelope, E>(system: NoInfer<System<S, M, E>>): System<S, M, E> {
-  return { ...system, ...listFormerNames(system), [Symbol.for('synod.additions')]: listAdditions(system) };
+  const marked = markAdditions(system);
+  return { ...marked, ...listFormerNames(marked) };
 }
 
 /** Released programs read and override these fields. model-check/gateway/former-names.ts explains the symbol. */
@@ -20,22 +21,23 @@ function listFormerNames<S, M extends Envelope, E>({ jointSteps, coverageGoals, 
   return { ...aliases, [Symbol.for('synod.addedAliases')]: aliases };
 }
 
-/** Returns the names of what a checkpoint may be too old to have. See model-check/search/additions.ts. */
-function listAdditions<S, M extends Envelope, E>(system: System<S, M, E>) {
-  const { properties, coverageGoals = [], bounds } = system;
-  const selectNew = (kind: 'properties' | 'coverageGoals' | 'bounds', names: readonly string[]) => {
+/**
+ * Marks what a checkpoint may be too old to have. See model-check/search/additions.ts. The marks are on the parts, so
+ * that they reach a user's system which takes only some fields of this one.
+ */
+function markAdditions<S, M extends Envelope, E>(system: System<S, M, E>): System<S, M, E> {
+  const { properties, coverageGoals, bounds } = system;
+  const mark = <Part>(part: Part, kind: 'properties' | 'coverageGoals' | 'bounds', names: string[]): Part => {
     const released = RELEASED_NAMES[system.name]?.[kind].split(/\s+/) ?? [];
-    return names.filter((name) => !released.includes(name));
+    const added = names.filter((name) => !released.includes(name));
+    return added.length === 0 ? part : { ...part, [Symbol.for('synod.addedNames')]: added };
   };
   return {
-    properties: selectNew(
-      'properties',
-      properties.map(({ name }) => name),
-    ),
-    coverageGoals: selectNew(
-      'coverageGoals',
-      coverageGoals.map(({ name }) => name),
-    ),
-    bounds: selectNew('bounds', Object.keys(bounds ?? {})),
+    ...system,
+    properties: properties.map((property) => mark(property, 'properties', [property.name])),
+    ...(coverageGoals && {
+      coverageGoals: coverageGoals.map((goal) => mark(goal, 'coverageGoals', [goal.name])),
+    }),
+    bounds: mark(bounds, 'bounds', Object.keys(bounds ?? {})),
   };
 }

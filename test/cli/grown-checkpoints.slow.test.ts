@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { checkOnCluster } from '../../model-check/distributed/index.ts';
 import { ChangedSystem, check, type Report } from '../../model-check/index.ts';
-import { additionsOf } from '../../model-check/search/additions.ts';
+import { findAdditions } from '../../model-check/search/additions.ts';
 import { paxos } from '../../spec/index.ts';
 import { keepCompatible } from '../../spec/shared/compatibility.ts';
 import { RELEASED_NAMES } from '../../spec/shared/released-names.ts';
@@ -85,7 +85,7 @@ test('every built-in system has a released checkpoint, and knows which of its pa
     expect(released.map(([each]) => each)).toContain(`${name} of e6a2ce4`);
   for (const { system: name, configuration } of correctEntries) {
     const { system } = buildSystem({ system: name, configuration, mutant: null }, String);
-    expect(additionsOf(system), name).toEqual(additionsOf(keepCompatible(system)));
+    expect(findAdditions(system), name).toEqual(findAdditions(keepCompatible(system)));
   }
 });
 
@@ -156,6 +156,22 @@ describe.each([
     expectNotChecked(last, 'newest');
   });
 
+  test('a system that picks some fields of a grown system resumes', async () => {
+    const pick = ({ name, bounds, covers, actors, properties, coverageGoals }: Any): AnySystem => ({
+      name,
+      bounds,
+      covers,
+      actors,
+      properties,
+      coverageGoals,
+    });
+    const [whole] = await search(pick(grow(system)), ALL);
+    const [, saved] = await search(pick(grow(system)), 20);
+    const [resumed] = await search(pick(grow(grow(system), 'newer')), ALL, saved);
+    expect(resumed).toMatchObject({ distinctStates: whole.distinctStates, properties: whole.properties });
+    expectNotChecked(resumed, 'newer');
+  });
+
   const withLemma = (grown: AnySystem, name: string, step: () => string | undefined) => ({
     ...grown,
     properties: grown.properties.map((each) => (each.name === name ? { ...each, step } : each)),
@@ -194,4 +210,14 @@ test("a user's module that extends a built-in system keeps its own property", as
   expect(report.covers).toContain(
     'not checked: the coverage goal new-goal, which is newer than the checkpoint',
   );
+});
+
+test('a resumed search for selected properties lists no newer property', async () => {
+  const system: AnySystem = paxos({ acceptors: 2 });
+  let saved: Any;
+  const checkpoints = { every: 1000, save: (checkpoint: Any) => (saved = copyOf(checkpoint)) };
+  await check(system, { maxStates: 20, properties: ['agreement'], checkpoints });
+  const { verdict, covers } = await check(grow(system), { resume: savedRun(saved) });
+  expect(verdict).toBe('holds');
+  expect(covers.join('\n')).not.toContain('new-lemma');
 });
