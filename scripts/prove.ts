@@ -7,7 +7,7 @@
  *   FILE                prove only the role in this file, such as spec/multi-paxos/full/leader.ts
  *   --controls          print where the proof of each negative control fails
  */
-import { posix } from 'node:path';
+import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Control } from '../spec/verification/proofs/control.ts';
 import { multiPaxosControls } from '../spec/verification/proofs/multi-paxos-controls.ts';
@@ -57,7 +57,8 @@ const PROOFS: readonly Proof[] = [
 const args = process.argv.slice(2);
 const printsControls = args.includes('--controls');
 const target = args.filter((argument) => argument !== '--controls').join(' ') || 'paxos';
-const roleFile = posix.normalize(target);
+const root = fileURLToPath(new URL('..', import.meta.url));
+const roleFile = relative(root, target).replaceAll(sep, '/');
 const wholeProof = PROOFS.find(({ name }) => name === target.toLowerCase());
 const selected = wholeProof ?? PROOFS.find(({ theorem }) => theorem?.files.includes(roleFile));
 if (!selected) {
@@ -70,7 +71,7 @@ if (!selected) {
 const proof = selected;
 
 const solve = await startSolver();
-const read = createReader(fileURLToPath(new URL('..', import.meta.url)));
+const read = createReader(root);
 const print = (line: string) => process.stdout.write(`${line}\n`);
 const joinWithAnd = (items: readonly string[]) => `${items.slice(0, -1).join(', ')}, and ${items.at(-1)}`;
 let failureCount = 0;

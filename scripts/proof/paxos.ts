@@ -95,8 +95,11 @@ const learner: RoleProof = {
 
 export const paxosProtocol: Protocol = {
   theory: paxos,
+  modelFile: 'spec/verification/proofs/paxos.ts',
   theorem: paxosTheorem,
   symbols: { nothing: '() Value' },
+  changingSymbols: [],
+  actorSymbols: [],
   definitions: {},
   lemmas: {},
   usedConjuncts: [],

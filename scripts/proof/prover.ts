@@ -44,7 +44,9 @@ export async function proveRole(
     const details = example
       ? `These inputs break the claim, but a run may never reach them:\n${example.replace(/^/gm, '    ')}`
       : `The solver ${result === 'sat' ? 'has refuted the claim, but found no small inputs' : 'gave up'}.`;
-    const advice = `update ${role.describedIn}, which says what the state means and which steps take an action. The proof also ignores the order of arrays: see ${SUBSET}`;
+    const advice = claim.file
+      ? `update ${claim.file}`
+      : `update ${role.describedIn}, which says what the state means and which steps take an action. The proof also ignores the order of arrays: see ${SUBSET}`;
     return fail(`${role.file}, ${claim.occasion}`, `Not proved: ${claim.claim}.\n  ${details}`, advice);
   }
 

@@ -3,21 +3,31 @@ import { expand, type Theorem } from '../../spec/verification/proofs/statement.t
 import type { Formula } from '../../spec/verification/proofs/theory.ts';
 import { getBallot, getType } from './protocol.ts';
 import type { Paths } from './translator/paths.ts';
-import { byCases, isPrimitive, object, tokenOf, type Value } from './translator/values.ts';
+import { listSymbols } from './translator/terms.ts';
+import { byCases, isPrimitive, Outdated, object, tokenOf, type Value } from './translator/values.ts';
+
+export const THEOREM_FILE = 'spec/verification/proofs/theorem.ts';
 
 /**
  * Gives a value to each name in the formula that starts with `name`, such as `state.applied`. The result says that the
  * formula holds for each element of a list, and says nothing if a field that the formula names is null.
  */
 export function bindFields(formula: Formula, name: string, value: Value, paths: Paths): Formula {
-  const symbols = formula.split(/[\s()]+/);
-  if (!symbols.some((symbol) => symbol === name || symbol.startsWith(`${name}.`))) return formula;
+  const isWithin = (symbol: string, path: string) => symbol === path || symbol.startsWith(`${path}.`);
+  const symbols = listSymbols(formula).filter((symbol) => isWithin(symbol, name));
+  if (symbols.length === 0) return formula;
   const bindTo = (term: Formula) => `(let ((${name} ${term})) ${formula})`;
   if (name.endsWith('.ballot')) return bindTo(getBallot(object({ ballot: value })));
   return byCases(value, (plain) => {
     if (plain.kind === 'null') return 'true';
     if (plain.kind === 'list')
       return paths.every(plain, (element) => bindFields(formula, name, element, paths));
+    const isBound = (symbol: string) =>
+      plain.kind === 'object'
+        ? [...plain.fields.keys()].some((field) => isWithin(symbol, `${name}.${field}`))
+        : symbol === name;
+    const missing = symbols.find((symbol) => !isBound(symbol));
+    if (missing) throw new Outdated(`the theorem names ${missing}, which the code lacks`, THEOREM_FILE);
     if (plain.kind !== 'object') return bindTo(isPrimitive(plain) ? plain.term : tokenOf(plain));
     return [...plain.fields].reduce(
       (inner, [field, fieldValue]) => bindFields(inner, `${name}.${field}`, fieldValue, paths),

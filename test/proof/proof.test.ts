@@ -7,7 +7,7 @@ import { multiPaxosControls } from '../../spec/verification/proofs/multi-paxos-c
 import { multiPaxos } from '../../spec/verification/proofs/multi-paxos-reads.ts';
 import { paxos as theory } from '../../spec/verification/proofs/paxos.ts';
 import { paxosControls } from '../../spec/verification/proofs/paxos-controls.ts';
-import { buildProofQueries } from '../../spec/verification/proofs/queries.ts';
+import { buildProofQueries, prime } from '../../spec/verification/proofs/queries.ts';
 import { raft } from '../../spec/verification/proofs/raft.ts';
 import { raftControls } from '../../spec/verification/proofs/raft-controls.ts';
 import { listRequirements, type Theorem } from '../../spec/verification/proofs/statement.ts';
@@ -57,3 +57,14 @@ test.each([
     }
   },
 );
+
+// An unprimed relation would keep its old value, so a claim about it would survive every step.
+test.each([
+  ['(accept n v)', '(accept+ n v)'],
+  ['(accept\n  n v)', '(accept+\n  n v)'],
+  ['( accept(f n) v)', '( accept+(f n) v)'],
+  ['(|accept| n v)', '(|accept+| n v)'],
+  ['(acceptors-of v)', '(acceptors-of v)'],
+])('a relation is primed however it is spaced: %j', (formula, primed) => {
+  expect(prime(theory, formula)).toBe(primed);
+});

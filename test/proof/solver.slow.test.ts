@@ -1,5 +1,6 @@
 /** Z3 proves each model and the code of its roles, and finds a counterexample for each control of a model. */
 import { execFile } from 'node:child_process';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { root } from '../cli/run.ts';
@@ -32,8 +33,11 @@ test.each([
   expect(stdout).not.toContain('The proof fails');
 });
 
-test('one role is proved alone, and the output does not claim the theorem', async () => {
-  const { stdout } = await prove('./spec/learner.ts');
+test.each([
+  ['a relative', './spec/learner.ts'],
+  ['an absolute', join(root, 'spec/learner.ts')],
+])('one role is proved alone by %s path, and the output does not claim the theorem', async (_kind, file) => {
+  const { stdout } = await prove(file);
   expect(stdout.split('\n')).toEqual([
     expect.stringMatching(/^✓ spec\/learner.ts: \d+ claims proved/),
     '',

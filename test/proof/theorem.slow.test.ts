@@ -77,3 +77,43 @@ test('a conclusion about a message that the code lacks is not skipped', async ()
   const { failure } = await proveRole(...rename(...findProof('learner')), readEdited(), solve);
   expect(failure).toContain('update spec/verification/proofs/theorem.ts');
 });
+
+test('a field of the theorem that the code lacks is named, with the file to update', async () => {
+  const rename = withFormula('a learned value is chosen', 'state.learned', 'state.known');
+  const { failure } = await proveRole(...rename(...findProof('learner')), readEdited(), solve);
+  expect(failure).toMatch(/names state\.known.*update spec\/verification\/proofs\/theorem\.ts/s);
+});
+
+test('an axiom that is not proved names the file of the model', async () => {
+  const [protocol, role] = findProof('learner');
+  const theory = {
+    ...protocol.theory,
+    axioms: { 'any value is proposed': '(forall ((v Value)) (input v))' },
+  };
+  const { failure } = await proveRole({ ...protocol, theory }, role, readEdited(), solve);
+  expect(failure).toMatch(/any value is proposed.*update spec\/verification\/proofs\/paxos\.ts/s);
+});
+
+const withCoupling =
+  (formula: string): Change =>
+  (protocol, role) => [protocol, { ...role, couple: (...args) => ({ ...role.couple(...args), formula }) }];
+
+const withProtocol =
+  (change: Partial<Protocol>): Change =>
+  (protocol, role) => [{ ...protocol, ...change }, role];
+
+// biome-ignore format: one change on each line
+test.each<[string, string, Change]>([
+  ['a coupling', 'frontier', withCoupling('(<= frontier 100000)')],
+  ['a coupling', 'frontier', withCoupling('(<= |frontier| 100000)')],
+  ['message', 'frontier', withProtocol({ isGenuine: () => '(<= frontier 100000)' })],
+  ['message', 'id', withProtocol({ isGenuine: () => '(= id 1)' })],
+  ['message', 'window', withProtocol({ isGenuine: () => '(= window 1)' })],
+  ['`alwaysHolds`', 'frontier', withProtocol({ alwaysHolds: '(<= frontier 100000)' })],
+  ['a definition', 'frontier', withProtocol({ definitions: { last: '(define-fun last () Int frontier)' } })],
+  ['a definition', 'truncated', withProtocol({ definitions: { lost: '(define-fun lost () Bool (truncated 1 1))' } })],
+  ['`owns`', 'window', (protocol, role) => [{ ...protocol, roles: [{ ...role, owns: { Truncate: '(= A window)' } }] }, role]],
+])('what must outlast a step is refused: %s with %s', async (subject, symbol, change) => {
+  const { failure } = await proveRole(...change(...findProof('logAcceptor')), readEdited(), solve);
+  expect(failure).toContain(`${subject} must not use \`${symbol}\``);
+});

@@ -71,3 +71,6 @@ export const PRELUDE = `
 
 /** Defines the same functions for a proof which assumes that no sum reaches 2^53. */
 export const EXACT_PRELUDE = '(declare-fun text-length (Int) Int) (define-fun rounded ((x Int)) Int x)';
+
+/** Returns the names and literals in a term. SMT-LIB reads `|name|` as `name`. */
+export const listSymbols = (term: Term): string[] => term.split(/[\s()|]+/);
