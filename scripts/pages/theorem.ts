@@ -1,25 +1,25 @@
 /** Renders the parts of docs/theorem.md from the formulas that the prover uses. */
 import { createHash } from 'node:crypto';
-import type { Assumption, Theorem } from '../../spec/verification/proofs/statement.ts';
+import { readdirSync } from 'node:fs';
+import { sep } from 'node:path';
+import type { Assumption, Conclusion, Theorem } from '../../spec/verification/proofs/statement.ts';
 import { ENVIRONMENT, logTheorem, paxosTheorem } from '../../spec/verification/proofs/theorem.ts';
 import { readGeneratedFile } from '../generated.ts';
 import { fence, linkFrom } from '../markdown.ts';
-import { fullLogProtocol, plainLogProtocol } from '../proof/multi-paxos.ts';
-import { paxosProtocol } from '../proof/paxos.ts';
-import { isAssumed } from '../proof/theorem-claims.ts';
+import { type ReadFile, toJavaScript } from '../proof/translator/source.ts';
 import { TRUSTED } from '../proof/trusted.ts';
 
 const PAGE = 'docs/theorem.md';
 
-/** These files of the prover say what is assumed about trusted code, the settings and the state machine. */
-const ASSUMING_FILES = [
-  'trusted',
-  'settings',
-  'log/stand-ins',
-  'log/memberships',
-  'log/chosen',
-  'log/state-machine',
-];
+/** Lists the prover, its descriptions of the roles, and the models. An edit of any can make the solver assume more. */
+function listProofFiles(): string[] {
+  const inFolders = ['scripts/proof', 'spec/verification/proofs'].flatMap((folder) =>
+    readdirSync(new URL(`../../${folder}`, import.meta.url), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.ts') && !name.startsWith('raft'))
+      .map((name) => `${folder}/${name.replaceAll(sep, '/')}`),
+  );
+  return ['scripts/prove.ts', 'scripts/solver.ts', ...inFolders.sort()];
+}
 
 /** Removes the indentation that a formula has in its source file. */
 function dedent(formula: string): string {
@@ -27,8 +27,24 @@ function dedent(formula: string): string {
   return formula.replaceAll(`\n${indentation}`, '\n').trim();
 }
 
-const renderStatement = ({ meaning, formula }: Assumption): string[] =>
-  formula === undefined ? [meaning] : [meaning, fence('lisp', dedent(formula))];
+type Scope = Pick<Assumption, 'received'> & Pick<Conclusion, 'stateOf' | 'sent' | 'byInductionWith'>;
+
+const shorten = (file: string): string => file.replace(/^spec\/(multi-paxos\/)?/, '');
+
+/** Returns comments that say what the prover applies a formula to. */
+function describeScope({ received, stateOf, sent, byInductionWith }: Scope): string[] {
+  return [
+    received && `for each \`${received}\` that an actor gets`,
+    stateOf && `for each state of ${stateOf.map(shorten).join(' and ')}`,
+    sent && `for each \`${sent}\` message that is sent`,
+    byInductionWith && 'for each k from 0, by induction over the slots',
+  ].flatMap((scope) => (scope ? [`; ${scope}`] : []));
+}
+
+const renderStatement = ({ meaning, formula, ...scope }: Assumption & Scope): string[] =>
+  formula === undefined
+    ? [meaning]
+    : [meaning, fence('lisp', [...describeScope(scope), dedent(formula)].join('\n'))];
 
 const renderSummary = (claims: readonly string[]): string =>
   claims.length === 1 ? ` ${claims[0]}.` : `:\n\n${claims.map((claim) => `- ${claim}`).join(';\n')}.`;
@@ -42,9 +58,7 @@ function renderTheorem({
   assumptions,
   conclusions,
 }: Theorem): string {
-  const links = files.map(
-    (file) => `[${file.replace(/^spec\/(multi-paxos\/)?/, '')}](${linkFrom(PAGE, file)})`,
-  );
+  const links = files.map((file) => `[${shorten(file)}](${linkFrom(PAGE, file)})`);
   const defined = Object.entries(definitions).flatMap(([head, { meaning, formula }]) => [
     meaning,
     fence('lisp', `${head} :=\n${dedent(formula).replace(/^/gm, '  ')}`),
@@ -64,43 +78,30 @@ function renderTheorem({
   ].join('\n\n');
 }
 
-/** The fingerprint makes an edit of trusted code, or of what the proof assumes about that code, show on the page. */
+/** The fingerprint makes an edit of anything that the proof trusts show on the page. It ignores comments and types. */
+export function computeFingerprint(read: ReadFile = readGeneratedFile): string {
+  const sources = listProofFiles().map((file) => [file, toJavaScript(file, read(file))]);
+  return createHash('sha256').update(JSON.stringify(sources)).digest('hex').slice(0, 12);
+}
+
 function renderTrustedCode(): string {
   const names = Object.keys(TRUSTED.declarations).map((key) => `\`${key.split('#')[1]}\``);
-  const sources = ASSUMING_FILES.map((name) => readGeneratedFile(`scripts/proof/${name}.ts`));
-  const fingerprint = createHash('sha256').update(sources.join('')).digest('hex').slice(0, 12);
-  return `These are ${names.join(', ')}, and all that they use, such as \`majorities\`. Their fingerprint, which also covers what is assumed about them and about the settings, is \`${fingerprint}\`.`;
+  return `These are ${names.join(', ')}, and all that they use, such as \`majorities\`.`;
 }
 
-function describeListedQuorums(phase: 1 | 2, condition: string): string {
-  const restriction = condition === 'true' ? '' : ` q with ${condition}`;
-  return `; The setting quorums.phase${phase} lists every phase ${phase} quorum${restriction}.`;
-}
-
-/** Lists whatever else the descriptions of the roles let the solver assume, so that such an assumption shows on the page. */
-function renderFurtherFacts(): string {
-  const protocols = {
-    Paxos: paxosProtocol,
-    'The plain log': plainLogProtocol,
-    'The full log': fullLogProtocol,
-  };
-  const groups = Object.entries(protocols).map(([name, { theorem, definitions, isListed, roles }]) => {
-    const assumed = roles
-      .flatMap(({ background = [] }) => background)
-      .filter((fact) => !isAssumed(theorem, fact));
-    const quorums = ([1, 2] as const).map((phase) => describeListedQuorums(phase, isListed(phase, 'q')));
-    return [`; ${name}`, ...quorums, ...new Set([...Object.values(definitions), ...assumed])].join('\n');
-  });
-  const formulas = fence('lisp', groups.join('\n\n'));
-  return ['<details>\n<summary>The facts as formulas</summary>', formulas, '</details>'].join('\n\n');
-}
+const renderFingerprint = (): string =>
+  [
+    'The solver takes three results of that induction as given. Every chosen value can be learned. Every chosen prefix can have a snapshot. The chosen changes determine the membership of each slot, up to `changesAfter` slots beyond the chosen prefix.',
+    'The proof also trusts that the models give the terms above their stated meaning, and assume nothing else about the start of a run.',
+    `The fingerprint of the prover, the models and the trusted declarations is \`${computeFingerprint()}\`. If an edit changes the fingerprint, check that the edit assumes nothing new.`,
+  ].join('\n\n');
 
 const PARTS: Readonly<Record<string, () => string>> = {
   environment: () => ENVIRONMENT.map(({ meaning }) => `- ${meaning}`).join('\n'),
   paxos: () => renderTheorem(paxosTheorem),
   log: () => renderTheorem(logTheorem),
   trusted: renderTrustedCode,
-  facts: renderFurtherFacts,
+  fingerprint: renderFingerprint,
 };
 
 export function renderTheoremPart(name: string): string {

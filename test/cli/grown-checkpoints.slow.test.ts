@@ -38,8 +38,10 @@ const grow = (system: AnySystem, name = 'new'): AnySystem =>
     bounds: { ...(system.bounds as object), [`${name}Option`]: false },
   });
 
-function expectNotChecked({ covers, properties, reached }: Report, name = 'new') {
-  expect(covers).toContain(`not checked: the property ${name}-lemma, which is newer than the checkpoint`);
+function expectNotChecked({ covers, properties, reached }: Report, name = 'new', hasSelection = false) {
+  // A user who has selected other properties has not asked for the new lemma.
+  const note = `not checked: the property ${name}-lemma, which is newer than the checkpoint`;
+  expect(covers.includes(note), note).toBe(!hasSelection);
   expect(covers).toContain(`not checked: the coverage goal ${name}-goal, which is newer than the checkpoint`);
   expect(JSON.stringify([properties, reached])).not.toContain(`"${name}-`);
 }
@@ -93,7 +95,7 @@ test.each(released)('a grown system resumes the released checkpoint: %s', async 
   const { recipe, run } = openBuiltInCheckpoint(writeCopy(read()));
   const report = await check(grow(buildSystem(recipe, String).system), { resume: run });
   expect(report).toMatchObject(expected);
-  expectNotChecked(report);
+  expectNotChecked(report, 'new', run.position.properties !== undefined);
 });
 
 const NOTE = 'not checked: the property promise-reports-vote, which is newer than the checkpoint';
@@ -210,14 +212,4 @@ test("a user's module that extends a built-in system keeps its own property", as
   expect(report.covers).toContain(
     'not checked: the coverage goal new-goal, which is newer than the checkpoint',
   );
-});
-
-test('a resumed search for selected properties lists no newer property', async () => {
-  const system: AnySystem = paxos({ acceptors: 2 });
-  let saved: Any;
-  const checkpoints = { every: 1000, save: (checkpoint: Any) => (saved = copyOf(checkpoint)) };
-  await check(system, { maxStates: 20, properties: ['agreement'], checkpoints });
-  const { verdict, covers } = await check(grow(system), { resume: savedRun(saved) });
-  expect(verdict).toBe('holds');
-  expect(covers.join('\n')).not.toContain('new-lemma');
 });

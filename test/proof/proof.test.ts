@@ -1,5 +1,7 @@
 /** The controls of each model are complete. solver.slow.test.ts runs them. */
 import { expect, test } from 'vitest';
+import { readGeneratedFile } from '../../scripts/generated.ts';
+import { computeFingerprint, renderTheoremPart } from '../../scripts/pages/theorem.ts';
 import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
 import { paxosProtocol } from '../../scripts/proof/paxos.ts';
 import * as spec from '../../spec/index.ts';
@@ -67,4 +69,36 @@ test.each([
   ['(acceptors-of v)', '(acceptors-of v)'],
 ])('a relation is primed however it is spaced: %j', (formula, primed) => {
   expect(prime(theory, formula)).toBe(primed);
+});
+
+test("the theorem's page has the fingerprint of the proof; `npm run pages -- docs/theorem.md` updates it", () => {
+  expect(readGeneratedFile('docs/theorem.md')).toContain(computeFingerprint());
+});
+
+test('the fingerprint covers the prover, the descriptions of the roles and the models', () => {
+  const files: string[] = [];
+  const original = computeFingerprint((file) => {
+    files.push(file);
+    return 'const initially = true;';
+  });
+  const model = 'spec/verification/proofs/paxos.ts';
+  expect(files).toEqual(
+    expect.arrayContaining([
+      model,
+      'spec/verification/proofs/multi-paxos-reads.ts',
+      'scripts/prove.ts',
+      'scripts/proof/paxos.ts',
+      'scripts/proof/log/acceptors.ts',
+      'scripts/proof/translator/evaluate.ts',
+    ]),
+  );
+  expect(computeFingerprint((file) => `const initially = ${file !== model};`)).not.toBe(original);
+});
+
+test("the theorem's page says which states and messages a formula is about", () => {
+  const page = renderTheoremPart('log');
+  expect(page).toContain('; for each state of plain/replica.ts and full/replica.ts\n(and (chosen-up-to');
+  expect(page).toContain('; for each `decision` message that is sent\n(chosen message.slot');
+  expect(page).toContain('; for each `request` that an actor gets\n(submitted');
+  expect(page).toContain('; for each k from 0, by induction');
 });

@@ -28,7 +28,9 @@ test.each([
   expect(stdout).toContain(`✓ proved of the model: ${theorem}`);
   expect([...stdout.matchAll(/^✓ (\S+): \d+ claims proved/gm)].map(([, file]) => file)).toEqual(files);
   expect(stdout.includes('✓ proved of the code')).toBe(files.length > 0);
-  expect(/\n {2}if .*`changesAfter`.*\n$/.test(stdout)).toBe(files.length > 0);
+  expect(/\n {2}if .*plain and full roles are not mixed.*`changesAfter`.*\n$/.test(stdout)).toBe(
+    files.length > 0,
+  );
   expect(stdout).toMatch(/^The proof notices [1-9]\d+ deliberate mistakes/m);
   expect(stdout).not.toContain('The proof fails');
 });

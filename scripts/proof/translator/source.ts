@@ -57,12 +57,18 @@ export function readModule(read: ReadFile, file: string): Module {
   return module;
 }
 
-function parseModule(file: string, source: string): Module {
+/** Returns the JavaScript of a source, without types and comments. */
+export function toJavaScript(file: string, source: string): string {
   const { outputText: code, diagnostics: [problem] = [] } = ts.transpileModule(source, {
     compilerOptions,
     reportDiagnostics: true,
   });
   if (problem) throw new SyntaxError(`${file}: ${ts.flattenDiagnosticMessageText(problem.messageText, ' ')}`);
+  return code;
+}
+
+function parseModule(file: string, source: string): Module {
+  const code = toJavaScript(file, source);
   const module: Module = { file, code, dependencies: [], imports: new Map(), declarations: new Map() };
   for (const statement of parse(code, { ecmaVersion: 'latest', sourceType: 'module' }).body)
     locate(module, 'top level', statement, () => addStatement(module, statement));

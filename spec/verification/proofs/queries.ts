@@ -93,7 +93,10 @@ function declareTheory({ constants, fixed, state }: Theory): string[] {
 
 /** Primes a formula, so that it refers to the state after a step. The primed relation `r` is named `r+`. */
 export function prime({ state }: Pick<Theory, 'state'>, formula: Formula): Formula {
-  return formula.replace(new RegExp(`(\\([\\s|]*(?:${Object.keys(state).join('|')}))(?=[\\s(|])`, 'g'), '$1+');
+  return formula.replace(
+    new RegExp(`(\\([\\s|]*(?:${Object.keys(state).join('|')}))(?=[\\s(|])`, 'g'),
+    '$1+',
+  );
 }
 
 /**

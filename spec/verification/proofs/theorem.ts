@@ -104,12 +104,14 @@ export const logTheorem = {
     'a read sees every slot that was applied before the read arrived',
   ],
   conditions:
-    "quorums intersect, and all full leaders and replicas set the same `changesAfter`, which is at least 1 and at least the leader's `window`",
+    "quorums intersect, plain and full roles are not mixed, and all full leaders and replicas set the same `changesAfter`, which is at least 1 and at least the leader's `window`",
   files: [
     ...inLog('plain/acceptor', 'plain/leader', 'plain/replica'),
     ...inLog('full/acceptor', 'full/leader', 'full/replica'),
   ],
   vocabulary: {
+    'no-op': 'The value with which a leader fills a gap in the log. It changes nothing.',
+    '(inLog s)': 'The log has a slot s, which means that s is at least 1.',
     '(submitted v)': 'A client has requested the value v.',
     '(accept s n v)': 'A leader has proposed v in slot s and ballot n.',
     '(accepted a s n v)': 'Acceptor a has voted for that proposal.',
@@ -163,14 +165,21 @@ export const logTheorem = {
           (=> (and (of1 q c) (of2 u c))
             (exists ((a Acceptor)) (and (in1 a q) (in2 a u)))))`,
     },
+    'one kind of roles': {
+      meaning:
+        'Either all roles of a cluster are plain, or all are full. The two kinds are proved separately. A plain leader or replica ignores changes of membership, so a mixed cluster can choose two values in a slot.',
+    },
     'the window fits into the delay': {
       meaning:
         "All full leaders and replicas set the same `changesAfter`, here `alpha`, even if the membership never changes. It is at least 1, and at least the leader's `window`. Without `changesAfter`, these two roles are only checked and tested.",
       formula: '(and (<= 1 alpha) (<= window alpha))',
     },
-    'clients request': {
+    'clients number their requests': {
       meaning:
-        'The value of a `request` comes from a client, which numbers its commands and reads in ascending order. `decodeCommand` undoes `encodeCommand`.',
+        'A client numbers its commands and reads in ascending order. `decodeCommand` undoes `encodeCommand`.',
+    },
+    'clients request': {
+      meaning: 'The value of a `request` comes from a client.',
       received: 'request',
       formula: '(submitted event.value)',
     },
@@ -207,7 +216,7 @@ export const logTheorem = {
           (=> (and (chosen s v) (chosen s w)) (= v w)))`,
     },
     'only chosen slots are truncated': {
-      meaning: 'An acceptor discards a vote only in a chosen slot. The log starts at slot 1.',
+      meaning: 'An acceptor discards a vote only in a chosen slot.',
       formula: `
         (forall ((a Acceptor) (s Slot))
           (=> (and (inLog s) (truncated a s)) (exists ((v Value)) (chosen s v))))`,
