@@ -14,8 +14,8 @@ type Additions = z.infer<typeof Additions>;
 const NO_ADDITIONS: Additions = { properties: [], coverageGoals: [], bounds: [] };
 
 /**
- * spec/shared/compatibility.ts marks a property, a goal or `bounds` with its new names under this key. An object spread
- * copies the mark along, but a copy with another name is the user's own.
+ * spec/shared/compatibility.ts marks a system, a property, a goal or `bounds` with its new names under this key. An object
+ * spread copies the mark along, but a copy with another name is the user's own.
  */
 const ADDED_NAMES = Symbol.for('synod.addedNames');
 
@@ -25,7 +25,7 @@ const isAdded = (part: unknown, name: string): boolean =>
 export function findAdditions<S, M extends Envelope, E>(system: System<S, M, E>): Additions {
   const { properties, coverageGoals = [], bounds } = system;
   const listAdded = (parts: readonly { readonly name: string }[]) =>
-    parts.filter((part) => isAdded(part, part.name)).map(({ name }) => name);
+    parts.filter((part) => isAdded(part, part.name) || isAdded(system, part.name)).map(({ name }) => name);
   return {
     properties: listAdded(properties),
     coverageGoals: listAdded(coverageGoals),

@@ -91,7 +91,8 @@ function renderTrustedCode(): string {
 
 const renderFingerprint = (): string =>
   [
-    'The solver takes three results of that induction as given. Every chosen value can be learned. Every chosen prefix can have a snapshot. The chosen changes determine the membership of each slot, up to `changesAfter` slots beyond the chosen prefix.',
+    'The solver takes three results of that induction as given. Two of them connect the code to the model of the log: the model lets a replica learn any chosen value, and take a snapshot of any chosen prefix. The third is that the chosen changes determine the membership of each slot, up to `changesAfter` slots beyond the chosen prefix.',
+    'The proof assumes of the trusted code that a new encoding of a change is the same change.',
     'The proof also trusts that the models give the terms above their stated meaning, and assume nothing else about the start of a run.',
     `The fingerprint of the prover, the models and the trusted declarations is \`${computeFingerprint()}\`. If an edit changes the fingerprint, check that the edit assumes nothing new.`,
   ].join('\n\n');

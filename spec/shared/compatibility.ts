@@ -22,22 +22,30 @@ function listFormerNames<S, M extends Envelope, E>({ jointSteps, coverageGoals, 
 }
 
 /**
- * Marks what a checkpoint may be too old to have. See model-check/search/additions.ts. The marks are on the parts, so
- * that they reach a user's system which takes only some fields of this one.
+ * Marks what a checkpoint may be too old to have. See model-check/search/additions.ts. A user's system may take only
+ * some fields of this one, or rebuild its properties, so both the parts and the system are marked.
  */
 function markAdditions<S, M extends Envelope, E>(system: System<S, M, E>): System<S, M, E> {
   const { properties, coverageGoals, bounds } = system;
-  const mark = <Part>(part: Part, kind: 'properties' | 'coverageGoals' | 'bounds', names: string[]): Part => {
+  const selectAdded = (kind: 'properties' | 'coverageGoals' | 'bounds', names: string[]): string[] => {
     const released = RELEASED_NAMES[system.name]?.[kind].split(/\s+/) ?? [];
-    const added = names.filter((name) => !released.includes(name));
-    return added.length === 0 ? part : { ...part, [Symbol.for('synod.addedNames')]: added };
+    return names.filter((name) => !released.includes(name));
   };
-  return {
+  const mark = <Part>(part: Part, added: string[]): Part =>
+    added.length === 0 ? part : { ...part, [Symbol.for('synod.addedNames')]: added };
+  const marked = {
     ...system,
-    properties: properties.map((property) => mark(property, 'properties', [property.name])),
+    properties: properties.map((property) => mark(property, selectAdded('properties', [property.name]))),
     ...(coverageGoals && {
-      coverageGoals: coverageGoals.map((goal) => mark(goal, 'coverageGoals', [goal.name])),
+      coverageGoals: coverageGoals.map((goal) => mark(goal, selectAdded('coverageGoals', [goal.name]))),
     }),
-    bounds: mark(bounds, 'bounds', Object.keys(bounds ?? {})),
+    bounds: mark(bounds, selectAdded('bounds', Object.keys(bounds ?? {}))),
   };
+  return mark(marked, [
+    ...selectAdded(
+      'properties',
+      properties.map(({ name }) => name),
+    ),
+    ...selectAdded('coverageGoals', coverageGoals?.map(({ name }) => name) ?? []),
+  ]);
 }

@@ -174,6 +174,16 @@ describe.each([
     expectNotChecked(resumed, 'newer');
   });
 
+  test('a system that rebuilds the properties of a grown system resumes', async () => {
+    const rebuild = (grown: AnySystem): AnySystem => ({
+      ...grown,
+      properties: grown.properties.map((each): Any => Object.fromEntries(Object.entries(each))),
+    });
+    const [, saved] = await search(rebuild(grow(system)), 20);
+    const [resumed] = await search(rebuild(grow(grow(system), 'newer')), ALL, saved);
+    expectNotChecked(resumed, 'newer');
+  });
+
   const withLemma = (grown: AnySystem, name: string, step: () => string | undefined) => ({
     ...grown,
     properties: grown.properties.map((each) => (each.name === name ? { ...each, step } : each)),

@@ -6,7 +6,10 @@ import type { Assumption, Statement, Theorem } from './statement.ts';
 
 /** Both theorems assume this of the system around the roles. */
 export const ENVIRONMENT: readonly Assumption[] = [
-  { meaning: 'Actors have different names, and start with the same quorums.' },
+  {
+    meaning:
+      'Actors have different names, and start with the same setting `quorums`, which lists the quorums of phase 1 and phase 2 in the formulas.',
+  },
   { meaning: 'Messages may be lost, repeated, reordered and misdelivered, but not forged or altered.' },
   {
     meaning:
@@ -117,12 +120,12 @@ export const logTheorem = {
     '(accepted a s n v)': 'Acceptor a has voted for that proposal.',
     '(truncated a s)': 'Acceptor a has discarded its vote in slot s.',
     '(members s c)':
-      'Slot s has the membership c: the initial one, or the last one that took effect through a change chosen at least `changesAfter` slots earlier. The plain log has only the initial one.',
+      'Slot s has the membership c: the initial one, or the last one that took effect through a change chosen at least `changesAfter` slots earlier. A change takes effect only if its `after` names the previous change that did. The plain log has only the initial one.',
     '(of1 q c), (of2 q c)': 'q is a phase 1 or phase 2 quorum of the membership c.',
     '(log s)': 'The value chosen in slot s, or any value if there is none yet.',
     '(is-command v), (client-of v), (number-of v), (operation-of v)': 'The results of `decodeCommand`.',
     '(is-change v), (acceptors-of v), (after-of v), (about-of v), (encode ...)':
-      'The results of `changesIn` and `encodeChange`.',
+      'Whether v changes the membership, and the fields of that change, as `changesIn` returns them. `encode` is `encodeChange`.',
     '(new-state m y), (output m y), (query-result m y)':
       "The results of the state machine's `apply` and `query`, in state m and for the operation y.",
     '(machine-after k)': "The machine's state after slot k. Slot 0 stands for the start.",
@@ -176,7 +179,7 @@ export const logTheorem = {
     },
     'clients number their requests': {
       meaning:
-        'A client numbers its commands and reads in ascending order. `decodeCommand` undoes `encodeCommand`.',
+        'A client gives each new request, whether a command or a read, a higher number than all its earlier requests. `decodeCommand` undoes `encodeCommand`.',
     },
     'clients request': {
       meaning: 'The value of a `request` comes from a client.',
@@ -188,9 +191,9 @@ export const logTheorem = {
       received: 'read',
       formula: '(asked event.from event.number event.query)',
     },
+    'one state machine': { meaning: 'All replicas have the same state machine, whose functions are pure.' },
     'no sessions at the start': {
-      meaning:
-        'All replicas have the same state machine, whose functions are pure. No command has run at the start.',
+      meaning: 'No command has run at the start.',
       formula: '(forall ((c Int)) (= (last-number 0 c) 0))',
     },
     'the machine takes a step': machineStep,
