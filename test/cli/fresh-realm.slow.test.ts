@@ -115,6 +115,26 @@ describe('a module that imports synod', () => {
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
 
+  // `gather` caches the results of subsets. The search makes hundreds of calls, and the first ones are harmless.
+  test.each([
+    [2, 'Date.now() > 4e12', 'reads the clock'],
+    [5, 'Date.now() > 4e12', 'reads the clock'],
+    [5, 'Math.random() < 1e-12', 'calls Math.random'],
+  ])('is refused for a handler that gathers %i messages and tests %s', async (count, condition, use) => {
+    const { status, stderr } = await checkSource(`import { protocol } from 'synod';
+      const { actor, always, system } = protocol();
+      const voter = actor('voter', { state: { sent: 0 }, steps: {
+        vote(self, send) { if (self.sent < ${count}) send('leader', { type: 'vote', id: ++self.sent }); } } });
+      const leader = actor('leader', { state: { round: 0, isLate: false },
+        steps: { retry(self) { if (self.round < 200) self.round += 1; } },
+        gather: { vote: { from: [['voter']], handle(self, votes) {
+          if (self.round === 100 && votes.length === ${count} && ${condition}) self.isLate = true;
+        } } } });
+      export default system('late', { actors: [voter, leader],
+        properties: [always('never late', [leader], ({ isLate }) => !isLate)] });`);
+    expect([status, stderr]).toEqual([2, expect.stringContaining(`${use}, and its result depends on that`)]);
+  });
+
   const temporalClocks = [
     'Temporal.Now.instant().epochMilliseconds > 4e12',
     'Temporal.Now.plainDateISO().year > 2100',
