@@ -6,8 +6,11 @@ import { listHandlers, onlyNamesField } from './source-text.ts';
 
 /** The number of different values with which an absent field is tried. */
 const MAX_LENT_VALUES = 8;
-/** `ballot > 5` is false for `undefined` and for small ballots. Only an extreme value shows that it uses the field. */
-const EXTREME_VALUES = [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
+/**
+ * `ballot > 5` is false for `undefined` and for small ballots, but throws for an object without a prototype. A very
+ * large number would also show the use, but a loop that counts up to the field would never end.
+ */
+const INCOMPARABLE: unknown = Object.freeze(Object.create(null));
 
 /** Maps the place of each handler and of each `accepts` to the user's function. */
 function mapFunctions(subject: Subject) {
@@ -40,21 +43,23 @@ export function isMeantForOtherTypes(
     return getsOneMessage && isSameFunction ? [{ trial, message: trial.input as AnyMessage }] : [];
   });
   const lent = calls.flatMap(({ message }) => (field in message ? [Reflect.get(message, field)] : []));
-  const values = [...EXTREME_VALUES, ...[...new Set(lent)].slice(0, MAX_LENT_VALUES)];
+  const values = [...new Set(lent)].slice(0, MAX_LENT_VALUES);
   const borrowers = calls.filter(({ trial, message }) => trial.place === place && lacksField(message));
   if (lent.length === 0 || borrowers.length === 0) return false;
   return borrowers.every(({ trial, message }) => {
-    const without = describeOutcome(trial, message);
-    return values.every((value) => describeOutcome(trial, { ...message, [field]: value }) === without);
+    const without = describeOutcome(trial, () => copyJson(message));
+    const isUnchangedBy = (createValue: () => unknown) =>
+      describeOutcome(trial, () => ({ ...copyJson(message), [field]: createValue() })) === without;
+    return isUnchangedBy(() => INCOMPARABLE) && values.every((value) => isUnchangedBy(() => copyJson(value)));
   });
 }
 
 /** Returns everything that a call returns, writes and sends, as text. */
-function describeOutcome({ states, run }: Trial, message: AnyMessage): string {
+function describeOutcome({ states, run }: Trial, createMessage: () => AnyMessage): string {
   const effects: unknown[] = [];
   const hasReturned = attempt(() => {
     const copies = states.map((state) => copyJson(state));
-    const result = run(copies, copyJson(message), (...sent) => void effects.push(sent));
+    const result = run(copies, createMessage(), (...sent) => void effects.push(sent));
     effects.push(result, copies);
   });
   return JSON.stringify([hasReturned, effects]);

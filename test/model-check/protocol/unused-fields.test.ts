@@ -35,6 +35,17 @@ function handleBoth(self: Any, { type, ballot }: Any) {
   else self.ballot = ballot;
 }
 
+function countUp(self: Any, { ballot }: Any) {
+  self.reads = 1;
+  while (self.ballot < ballot) self.ballot += 1;
+}
+
+function truncate(self: Any, { ballot }: Any) {
+  const log = [1, 2];
+  while (log.length > ballot) log.pop();
+  self.ballot = log.length;
+}
+
 test.each<[string, Partial<AnyBehaviour>]>([
   [
     'accepts',
@@ -64,6 +75,11 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     { accepts: (_, { ballot }) => !(ballot > 5) },
     '"accepts" of server reads "ballot" of the message "read"',
   ],
+  ...[countUp, truncate].map((handler): [string, Partial<AnyBehaviour>, string] => [
+    `ends the loop of ${handler.name}`,
+    { receive: { prepare: handler, read: handler } },
+    'reads "ballot" of the message "read"',
+  ]),
   [
     'a handler spreads',
     { receive: { read: (self, { ballot }) => (self.reads = Object.keys({ ...ballot }).length) } },
