@@ -20,12 +20,10 @@ export function createAdaptiveBatchSize(maxBatchSize: number): () => number {
   };
 }
 
-/** The timer is read at once, because a test may later install fake timers, which never fire. */
-const { setImmediate = setTimeout } = globalThis as { setImmediate?: (callback: () => void) => unknown };
-
 /** Yields to the event loop. Browsers lack `setImmediate` and get a timer, which idles for a millisecond. */
 export function yieldToEventLoop(): Promise<void> {
-  // The fake timers of Vitest and Jest have this field, and may have been installed before this module was loaded.
+  const { setImmediate = setTimeout } = globalThis as { setImmediate?: (callback: () => void) => unknown };
+  // The fake timers of Vitest and Jest have this field, and would never fire.
   if ('clock' in setImmediate) return Promise.resolve();
   return new Promise((resolve) => setImmediate(resolve));
 }
