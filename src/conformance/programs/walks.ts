@@ -66,11 +66,15 @@ export async function walkPrograms(
     const failure = findFirstFailure(roles, run.listSteps().slice(0, shown?.length ?? MAX_REPEATED_STEPS));
     return failure && blameProgram(run.describeSteps(failure.length), failure.facts);
   };
+  // A walk whose calls were left out looks like a stall, and must not cause a warning.
+  const onWalk: typeof hooks.onWalk = (...result) => {
+    if (!isHeapFull) hooks.onWalk?.(...result);
+  };
   const walk = (limits: SimulationOptions) =>
     simulateWithHooks(
       asKnownPure(system),
       { ...limits, ...(properties && { properties: [...new Set([WELL_BEHAVED_PROPERTY, ...properties])] }) },
-      { ...hooks, onTablesDropped, repeat },
+      { ...hooks, onWalk, onTablesDropped, repeat },
     );
   const report = await walk({
     ...options,
