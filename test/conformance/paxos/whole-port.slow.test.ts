@@ -164,6 +164,22 @@ test('a replica that damages a value before it decides fails', async () => {
   expect(found.counterexample?.property).toBe('learned-is-chosen');
 });
 
+test.each([
+  ['throws-on-comma', 'violated'],
+  ['throws-on-space', 'violated'],
+  ['refuses-other-than-letters', 'holds'],
+])('a replica that %s gets the verdict %s', async (name, verdict) => {
+  const found = await report('multi-paxos', '--replica', reference(name), '--slots', '1', '--quick');
+  expect(found.verdict).toBe(verdict);
+});
+
+test('a wrapper in Python reads UTF-8, whatever its default encoding is', needsTool('python3'), async () => {
+  const args = ['check', 'paxos', '--acceptor', 'python3 examples/python/acceptor.py', '--quick'];
+  const { status, stdout } = await start([...command, ...args], { env: { PYTHONIOENCODING: 'cp1252' } })
+    .ended;
+  expect(status, stdout).toBe(0);
+});
+
 test('roles that lack parts of the role files hold, but are no complete port', async () => {
   const found = await report(
     'multi-paxos',
