@@ -35,7 +35,9 @@ export async function synod(...args: readonly string[]): Promise<Ended> {
 }
 
 /** What tests may change of the environment of a process; nothing else of ours goes there. */
-type Environment = Readonly<Partial<Record<'NO_COLOR' | 'FORCE_COLOR' | 'CI' | 'PATH' | 'BUSY', string>>>;
+type Environment = Readonly<
+  Partial<Record<'NO_COLOR' | 'FORCE_COLOR' | 'CI' | 'PATH' | 'BUSY' | 'PYTHONIOENCODING', string>>
+>;
 
 /** Starts a process of its own, as a user would: no terminal, and an environment that says nothing of tests. */
 export function start(
