@@ -114,10 +114,11 @@ describe('the storage on disk', () => {
     const file = join(base, 'file');
     writeFileSync(file, '');
     const folder = join(file, 'n1');
-    const refused = new StorageError(
-      `${folder}: the data cannot be opened: ENOTDIR: not a directory, stat '${join(folder, 'identity.json')}'`,
+    // In Node 24, `stat` takes this error for a missing file, so `mkdir` is the first call to fail.
+    const refusals = [`stat '${join(folder, 'identity.json')}'`, `mkdir '${folder}'`].map(
+      (call) => new StorageError(`${folder}: the data cannot be opened: ENOTDIR: not a directory, ${call}`),
     );
-    await expect(openStorage(place(folder))).rejects.toThrow(refused);
+    expect(refusals).toContainEqual(await openStorage(place(folder)).catch((error) => error));
   });
 
   test('refuses a folder that lacks the database or a journal file', async () => {
