@@ -20,12 +20,19 @@ export function createAdaptiveBatchSize(maxBatchSize: number): () => number {
   };
 }
 
-/** Yields to the event loop. Browsers lack `setImmediate` and get a timer, which idles for a millisecond. */
+/** Yields to the event loop. A message does so without a timer, which a test may have replaced by a fake one. */
 export function yieldToEventLoop(): Promise<void> {
-  const { setImmediate = setTimeout } = globalThis as { setImmediate?: (callback: () => void) => unknown };
-  // The fake timers of Vitest and Jest have this field, and would never fire.
-  if ('clock' in setImmediate) return Promise.resolve();
-  return new Promise((resolve) => setImmediate(resolve));
+  return new Promise((resolve) => {
+    // Jest's environment for jsdom has no channels.
+    if (typeof MessageChannel === 'undefined') return void setTimeout(resolve);
+    const { port1, port2 } = new MessageChannel();
+    port1.addEventListener('message', () => {
+      port1.close();
+      resolve();
+    });
+    port1.start();
+    port2.postMessage(null);
+  });
 }
 
 /**

@@ -1,16 +1,30 @@
+import { mock } from 'node:test';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
-test('a search yields to the event loop, even if the checker was loaded under fake timers', async () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  // The query makes Node load the module anew.
-  const url = new URL('../../../model-check/search/pacing.ts?fake-timers', import.meta.url);
-  const { yieldToEventLoop } = await import(url.href);
-  await yieldToEventLoop();
+const fakeTimers = {
+  Vitest: { install: () => vi.useFakeTimers(), remove: () => vi.useRealTimers() },
+  Node: { install: () => mock.timers.enable(), remove: () => mock.timers.reset() },
+};
 
-  vi.useRealTimers();
-  const callback = vi.fn();
-  setImmediate(callback);
-  await yieldToEventLoop();
-  expect(callback).toHaveBeenCalled();
-});
+test.each(['Vitest', 'Node'] as const)(
+  'a search lets real timers fire during and after the fake timers of %s',
+  async (name) => {
+    const { install, remove } = fakeTimers[name];
+    const realSetTimeout = setTimeout;
+    install();
+    onTestFinished(() => void remove());
+    // The query makes Node load the module anew.
+    const url = new URL(`../../../model-check/search/pacing.ts?${name}`, import.meta.url);
+    const { yieldToEventLoop } = await import(url.href);
+    const letsTimerFire = async () => {
+      let hasFired = false;
+      realSetTimeout(() => (hasFired = true), 1);
+      for (let turn = 0; turn < 1e6 && !hasFired; turn++) await yieldToEventLoop();
+      return hasFired;
+    };
+    expect(await letsTimerFire()).toBe(true);
+
+    remove();
+    expect(await letsTimerFire()).toBe(true);
+  },
+);
