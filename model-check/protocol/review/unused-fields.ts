@@ -50,7 +50,8 @@ export function isMeantForOtherTypes(
     const without = describeOutcome(trial, () => copyJson(message));
     const isUnchangedBy = (createValue: () => unknown) =>
       describeOutcome(trial, () => ({ ...copyJson(message), [field]: createValue() })) === without;
-    return isUnchangedBy(() => INCOMPARABLE) && values.every((value) => isUnchangedBy(() => copyJson(value)));
+    // The real values come first, because a loop that waits for an equal value would never end for the invented one.
+    return values.every((value) => isUnchangedBy(() => copyJson(value))) && isUnchangedBy(() => INCOMPARABLE);
   });
 }
 

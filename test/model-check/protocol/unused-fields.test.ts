@@ -40,6 +40,11 @@ function countUp(self: Any, { ballot }: Any) {
   while (self.ballot < ballot) self.ballot += 1;
 }
 
+function advanceRing(self: Any, { ballot }: Any) {
+  if (ballot === undefined) return;
+  while (self.ballot !== ballot) self.ballot = (self.ballot + 1) % 4;
+}
+
 function truncate(self: Any, { ballot }: Any) {
   const log = [1, 2];
   while (log.length > ballot) log.pop();
@@ -75,7 +80,7 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     { accepts: (_, { ballot }) => !(ballot > 5) },
     '"accepts" of server reads "ballot" of the message "read"',
   ],
-  ...[countUp, truncate].map((handler): [string, Partial<AnyBehaviour>, string] => [
+  ...[countUp, truncate, advanceRing].map((handler): [string, Partial<AnyBehaviour>, string] => [
     `ends the loop of ${handler.name}`,
     { receive: { prepare: handler, read: handler } },
     'reads "ballot" of the message "read"',
