@@ -14,7 +14,7 @@ export const HEAP_LIMIT_TEXT =
 
 export function isHeapNearlyFull(): boolean {
   if (getHeapStatistics().used_heap_size <= MAX_USED_BYTES) return false;
-  // More than half of a small heap may be garbage. The flag gives the function `gc` only to new contexts.
+  // More than half of a small heap may be garbage, so it is collected. The flag gives the function `gc` only to new contexts.
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
   return getHeapStatistics().used_heap_size > MAX_LIVE_BYTES;
