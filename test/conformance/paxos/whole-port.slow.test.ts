@@ -167,6 +167,8 @@ test('a replica that damages a value before it decides fails', async () => {
 test.each([
   ['throws-on-comma', 'violated'],
   ['throws-on-space', 'violated'],
+  ['throws-on-symbols', 'violated'],
+  ['ignores-other-than-ascii', 'violated'],
   ['refuses-other-than-letters', 'holds'],
 ])('a replica that %s gets the verdict %s', async (name, verdict) => {
   const found = await report('multi-paxos', '--replica', reference(name), '--slots', '1', '--quick');
