@@ -70,20 +70,18 @@ export async function walkPrograms(
   const onWalk: typeof hooks.onWalk = (...result) => {
     if (!isHeapFull) hooks.onWalk?.(...result);
   };
-  const walk = async (limits: SimulationOptions) => {
-    const walked = await simulateWithHooks(
+  const walk = (limits: SimulationOptions) =>
+    simulateWithHooks(
       asKnownPure(system),
       { ...limits, ...(properties && { properties: [...new Set([WELL_BEHAVED_PROPERTY, ...properties])] }) },
       { ...hooks, onWalk, onTablesDropped, repeat },
     );
-    // Calls were left out, so not even a violation can be trusted.
-    if (isHeapFull) throw createHeapError();
-    return walked;
-  };
   const report = await walk({
     ...options,
     signal: AbortSignal.any([abandonment.signal, ...(signal ? [signal] : [])]),
   });
+  // Calls were left out, so not even a violation can be trusted.
+  if (isHeapFull) throw createHeapError();
   const isWanted = ({ name }: Warning) => !system.acceptedWarnings?.includes(name);
   const warnings = warnOfNoRestart(system.crashes?.budget ? roles : []);
   const { timeLimit, ...untimed } = { ...options, ...withoutUndefined({ signal }) };

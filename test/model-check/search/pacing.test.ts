@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mock } from 'node:test';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
@@ -28,3 +29,13 @@ test.each(['Vitest', 'Node'] as const)(
     expect(await letsTimerFire()).toBe(true);
   },
 );
+
+test('a search yields where WebAssembly is not available', () => {
+  const program = `
+    const { yieldToEventLoop } = await import('./model-check/search/pacing.ts');
+    delete globalThis.WebAssembly;
+    await yieldToEventLoop();`;
+  const flags = ['--import', './register.mjs', '--input-type=module'];
+  const { status, stderr } = spawnSync(process.execPath, [...flags, '--eval', program], { encoding: 'utf8' });
+  expect(status, stderr).toBe(0);
+});
