@@ -2,14 +2,11 @@
 import { copyJson } from '../parts/drafts.ts';
 import type { AnyMessage } from '../parts/types.ts';
 import { attempt, placeOfAccepts, type Subject, type Trial } from './samples.ts';
-import { listHandlers, onlyNamesField } from './source-text.ts';
+import { listHandlers, mayLoop, onlyNamesField } from './source-text.ts';
 
 /** The number of different values with which an absent field is tried. */
 const MAX_LENT_VALUES = 8;
-/**
- * `ballot > 5` is false for `undefined` and for small ballots, but throws for an object without a prototype. A very
- * large number would also show the use, but a loop that counts up to the field would never end.
- */
+/** `ballot > 5` is false for `undefined` and for small ballots, but throws for an object without a prototype. */
 const INCOMPARABLE: unknown = Object.freeze(Object.create(null));
 
 /** Maps the place of each handler and of each `accepts` to the user's function. */
@@ -36,6 +33,9 @@ export function isMeantForOtherTypes(
   field: string,
   lacksField: (message: AnyMessage) => boolean,
 ): boolean {
+  // The messages that are tried cannot occur, so a handler's loop might never end for them.
+  if (listHandlers(subject).some((each) => each.place === place && each.handler && mayLoop(each.handler)))
+    return false;
   const functions = mapFunctions(subject);
   const calls = subject.handlerTrials.flatMap((trial) => {
     const getsOneMessage = trial.input !== undefined && !Array.isArray(trial.input);
@@ -50,7 +50,6 @@ export function isMeantForOtherTypes(
     const without = describeOutcome(trial, () => copyJson(message));
     const isUnchangedBy = (createValue: () => unknown) =>
       describeOutcome(trial, () => ({ ...copyJson(message), [field]: createValue() })) === without;
-    // The real values come first, because a loop that waits for an equal value would never end for the invented one.
     return values.every((value) => isUnchangedBy(() => copyJson(value))) && isUnchangedBy(() => INCOMPARABLE);
   });
 }

@@ -45,6 +45,15 @@ function advanceRing(self: Any, { ballot }: Any) {
   while (self.ballot !== ballot) self.ballot = (self.ballot + 1) % 4;
 }
 
+function addEntries(self: Any, { type, ballot }: Any) {
+  const entries = type === 'prepare' ? ['x'] : [];
+  while (self.ballot < ballot) self.ballot += entries.length;
+}
+
+function callHelper(self: Any, message: Any) {
+  addEntries(self, message);
+}
+
 function truncate(self: Any, { ballot }: Any) {
   const log = [1, 2];
   while (log.length > ballot) log.pop();
@@ -80,11 +89,13 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     { accepts: (_, { ballot }) => !(ballot > 5) },
     '"accepts" of server reads "ballot" of the message "read"',
   ],
-  ...[countUp, truncate, advanceRing].map((handler): [string, Partial<AnyBehaviour>, string] => [
-    `ends the loop of ${handler.name}`,
-    { receive: { prepare: handler, read: handler } },
-    'reads "ballot" of the message "read"',
-  ]),
+  ...[countUp, truncate, advanceRing, addEntries, callHelper].map(
+    (handler): [string, Partial<AnyBehaviour>, string] => [
+      `ends the loop of ${handler.name}`,
+      { receive: { prepare: handler, read: handler } },
+      'reads "ballot" of the message "read"',
+    ],
+  ),
   [
     'a handler spreads',
     { receive: { read: (self, { ballot }) => (self.reads = Object.keys({ ...ballot }).length) } },
