@@ -100,7 +100,8 @@ export async function walkPrograms(
     walks: Math.min(report.walks, report.walked * report.shards.of),
   });
   // Walks that were stopped early must not hide a violation of the first walks.
-  const isConclusive = again.stopped.length === 0 || again.counterexample?.property === WELL_BEHAVED_PROPERTY;
+  const isConclusive =
+    !isHeapFull && (again.stopped.length === 0 || again.counterexample?.property === WELL_BEHAVED_PROPERTY);
   warnings.push({ name: 'unrepeated-walk', text: finding });
   return isConclusive
     ? withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, warnings.filter(isWanted))
