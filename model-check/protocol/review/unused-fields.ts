@@ -33,13 +33,13 @@ export function isMeantForOtherTypes(
   field: string,
   lacksField: (message: AnyMessage) => boolean,
 ): boolean {
-  // The messages that are tried cannot occur, so a handler's loop might never end for them.
-  if (listHandlers(subject).some((each) => each.place === place && each.handler && mayLoop(each.handler)))
-    return false;
   const functions = mapFunctions(subject);
+  const handler = functions.get(place);
+  // The messages that are tried cannot occur, so a loop might never end for them.
+  if (!handler || mayLoop(handler)) return false;
   const calls = subject.handlerTrials.flatMap((trial) => {
     const getsOneMessage = trial.input !== undefined && !Array.isArray(trial.input);
-    const isSameFunction = functions.get(trial.place) === functions.get(place);
+    const isSameFunction = functions.get(trial.place) === handler;
     return getsOneMessage && isSameFunction ? [{ trial, message: trial.input as AnyMessage }] : [];
   });
   const lent = calls.flatMap(({ message }) => (field in message ? [Reflect.get(message, field)] : []));

@@ -54,6 +54,21 @@ function callHelper(self: Any, message: Any) {
   addEntries(self, message);
 }
 
+const helpers = { addEntries };
+function callMethod(self: Any, message: Any) {
+  helpers.addEntries(self, message);
+}
+
+/** This is how Vitest calls an imported function. */
+const callImport = new Function(
+  'helpers',
+  'return function callImport(self, m) { (0, helpers.addEntries)(self, m); }',
+)(helpers);
+
+function callInTemplate(self: Any, message: Any) {
+  return `${addEntries(self, message)}`;
+}
+
 function truncate(self: Any, { ballot }: Any) {
   const log = [1, 2];
   while (log.length > ballot) log.pop();
@@ -64,6 +79,10 @@ test.each<[string, Partial<AnyBehaviour>]>([
   [
     'accepts',
     { accepts: (self, { type, ballot }) => (type === 'read' ? self.ballot > 0 : ballot > self.ballot) },
+  ],
+  [
+    'a function that calls a method',
+    { accepts: (self, { type, ballot }) => type.startsWith('read') || ballot > self.ballot },
   ],
   ['a handler of two types', { receive: { prepare: handleBoth, read: handleBoth } }],
   // @ts-expect-error TypeScript notices the unused field too.
@@ -89,13 +108,26 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     { accepts: (_, { ballot }) => !(ballot > 5) },
     '"accepts" of server reads "ballot" of the message "read"',
   ],
-  ...[countUp, truncate, advanceRing, addEntries, callHelper].map(
-    (handler): [string, Partial<AnyBehaviour>, string] => [
-      `ends the loop of ${handler.name}`,
-      { receive: { prepare: handler, read: handler } },
-      'reads "ballot" of the message "read"',
-    ],
-  ),
+  ...[
+    countUp,
+    truncate,
+    advanceRing,
+    addEntries,
+    callHelper,
+    callMethod,
+    callImport,
+    callInTemplate,
+    addEntries.bind(null),
+  ].map((handler): [string, Partial<AnyBehaviour>, string] => [
+    `ends the loop of ${handler.name}`,
+    { receive: { prepare: handler, read: handler } },
+    'reads "ballot" of the message "read"',
+  ]),
+  [
+    'ends a loop in accepts',
+    { accepts: (self, message) => addEntries({ ...self }, message) === undefined },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
   [
     'a handler spreads',
     { receive: { read: (self, { ballot }) => (self.reads = Object.keys({ ...ballot }).length) } },
