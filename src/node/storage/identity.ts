@@ -33,8 +33,13 @@ export const identityPath = (folder: string): string => join(folder, 'identity.j
  */
 export function readIdentity(folder: string, owner?: Owner): Identity | null {
   const path = identityPath(folder);
-  // Unlike existsSync, statSync throws if the folder is unreadable, so that it is not mistaken for a new one.
-  if (!statSync(path, { throwIfNoEntry: false })) return null;
+  try {
+    statSync(path);
+  } catch (error) {
+    // An unusable folder must not be mistaken for a new one. In Node 24, `throwIfNoEntry` would also hide ENOTDIR.
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
   const identity = parseIdentity(readFileSync(path, 'utf8'), path);
   checkIdentity(identity, owner ?? identity, path);
   return identity;

@@ -114,11 +114,10 @@ describe('the storage on disk', () => {
     const file = join(base, 'file');
     writeFileSync(file, '');
     const folder = join(file, 'n1');
-    // In Node 24, `stat` takes this error for a missing file, so `mkdir` is the first call to fail.
-    const refusals = [`stat '${join(folder, 'identity.json')}'`, `mkdir '${folder}'`].map(
-      (call) => new StorageError(`${folder}: the data cannot be opened: ENOTDIR: not a directory, ${call}`),
+    const refused = new StorageError(
+      `${folder}: the data cannot be opened: ENOTDIR: not a directory, stat '${join(folder, 'identity.json')}'`,
     );
-    expect(refusals).toContainEqual(await openStorage(place(folder)).catch((error) => error));
+    await expect(openStorage(place(folder))).rejects.toThrow(refused);
   });
 
   test('refuses a folder that lacks the database or a journal file', async () => {
