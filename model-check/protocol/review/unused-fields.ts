@@ -1,13 +1,15 @@
 /** Recognizes the reads of absent fields that are harmless, because the function does not use the value. */
 import { copyJson } from '../parts/drafts.ts';
-import type { AnyMessage } from '../parts/types.ts';
-import { attempt, placeOfAccepts, type Subject, type Trial } from './samples.ts';
-import { listHandlers, mayLoop, onlyNamesField } from './source-text.ts';
+import type { Any, AnyMessage } from '../parts/types.ts';
+import { attempt, placeOfAccepts, type Subject } from './samples.ts';
+import { listHandlers, onlyNamesField, undeclareField } from './source-text.ts';
 
-/** The number of different values with which an absent field is tried. */
-const MAX_LENT_VALUES = 8;
-/** `ballot > 5` is false for `undefined` and for small ballots, but throws for an object without a prototype. */
-const INCOMPARABLE: unknown = Object.freeze(Object.create(null));
+/** A function keeps its warning if more calls than this are needed to show that a field is unused. */
+const MAX_CALLS = 20_000;
+/** A state and a message that never meet in a run could keep a loop from ending. */
+const LOOP = /\b(for|while)\s*\(/;
+/** The outer variables that the copy of a function may use. */
+const KNOWN_GLOBALS: readonly PropertyKey[] = ['undefined', 'Math'];
 
 /** Maps the place of each handler and of each `accepts` to the user's function. */
 function mapFunctions(subject: Subject) {
@@ -24,8 +26,10 @@ export function isOnlyNamed(subject: Subject, place: string, field: string): boo
 }
 
 /**
- * Returns whether the function at a place reads a field only for the sake of other types of message. The function
- * must also receive messages that have the field, and their values must make no difference in those that lack it.
+ * Returns whether the function at a place names a field in its parameter only for the sake of other types of message.
+ *
+ * A proxy sees that `{ ballot }` reads the field, but not whether the variable is used. So a copy of the function, in
+ * which the variable is not declared, receives each message in each state, and must never look the variable up.
  */
 export function isMeantForOtherTypes(
   subject: Subject,
@@ -33,34 +37,42 @@ export function isMeantForOtherTypes(
   field: string,
   lacksField: (message: AnyMessage) => boolean,
 ): boolean {
-  const functions = mapFunctions(subject);
-  const handler = functions.get(place);
-  // The messages that are tried cannot occur, so a loop might never end for them.
-  if (!handler || mayLoop(handler)) return false;
-  const calls = subject.handlerTrials.flatMap((trial) => {
-    const getsOneMessage = trial.input !== undefined && !Array.isArray(trial.input);
-    const isSameFunction = functions.get(trial.place) === handler;
-    return getsOneMessage && isSameFunction ? [{ trial, message: trial.input as AnyMessage }] : [];
-  });
-  const lent = calls.flatMap(({ message }) => (field in message ? [Reflect.get(message, field)] : []));
-  const values = [...new Set(lent)].slice(0, MAX_LENT_VALUES);
-  const borrowers = calls.filter(({ trial, message }) => trial.place === place && lacksField(message));
-  if (lent.length === 0 || borrowers.length === 0) return false;
-  return borrowers.every(({ trial, message }) => {
-    const without = describeOutcome(trial, () => copyJson(message));
-    const isUnchangedBy = (createValue: () => unknown) =>
-      describeOutcome(trial, () => ({ ...copyJson(message), [field]: createValue() })) === without;
-    return values.every((value) => isUnchangedBy(() => copyJson(value))) && isUnchangedBy(() => INCOMPARABLE);
+  const { explored, handlerTrials } = subject;
+  const handler = mapFunctions(subject).get(place);
+  const source = handler && undeclareField(handler, field);
+  const actor = handlerTrials.find((trial) => trial.place === place)?.of[0];
+  if (!source || !actor || LOOP.test(source)) return false;
+  const received = explored.messages.filter(({ to }) => to.includes(actor));
+  const messages = received.filter(lacksField);
+  const states = explored.statesOf(actor);
+  if (messages.length === 0 || !received.some((message) => field in message)) return false;
+  if (states.length * messages.length > MAX_CALLS) return false;
+  return runsWithoutOuterVariables(source, (copy) => {
+    for (const state of states)
+      for (const message of messages) copy(copyJson(state), copyJson(message), () => {});
   });
 }
 
-/** Returns everything that a call returns, writes and sends, as text. */
-function describeOutcome({ states, run }: Trial, createMessage: () => AnyMessage): string {
-  const effects: unknown[] = [];
-  const hasReturned = attempt(() => {
-    const copies = states.map((state) => copyJson(state));
-    const result = run(copies, createMessage(), (...sent) => void effects.push(sent));
-    effects.push(result, copies);
+/** Compiles a function and passes it to `use`. Returns false if the function throws, or uses an outer variable. */
+function runsWithoutOuterVariables(source: string, use: (copy: (...args: Any) => unknown) => void): boolean {
+  // The function may catch the error, so the lookup is noted as well.
+  let hasLookedUp = false;
+  const scope = new Proxy(Object.create(null), {
+    has(_, name) {
+      if (KNOWN_GLOBALS.includes(name)) return false;
+      hasLookedUp = true;
+      throw new ReferenceError(String(name));
+    },
   });
-  return JSON.stringify([hasReturned, effects]);
+  // The source text of a method, such as `read(self) {}`, is not an expression.
+  const isMethod = !/^(function\b|\()/.test(source);
+  const expression = isMethod ? `{ ${source} }` : `{ copy: ${source} }`;
+  const hasReturned = attempt(() => {
+    const compile = new Function(
+      'scope',
+      `with (scope) return () => { 'use strict'; return ${expression}; }`,
+    );
+    use(Object.values<Any>(compile(scope)())[0]);
+  });
+  return hasReturned && !hasLookedUp;
 }

@@ -35,6 +35,8 @@ function handleBoth(self: Any, { type, ballot }: Any) {
   else self.ballot = ballot;
 }
 
+const isHigher = (ballot: number, self: Any) => ballot > self.ballot;
+
 function countUp(self: Any, { ballot }: Any) {
   self.reads = 1;
   while (self.ballot < ballot) self.ballot += 1;
@@ -69,6 +71,11 @@ function callInTemplate(self: Any, message: Any) {
   return `${addEntries(self, message)}`;
 }
 
+const roles: Any = { follower: addEntries };
+function callTable(self: Any, { type, ballot }: Any) {
+  roles[self.role ?? 'follower'](self, { type, ballot });
+}
+
 function truncate(self: Any, { ballot }: Any) {
   const log = [1, 2];
   while (log.length > ballot) log.pop();
@@ -85,6 +92,15 @@ test.each<[string, Partial<AnyBehaviour>]>([
     { accepts: (self, { type, ballot }) => type.startsWith('read') || ballot > self.ballot },
   ],
   ['a handler of two types', { receive: { prepare: handleBoth, read: handleBoth } }],
+  [
+    'a method with a default and a comment',
+    {
+      accepts(self, /* Only prepare has a ballot. */ { type, ballot = 0 }) {
+        return type === 'read' ? Math.max(self.ballot, 0) > 0 : isHigher(ballot, self);
+      },
+    },
+  ],
+  ['an actor that crashes', { crash: () => {}, receive: { prepare: handleBoth, read: handleBoth } }],
   // @ts-expect-error TypeScript notices the unused field too.
   // biome-ignore lint/correctness/noUnusedFunctionParameters: The unused field is what is tested.
   ['a handler of one type', { receive: { read: (self, { reads }) => (self.reads = 1) } }],
@@ -108,6 +124,34 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     { accepts: (_, { ballot }) => !(ballot > 5) },
     '"accepts" of server reads "ballot" of the message "read"',
   ],
+  [
+    'is compared with a value that no message has',
+    { accepts: (_, { ballot }) => ballot !== 7 },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
+    'is used in a try block',
+    {
+      accepts(_, { ballot }) {
+        try {
+          return ballot !== 7;
+        } catch {
+          return true;
+        }
+      },
+    },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
+    'is used under another name',
+    { accepts: (_, { ballot: round }) => round !== 7 },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
+    'is used after a call of a helper',
+    { accepts: (self, { type, ballot }) => (type === 'read' && isHigher(0, self)) || ballot !== 7 },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
   ...[
     countUp,
     truncate,
@@ -117,6 +161,7 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     callMethod,
     callImport,
     callInTemplate,
+    callTable,
     addEntries.bind(null),
   ].map((handler): [string, Partial<AnyBehaviour>, string] => [
     `ends the loop of ${handler.name}`,
@@ -140,4 +185,22 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
   ],
 ])('a field that %s still causes a warning', async (_, behaviour, text) => {
   expect(await listFieldWarnings(behaviour)).toContainEqual(expect.stringContaining(text));
+});
+
+/** The server counts to `limit`, and uses the ballot of a `read` only at `countOfUse`. */
+function listWarningsOfCounter(limit: number, countOfUse: number) {
+  return listFieldWarnings({
+    state: { ballot: 0, reads: 0, count: 0, countOfUse },
+    steps: { count: (self) => (self.count = Math.min(self.count + 1, limit)) },
+    accepts: (self, { type, ballot }) => (type === 'read' && self.count !== self.countOfUse) || ballot !== 7,
+  });
+}
+
+test('a field causes a warning if one of many states uses it', async () => {
+  expect(await listWarningsOfCounter(500, 337)).toHaveLength(1);
+  expect(await listWarningsOfCounter(500, -1)).toEqual([]);
+});
+
+test('a field keeps its warning if there are too many states to try', async () => {
+  expect(await listWarningsOfCounter(6_000, -1)).toHaveLength(1);
 });
