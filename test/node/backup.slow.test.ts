@@ -57,6 +57,8 @@ test('a backup that would be wrong or harmful is refused, and writes nothing', a
   await expect(backup({ machine: journal, folder }, file)).rejects.toThrow('has no data of a node');
   const machine = { initial: {}, apply: () => ({ state: { seen: new Set() }, reply: '' }) };
   const node = await start({ folder, machine });
+  const belowFile = join(folder, 'identity.json', 'n1');
+  await expect(backup({ machine, folder: belowFile }, file)).rejects.toBeInstanceOf(StorageError);
   await expect(backup(node, join(folder, 'identity.json'))).rejects.toThrow("outside the node's folder");
   await node.submit('');
   await expect(backup(node, file)).rejects.toThrow('state.seen: an instance of Set');

@@ -5,6 +5,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { toStorageError } from '../ports/disk-error.ts';
 import { NodeId, type OtherClusterExplainer, StorageError } from '../ports/interfaces.ts';
 import { replaceFile } from './replace-file.ts';
 
@@ -29,7 +30,7 @@ export const identityPath = (folder: string): string => join(folder, 'identity.j
 /**
  * Reads and checks the identity of a folder. Returns null if the folder has no identity.json.
  *
- * @throws StorageError if the file is damaged, or names another owner or an unknown format
+ * @throws StorageError if the folder is unusable, or the file is damaged or names another owner or an unknown format
  */
 export function readIdentity(folder: string, owner?: Owner): Identity | null {
   const path = identityPath(folder);
@@ -38,7 +39,7 @@ export function readIdentity(folder: string, owner?: Owner): Identity | null {
   } catch (error) {
     // An unusable folder must not be mistaken for a new one. In Node 24, `throwIfNoEntry` would also hide ENOTDIR.
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
+    throw toStorageError(`${folder}: the data cannot be opened`, error as Error);
   }
   const identity = parseIdentity(readFileSync(path, 'utf8'), path);
   checkIdentity(identity, owner ?? identity, path);
