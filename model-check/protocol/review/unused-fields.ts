@@ -4,10 +4,12 @@ import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, placeOfAccepts, type Subject } from './samples.ts';
 import { listHandlers, onlyNamesField, undeclareField } from './source-text.ts';
 
-/** A function keeps its warning if more calls than this are needed to show that a field is unused. */
-const MAX_CALLS = 20_000;
+/** The total length of the arguments, as JSON, that one review may copy. Once that is spent, the warnings stay. */
+export const MAX_COPIED_LENGTH = 4_000_000;
 /** A state and a message that never meet in a run could keep a loop from ending. */
 const LOOP = /\b(for|while)\s*\(/;
+/** With these words, a function can get at the field without looking up an outer variable. */
+const DETOUR = /\b(arguments|var)\b/;
 /** The outer variables that the copy of a function may use. */
 const KNOWN_GLOBALS: readonly PropertyKey[] = ['undefined', 'Math'];
 
@@ -36,20 +38,23 @@ export function isMeantForOtherTypes(
   place: string,
   field: string,
   lacksField: (message: AnyMessage) => boolean,
+  budget: { length: number },
 ): boolean {
   const { explored, handlerTrials } = subject;
   const handler = mapFunctions(subject).get(place);
   const source = handler && undeclareField(handler, field);
   const actor = handlerTrials.find((trial) => trial.place === place)?.of[0];
-  if (!source || !actor || LOOP.test(source)) return false;
+  if (!source || !actor || LOOP.test(source) || DETOUR.test(source)) return false;
   const received = explored.messages.filter(({ to }) => to.includes(actor));
   const messages = received.filter(lacksField);
-  const states = explored.statesOf(actor);
   if (messages.length === 0 || !received.some((message) => field in message)) return false;
-  if (states.length * messages.length > MAX_CALLS) return false;
   return runsWithoutOuterVariables(source, (copy) => {
-    for (const state of states)
-      for (const message of messages) copy(copyJson(state), copyJson(message), () => {});
+    for (const state of explored.statesOf(actor))
+      for (const message of messages) {
+        budget.length -= JSON.stringify([state, message]).length;
+        if (budget.length < 0) throw new RangeError('the budget is spent');
+        copy(copyJson(state), copyJson(message), () => {});
+      }
   });
 }
 

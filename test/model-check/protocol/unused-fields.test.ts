@@ -143,6 +143,15 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     '"accepts" of server reads "ballot" of the message "read"',
   ],
   [
+    'is used through arguments',
+    {
+      accepts: new Function(
+        "return function (_, { type, ballot }) { return type === 'read' ? arguments[1].ballot !== 7 : ballot > 0; }",
+      )(),
+    },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
     'is used under another name',
     { accepts: (_, { ballot: round }) => round !== 7 },
     '"accepts" of server reads "ballot" of the message "read"',
@@ -188,9 +197,9 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
 });
 
 /** The server counts to `limit`, and uses the ballot of a `read` only at `countOfUse`. */
-function listWarningsOfCounter(limit: number, countOfUse: number) {
+function listWarningsOfCounter(limit: number, countOfUse: number, log = '') {
   return listFieldWarnings({
-    state: { ballot: 0, reads: 0, count: 0, countOfUse },
+    state: { ballot: 0, reads: 0, count: 0, countOfUse, log },
     steps: { count: (self) => (self.count = Math.min(self.count + 1, limit)) },
     accepts: (self, { type, ballot }) => (type === 'read' && self.count !== self.countOfUse) || ballot !== 7,
   });
@@ -201,6 +210,6 @@ test('a field causes a warning if one of many states uses it', async () => {
   expect(await listWarningsOfCounter(500, -1)).toEqual([]);
 });
 
-test('a field keeps its warning if there are too many states to try', async () => {
-  expect(await listWarningsOfCounter(6_000, -1)).toHaveLength(1);
+test('a field keeps its warning if the states are too large to try', async () => {
+  expect(await listWarningsOfCounter(500, -1, 'x'.repeat(5_000))).toHaveLength(1);
 });
