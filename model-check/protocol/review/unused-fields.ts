@@ -4,8 +4,10 @@ import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, placeOfAccepts, type Subject } from './samples.ts';
 import { listHandlers, onlyNamesField, undeclareField } from './source-text.ts';
 
+type Handler = (...args: Any) => unknown;
+
 /** The total length of the arguments, as JSON, that one review may copy. Once that is spent, the warnings stay. */
-export const MAX_COPIED_LENGTH = 4_000_000;
+const MAX_COPIED_LENGTH = 4_000_000;
 /** A state and a message that never meet in a run could keep a loop from ending. */
 const LOOP = /\b(for|while)\s*\(/;
 /** With these words, a function can get at the field without looking up an outer variable. */
@@ -13,54 +15,59 @@ const DETOUR = /\b(arguments|var)\b/;
 /** The outer variables that the copy of a function may use. */
 const KNOWN_GLOBALS: readonly PropertyKey[] = ['undefined', 'Math'];
 
-/** Maps the place of each handler and of each `accepts` to the user's function. */
-function mapFunctions(subject: Subject) {
-  return new Map([
-    ...listHandlers(subject).map(({ place, handler }) => [place, handler] as const),
-    ...subject.actors.map(({ name, behaviour }) => [placeOfAccepts(name), behaviour?.accepts] as const),
-  ]);
-}
-
-/** Returns whether the function at a place names a field in its parameters, and nowhere else. */
-export function isOnlyNamed(subject: Subject, place: string, field: string): boolean {
-  const handler = mapFunctions(subject).get(place);
-  return handler !== undefined && onlyNamesField(handler, field);
-}
-
-/**
- * Returns whether the function at a place names a field in its parameter only for the sake of other types of message.
- *
- * A proxy sees that `{ ballot }` reads the field, but not whether the variable is used. So a copy of the function, in
- * which the variable is not declared, receives each message in each state, and must never look the variable up.
- */
-export function isMeantForOtherTypes(
-  subject: Subject,
+/** Returns whether the function at a place does not use a field. `lacksField` selects the messages without the field. */
+type UnusedFieldTest = (
   place: string,
   field: string,
   lacksField: (message: AnyMessage) => boolean,
-  budget: { length: number },
-): boolean {
-  const { explored, handlerTrials } = subject;
-  const handler = mapFunctions(subject).get(place);
-  const source = handler && undeclareField(handler, field);
-  const actor = handlerTrials.find((trial) => trial.place === place)?.of[0];
-  if (!source || !actor || LOOP.test(source) || DETOUR.test(source)) return false;
-  const received = explored.messages.filter(({ to }) => to.includes(actor));
-  const messages = received.filter(lacksField);
-  if (messages.length === 0 || !received.some((message) => field in message)) return false;
-  return runsWithoutOuterVariables(source, (copy) => {
-    for (const state of explored.statesOf(actor))
-      for (const message of messages) {
-        budget.length -= JSON.stringify([state, message]).length;
-        if (budget.length < 0) throw new RangeError('the budget is spent');
-        copy(copyJson(state), copyJson(message), () => {});
-      }
-  });
+) => boolean;
+
+/**
+ * A proxy sees that the parameter `{ ballot }` reads a field, but not whether the variable is used. If the function
+ * mentions the variable, a copy that does not declare it receives each message that lacks the field, in each state.
+ * The field is unused if the copy never looks the variable up, and another type of message has the field.
+ */
+export function createUnusedFieldTest(subject: Subject): UnusedFieldTest {
+  const { actors, explored, handlerTrials } = subject;
+  const functions = new Map([
+    ...listHandlers(subject).map(({ place, handler }) => [place, handler] as const),
+    ...actors.map(({ name, behaviour }) => [placeOfAccepts(name), behaviour?.accepts] as const),
+  ]);
+  const actorAt = new Map(handlerTrials.map(({ place, of }) => [place, of[0] as string]));
+  // Many actors and types of message share the text of one function.
+  const analyses = new Map<string, { isOnlyNamed: boolean; copy: Handler | undefined }>();
+  let copiedLength = 0;
+
+  return (place, field, lacksField) => {
+    const handler = functions.get(place);
+    const actor = actorAt.get(place);
+    if (!handler || actor === undefined) return false;
+    const key = `${field} ${Function.prototype.toString.call(handler)}`;
+    const analysis = analyses.get(key) ?? {
+      isOnlyNamed: onlyNamesField(handler, field),
+      copy: compileAlone(undeclareField(handler, field)),
+    };
+    analyses.set(key, analysis);
+    const { isOnlyNamed, copy } = analysis;
+    if (isOnlyNamed) return true;
+    if (!copy || copiedLength > MAX_COPIED_LENGTH) return false;
+
+    const received = explored.messages.filter(({ to }) => to.includes(actor));
+    const messages = received.filter(lacksField);
+    if (messages.length === 0 || !received.some((message) => field in message)) return false;
+    return explored.statesOf(actor).every((state) =>
+      messages.every((message) => {
+        copiedLength += JSON.stringify([state, message]).length;
+        const run = () => void copy(copyJson(state), copyJson(message), () => {});
+        return copiedLength <= MAX_COPIED_LENGTH && attempt(run);
+      }),
+    );
+  };
 }
 
-/** Compiles a function and passes it to `use`. Returns false if the function throws, or uses an outer variable. */
-function runsWithoutOuterVariables(source: string, use: (copy: (...args: Any) => unknown) => void): boolean {
-  // The function may catch the error, so the lookup is noted as well.
+/** Compiles a function that throws if it uses an outer variable. Returns undefined if the function cannot be tried. */
+function compileAlone(source: string | undefined): Handler | undefined {
+  if (!source || LOOP.test(source) || DETOUR.test(source)) return undefined;
   let hasLookedUp = false;
   const scope = new Proxy(Object.create(null), {
     has(_, name) {
@@ -71,13 +78,17 @@ function runsWithoutOuterVariables(source: string, use: (copy: (...args: Any) =>
   });
   // The source text of a method, such as `read(self) {}`, is not an expression.
   const isMethod = !/^(function\b|\()/.test(source);
-  const expression = isMethod ? `{ ${source} }` : `{ copy: ${source} }`;
-  const hasReturned = attempt(() => {
-    const compile = new Function(
-      'scope',
-      `with (scope) return () => { 'use strict'; return ${expression}; }`,
-    );
-    use(Object.values<Any>(compile(scope)())[0]);
-  });
-  return hasReturned && !hasLookedUp;
+  const holder = isMethod ? `{ ${source} }` : `{ copy: ${source} }`;
+  try {
+    const compile = new Function('scope', `with (scope) return () => { 'use strict'; return ${holder}; }`);
+    const [copy] = Object.values<Any>(compile(scope)());
+    return (...args) => {
+      hasLookedUp = false;
+      copy(...args);
+      if (hasLookedUp) throw new ReferenceError('the function has caught the error of a lookup');
+    };
+  } catch {
+    // A field with another name, as in `{ ballot: round }`, leaves a syntax error.
+    return undefined;
+  }
 }
