@@ -43,7 +43,9 @@ function compileWithRolldown(source, path) {
   // Node parses the map of every file at each start, so the map has only what a stack trace needs.
   const positions = { version: 3, sources: [pathToFileURL(path).href], names: [], mappings: map.mappings };
   const encoded = Buffer.from(JSON.stringify(positions)).toString('base64');
-  return `${code}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
+  // To format a stack trace, ts-node searches this file's text for such a comment, so the text must not spell one out.
+  const directive = 'sourceMappingURL';
+  return `${code}\n//# ${directive}=data:application/json;base64,${encoded}`;
 }
 
 function compileWithTsNode(source, path) {
