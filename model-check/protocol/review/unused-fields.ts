@@ -78,7 +78,8 @@ function compileAlone(source: string | undefined): Handler | undefined {
   });
   // The source text of a method, such as `read(self) {}`, is not an expression.
   const isMethod = !/^(function\b|\()/.test(source);
-  const holder = isMethod ? `{ ${source} }` : `{ copy: ${source} }`;
+  // The copy loses its name, so that a use of the original function counts as a use of an outer variable.
+  const holder = isMethod ? `{ ${source} }` : `{ copy: ${source.replace(/^function[^(]*/, 'function')} }`;
   try {
     const compile = new Function('scope', `with (scope) return () => { 'use strict'; return ${holder}; }`);
     const [copy] = Object.values<Any>(compile(scope)());

@@ -37,6 +37,11 @@ function handleBoth(self: Any, { type, ballot }: Any) {
 
 const isHigher = (ballot: number, self: Any) => ballot > self.ballot;
 
+function isWanted(_: Any, { ballot }: Any) {
+  return !isWanted.isPicky || ballot !== 7;
+}
+isWanted.isPicky = true;
+
 function countUp(self: Any, { ballot }: Any) {
   self.reads = 1;
   while (self.ballot < ballot) self.ballot += 1;
@@ -149,6 +154,11 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
         "return function (_, { type, ballot }) { return type === 'read' ? arguments[1].ballot !== 7 : ballot > 0; }",
       )(),
     },
+    '"accepts" of server reads "ballot" of the message "read"',
+  ],
+  [
+    'is used if a property of the function says so',
+    { accepts: isWanted },
     '"accepts" of server reads "ballot" of the message "read"',
   ],
   [
