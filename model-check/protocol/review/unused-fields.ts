@@ -2,9 +2,7 @@
 import { copyJson } from '../parts/drafts.ts';
 import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, placeOfAccepts, type Subject } from './samples.ts';
-import { listHandlers, onlyNamesField, undeclareField } from './source-text.ts';
-
-type Handler = (...args: Any) => unknown;
+import { type Handler, listHandlers, onlyNamesField, undeclareField } from './source-text.ts';
 
 /** The total length of the arguments, as JSON, that one review may copy. Once that is spent, the warnings stay. */
 const MAX_COPIED_LENGTH = 4_000_000;
