@@ -185,7 +185,7 @@ function createSearchTask<S, M extends Envelope, E>(
     /** Processes up to `count` states. Returns whether that completed a level or decided a property. */
     run(count: number): boolean {
       if (!search.done) return search.run(count);
-      const property = reachabilityProperties[decided.size] as TrackedProperty;
+      const property = reachabilityProperties[decided.size]!;
       reachability ??= new Reachability(search, property);
       if (!reachability.run(count)) return false;
       decided.set(property, reachability);

@@ -11,11 +11,11 @@ export class BitSet {
   }
 
   has(value: number): boolean {
-    return (((this.words[value >>> 5] as number) >>> (value & 31)) & 1) === 1;
+    return ((this.words[value >>> 5]! >>> (value & 31)) & 1) === 1;
   }
 
   add(value: number): void {
-    this.words[value >>> 5] = (this.words[value >>> 5] as number) | (1 << (value & 31));
+    this.words[value >>> 5] = this.words[value >>> 5]! | (1 << (value & 31));
   }
 
   clear(): void {

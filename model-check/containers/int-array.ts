@@ -19,7 +19,7 @@ export class IntArray {
 
   /** Returns the element at `index`, or 0 if `index` is beyond the end. */
   get(index: number): number {
-    return index < this.length ? (this.data[index] as number) : 0;
+    return index < this.length ? this.data[index]! : 0;
   }
 
   /** Sets the element at `index`, and extends the array if `index` is beyond the end. */
@@ -35,7 +35,7 @@ export class IntArray {
    */
   getOrCompute(index: number, compute: () => number): number {
     if (this.get(index) === 0) this.put(index, 1 + compute());
-    return (this.data[index] as number) - 1;
+    return this.data[index]! - 1;
   }
 
   private grow(minCapacity: number): void {

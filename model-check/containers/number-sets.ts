@@ -16,7 +16,7 @@ export class IntSetInterner {
   with(setId: number, member: number): number {
     const cachedId = this.extensions.get(setId, member);
     if (cachedId !== -1) return cachedId;
-    const members = this.members[setId] as readonly number[];
+    const members = this.members[setId]!;
     const id = members.includes(member) ? setId : this.intern([...members, member].sort((a, b) => a - b));
     this.extensions.set(setId, member, id);
     return id;

@@ -141,7 +141,7 @@ export class CoveringSearch<S, M extends Envelope, E> extends SystemTables<S, M,
       this.expandedNetwork = deliveries.network.slice();
     const { expandedNetwork } = this;
     const { wordCount } = deliveries;
-    for (let word = 0; word < wordCount; word++) expandedNetwork[word] = deliveries.network[word] as number;
+    for (let word = 0; word < wordCount; word++) expandedNetwork[word] = deliveries.network[word]!;
     const core = this.coreByState.get(state);
     this.cores.read(core, locals);
     steps.length = 0;
@@ -151,11 +151,11 @@ export class CoveringSearch<S, M extends Envelope, E> extends SystemTables<S, M,
     for (let index = 0; index < steps.length; index++) {
       const { network } = deliveries;
       for (let word = 0; word < deliveries.wordCount; word++)
-        network[word] = word < wordCount ? (expandedNetwork[word] as number) : 0;
-      const taken = this.toStep(steps[index] as number);
+        network[word] = word < wordCount ? expandedNetwork[word]! : 0;
+      const taken = this.toStep(steps[index]!);
       // Only the first actor of a step sends.
-      deliveries.send(taken[0] as number);
-      this.addUnlessCovered(this.successor(locals, taken, next), state, steps[index] as number);
+      deliveries.send(taken[0]!);
+      this.addUnlessCovered(this.successor(locals, taken, next), state, steps[index]!);
     }
   }
 
@@ -184,14 +184,14 @@ export class CoveringSearch<S, M extends Envelope, E> extends SystemTables<S, M,
     const steps = this.stepsFrom(locals);
     const offset = this.ownSteps.push(steps.length) + 1;
     for (const taken of steps)
-      this.ownSteps.push(taken.length === 1 ? (taken[0] as number) : ~(this.multiActorSteps.push(taken) - 1));
+      this.ownSteps.push(taken.length === 1 ? taken[0]! : ~(this.multiActorSteps.push(taken) - 1));
     this.ownStepOffsets.put(core, offset);
     return offset;
   }
 
   /** Decodes an element of `arrivals`. The result is valid until the next call. */
   private toStep(step: number): TakenStep {
-    if (step < 0) return this.multiActorSteps[~step] as TakenStep;
+    if (step < 0) return this.multiActorSteps[~step]!;
     this.scratch.single[0] = step;
     return this.scratch.single;
   }

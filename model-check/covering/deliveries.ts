@@ -66,10 +66,10 @@ export class Deliveries<S, M extends Envelope, E> {
     const { network } = this;
     const { data } = this.sentBits;
     let added = 0;
-    for (let index = offset + (data[offset - 1] as number) - 1; index >= offset; index--) {
-      const bit = data[index] as number;
-      added |= ~(network[bit >>> 5] as number) & (1 << bit);
-      (network[bit >>> 5] as number) |= 1 << bit;
+    for (let index = offset + data[offset - 1]! - 1; index >= offset; index--) {
+      const bit = data[index]!;
+      added |= ~network[bit >>> 5]! & (1 << bit);
+      network[bit >>> 5]! |= 1 << bit;
     }
     return added !== 0;
   }
@@ -86,23 +86,23 @@ export class Deliveries<S, M extends Envelope, E> {
     for (let hasGrown = true; hasGrown; ) {
       hasGrown = false;
       for (let actor = 0; actor < this.inboxes.length; actor++) {
-        const local = locals[actor] as number;
-        const { words } = this.inboxes[actor] as Inbox;
+        const local = locals[actor]!;
+        const { words } = this.inboxes[actor]!;
         const effects = this.effectsIn(actor, local);
         for (let index = 0; index < words.length; index++) {
-          const word = words[index] as number;
-          const fresh = (this.network[word] as number) & ~(this.delivered[word] as number);
+          const word = words[index]!;
+          const fresh = this.network[word]! & ~this.delivered[word]!;
           if (fresh === 0) continue;
           if (this.wordCount > maxWords || this.messageChars > maxChars) throw new EndlessSaturation();
-          (this.delivered[word] as number) |= fresh;
+          this.delivered[word]! |= fresh;
           const unknown = fresh & ~(effects.tabulated[index] ?? 0);
           if (unknown !== 0) this.tabulate(actor, local, index, unknown);
-          for (let bits = fresh & (effects.sends[index] as number); bits !== 0; bits &= bits - 1) {
-            const transitions = effects.sending[32 * index + lowestBit(bits)] as number[];
+          for (let bits = fresh & effects.sends[index]!; bits !== 0; bits &= bits - 1) {
+            const transitions = effects.sending[32 * index + lowestBit(bits)]!;
             for (let way = 0; way < transitions.length; way++) {
-              if (!this.send(transitions[way] as number)) continue;
+              if (!this.send(transitions[way]!)) continue;
               hasGrown = true;
-              onSend?.(transitions[way] as number);
+              onSend?.(transitions[way]!);
             }
           }
         }
@@ -113,13 +113,13 @@ export class Deliveries<S, M extends Envelope, E> {
   /** Appends the deliveries of a saturated `network` that may change the core. */
   listChanging(locals: Int32Array, into: number[]): void {
     for (let actor = 0; actor < this.inboxes.length; actor++) {
-      const { words } = this.inboxes[actor] as Inbox;
-      const { changes, changing } = this.effectsIn(actor, locals[actor] as number);
+      const { words } = this.inboxes[actor]!;
+      const { changes, changing } = this.effectsIn(actor, locals[actor]!);
       for (let index = 0; index < changes.length; index++) {
-        const inNetwork = this.network[words[index] as number] as number;
-        for (let bits = inNetwork & (changes[index] as number); bits !== 0; bits &= bits - 1) {
-          const transitions = changing[32 * index + lowestBit(bits)] as number[];
-          for (let way = 0; way < transitions.length; way++) into.push(transitions[way] as number);
+        const inNetwork = this.network[words[index]!]!;
+        for (let bits = inNetwork & changes[index]!; bits !== 0; bits &= bits - 1) {
+          const transitions = changing[32 * index + lowestBit(bits)]!;
+          for (let way = 0; way < transitions.length; way++) into.push(transitions[way]!);
         }
       }
     }
@@ -128,9 +128,8 @@ export class Deliveries<S, M extends Envelope, E> {
   /** Returns every delivery of a saturated `network` that has an effect, violates a property or reaches a goal. */
   listAll(locals: Int32Array): number[] {
     return this.inboxes.flatMap(({ messages, words }, actor) => {
-      const { sending, changing } = this.effectsIn(actor, locals[actor] as number);
-      const isInNetwork = (position: number) =>
-        (this.network[words[position >>> 5] as number] as number) & (1 << position);
+      const { sending, changing } = this.effectsIn(actor, locals[actor]!);
+      const isInNetwork = (position: number) => this.network[words[position >>> 5]!]! & (1 << position);
       return [...messages.keys()]
         .filter(isInNetwork)
         .flatMap((position) => [...(sending[position] ?? []), ...(changing[position] ?? [])]);
@@ -138,7 +137,7 @@ export class Deliveries<S, M extends Envelope, E> {
   }
 
   private effectsIn(actor: number, local: number): LocalEffects {
-    const { effectsByLocal } = this.inboxes[actor] as Inbox;
+    const { effectsByLocal } = this.inboxes[actor]!;
     while (effectsByLocal.length <= local) effectsByLocal.push(undefined);
     effectsByLocal[local] ??= { tabulated: [], sends: [], changes: [], sending: [], changing: [] };
     return effectsByLocal[local];
@@ -146,17 +145,17 @@ export class Deliveries<S, M extends Envelope, E> {
 
   private tabulate(actor: number, local: number, index: number, unknown: number): void {
     const { tabulation } = this;
-    const { messages } = this.inboxes[actor] as Inbox;
+    const { messages } = this.inboxes[actor]!;
     const { tabulated, sends, changes, sending, changing } = this.effectsIn(actor, local);
     for (const set of [tabulated, sends, changes]) while (set.length <= index) set.push(0);
-    (tabulated[index] as number) |= unknown;
+    tabulated[index]! |= unknown;
     for (let bits = unknown; bits !== 0; bits &= bits - 1) {
       const position = 32 * index + lowestBit(bits);
-      const event = tabulation.receiveEventIds.data[messages[position] as number] as number;
+      const event = tabulation.receiveEventIds.data[messages[position]!]!;
       for (const transition of tabulation.deliveriesFor(actor, local, event)) {
         if (!tabulation.isListed(transition)) continue;
         const [set, lists] = this.onlySends(transition) ? [sends, sending] : [changes, changing];
-        (set[index] as number) |= 1 << position;
+        set[index]! |= 1 << position;
         lists[position] = [...(lists[position] ?? []), transition];
       }
     }
@@ -172,13 +171,11 @@ export class Deliveries<S, M extends Envelope, E> {
   }
 
   private bitsOf(message: number): readonly number[] {
-    const value = this.tabulation.messages.values[message] as M;
+    const value = this.tabulation.messages.values[message]!;
     const { from, to } = value;
     if (!this.bitsByMessage[message]) this.messageChars += JSON.stringify(value).length;
     this.bitsByMessage[message] ??= to.map((name) => {
-      const { messages, words } = this.inboxes[
-        this.tabulation.actorIndex(name, `a message of ${from}`)
-      ] as Inbox;
+      const { messages, words } = this.inboxes[this.tabulation.actorIndex(name, `a message of ${from}`)]!;
       const position = messages.push(message) - 1;
       if (position % 32 === 0) words.push(this.addWord());
       return 32 * (words.at(-1) as number) + (position % 32);

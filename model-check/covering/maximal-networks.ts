@@ -37,16 +37,15 @@ export class MaximalNetworks {
     const { data } = this.pool;
     while (length > 0 && network[length - 1] === 0) length--;
     const first = this.firstRows.get(core);
-    for (let row = first, previous = END; row !== END; previous = row, row = data[row + NEXT] as number) {
-      if ((data[row + LENGTH] as number) < length) continue;
+    for (let row = first, previous = END; row !== END; previous = row, row = data[row + NEXT]!) {
+      if (data[row + LENGTH]! < length) continue;
       // The latest messages differ most often, so the comparison starts at the end.
       let word = length - 1;
-      while (word >= 0 && ((network[word] as number) & ~(data[row + HEADER_WORDS + word] as number)) === 0)
-        word--;
+      while (word >= 0 && (network[word]! & ~data[row + HEADER_WORDS + word]!) === 0) word--;
       if (word >= 0) continue;
       // A row that has covered one network is likely to cover the next.
       if (previous !== END) {
-        data[previous + NEXT] = data[row + NEXT] as number;
+        data[previous + NEXT] = data[row + NEXT]!;
         data[row + NEXT] = first;
         this.firstRows.data[core] = row;
       }
@@ -60,43 +59,38 @@ export class MaximalNetworks {
     while (length > 0 && network[length - 1] === 0) length--;
     const added = this.allocate(length);
     const { data } = this.pool;
-    for (let word = 0; word < length; word++) data[added + HEADER_WORDS + word] = network[word] as number;
+    for (let word = 0; word < length; word++) data[added + HEADER_WORDS + word] = network[word]!;
     data[added + NEXT] = this.firstRows.get(core);
     data[added + LENGTH] = length;
     this.firstRows.put(core, added);
 
-    for (
-      let previous = added, row = data[added + NEXT] as number;
-      row !== END;
-      row = data[previous + NEXT] as number
-    ) {
+    for (let previous = added, row = data[added + NEXT]!; row !== END; row = data[previous + NEXT]!) {
       this.comparisons += 1;
-      const rowLength = data[row + LENGTH] as number;
+      const rowLength = data[row + LENGTH]!;
       let word = rowLength - 1;
       if (rowLength <= length)
-        while (word >= 0 && ((data[row + HEADER_WORDS + word] as number) & ~(network[word] as number)) === 0)
-          word--;
+        while (word >= 0 && (data[row + HEADER_WORDS + word]! & ~network[word]!) === 0) word--;
       if (word >= 0) {
         previous = row;
         continue;
       }
-      data[previous + NEXT] = data[row + NEXT] as number;
-      this.rowByState.data[data[row + STATE] as number] = END;
+      data[previous + NEXT] = data[row + NEXT]!;
+      this.rowByState.data[data[row + STATE]!] = END;
       data[row + NEXT] = this.freeRows.get(rowLength);
       this.freeRows.put(rowLength, row);
     }
     data[added + STATE] = this.rowByState.push(added);
-    return data[added + STATE] as number;
+    return data[added + STATE]!;
   }
 
   /** Copies the network of a state to `into`. Returns false, and copies nothing, if another state covers the state. */
   read(state: number, into: Int32Array): boolean {
     const { data } = this.pool;
-    const row = this.rowByState.data[state] as number;
+    const row = this.rowByState.data[state]!;
     if (row === END) return false;
-    const length = data[row + LENGTH] as number;
+    const length = data[row + LENGTH]!;
     for (let word = 0; word < into.length; word++)
-      into[word] = word < length ? (data[row + HEADER_WORDS + word] as number) : 0;
+      into[word] = word < length ? data[row + HEADER_WORDS + word]! : 0;
     return true;
   }
 
@@ -104,7 +98,7 @@ export class MaximalNetworks {
     const { pool, freeRows } = this;
     const free = freeRows.get(length);
     if (free !== END) {
-      freeRows.put(length, pool.data[free + NEXT] as number);
+      freeRows.put(length, pool.data[free + NEXT]!);
       return free;
     }
     const row = pool.length;

@@ -40,7 +40,7 @@ export function wouldCoveringPay<S, M extends Envelope, E>(
   const end = levels[depth + 1] ?? size;
   for (let index = levels[depth] ?? end; index < end && cores.size <= maxCores; index++) {
     queue.read(index, record);
-    for (let word = 0; word < record.length; word++) record[word]! &= coreBits[word] as number;
+    for (let word = 0; word < record.length; word++) record[word]! &= coreBits[word]!;
     cores.id(record);
   }
   return cores.size <= maxCores;

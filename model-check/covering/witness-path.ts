@@ -29,7 +29,7 @@ export function findWitnessPath<S, M extends Envelope, E>(
   for (const taken of arrivals) {
     saturate();
     steps.push({ from, taken, isOptional: false });
-    deliveries.send(taken[0] as number);
+    deliveries.send(taken[0]!);
     from = search.successor(from, taken);
   }
   if (!checker.isViolatedIn(tracked, from)) {
@@ -51,17 +51,17 @@ function dropUnusedSends<S, M extends Envelope, E>(
   { tabulation }: CoveringSearch<S, M, E>,
   steps: readonly PathStep[],
 ): PathStep[] {
-  const sentBy = ({ taken }: PathStep) => tabulation.effectOf(taken[0] as number).messages;
+  const sentBy = ({ taken }: PathStep) => tabulation.effectOf(taken[0]!).messages;
   const needed = new Set(steps.filter(({ isOptional }) => !isOptional));
   // The loop also visits the steps that it adds.
   for (const step of needed) {
-    const event = tabulation.transitionOf(step.taken[0] as number).step.event as Partial<Receive<M>>;
+    const event = tabulation.transitionOf(step.taken[0]!).step.event as Partial<Receive<M>>;
     if (event.type !== 'receive') continue;
     const message = tabulation.messages.id(event.message as M);
     const senders = steps
       .slice(0, steps.indexOf(step))
       .filter((earlier) => sentBy(earlier).includes(message));
-    if (!senders.some((sender) => needed.has(sender))) needed.add(senders[0] as PathStep);
+    if (!senders.some((sender) => needed.has(sender))) needed.add(senders[0]!);
   }
   return steps.filter((step) => needed.has(step));
 }

@@ -154,7 +154,7 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
     results: readonly PairTable[],
     isVerifying: boolean,
   ): boolean {
-    const known = results[actor] as PairTable;
+    const known = results[actor]!;
     const earlier = known.get(start, message);
     if (earlier !== -1) return earlier === DEAD;
     const undecided = this.listStatesThatIgnore(actor, start, message, known, isVerifying);
@@ -179,17 +179,17 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
     isVerifying: boolean,
   ): number[] | null {
     const { reachedBy } = this;
-    const edges = this.knowledge.edges[actor] as (number[] | undefined)[];
+    const edges = this.knowledge.edges[actor]!;
     const traversal = ++this.traversalCount;
     reachedBy.put(start, traversal);
     // The loop also visits the states that it adds.
     const reached = [start];
     for (let index = 0; index < reached.length; index++) {
-      const state = reached[index] as number;
+      const state = reached[index]!;
       if (!this.isIgnored(actor, state, message, isVerifying)) return null;
       const successors = edges[state] ?? NO_STATES;
       for (let position = 0; position < successors.length; position++) {
-        const next = successors[position] as number;
+        const next = successors[position]!;
         if (reachedBy.get(next) === traversal) continue;
         reachedBy.put(next, traversal);
         const result = known.get(next, message);
@@ -213,7 +213,7 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
   }
 
   private readonly appendEdge = (actor: number, from: number, to: number): void => {
-    const edges = this.knowledge.edges[actor] as (number[] | undefined)[];
+    const edges = this.knowledge.edges[actor]!;
     edges[from] ??= [];
     edges[from].push(to);
   };
@@ -236,7 +236,7 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
     value: number,
     onAdded?: (actor: number, state: number, last: number) => void,
   ): void {
-    const table = tables[actor] as PairTable;
+    const table = tables[actor]!;
     if (table.get(state, last) !== -1) return;
     table.set(state, last, value);
     onAdded?.(actor, state, last);
@@ -247,14 +247,14 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
     // The loop also visits the images that it adds.
     const orbit: Triple[] = [[actor, state, last]];
     for (let index = 0; index < orbit.length; index++) {
-      const key = orbit[index] as Triple;
+      const key = orbit[index]!;
       for (let generator = 0; generator < symmetry.generatorCount; generator++) {
         const imageActor = symmetry.renameActor(generator, key[0]);
         const imageState = symmetry.renameStateId(generator, key[0], key[1]);
         const imageLast = isEdge
           ? symmetry.renameStateId(generator, key[0], key[2])
           : symmetry.renameMessageId(generator, key[2]);
-        const imageTable = tables[imageActor] as PairTable;
+        const imageTable = tables[imageActor]!;
         if (imageTable.get(imageState, imageLast) !== -1) continue;
         imageTable.set(imageState, imageLast, value);
         onAdded?.(imageActor, imageState, imageLast);
@@ -267,7 +267,7 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
   private route(sender: number, message: number): void {
     const { tabulation } = this.tables;
     const { actors } = this.system;
-    const { from, to } = tabulation.messages.values[message] as M;
+    const { from, to } = tabulation.messages.values[message]!;
     this.routedMessages.add(message);
     for (const name of to) {
       const recipient = tabulation.actorIndex(name, `a message of ${from}`);
@@ -294,7 +294,7 @@ export class DeadMessages<S, M extends Envelope, E> implements Forgetting<S, M, 
       ),
     );
     const imageOf = (actor: number, permutation: Permutation) => {
-      const { name } = actors[actor] as (typeof actors)[number];
+      const { name } = actors[actor]!;
       return actors.findIndex((candidate) => candidate.name === (getOwn(permutation, name) ?? name));
     };
     // The loop also visits the images that it adds.

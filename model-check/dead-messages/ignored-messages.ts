@@ -1,6 +1,6 @@
 import { PairTable } from '../containers/pair-table.ts';
 import type { SystemTables } from '../search/system-tables.ts';
-import type { Actor, Envelope, Local } from '../system/system.ts';
+import type { Envelope, Local } from '../system/system.ts';
 import type { SentHistory } from '../tables/sent-history.ts';
 
 /** The count of tested local states if the result holds for all local states, including future ones. */
@@ -53,7 +53,7 @@ export class IgnoredMessages<S, M extends Envelope, E> {
    *   also see the sent messages. Otherwise only one is tested.
    */
   has(actor: number, state: number, message: number, inEveryLocal: boolean): boolean {
-    const testedCounts = this.testedCounts[actor] as PairTable;
+    const testedCounts = this.testedCounts[actor]!;
     const testedBefore = testedCounts.get(state, message);
     if (testedBefore === ALL_LOCALS) return true;
     const locals = this.localsWith(actor, state);
@@ -82,7 +82,7 @@ export class IgnoredMessages<S, M extends Envelope, E> {
 
     const locals = this.localsWith(actor, state);
     for (let index = start; index < end; index++) {
-      const localId = locals[index] as number;
+      const localId = locals[index]!;
       const watched = index === 0 ? this.watchedCopyOf(actor, localId) : undefined;
       const local = watched?.local ?? tabulation.localOf(actor, localId);
       for (const { event, rule } of idleEvents) if (this.isNoticed(actor, local, event, rule)) return -1;
@@ -95,7 +95,7 @@ export class IgnoredMessages<S, M extends Envelope, E> {
   /** Returns whether a property, a coverage goal or an observer notices a step that has no effect. */
   private isNoticed(actor: number, local: Local<S, M>, eventId: number, rule: string | null): boolean {
     const { tabulation, checker, system } = this.tables;
-    const { name, role } = system.actors[actor] as Actor<S, M, E>;
+    const { name, role } = system.actors[actor]!;
     const event = tabulation.eventOf(eventId);
     const step = Object.freeze({ actor: name, role, event, rule, before: local, after: local });
     if (checker.testStep(step).length > 0) return true;
@@ -104,7 +104,7 @@ export class IgnoredMessages<S, M extends Envelope, E> {
   }
 
   private watchedCopyOf(actor: number, localId: number): WatchedCopy<S, M> {
-    const copies = this.watchedCopies[actor] as Map<number, WatchedCopy<S, M>>;
+    const copies = this.watchedCopies[actor]!;
     return copies.get(localId) ?? this.addWatchedCopy(actor, localId);
   }
 
@@ -123,9 +123,9 @@ export class IgnoredMessages<S, M extends Envelope, E> {
 
   private localsWith(actor: number, state: number): readonly number[] {
     const { tabulation } = this.tables;
-    const byState = this.localsByState[actor] as number[][];
+    const byState = this.localsByState[actor]!;
     const localCount = tabulation.localCount(actor);
-    for (let localId = this.indexedLocalCounts[actor] as number; localId < localCount; localId++) {
+    for (let localId = this.indexedLocalCounts[actor]!; localId < localCount; localId++) {
       const stateOfLocal = tabulation.stateIdOf(actor, localId);
       byState[stateOfLocal] ??= [];
       byState[stateOfLocal].push(localId);

@@ -45,7 +45,7 @@ export class TableEntries {
 
   /** Returns the mask of one table, for all field values that are known so far. */
   maskOfTable(tableIndex: number): Mask {
-    return computeMask(this.systemTables, this.tables[tableIndex] as Table, tableIndex);
+    return computeMask(this.systemTables, this.tables[tableIndex]!, tableIndex);
   }
 
   /**
@@ -70,7 +70,7 @@ export class TableEntries {
 
     // After the table's index, a key has one value for each field. The table treats these values like any
     // state that has the key, so they can stand in for such a state.
-    const table = this.tables[key[0]] as Table;
+    const table = this.tables[key[0]]!;
     const locals = tuple.slice(1);
     for (const { tracked, extraSteps } of table.evaluatePredicates?.(locals) ?? []) {
       // `tracked` is the violated property or the reached goal, and `extraSteps` is the number of further
@@ -84,7 +84,7 @@ export class TableEntries {
     const steps = (table.enabledSteps?.(locals) ?? []).map((transitionIds) => {
       const delta = Array.from(
         systemTables.successor(locals, transitionIds),
-        (value, field) => value - (locals[field] as number),
+        (value, field) => value - locals[field]!,
       );
       return { key, transitionIds, delta };
     });

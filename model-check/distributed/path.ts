@@ -52,7 +52,7 @@ export async function findPathToViolation(
   );
   while (steps.length < property.depth) {
     const candidates = knownSteps.flatMap(({ key, transitionIds, delta }) => {
-      const from = state.map((value, field) => value - (delta[field] as number));
+      const from = state.map((value, field) => value - delta[field]!);
       return hasKey(from, assertFound(masksByTable.get(key[0])), key) ? [{ from, taken: transitionIds }] : [];
     });
     const candidateKeys = candidates.map(({ from }): Key => [0, ...from]);
@@ -66,7 +66,7 @@ export async function findPathToViolation(
 /** Returns whether a mask maps the state to the key. Masks and keys both start with the table's index. */
 function hasKey(state: State, [, ...fieldMasks]: Mask, key: Key): boolean {
   return fieldMasks.every(
-    (fieldMask, field) => fieldMask === null || fieldMask[state[field] as number] === key[field + 1],
+    (fieldMask, field) => fieldMask === null || fieldMask[state[field]!] === key[field + 1],
   );
 }
 

@@ -92,7 +92,7 @@ function createInternalAndJointStepTable(systemTables: AnySystemTables, actor: n
     ],
     isIdle: () => jointSteps.length === 0 && !systemTables.system.actors[actor]?.internal,
     enabledSteps: (locals) => {
-      const localId = locals[actor] as number;
+      const localId = locals[actor]!;
       internalLists[localId] ??= systemTables.tabulation.buildInternalList(actor, localId);
       // The guard of a joint step is its `when` function, whose result is tabulated for each local state.
       // `guardIds` holds the id of that result, and `guardTrueId` is the id of `true`.
@@ -119,8 +119,8 @@ function createDeliveryTable(systemTables: AnySystemTables, recipient: number, s
     // No part is opened until the sender has sent something to this recipient.
     isIdle: () => channel.openedPartCount === 0,
     enabledSteps: (locals) => {
-      const recipientLocal = locals[recipient] as number;
-      const senderLocal = locals[sender] as number;
+      const recipientLocal = locals[recipient]!;
+      const senderLocal = locals[sender]!;
       return collectDistinctSteps(
         systemTables,
         channel.parts.map((part) =>
@@ -138,7 +138,7 @@ function createDeliveryTable(systemTables: AnySystemTables, recipient: number, s
 function collectDistinctSteps({ tabulation }: AnySystemTables, listOffsets: readonly number[]): TakenStep[] {
   const { data } = tabulation.lists;
   const transitions = listOffsets.flatMap((offset) => [
-    ...data.subarray(offset + 1, offset + 1 + (data[offset] as number)),
+    ...data.subarray(offset + 1, offset + 1 + data[offset]!),
   ]);
   return [...new Set(transitions)].map((transition) => [transition]);
 }
@@ -177,7 +177,7 @@ function createPredicateTables(systemTables: AnySystemTables): Table[] {
   const isSettled = ({ predicates }: PredicateGroup) =>
     predicates.every(({ tracked }) => tracked.depth !== -1 && tracked.depth < systemTables.depth);
   return [...groupsByProjections.values()].map((groups) => {
-    const projections = projectionsOf(groups[0] as PredicateGroup);
+    const projections = projectionsOf(groups[0]!);
     return {
       reads: projections.flatMap(({ fields, views }) =>
         fields.map((field, index) => [field, views[index]?.ids] as const),

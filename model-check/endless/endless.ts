@@ -3,7 +3,7 @@ import { Exploration } from '../graph/exploration.ts';
 import { type GlobalState, Graph, memoize } from '../graph/graph.ts';
 import { assertJson, canonical } from '../json/canonical.ts';
 import { messagesAddedBy } from '../report/describe-step.ts';
-import type { Actor, Envelope, Local, LocalStep, Predicate, Receive, System } from '../system/system.ts';
+import type { Envelope, Local, LocalStep, Predicate, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 
 /** An infinite run: a prefix, and then a cycle that repeats forever, each time with higher numbers. */
@@ -103,17 +103,16 @@ function findLivelock<S, M extends Envelope, E>(
   const isRaisedCopy = (from: GlobalState, to: GlobalState, by: number) =>
     from.at(-1) === to.at(-1) &&
     system.actors.every(
-      (_, actor) =>
-        raisedJson(actor, from[actor] as number, by) === raisedJson(actor, to[actor] as number, 0),
+      (_, actor) => raisedJson(actor, from[actor]!, by) === raisedJson(actor, to[actor]!, 0),
     );
 
   // Each iteration expands one state, in the order of the ids, so `endId` is the id of that state.
   let endId = -1;
   for (const _ of exploration) {
-    const endState = exploration.states[++endId] as GlobalState;
+    const endState = exploration.states[++endId]!;
     for (const startId of isGoal(endState) ? [] : exploration.ancestorsOf(endId))
       for (const by of [1, 2]) {
-        if (!isRaisedCopy(exploration.states[startId] as GlobalState, endState, by)) continue;
+        if (!isRaisedCopy(exploration.states[startId]!, endState, by)) continue;
         const [prefix, allSteps] = [startId, endId].map((id) =>
           exploration.pathTo(id).flatMap((edge) => edge.steps),
         );
@@ -122,7 +121,7 @@ function findLivelock<S, M extends Envelope, E>(
           isRepeatable(candidate, raise) &&
           findLateDeliveries(system, candidate, graph.localsOf(endState), raise);
         const run = lateDeliveries && { ...candidate, cycle: [...candidate.cycle, ...lateDeliveries] };
-        const startLocals = graph.localsOf(exploration.states[startId] as GlobalState);
+        const startLocals = graph.localsOf(exploration.states[startId]!);
         if (run && !reachesGoal(graph, isGoal, run, startLocals, raise)) return run;
       }
   }
@@ -144,8 +143,8 @@ function reachesGoal<S, M extends Envelope, E>(
   const locals = [...startLocals];
   const takeStepAndTestGoal = (actorName: string, event: E | Receive<M>) => {
     const actorIndex = actors.findIndex((actor) => actor.name === actorName);
-    const { state, sent } = locals[actorIndex] as Local<S, M>;
-    const outcome = (actors[actorIndex] as Actor<S, M, E>).transition(state, event);
+    const { state, sent } = locals[actorIndex]!;
+    const outcome = actors[actorIndex]!.transition(state, event);
     locals[actorIndex] = { state: outcome.state, sent: [...sent, ...outcome.send] };
     // The final 0 is the number of crashes.
     return isGoal([...locals.map((local, index) => graph.internLocal(index, local)), 0]);
@@ -193,8 +192,8 @@ function findLateDeliveries<S, M extends Envelope, E>(
   );
   const tryDeliver = (actorIndex: number, message: M): LocalStep<S, M, E> | undefined => {
     if (!sent.has(canonical(message))) return undefined;
-    const { name, role, transition } = actors[actorIndex] as Actor<S, M, E>;
-    const before = locals[actorIndex] as Local<S, M>;
+    const { name, role, transition } = actors[actorIndex]!;
+    const before = locals[actorIndex]!;
     const event: Receive<M> = { type: 'receive', message };
     const { state, send, rule, choices } = transition(before.state, event);
     const after = { state, sent: [...before.sent, ...send] };

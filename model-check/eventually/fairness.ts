@@ -77,7 +77,7 @@ export class Fairness<S, M extends Envelope, E> {
    * its recipient. If not, the run can deliver the message here for free, and then owes it nothing more.
    */
   isInsistent({ id, recipient, message }: Route<M>, localId: number): boolean {
-    const cache = this.insistence[id] as Map<number, boolean>;
+    const cache = this.insistence[id]!;
     let isInsistent = cache.get(localId);
     if (isInsistent === undefined) {
       isInsistent = this.graph

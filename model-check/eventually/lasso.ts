@@ -32,8 +32,8 @@ export function buildLasso<S, M extends Envelope, E>(
 ): Lasso<S, M, E> | undefined {
   const cycleStates = [path.at(-1)?.next ?? initial, ...cycle.map(({ next }) => next)];
   const isInsistentIn = (route: Route<M>, state: GlobalState) =>
-    fairness.isInsistent(route, state[route.recipient] as number);
-  const meaningOf = ({ transitions }: Move<S, M, E>) => fairness.meaningOf(transitions[0] as number);
+    fairness.isInsistent(route, state[route.recipient]!);
+  const meaningOf = ({ transitions }: Move<S, M, E>) => fairness.meaningOf(transitions[0]!);
 
   let owed: Route<M>[] = [];
   const listSteps = (move: Move<S, M, E>) => {
@@ -50,7 +50,7 @@ export function buildLasso<S, M extends Envelope, E>(
       .filter((route) => cycleStates.some((state) => isInsistentIn(route, state)))
       .flatMap(({ recipient, message }) =>
         graph
-          .deliveriesOf(recipient, move.next[recipient] as number, message)
+          .deliveriesOf(recipient, move.next[recipient]!, message)
           .filter((transition) => !fairness.hasEffect(transition))
           .slice(0, 1),
       );

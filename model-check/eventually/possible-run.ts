@@ -36,7 +36,7 @@ export function findImpossibleStep<S, M extends Envelope, E>(
     state,
   }));
   const fail = (facts: string): Counterexample => {
-    const { initial, steps } = runs[0] as PartialRun<S, M>;
+    const { initial, steps } = runs[0]!;
     const initialStates = Object.entries(initial.actors).map(([actor, { state }]) => [actor, state]);
     return {
       property: name,

@@ -101,11 +101,11 @@ async function decideGroup<S, M extends Envelope, E>(
   recordings: Recordings | undefined,
 ): Promise<Decision[]> {
   // `notApplicable` says why this configuration is too small for the property, which then holds trivially.
-  const { notApplicable, possibleRun } = group[0] as Property<S, M, E>;
+  const { notApplicable, possibleRun } = group[0]!;
   if (notApplicable !== undefined) return [{ row: { verdict: 'holds', notApplicable } }];
   const { gateway, system } = wrapWithProperties(declaredSystem, group);
   if (possibleRun) {
-    const counterexample = findImpossibleStep(system, system.properties[0] as Property<S, M, E>);
+    const counterexample = findImpossibleStep(system, system.properties[0]!);
     if (!counterexample) return [{ row: { verdict: 'holds' } }];
     return [{ row: { verdict: 'violated', length: counterexample.length }, counterexample }];
   }

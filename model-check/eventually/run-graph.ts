@@ -87,27 +87,27 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
   }
 
   firstEdgeOf(node: number): number {
-    return this.firstEdges.data[node] as number;
+    return this.firstEdges.data[node]!;
   }
 
   targetOf(edge: number): number {
-    return this.targets.data[edge] as number;
+    return this.targets.data[edge]!;
   }
 
   labelOf(edge: number): EdgeLabel {
-    return this.labels[this.edgeLabels.data[edge] as number] as EdgeLabel;
+    return this.labels[this.edgeLabels.data[edge]!]!;
   }
 
   enabledAt(node: number): readonly number[] {
-    return this.conditionLists.lists[this.enabledLists.data[node] as number] as readonly number[];
+    return this.conditionLists.lists[this.enabledLists.data[node]!]!;
   }
 
   blockedAt(node: number): readonly number[] {
-    return this.conditionLists.lists[this.blockedLists.data[node] as number] as readonly number[];
+    return this.conditionLists.lists[this.blockedLists.data[node]!]!;
   }
 
   isStrong(condition: number): boolean {
-    return this.fairness.isStrong[condition] as boolean;
+    return this.fairness.isStrong[condition]!;
   }
 
   stateOf(node: number): GlobalState {
@@ -119,7 +119,7 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
     const moves = this.listMoves(this.stateOf(node)).filter(({ move }) =>
       this.graph.isWithinConstraints(move.next),
     );
-    return (moves[edge - this.firstEdgeOf(node)] as LabelledMove<S, M, E>).move;
+    return moves[edge - this.firstEdgeOf(node)]!.move;
   }
 
   /** Expands the next node. Nodes are expanded in the order of their ids, which is breadth first. */
@@ -127,7 +127,7 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
     const { fairness, graph } = this;
     const node = this.enabledLists.length;
     const state = this.nodes.tuple(node);
-    const owed = this.owedLists.lists[state.pop() as number] as readonly number[];
+    const owed = this.owedLists.lists[state.pop() as number]!;
     const enabled = new Set<number>();
 
     for (const { move, label } of this.options.isTerminal(state) ? [] : this.listMoves(state)) {
@@ -145,25 +145,21 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
     }
     this.firstEdges.push(this.targets.length);
     this.enabledLists.push(this.conditionLists.id([...enabled]));
-    const blocked = owed
-      .map((id) => (fairness.routes[id] as Route<M>).arrives)
-      .filter((id) => !enabled.has(id));
+    const blocked = owed.map((id) => fairness.routes[id]!.arrives).filter((id) => !enabled.has(id));
     this.blockedLists.push(blocked.length === 0 ? 0 : this.conditionLists.id([...new Set(blocked)]));
   }
 
   /** Returns whether a receivable message must arrive, for another reason than an owed delivery. */
   private isWaiting(route: Route<M>, state: GlobalState): boolean {
     if (route.link) return true;
-    return (
-      route.delivery === 'retransmitted' && this.fairness.isInsistent(route, state[route.recipient] as number)
-    );
+    return route.delivery === 'retransmitted' && this.fairness.isInsistent(route, state[route.recipient]!);
   }
 
   /** Returns the moves that matter for fair runs. */
   private listMoves(state: GlobalState): LabelledMove<S, M, E>[] {
     const moves: LabelledMove<S, M, E>[] = [];
     for (const move of this.graph.moves(state)) {
-      const transition = move.transitions[0] as number;
+      const transition = move.transitions[0]!;
       const { hasSent, receives, drops } = this.fairness.meaningOf(transition);
       if (drops?.delivery === 'reliable') continue;
       // Under fair loss, even a delivery without effect shows that the message gets through.
@@ -177,9 +173,7 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
   /** Returns the index in `labels` of a move's label. */
   private labelFor({ transitions }: Move<S, M, E>): number {
     if (transitions.length === 1)
-      return this.labelsByTransition.getOrCompute(transitions[0] as number, () =>
-        this.internLabel(transitions),
-      );
+      return this.labelsByTransition.getOrCompute(transitions[0]!, () => this.internLabel(transitions));
     return this.internLabel(transitions);
   }
 
@@ -203,7 +197,7 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
   private owedAfter(owed: readonly number[], { transitions, next }: Move<S, M, E>): readonly number[] {
     const { fairness } = this;
     // Only the first actor of a step receives or sends.
-    const { receives, sends } = fairness.meaningOf(transitions[0] as number);
+    const { receives, sends } = fairness.meaningOf(transitions[0]!);
     if (owed.length === 0 && sends.length === 0) return owed;
     const receivedIndex = receives ? owed.indexOf(receives.id) : -1;
     const after = owed.filter((_, index) => index !== receivedIndex);
@@ -216,8 +210,8 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
         after.push(id);
     return after
       .filter((id) => {
-        const route = fairness.routes[id] as Route<M>;
-        return fairness.isInsistent(route, next[route.recipient] as number);
+        const route = fairness.routes[id]!;
+        return fairness.isInsistent(route, next[route.recipient]!);
       })
       .sort((a, b) => a - b);
   }

@@ -55,12 +55,12 @@ export class ViolationSearch<S, M extends Envelope, E> {
 
     const pathEdges: number[] = [];
     let position = 2 * start + 1;
-    for (; this.parents[position] !== -1; position = this.parents[position] as number)
-      pathEdges.push(this.arrivalEdges[position] as number);
+    for (; this.parents[position] !== -1; position = this.parents[position]!)
+      pathEdges.push(this.arrivalEdges[position]!);
     return {
       initial: runs.stateOf(nodeOf(position)),
       path: this.toMoves(nodeOf(position), pathEdges.reverse()),
-      cycle: this.toMoves(start, findFairCycle(runs, componentByNode[start] as FairComponent, start)),
+      cycle: this.toMoves(start, findFairCycle(runs, componentByNode[start]!, start)),
     };
   }
 
@@ -114,8 +114,7 @@ export class ViolationSearch<S, M extends Envelope, E> {
     const { runs, positions, parents } = this;
     const visit = (node: number, parent: number, edge: number) => {
       const wasPending = parent !== -1 && isPending(parent);
-      const position =
-        2 * node + Number(!this.isGoal[node] && (wasPending || (this.isTrigger[node] as boolean)));
+      const position = 2 * node + Number(!this.isGoal[node] && (wasPending || this.isTrigger[node]!));
       if (parents[position] !== UNREACHED) return;
       parents[position] = parent;
       this.arrivalEdges[position] = edge;
@@ -133,7 +132,7 @@ export class ViolationSearch<S, M extends Envelope, E> {
   private toMoves(start: number, edges: readonly number[]) {
     const { runs } = this;
     return edges.map((edge, index) =>
-      runs.moveOf(index === 0 ? start : runs.targetOf(edges[index - 1] as number), edge),
+      runs.moveOf(index === 0 ? start : runs.targetOf(edges[index - 1]!), edge),
     );
   }
 }

@@ -181,7 +181,7 @@ export class CallLog {
   }
 
   describeCall({ callee, args }: RecordedCall): string {
-    return (this.callees[callee] as Callee).describeCall(args);
+    return this.callees[callee]!.describeCall(args);
   }
 
   /** Repeats a call that another process has recorded, and returns whether it gets the same response. */

@@ -9,7 +9,7 @@ import type { Permutation, Symmetries } from '../system/system.ts';
  */
 export function createSymmetries(names: readonly string[]): Symmetries {
   const rotation = (cycle: readonly string[]): Permutation =>
-    Object.fromEntries(cycle.map((name, index) => [name, cycle[(index + 1) % cycle.length] as string]));
+    Object.fromEntries(cycle.map((name, index) => [name, cycle[(index + 1) % cycle.length]!]));
 
   function rename(value: unknown, permutation: Permutation): unknown {
     if (typeof value === 'string') return getOwn(permutation, value) ?? value;
@@ -30,7 +30,7 @@ export function createSymmetries(names: readonly string[]): Symmetries {
     if (!isSet) return renamed;
     // The renamed list is sorted below. If the original could be unsorted, two different lists would be
     // renamed to the same list, and the checker would confuse different states.
-    if (value.some((part, index) => index > 0 && part < (value[index - 1] as string)))
+    if (value.some((part, index) => index > 0 && part < value[index - 1]!))
       throw new TypeError(
         `${JSON.stringify(value)}: expected a sorted list, since a list of interchangeable names is a set (for a queue, put each name into an object)`,
       );

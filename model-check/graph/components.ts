@@ -30,7 +30,7 @@ export class ComponentFinder {
       path.push({ node, successors: successorsOf(node) });
     };
     const lower = (node: number, candidate: number) => {
-      if (candidate < (lowLinks[node] as number)) lowLinks[node] = candidate;
+      if (candidate < lowLinks[node]!) lowLinks[node] = candidate;
     };
 
     for (const root of nodes) {
@@ -40,12 +40,12 @@ export class ComponentFinder {
         const successor = successors.pop();
         if (successor !== undefined) {
           if (order[successor] === UNVISITED) enter(successor);
-          else if (order[successor] !== IGNORED) lower(node, order[successor] as number);
+          else if (order[successor] !== IGNORED) lower(node, order[successor]!);
           continue;
         }
         path.pop();
         if (lowLinks[node] !== order[node]) {
-          lower((path.at(-1) as typeof top).node, lowLinks[node] as number);
+          lower((path.at(-1) as typeof top).node, lowLinks[node]!);
           continue;
         }
         const members = unfinished.splice(unfinished.lastIndexOf(node));

@@ -77,8 +77,8 @@ export class Exploration<S, M extends Envelope, E> {
   findRun(matches: (from: GlobalState, to: GlobalState) => boolean): Edge<S, M, E>[] | undefined {
     let stateId = 0;
     for (const edges of this) {
-      const state = this.states[stateId] as GlobalState;
-      const lastEdge = edges.find(({ to }) => matches(state, this.states[to] as GlobalState));
+      const state = this.states[stateId]!;
+      const lastEdge = edges.find(({ to }) => matches(state, this.states[to]!));
       if (lastEdge) return [...this.pathTo(stateId), lastEdge];
       stateId += 1;
     }
@@ -87,7 +87,7 @@ export class Exploration<S, M extends Envelope, E> {
 
   /** Returns the outgoing edges of a state, and records the successors that are new. */
   private expand(from: number): readonly Edge<S, M, E>[] {
-    const state = this.states[from] as GlobalState;
+    const state = this.states[from]!;
     if (this.isTerminal(state)) return [];
     // A move is an enabled step together with the state that it leads to.
     const edges = this.graph.moves(state).map(({ steps, next }) => ({ steps, to: this.intern(next) }));

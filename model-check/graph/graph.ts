@@ -117,15 +117,9 @@ export class Graph<S, M extends Envelope, E> {
     const { links } = this;
     const { length: actorCount } = this.system.actors;
     const applyTransition = (state: GlobalState, transition: number) => {
-      const next = state.with(
-        actorByTransition.data[transition] as number,
-        nextLocalByTransition.data[transition] as number,
-      );
+      const next = state.with(actorByTransition.data[transition]!, nextLocalByTransition.data[transition]!);
       links.forEach((link, linkIndex) => {
-        next[actorCount + linkIndex] = link.afterTransition(
-          state[actorCount + linkIndex] as number,
-          transition,
-        );
+        next[actorCount + linkIndex] = link.afterTransition(state[actorCount + linkIndex]!, transition);
       });
       return next;
     };
@@ -156,10 +150,10 @@ export class Graph<S, M extends Envelope, E> {
     const fields = this.fieldsReadBy(fact);
     const views = new Interner<unknown>();
     const viewIdOf = memoize((index, localId) =>
-      views.id(view(this.localOf(fields[index] as number, localId), of[index] as string)),
+      views.id(view(this.localOf(fields[index]!, localId), of[index]!)),
     );
     const combineViews = memoize((...viewIds) => transform(combine(viewIds.map((id) => views.values[id]))));
-    return (state) => combineViews(...fields.map((field, index) => viewIdOf(index, state[field] as number)));
+    return (state) => combineViews(...fields.map((field, index) => viewIdOf(index, state[field]!)));
   }
 
   /** Returns a function that tests whether a state satisfies a predicate. */
@@ -222,7 +216,7 @@ export function memoize<T>(compute: (...args: number[]) => T): (...args: readonl
     key ??= new Int32Array(Math.max(1, args.length));
     keys ??= new TupleInterner(key.length);
     if (Math.max(1, args.length) !== key.length) throw new RangeError(`expected ${key.length} arguments`);
-    for (let index = 0; index < args.length; index++) key[index] = args[index] as number;
+    for (let index = 0; index < args.length; index++) key[index] = args[index]!;
     const id = keys.id(key);
     if (!results.has(id)) results.set(id, compute(...args));
     return results.get(id) as T;

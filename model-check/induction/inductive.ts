@@ -206,7 +206,7 @@ class InductionSearch<S, M extends Envelope, E> {
     id: number,
   ): void {
     const { graph } = this;
-    const domain = this.domains[field] as Set<number>;
+    const domain = this.domains[field]!;
     // The field of the crash count has no name.
     const name = graph.names[field];
     if (name === undefined || domain.has(id)) return;
@@ -231,7 +231,7 @@ class InductionSearch<S, M extends Envelope, E> {
     if (!violation) return;
     const crashesName = state.at(-1) === 0 ? [] : [CRASHES];
     const locals = [...this.graph.names, ...crashesName].map(
-      (name, field) => [name, this.graph.localOf(field, state[field] as number)] as const,
+      (name, field) => [name, this.graph.localOf(field, state[field]!)] as const,
     );
     const messageCount = locals.reduce((sum, [, { sent }]) => sum + sent.length, 0);
     if (messageCount >= this.fewestMessages[kind]) return;
@@ -262,7 +262,7 @@ class InductionSearch<S, M extends Envelope, E> {
       () => new Set(locals.map((local) => this.graph.internLocal(field, local))),
     );
     // This also rejects an empty list, with which there would be no states and everything would hold.
-    if (this.graph.initials.some((initial) => !ids.has(initial[field] as number)))
+    if (this.graph.initials.some((initial) => !ids.has(initial[field]!)))
       throw new SystemError(`the local states given for ${name} must include its initial state`);
     return ids;
   }

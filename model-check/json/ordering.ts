@@ -20,7 +20,7 @@ export function compareCanonical(first: unknown, second: unknown, end = ''): num
   if (keys) {
     let order = 0;
     for (let index = 0; order === 0 && index < keys.length; index++) {
-      const key = keys[index] as string;
+      const key = keys[index]!;
       order = compareCanonical(first[key], second[key], index === keys.length - 1 ? '}' : ',');
     }
     return order;

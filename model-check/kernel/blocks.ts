@@ -158,7 +158,7 @@ export class Blocks {
   /** Copies the published settings into this thread's instance, and divides the memory accordingly. */
   loadSettings(): void {
     SETTING_NAMES.forEach((name, index) => {
-      this.exports[name].value = this.words[this.settingsOffset + index] as number;
+      this.exports[name].value = this.words[this.settingsOffset + index]!;
     });
     this.layOut();
   }
@@ -190,7 +190,7 @@ export class Blocks {
 
   /** Reads a word of a block's header. */
   get(block: number, word: HeaderWord): number {
-    return this.words[this.regionOffset(block) + HeaderWord[word]] as number;
+    return this.words[this.regionOffset(block) + HeaderWord[word]]!;
   }
 
   /** Writes a word of a block's header. */
@@ -203,10 +203,10 @@ export class Blocks {
     const { words } = this;
     const offset = this.get(block, 'deferred') / 4 + 4 * index;
     return {
-      stateIndex: words[offset] as number,
-      successorsBefore: words[offset + 1] as number,
-      transitionsBefore: words[offset + 2] as number,
-      deadEndsBefore: words[offset + 3] as number,
+      stateIndex: words[offset]!,
+      successorsBefore: words[offset + 1]!,
+      transitionsBefore: words[offset + 2]!,
+      deadEndsBefore: words[offset + 3]!,
     };
   }
 
@@ -246,7 +246,7 @@ export class Blocks {
   countNewStates(block: number): number {
     let sum = 0;
     for (let owner = 0; owner < this.threads; owner++)
-      sum += (this.words[this.newCountOffset(block, owner)] as number) - 1;
+      sum += this.words[this.newCountOffset(block, owner)]! - 1;
     return sum;
   }
 

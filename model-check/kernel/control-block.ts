@@ -165,7 +165,7 @@ export class ControlBlock {
 
   /** Reports a worker's error to the main thread, which ends the search. */
   fail(worker: number, message: string): void {
-    const buffer = this.errors[worker] as Int32Array;
+    const buffer = this.errors[worker]!;
     const text = message.slice(0, buffer.length - 1);
     buffer[0] = text.length;
     for (let index = 0; index < text.length; index++) buffer[index + 1] = text.charCodeAt(index);
@@ -174,8 +174,8 @@ export class ControlBlock {
   }
 
   private describeFailure(): string {
-    const buffer = this.errors[this.get('failed') - 1] as Int32Array;
-    return `a worker thread failed: ${String.fromCharCode(...buffer.subarray(1, 1 + (buffer[0] as number)))}`;
+    const buffer = this.errors[this.get('failed') - 1]!;
+    return `a worker thread failed: ${String.fromCharCode(...buffer.subarray(1, 1 + buffer[0]!))}`;
   }
 
   private wakeMainThread(): void {

@@ -55,7 +55,7 @@ export class ImageTables {
     const { order, actors, origins } = group;
     // `origins[symmetry][0]` is the actor that a symmetry moves to the first field. Each of these actors is
     // moved there by the same number of symmetries, which bounds the length of a row.
-    const firstActors = [...new Set(origins.map((originFields) => originFields[0] as number))];
+    const firstActors = [...new Set(origins.map((originFields) => originFields[0]!))];
     const width = ROW_HEADER_WORDS + order / firstActors.length;
     this.words = space.words;
     this.group = group;
@@ -78,7 +78,7 @@ export class ImageTables {
     exports.leastImageCount.value = firstActors.length;
     exports.leastImageSize.value = 4 * width;
     exports.origins.value = space.store(
-      upTo(actors).flatMap((actor) => origins.map((originFields) => 4 * (originFields[actor] as number))),
+      upTo(actors).flatMap((actor) => origins.map((originFields) => 4 * originFields[actor]!)),
     );
     exports.orbitScratch.value = space.allocateScratch(exports.localsSize.value / 4 + order);
     group.onNewImage = (actor, local) => this.changed[actor]?.add(local);
@@ -88,7 +88,7 @@ export class ImageTables {
   update(): void {
     const { words, group } = this;
     this.changed.forEach((locals, actor) => {
-      const rows = this.rows[actor] as GrowingArray;
+      const rows = this.rows[actor]!;
       const leastImages = this.leastImages.find((candidate) => candidate.actor === actor);
       for (let local = rows.length; local < this.countValues(actor); local++) locals.add(local);
       for (const local of locals) {
@@ -107,7 +107,7 @@ export class ImageTables {
     const { words } = this;
     // An image that is not computed yet is 0, and so makes the least image "not computed" too.
     let least = Infinity;
-    for (const symmetry of symmetries) least = Math.min(least, words[row + symmetry] as number);
+    for (const symmetry of symmetries) least = Math.min(least, words[row + symmetry]!);
     const header = rows.rowOffset(local);
     let count = 0;
     for (const symmetry of symmetries)

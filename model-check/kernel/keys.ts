@@ -48,19 +48,18 @@ class KeyTable {
   update(valueCount: number): void {
     const { keys, filledRows } = this;
     for (let keyIndex = 0; keyIndex < keys.length; keyIndex++) {
-      for (let value = filledRows[keyIndex] as number; value < valueCount; value++)
-        this.storeKey(keyIndex, value);
+      for (let value = filledRows[keyIndex]!; value < valueCount; value++) this.storeKey(keyIndex, value);
       filledRows[keyIndex] = valueCount;
     }
   }
 
   get(keyIndex: number, value: number): number {
-    return this.space.words[this.rows.rowOffset(value) + keyIndex] as number;
+    return this.space.words[this.rows.rowOffset(value) + keyIndex]!;
   }
 
   /** Computes one key of one value, and stores it in the table. */
   storeKey(keyIndex: number, value: number): void {
-    this.space.words[this.rows.rowOffset(value) + keyIndex] = (this.keys[keyIndex] as LookUpKey).view(value);
+    this.space.words[this.rows.rowOffset(value) + keyIndex] = this.keys[keyIndex]!.view(value);
   }
 }
 
@@ -86,7 +85,7 @@ export class KeyTables {
 
   /** Adds a key. Call `layOut` and `update` before the key is used. */
   add(key: LookUpKey): StoredKey {
-    const table = this.tables[key.field] as KeyTable;
+    const table = this.tables[key.field]!;
     return { field: key.field, table, keyIndex: table.add(key) };
   }
 
@@ -134,7 +133,7 @@ export class KeyTables {
 
 /** Returns the value that the kernel has stored for a key in the unpacked state `locals`. */
 export function readKey({ field, table, keyIndex }: StoredKey, locals: Int32Array): number {
-  return table.get(keyIndex, locals[field] as number);
+  return table.get(keyIndex, locals[field]!);
 }
 
 /**
@@ -142,5 +141,5 @@ export function readKey({ field, table, keyIndex }: StoredKey, locals: Int32Arra
  * learns that a value offers no steps, or ignores more messages.
  */
 export function refreshKey({ field, table, keyIndex }: StoredKey, locals: Int32Array): void {
-  table.storeKey(keyIndex, locals[field] as number);
+  table.storeKey(keyIndex, locals[field]!);
 }

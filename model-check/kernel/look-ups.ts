@@ -59,14 +59,13 @@ export interface LookUp {
 export function createSourceLookUp(search: SearchTables, source: StepSource): LookUp {
   const { actor, sender, outboxes, ignored, lists, element, isInternal } = source;
   return {
-    guard: { field: sender, view: (value) => outboxes.data[value] as number },
+    guard: { field: sender, view: (value) => outboxes.data[value]! },
     actor,
     otherInputs: [],
     sleepElement: element,
     isInternal,
     ignored: ignored && { field: actor, view: (value) => ignored.get(value) },
-    steps: (locals) =>
-      readStepList(search, lists.get(locals[actor] as number, findPendingOutbox(source, locals))),
+    steps: (locals) => readStepList(search, lists.get(locals[actor]!, findPendingOutbox(source, locals))),
   };
 }
 
@@ -125,6 +124,6 @@ function readStepList({ lists: { data } }: SearchTables, list: number): number[]
   // The search's tables return -1 for a list that has not been computed.
   if (list < 0) throw new Error('internal error: the steps of an expanded state are missing from the tables');
   const steps: number[][] = [];
-  for (let index = 0; index < (data[list] as number); index++) steps.push([data[list + 1 + index] as number]);
+  for (let index = 0; index < data[list]!; index++) steps.push([data[list + 1 + index]!]);
   return steps;
 }

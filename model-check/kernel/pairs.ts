@@ -53,11 +53,10 @@ export class KernelPairTable {
   get(row: number, column: number): number {
     const { words } = this.space;
     if (row === 0) return 0;
-    if (this.seed === 0)
-      return this.isInGrid(row, column) ? (words[this.cellOffset(row, column)] as number) : UNKNOWN;
+    if (this.seed === 0) return this.isInGrid(row, column) ? words[this.cellOffset(row, column)]! : UNKNOWN;
     for (let choice = 0; choice < 2; choice++) {
       const offset = this.slotOffset(row, column, choice);
-      if (words[offset] === row && words[offset + 1] === column) return (words[offset + 2] as number) - 1;
+      if (words[offset] === row && words[offset + 1] === column) return words[offset + 2]! - 1;
     }
     return UNKNOWN;
   }
@@ -109,9 +108,9 @@ export class KernelPairTable {
     const { words } = this.space;
     const firstSlot = this.slotOffset(row, column, 0);
     const offset = firstSlot === evictedFrom ? this.slotOffset(row, column, 1) : firstSlot;
-    const oldRow = words[offset] as number;
-    const oldColumn = words[offset + 1] as number;
-    const oldValue = (words[offset + 2] as number) - 1;
+    const oldRow = words[offset]!;
+    const oldColumn = words[offset + 1]!;
+    const oldValue = words[offset + 2]! - 1;
     words[offset] = row;
     words[offset + 1] = column;
     words[offset + 2] = value + 1;
@@ -128,16 +127,11 @@ export class KernelPairTable {
       // Skip row 0 and the last row, which hold no entries.
       for (let cell = 1 << shift; cell < lastRow << shift; cell++)
         if (words[cellsOffset + cell] !== UNKNOWN)
-          entries.push(cell >> shift, cell & lastColumn, words[cellsOffset + cell] as number);
+          entries.push(cell >> shift, cell & lastColumn, words[cellsOffset + cell]!);
     } else {
       const end = cellsOffset + (SLOT_WORDS << (32 - shift));
       for (let offset = cellsOffset; offset < end; offset += SLOT_WORDS)
-        if (words[offset] !== 0)
-          entries.push(
-            words[offset] as number,
-            words[offset + 1] as number,
-            (words[offset + 2] as number) - 1,
-          );
+        if (words[offset] !== 0) entries.push(words[offset]!, words[offset + 1]!, words[offset + 2]! - 1);
     }
     return entries;
   }
@@ -158,9 +152,9 @@ export class KernelPairTable {
 
   private tryInsertAll(entries: Entries): boolean {
     for (let offset = 0; offset < entries.length; offset += SLOT_WORDS) {
-      const row = entries[offset] as number;
-      const column = entries[offset + 1] as number;
-      const leftOver = this.tryInsert(row, column, entries[offset + 2] as number);
+      const row = entries[offset]!;
+      const column = entries[offset + 1]!;
+      const leftOver = this.tryInsert(row, column, entries[offset + 2]!);
       if (leftOver) return false;
     }
     return true;
@@ -217,7 +211,7 @@ function indexBits(entries: Entries, part: 0 | 1): number {
   // Even an empty grid gets two bits.
   let maxIndex = 2;
   for (let offset = part; offset < entries.length; offset += SLOT_WORDS)
-    maxIndex = Math.max(maxIndex, entries[offset] as number);
+    maxIndex = Math.max(maxIndex, entries[offset]!);
   // Adding 1 leaves room for the last row or column, which stays empty.
   return 32 - Math.clz32(1 + maxIndex);
 }

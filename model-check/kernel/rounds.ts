@@ -304,6 +304,6 @@ export class Rounds {
     listener.onNewStates(pendingResults.records);
     for (const checks of pendingResults.checks)
       for (let offset = 0; offset < checks.length; offset += recordWords)
-        listener.onCheckDue(checks[offset + recordWords - 1] as number, checks, offset);
+        listener.onCheckDue(checks[offset + recordWords - 1]!, checks, offset);
   }
 }

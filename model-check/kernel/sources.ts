@@ -108,9 +108,8 @@ export class SourceTables {
 
     let row = firstRow(chain, locals);
     for (let index = 0; index < stages.length && row !== 0; index++) {
-      const stage = stages[index] as Stage;
-      const column =
-        typeof stage.key === 'number' ? (locals[stage.key] as number) : readKey(stage.key, locals);
+      const stage = stages[index]!;
+      const column = typeof stage.key === 'number' ? locals[stage.key]! : readKey(stage.key, locals);
       let next = stage.table.get(row, column);
       if (next === UNKNOWN) {
         // Ids start at 1, because row 0 means that there are no steps. The last stage stores the address of

@@ -51,8 +51,7 @@ export class TableAllocator {
   /** Stores an array of words, and returns its address. */
   store(numbers: ArrayLike<number>): number {
     const offset = this.allocate(numbers.length);
-    for (let index = 0; index < numbers.length; index++)
-      this.words[offset + index] = numbers[index] as number;
+    for (let index = 0; index < numbers.length; index++) this.words[offset + index] = numbers[index]!;
     return 4 * offset;
   }
 
@@ -88,7 +87,7 @@ export class TableAllocator {
   /** Appends to each copy the elements that its original has gained. */
   updateCopies(): void {
     this.copies.forEach((copy, { data, length }) => {
-      while (copy.length < length) copy.push(data[copy.length] as number);
+      while (copy.length < length) copy.push(data[copy.length]!);
     });
   }
 

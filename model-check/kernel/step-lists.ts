@@ -55,8 +55,8 @@ export class StepLists {
   /** Copies the entries that the observers' tables have gained since the last update. */
   update(): void {
     this.search.observers.forEach(({ entries, sweeps }, observer) => {
-      copyNewEntries(entries, this.observerTables[observer] as KernelPairTable);
-      if (sweeps) copyNewEntries(sweeps, this.sweepTables[observer] as KernelPairTable);
+      copyNewEntries(entries, this.observerTables[observer]!);
+      if (sweeps) copyNewEntries(sweeps, this.sweepTables[observer]!);
     });
   }
 
@@ -74,13 +74,13 @@ export class StepLists {
     let usesFastPath = !hasRivals;
     const { encodedSteps, search } = this;
     for (const transitions of lookUp.steps(locals)) {
-      const first = transitions[0] as number;
+      const first = transitions[0]!;
       // Many lists have the same step of a single actor. Only such steps have an element in the sleep sets.
       while (encodedSteps.length <= first) encodedSteps.push(undefined);
       const step = encodedSteps[first] ?? this.encodeStep(transitions, locals, lookUp.isCrash === true);
       if (lookUp.sleepElement) encodedSteps[first] = step;
       if (step.length === 0) continue;
-      for (let index = 0; index < step.length; index++) list.push(step[index] as number);
+      for (let index = 0; index < step.length; index++) list.push(step[index]!);
       list[0] += 1;
       for (const id of transitions) usesFastPath &&= search.observedFields[id]?.length === 0;
     }
@@ -99,22 +99,15 @@ export class StepLists {
     if (isLoop && effects.length === 0) return [];
     // Only crashes and actions have several transitions. They use neither sleep sets nor rivals, which is
     // all that the transition is needed for.
-    const first = transitions[0] as number;
+    const first = transitions[0]!;
     // The id of the set of clauses and coverage goals to evaluate after the step. The empty set has id 0.
     let dueChecks = 0;
-    for (const id of transitions) dueChecks = mergeChecks(dueChecks, checksAfter.data[id] as number);
+    for (const id of transitions) dueChecks = mergeChecks(dueChecks, checksAfter.data[id]!);
     const effectsStart = this.space.store(effects);
     const effectsEnd = effectsStart + 4 * effects.length;
     // The first member is the bit set of the sources that may stay in the sleep set after this step.
-    const step = [
-      ~(reenabled.data[first] as number),
-      dueChecks,
-      first,
-      Number(isLoop),
-      effectsStart,
-      effectsEnd,
-    ];
-    for (let word = 0; word < this.flips.length; word++) step.push(this.flips[word] as number);
+    const step = [~reenabled.data[first]!, dueChecks, first, Number(isLoop), effectsStart, effectsEnd];
+    for (let word = 0; word < this.flips.length; word++) step.push(this.flips[word]!);
     return step;
   }
 
@@ -123,14 +116,14 @@ export class StepLists {
     const { layout, actorByTransition, nextLocalByTransition, crashField } = this.search;
     const flips = this.flips.fill(0);
     const changeField = (field: number, value: number) =>
-      layout.flip(field, (locals[field] as number) ^ value, flips, 0);
+      layout.flip(field, locals[field]! ^ value, flips, 0);
     // A group of actors that crash together may name an actor twice. Flipping its bits twice would undo the
     // change, so skip repeated transitions.
     transitions.forEach((id, index) => {
       if (transitions.indexOf(id) === index)
-        changeField(actorByTransition.data[id] as number, nextLocalByTransition.data[id] as number);
+        changeField(actorByTransition.data[id]!, nextLocalByTransition.data[id]!);
     });
-    if (isCrash) changeField(crashField, (locals[crashField] as number) + 1);
+    if (isCrash) changeField(crashField, locals[crashField]! + 1);
     return flips.some((word) => word !== 0);
   }
 
@@ -145,13 +138,13 @@ export class StepLists {
       const field = crashField - observers.length + observerIndex;
       for (const id of transitions) {
         if (!observedFields[id]?.includes(field)) continue;
-        const label = labelIds.data[id] as number;
-        const { address } = this.observerTables[observerIndex] as KernelPairTable;
+        const label = labelIds.data[id]!;
+        const { address } = this.observerTables[observerIndex]!;
         if (label !== 0) effects.push(field, label, address, /* labels */ 0);
         if (recipient === undefined || !recipientStates) continue;
         // A sweep needs the recipient's state after the step. Unless the recipient takes the step, the kernel finds
         // that state from the recipient's field.
-        const sweeps = (this.sweepTables[observerIndex] as KernelPairTable).address;
+        const sweeps = this.sweepTables[observerIndex]!.address;
         if (actorByTransition.data[id] === recipient)
           effects.push(field, recipientStates.get(nextLocalByTransition.get(id)) + 1, sweeps, /* labels */ 0);
         else effects.push(field, recipient, sweeps, this.space.handleOfCopy(recipientStates));

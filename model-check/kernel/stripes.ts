@@ -123,8 +123,7 @@ export class Stripes implements SegmentStore {
     // The offset of the descriptor of the segment with the most slots.
     let largest = 0;
     for (let offset = 0; offset < descriptors.length; offset += DESCRIPTOR_WORDS)
-      if ((descriptors[offset + SLOTS_WORD] as number) > (descriptors[largest + SLOTS_WORD] as number))
-        largest = offset;
+      if (descriptors[offset + SLOTS_WORD]! > descriptors[largest + SLOTS_WORD]!) largest = offset;
     const { shape } = this.segment(largest / DESCRIPTOR_WORDS);
     return (
       shape.withCapacity(shape.capacity + 1 + extraStates).slots * shape.entryBytes + MARGIN_BYTES <=

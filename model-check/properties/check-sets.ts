@@ -3,7 +3,6 @@
 import type { IntArray } from '../containers/int-array.ts';
 import { IntSetInterner } from '../containers/number-sets.ts';
 import { PairTable } from '../containers/pair-table.ts';
-import type { ViewIds } from '../tables/view.ts';
 import type { PredicateGroup, Projection } from './facts.ts';
 import { ResultCache } from './result-cache.ts';
 
@@ -56,7 +55,7 @@ export class CheckSets {
   }
 
   get(id: number): CheckSet {
-    return this.sets[id] as CheckSet;
+    return this.sets[id]!;
   }
 
   /**
@@ -69,13 +68,13 @@ export class CheckSets {
     // The id of the set of changed projections, which starts as the empty set.
     let changeId = 0;
     for (let projectionIndex = 0; projectionIndex < this.projections.length; projectionIndex++) {
-      const { fields, views } = this.projections[projectionIndex] as Projection;
+      const { fields, views } = this.projections[projectionIndex]!;
       for (let index = 0; index < fields.length; index++) {
         // `data` maps the id of a local state to the id of its view.
-        const { data } = (views[index] as ViewIds).ids;
+        const { data } = views[index]!.ids;
         if (
           (fields[index] === field && data[from] !== data[to]) ||
-          otherChangedFields.includes(fields[index] as number)
+          otherChangedFields.includes(fields[index]!)
         )
           changeId = this.changedProjectionSets.with(changeId, projectionIndex);
       }
@@ -104,10 +103,7 @@ export class CheckSets {
     const viewsByField = new Map<number, IntArray[]>();
     for (const projection of projections)
       projection.fields.forEach((field, index) => {
-        viewsByField.set(field, [
-          ...(viewsByField.get(field) ?? []),
-          (projection.views[index] as ViewIds).ids,
-        ]);
+        viewsByField.set(field, [...(viewsByField.get(field) ?? []), projection.views[index]!.ids]);
       });
     this.idsByKey.set(key, this.count);
     return (

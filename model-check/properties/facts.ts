@@ -131,7 +131,7 @@ export function createPredicateGroup(
 export function project(projection: Projection, locals: Int32Array): void {
   const { fields, views, scratch } = projection;
   for (let index = 0; index < fields.length; index++) {
-    scratch[index] = (views[index] as ViewIds).ids.data[locals[fields[index] as number] as number] as number;
+    scratch[index] = views[index]!.ids.data[locals[fields[index]!]!]!;
   }
   projection.currentId = projection.tuples.id(scratch);
   projection.version += 1;
@@ -146,7 +146,7 @@ export function computeFactValue(table: FactTable): unknown {
   if (table.lastVersion === projection.version) return table.lastValue;
   const views: unknown[] = [...projection.views];
   for (let index = 0; index < views.length; index++)
-    views[index] = (projection.views[index] as ViewIds).interner.values[projection.scratch[index] as number];
+    views[index] = projection.views[index]!.interner.values[projection.scratch[index]!];
   table.lastValue = combine(views);
   table.lastVersion = projection.version;
   return table.lastValue;
@@ -156,7 +156,7 @@ export function computeFactValue(table: FactTable): unknown {
 export function internFactValue(table: FactTable): number {
   const { projection, valueIds } = table;
   while (valueIds.length <= projection.currentId) valueIds.push(-1);
-  let valueId = valueIds.data[projection.currentId] as number;
+  let valueId = valueIds.data[projection.currentId]!;
   if (valueId === -1) {
     valueId = internNewFactValue(table);
     valueIds.data[projection.currentId] = valueId;
@@ -176,8 +176,7 @@ function internNewFactValue(table: FactTable): number {
  * images. Returns true if the combination was not marked yet.
  */
 export function markViewsCompared({ facts, comparedViews, scratch: views }: PredicateGroup): boolean {
-  for (let index = 0; index < facts.length; index++)
-    views[index] = (facts[index] as FactTable).projection.currentId;
+  for (let index = 0; index < facts.length; index++) views[index] = facts[index]!.projection.currentId;
   const sizeBefore = comparedViews.size;
   // The interner gives a new tuple the next id, which equals its former size.
   return comparedViews.id(views) === sizeBefore;
@@ -189,7 +188,7 @@ export function findResultSet(group: PredicateGroup, resultSets: ResultSets): nu
   if (!projection) return findResultsByValues(group, resultSets);
 
   while (resultsByView.length <= projection.currentId) resultsByView.push(-1);
-  let resultSetId = resultsByView.data[projection.currentId] as number;
+  let resultSetId = resultsByView.data[projection.currentId]!;
   if (resultSetId === -1) {
     // All facts share one projection, so the joint view alone determines the result. Caching by the facts'
     // values as well, as `findResultsByValues` does, would save some calls of the predicates. But the values
@@ -209,19 +208,18 @@ const hasInternedValue = ({ valueIds, projection: { currentId } }: FactTable) =>
 /** Returns the id of a group's result set, cached by the values of the group's facts. */
 function findResultsByValues(group: PredicateGroup, resultSets: ResultSets): number {
   const { facts, scratch, tuples, resultsByValues } = group;
-  for (let index = 0; index < facts.length; index++)
-    scratch[index] = internFactValue(facts[index] as FactTable);
+  for (let index = 0; index < facts.length; index++) scratch[index] = internFactValue(facts[index]!);
   const tupleId = tuples.id(scratch);
   // Ids are consecutive, so this holds exactly for a new tuple.
   if (tupleId === resultsByValues.length) {
     resultsByValues.push(evaluatePredicates(group, listValues(group), resultSets));
   }
-  return resultsByValues.data[tupleId] as number;
+  return resultsByValues.data[tupleId]!;
 }
 
 /** Returns the values whose ids are in the group's `scratch`. */
 const listValues = ({ facts, scratch }: PredicateGroup) =>
-  facts.map((fact, index) => fact.values.values[scratch[index] as number]);
+  facts.map((fact, index) => fact.values.values[scratch[index]!]);
 
 /** Evaluates a group's predicates on the values of its facts, and returns the id of the result set. */
 function evaluatePredicates(

@@ -58,9 +58,9 @@ export class ResultCache {
     const width = key.length;
     let hash = 0;
     for (let fieldIndex = 0; fieldIndex < width; fieldIndex++) {
-      const local = locals[fields[fieldIndex] as number] as number;
-      const { data, length } = combinedViewIds[fieldIndex] as IntArray;
-      const viewId = local < length ? (data[local] as number) : this.extendCombinedViews(fieldIndex, local);
+      const local = locals[fields[fieldIndex]!]!;
+      const { data, length } = combinedViewIds[fieldIndex]!;
+      const viewId = local < length ? data[local]! : this.extendCombinedViews(fieldIndex, local);
       key[fieldIndex] = viewId;
       // The multiplier is a mixing constant from MurmurHash3.
       hash = Math.imul(hash ^ viewId, 0x85ebca6b);
@@ -71,14 +71,14 @@ export class ResultCache {
     this.entryOffset = entryOffset;
     for (let fieldIndex = 0; fieldIndex < width; fieldIndex++)
       if (entries[entryOffset + fieldIndex] !== key[fieldIndex]) return -1;
-    return entries[entryOffset + width] as number;
+    return entries[entryOffset + width]!;
   }
 
   /** Stores the result set id for the key on which the last call of `find` missed. */
   store(resultSetId: number): void {
     const { key, entries, entryOffset } = this;
     for (let fieldIndex = 0; fieldIndex < key.length; fieldIndex++)
-      entries[entryOffset + fieldIndex] = key[fieldIndex] as number;
+      entries[entryOffset + fieldIndex] = key[fieldIndex]!;
     entries[entryOffset + key.length] = resultSetId;
 
     // After twice as many misses as there are entries, start again with an empty cache of twice the size.
@@ -95,7 +95,7 @@ export class ResultCache {
    */
   listCombinedViews(countLocals: (field: number) => number): readonly (readonly [number, IntArray])[] {
     return this.combinedViewIds.map((viewIds, fieldIndex) => {
-      const field = this.fields[fieldIndex] as number;
+      const field = this.fields[fieldIndex]!;
       this.extendCombinedViews(fieldIndex, countLocals(field) - 1);
       return [field, viewIds];
     });
@@ -110,14 +110,14 @@ export class ResultCache {
    * view id.
    */
   private extendCombinedViews(fieldIndex: number, lastLocal: number): number {
-    const viewIds = this.combinedViewIds[fieldIndex] as IntArray;
-    const interner = this.interners[fieldIndex] as TupleInterner;
-    const views = this.views[fieldIndex] as readonly IntArray[];
+    const viewIds = this.combinedViewIds[fieldIndex]!;
+    const interner = this.interners[fieldIndex]!;
+    const views = this.views[fieldIndex]!;
     while (viewIds.length <= lastLocal) {
       for (let viewIndex = 0; viewIndex < views.length; viewIndex++)
-        this.tuple[viewIndex] = (views[viewIndex] as IntArray).data[viewIds.length] as number;
+        this.tuple[viewIndex] = views[viewIndex]!.data[viewIds.length]!;
       viewIds.push(interner.id(this.tuple));
     }
-    return viewIds.data[lastLocal] as number;
+    return viewIds.data[lastLocal]!;
   }
 }

@@ -35,7 +35,7 @@ export class ResultSets {
   private readonly unions = new PairTable();
 
   get(id: number): readonly PredicateResult[] {
-    this.lists[id] ??= this.membersOf(id).map((index) => this.results[index] as PredicateResult);
+    this.lists[id] ??= this.membersOf(id).map((index) => this.results[index]!);
     return this.lists[id];
   }
 
@@ -61,6 +61,6 @@ export class ResultSets {
   }
 
   private membersOf(id: number): readonly number[] {
-    return this.sets.members[id] as readonly number[];
+    return this.sets.members[id]!;
   }
 }

@@ -39,7 +39,7 @@ export class Tally {
       const valueId = internFactValue(this.table);
       this.onNewViews?.(valueId, locals);
     }
-    this.stateCounts[currentId] = (this.stateCounts[currentId] as number) + weight;
+    this.stateCounts[currentId] = this.stateCounts[currentId]! + weight;
     this.depths[currentId] = depth;
   }
 
@@ -60,11 +60,7 @@ export class Tally {
     const { table } = this;
     this.stateCounts.forEach((states, jointViewId) => {
       if (states > 0)
-        visit(
-          table.values.values[table.valueIds.data[jointViewId] as number],
-          states,
-          this.depths[jointViewId] as number,
-        );
+        visit(table.values.values[table.valueIds.data[jointViewId]!], states, this.depths[jointViewId]!);
     });
   }
 }

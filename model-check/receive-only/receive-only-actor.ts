@@ -182,9 +182,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   distanceToMatchingStep(testIndex: number, closure: Closure, mayCrash: boolean): number {
     const matches = this.matchingSteps[testIndex];
     if (!matches) return -1;
-    const distanceByState = new Map(
-      closure.states.map((state, index) => [state, closure.distances[index] as number]),
-    );
+    const distanceByState = new Map(closure.states.map((state, index) => [state, closure.distances[index]!]));
     const isEnabled = ({ state, event }: MatchingStep) =>
       distanceByState.has(state) &&
       (event === CRASH_EVENT ? mayCrash : event === INTERNAL_EVENT || closure.receiveEvents.has(event));
@@ -221,13 +219,13 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
     distances[initial] = 0;
 
     for (let index = 0; index < states.length; index++) {
-      const state = states[index] as number;
+      const state = states[index]!;
       if (states.length > MAX_CLOSURE_STATES)
         throw new TooLargeToDerive(
           this.name,
           `it can reach more than ${MAX_CLOSURE_STATES} local states on its own`,
         );
-      if ((distances[state] as number) > MAX_CLOSURE_STEPS)
+      if (distances[state]! > MAX_CLOSURE_STEPS)
         throw new TooLargeToDerive(
           this.name,
           `it still reaches new local states after ${MAX_CLOSURE_STEPS} steps`,
@@ -236,7 +234,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
         const next = this.computeNextState(state, event, isInternal);
         if (visitedBy[next] === searchId) return;
         visitedBy[next] = searchId;
-        distances[next] = (distances[state] as number) + 1;
+        distances[next] = distances[state]! + 1;
         states.push(next);
       };
       for (const event of this.internalEventsOf(state)) visit(event, /* isInternal */ true);
@@ -244,12 +242,12 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
     }
 
     if (this.crashEvents.length > 0) for (const state of states) this.checkRestart(state, initial, searchId);
-    const closureDistances = states.map((state) => distances[state] as number);
+    const closureDistances = states.map((state) => distances[state]!);
     return {
       states,
       distances: closureDistances,
       receiveEvents: receiveEventIds,
-      maxDistance: closureDistances[closureDistances.length - 1] as number,
+      maxDistance: closureDistances[closureDistances.length - 1]!,
       areCrashesRecorded: false,
     };
   }
@@ -260,10 +258,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
    */
   private checkRestart(state: number, initial: number, searchId: number): void {
     const restarted = this.restartStateOf(state);
-    if (
-      this.visitedBy[restarted] !== searchId ||
-      (this.distances[restarted] as number) > (this.distances[state] as number)
-    )
+    if (this.visitedBy[restarted] !== searchId || this.distances[restarted]! > this.distances[state]!)
       throw new NotReceiveOnly(
         this.name,
         'a crash leads to a local state that is unreachable, or takes more steps to reach, without a crash',
@@ -310,7 +305,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   /** Returns the id of the state after a crash and restart. */
   private restartStateOf(state: number): number {
     while (this.restartStates.length <= state) this.restartStates.push(-1);
-    let restarted = this.restartStates.data[state] as number;
+    let restarted = this.restartStates.data[state]!;
     if (restarted === -1) {
       const { restart } = this.actor;
       if (!restart) throw new SystemError(`${this.name} crashes but has no restart`);

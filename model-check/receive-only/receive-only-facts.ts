@@ -116,9 +116,8 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
     // this actor. Each message has one sender, so the list has no duplicates.
     const messages: M[] = [];
     for (let index = actorNames.length + (crashBudget > 0 ? 1 : 0); index < views.length; index++)
-      for (const message of (views[index] as (readonly M[])[])[actorIndex] as readonly M[])
-        messages.push(message);
-    return (actors[actorIndex] as ReceiveOnlyActor<S, M, E>).closure(messages, this.mayCrash(views));
+      for (const message of (views[index] as (readonly M[])[])[actorIndex]!) messages.push(message);
+    return actors[actorIndex]!.closure(messages, this.mayCrash(views));
   }
 
   /**
@@ -139,9 +138,7 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
     const readActors = this.actorNames.filter((name) => facts.some(({ of }) => of.includes(name)));
     if (readActors.length === 0) return null;
     const factsByActor = readActors.map((name) => facts.filter(({ of }) => of.includes(name)));
-    const viewFacts = readActors.map((name, index) =>
-      this.getReachableViewsFact(name, factsByActor[index] as Fact<S, M>[]),
-    );
+    const viewFacts = readActors.map((name, index) => this.getReachableViewsFact(name, factsByActor[index]!));
     const exploredParts = facts.map((fact) => this.restrictToExploredActors(fact, readActors));
 
     return {
@@ -151,7 +148,7 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
         const viewLists = values.slice(0, viewFacts.length) as ReachableViews[][];
         if (viewLists.reduce((product, { length }) => product * length, 1) > MAX_COMBINATIONS)
           throw new TooLargeToDerive(
-            readActors[0] as string,
+            readActors[0]!,
             `a property reads it with other such actors, in more than ${MAX_COMBINATIONS} combinations`,
           );
         for (const { views, distance } of enumerateCombinations(viewLists)) {
@@ -165,7 +162,7 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
                 const actorIndex = readActors.indexOf(name);
                 if (actorIndex === -1) return exploredViews.shift();
                 const actorViews = views[actorIndex] as readonly unknown[];
-                return actorViews[(factsByActor[actorIndex] as Fact<S, M>[]).indexOf(fact)];
+                return actorViews[factsByActor[actorIndex]!.indexOf(fact)];
               }),
             );
           });
@@ -185,7 +182,7 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
     if (cachedFact) return cachedFact;
 
     const actorIndex = this.actorNames.indexOf(name);
-    const actor = this.actors[actorIndex] as ReceiveOnlyActor<S, M, E>;
+    const actor = this.actors[actorIndex]!;
     const viewTuples = new Interner<readonly unknown[]>();
     const tupleIdByState: number[] = [];
     const tupleIdOf = (state: number) => {
@@ -201,7 +198,7 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
       const distanceByTuple = new Map<number, number>();
       states.forEach((state, index) => {
         const tupleId = tupleIdOf(state);
-        if (!distanceByTuple.has(tupleId)) distanceByTuple.set(tupleId, distances[index] as number);
+        if (!distanceByTuple.has(tupleId)) distanceByTuple.set(tupleId, distances[index]!);
       });
       const sorted = [...distanceByTuple].sort(([a], [b]) => a - b);
       return sorted.map(

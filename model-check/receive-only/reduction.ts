@@ -21,7 +21,6 @@ import type {
   Envelope,
   Explored,
   Fact,
-  LocalStep,
   Permutation,
   Property,
   System,
@@ -159,7 +158,7 @@ function addDerivedActors<S, M extends Envelope, E>(
     },
     sampleSteps: (maxCount) => {
       const steps = [explored, ...receiveOnly].flatMap((source) => source.sampleSteps(maxCount));
-      return spreadIndexes(steps.length, maxCount).map((index) => steps[index] as LocalStep<S, M, E>);
+      return spreadIndexes(steps.length, maxCount).map((index) => steps[index]!);
     },
   };
 }

@@ -17,7 +17,7 @@ export type { ReferenceStep };
 export function initialStateUnvalidated<S, M extends Envelope, E>(
   system: System<S, M, E>,
 ): ReferenceState<S, M> {
-  return initialStatesUnvalidated(system)[0] as ReferenceState<S, M>;
+  return initialStatesUnvalidated(system)[0]!;
 }
 
 /** Returns all initial states, in the order of their declaration. */
@@ -135,7 +135,7 @@ function listCrashes<S, M extends Envelope, E>(
   const singleActorGroups = system.actors.filter(({ restart }) => restart).map(({ name }) => [name]);
   for (const group of system.crashes?.groups ?? singleActorGroups) {
     const actors = group.map((name) => system.actors.find((candidate) => candidate.name === name));
-    const choices = actors[0]?.restartChoices?.(deepCopy(localOf(from, group[0] as string).state));
+    const choices = actors[0]?.restartChoices?.(deepCopy(localOf(from, group[0]!).state));
     // Each actor has its own disk, so any subset of the group may lose its last write.
     const ways = choices
       ? union([], deepCopy(choices)).map((choice) => ({ lostBy: [] as string[], choice }))

@@ -13,8 +13,7 @@ export interface ReferenceStep<S, M, E> {
   readonly next: ReferenceState<S, M>;
 }
 
-export const localOf = <S, M>(state: ReferenceState<S, M>, name: string) =>
-  state.actors[name] as ReferenceActor<S, M>;
+export const localOf = <S, M>(state: ReferenceState<S, M>, name: string) => state.actors[name]!;
 
 /** Returns the local step in which an actor goes to a state and sends messages. */
 export function toLocalStep<S, M extends Envelope, E>(
@@ -72,7 +71,7 @@ export function toStepIfLinksHaveRoom<S, M extends Envelope, E>(
   from: ReferenceState<S, M>,
   localSteps: readonly LocalStep<S, M, E>[],
 ): ReferenceStep<S, M, E>[] {
-  const first = localSteps[0] as LocalStep<S, M, E>;
+  const first = localSteps[0]!;
   const links = from.links && linksAfter(system, from.links, first);
   const isOverfull = (receiver: string) =>
     (links?.[`${first.actor}->${receiver}`]?.sent.length ?? 0) >

@@ -131,7 +131,7 @@ function createAbstraction<S, M extends Envelope, E, S2, M2 extends Envelope, E2
   // has no crashes, so that record is dropped by interning the plain local state again.
   const dropLastWrites = (state: GlobalState) => [
     ...abstractSystem.actors.map((_, actor) =>
-      abstractGraph.internLocal(actor, abstractGraph.localOf(actor, state[actor] as number)),
+      abstractGraph.internLocal(actor, abstractGraph.localOf(actor, state[actor]!)),
     ),
     0,
   ];

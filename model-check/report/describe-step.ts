@@ -42,7 +42,7 @@ export function describeStep<S, M extends Envelope, E>(
  * `resent` where it applies, so the system must have `describeMessage`.
  */
 export function isDuplicateDelivery(steps: readonly CounterexampleStep[], index: number): boolean {
-  const { actor, message } = steps[index] as CounterexampleStep;
+  const { actor, message } = steps[index]!;
   if (message === null) return false;
   const count = (messages: readonly unknown[]) =>
     messages.filter((other) => isSameJson(other, message)).length;
@@ -57,7 +57,7 @@ export function isDuplicateDelivery(steps: readonly CounterexampleStep[], index:
 
 /** Returns the text that marks a delivery which is a duplicate or has no effect, as in ` (duplicate)`, or else ''. */
 export function describeRemarks(steps: readonly CounterexampleStep[], index: number): string {
-  const { message, rule } = steps[index] as CounterexampleStep;
+  const { message, rule } = steps[index]!;
   const remarks = [
     ...(isDuplicateDelivery(steps, index) ? ['duplicate'] : []),
     ...(message !== null && rule === null ? ['ignored'] : []),

@@ -17,7 +17,7 @@ export class CodePathCounter {
   addStates(states: number, threads: number, reason?: string): void {
     if (states === 0) return;
     for (let index = 0; index < this.paths.length; index++) {
-      const existing = this.paths[index] as CodePathCount;
+      const existing = this.paths[index]!;
       if (existing.reason !== reason || existing.threads !== threads) continue;
       existing.states += states;
       return;

@@ -73,7 +73,7 @@ function findViolatingSteps<S, M extends Envelope, E>(
   for (const { actor, from } of violating) startsByActor[actor]?.add(from);
   return {
     includes: (taken) => taken.some(violates),
-    mayStartIn: (locals) => startsByActor.some((starts, actor) => starts.has(locals[actor] as number)),
+    mayStartIn: (locals) => startsByActor.some((starts, actor) => starts.has(locals[actor]!)),
   };
 }
 
@@ -118,10 +118,7 @@ export function describePath<S, M extends Envelope, E>(
   const finalState = lastStep ? tables.successor(lastStep.from, lastStep.taken) : path.initial;
   const statesIn = (locals: Int32Array) =>
     Object.fromEntries(
-      system.actors.map(({ name }, actor) => [
-        name,
-        tabulation.localOf(actor, locals[actor] as number).state,
-      ]),
+      system.actors.map(({ name }, actor) => [name, tabulation.localOf(actor, locals[actor]!).state]),
     );
 
   const definition = tables.checker.definitionOf(property);
@@ -236,13 +233,11 @@ export function compareSteps<S, M extends Envelope, E>(
   b: TakenStep,
 ): number {
   const { tabulation } = tables;
-  const transitionA = a[0] as number;
-  const transitionB = b[0] as number;
+  const transitionA = a[0]!;
+  const transitionB = b[0]!;
   const keyA = tabulation.sortKeyOf(transitionA);
   const keyB = tabulation.sortKeyOf(transitionB);
-  const actorOrder =
-    (tabulation.actorIndexes.data[transitionA] as number) -
-    (tabulation.actorIndexes.data[transitionB] as number);
+  const actorOrder = tabulation.actorIndexes.data[transitionA]! - tabulation.actorIndexes.data[transitionB]!;
   return actorOrder || (keyA < keyB ? -1 : keyA > keyB ? 1 : 0);
 }
 

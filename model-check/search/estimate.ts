@@ -35,9 +35,9 @@ export interface Bounds {
 export function estimateTotalStates(sizes: readonly number[]): Bounds | undefined {
   if (sizes.length < MIN_LEVELS) return undefined;
   const statesSoFar = sizes.reduce((sum, size) => sum + size, 0);
-  const logRatios = sizes.slice(1).map((size, index) => Math.log(size / (sizes[index] as number)));
+  const logRatios = sizes.slice(1).map((size, index) => Math.log(size / sizes[index]!));
   const remainders = WINDOW_SIZES.map((windowSize) =>
-    extrapolateRemainingStates(sizes[sizes.length - 1] as number, logRatios, windowSize),
+    extrapolateRemainingStates(sizes[sizes.length - 1]!, logRatios, windowSize),
   );
   const least = statesSoFar + LOWER_BOUND_FACTOR * Math.min(...remainders);
   const most = statesSoFar + UPPER_BOUND_FACTOR * Math.max(...remainders);

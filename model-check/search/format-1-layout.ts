@@ -20,11 +20,11 @@ export function createFormat1Layout(neededBits: readonly number[]) {
   const { wordOfField, spareBits } = assignFieldsToWords(neededBits);
   const usedBits = spareBits.map(() => 0);
   const fields = neededBits.map((bits, field) => {
-    const word = wordOfField[field] as number;
+    const word = wordOfField[field]!;
     const fieldsInWord = wordOfField.filter((fieldWord) => fieldWord === word).length;
     // A field has at most 31 bits, so that its value is a non-negative 32-bit integer.
-    const width = Math.min(31, bits + Math.floor((spareBits[word] as number) / fieldsInWord));
-    const shift = usedBits[word] as number;
+    const width = Math.min(31, bits + Math.floor(spareBits[word]! / fieldsInWord));
+    const shift = usedBits[word]!;
     usedBits[word] = shift + width;
     return { word, shift, mask: 2 ** width - 1 };
   });
@@ -32,7 +32,7 @@ export function createFormat1Layout(neededBits: readonly number[]) {
     words: Math.max(2, 1 + Math.max(...wordOfField)),
     unpack(packed: Int32Array, from: number, values: Int32Array): void {
       fields.forEach(({ word, shift, mask }, field) => {
-        values[field] = ((packed[from + word] as number) >>> shift) & mask;
+        values[field] = (packed[from + word]! >>> shift) & mask;
       });
     },
   };
@@ -52,7 +52,7 @@ function assignFieldsToWords(neededBits: readonly number[]) {
     for (const field of widestFirst) {
       const word = spareBits.indexOf(Math.max(...spareBits));
       wordOfField[field] = word;
-      spareBits[word] = (spareBits[word] as number) - (neededBits[field] as number);
+      spareBits[word] = spareBits[word]! - neededBits[field]!;
     }
     if (spareBits.every((bits) => bits >= 0)) return { wordOfField, spareBits };
   }

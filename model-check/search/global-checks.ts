@@ -189,9 +189,9 @@ export class GlobalChecks<S, M extends Envelope, E> {
     const { tabulation, observers } = this.tables;
     this.faultByTransition[id] ??= isFault(tabulation.transitionOf(id).step);
     if (this.faultByTransition[id]) return false;
-    if (tabulation.targetLocals.data[id] !== locals[tabulation.actorIndexes.data[id] as number]) return true;
+    if (tabulation.targetLocals.data[id] !== locals[tabulation.actorIndexes.data[id]!]) return true;
     return observers.some((observer, index) => {
-      const record = locals[tabulation.actors.length + index] as number;
+      const record = locals[tabulation.actors.length + index]!;
       return observer instanceof OrderedLink && observer.afterTransition(record, id) !== record;
     });
   }
@@ -228,7 +228,6 @@ function evaluateClaim<S, M extends Envelope, E>(
   const before = valueIdsIn(from);
   const after = valueIdsIn(to);
   if (before.every((id, index) => id === after[index])) return undefined;
-  const toValues = (ids: readonly number[]) =>
-    facts.map(({ values }, index) => values.values[ids[index] as number]);
+  const toValues = (ids: readonly number[]) => facts.map(({ values }, index) => values.values[ids[index]!]);
   return check(toValues(before), toValues(after));
 }

@@ -51,9 +51,9 @@ export class PredecessorFilter<S, M extends Envelope, E> {
     let sum = 0;
     for (let actor = 0; actor < actorHashes.length; actor++) {
       // The multipliers are the usual mixing constants: the golden ratio, and one from MurmurHash3.
-      const mixed = Math.imul(1 + (locals[actor] as number) + (actor << 22), 0x9e3779b1);
+      const mixed = Math.imul(1 + locals[actor]! + (actor << 22), 0x9e3779b1);
       actorHashes[actor] = Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b) >>> 8;
-      sum = (sum + (actorHashes[actor] as number)) | 0;
+      sum = (sum + actorHashes[actor]!) | 0;
     }
     return sum;
   }
@@ -64,7 +64,7 @@ export class PredecessorFilter<S, M extends Envelope, E> {
    */
   private slotWithout(hash: number, excludedActors: readonly number[]): number {
     let remainingHash = hash;
-    for (const actor of excludedActors) remainingHash -= this.actorHashes[actor] as number;
+    for (const actor of excludedActors) remainingHash -= this.actorHashes[actor]!;
     return remainingHash & (this.filter.length - 1);
   }
 }

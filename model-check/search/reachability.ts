@@ -112,8 +112,8 @@ export class Reachability<S, M extends Envelope, E> {
     return findShortestPath(this.search, {
       depth: this.property.depth,
       forEachState: (depth, visit) => {
-        const { data, length } = this.levels[depth] as IntArray;
-        for (let index = 0; index < length; index++) visit(this.readState(data[index] as number).slice());
+        const { data, length } = this.levels[depth]!;
+        for (let index = 0; index < length; index++) visit(this.readState(data[index]!).slice());
       },
       isEndState: (locals) => this.isViolating(this.findSlot(locals)),
     });
@@ -226,10 +226,10 @@ export class Reachability<S, M extends Envelope, E> {
    */
   private expandNextState(): boolean {
     const depth = this.levels.length - 2;
-    const level = this.levels[depth] as IntArray;
+    const level = this.levels[depth]!;
     // An initial state violates the property, so there is nothing to search for.
     if (this.property.depth === 0) return true;
-    this.forEachSuccessor(this.readState(level.data[this.levelCursor] as number).slice(), (successor) =>
+    this.forEachSuccessor(this.readState(level.data[this.levelCursor]!).slice(), (successor) =>
       this.addToLevel(this.findSlot(successor), depth + 1),
     );
     this.levelCursor += 1;
@@ -246,7 +246,7 @@ export class Reachability<S, M extends Envelope, E> {
   private addToLevel(slot: number, depth: number): void {
     if (this.visited.has(slot)) return;
     this.visited.add(slot);
-    (this.levels[depth] as IntArray).push(slot);
+    this.levels[depth]!.push(slot);
     if (this.property.depth === -1 && this.isViolating(slot)) this.property.depth = depth;
   }
 

@@ -34,8 +34,8 @@ export function padRecords(
     const source = record * (oldWords + noteWords);
     const target = record * (newWords + noteWords);
     for (let note = noteWords - 1; note >= 0; note--)
-      records[target + newWords + note] = records[source + oldWords + note] as number;
+      records[target + newWords + note] = records[source + oldWords + note]!;
     for (let word = newWords - 1; word >= 0; word--)
-      records[target + word] = word < oldWords ? (records[source + word] as number) : 0;
+      records[target + word] = word < oldWords ? records[source + word]! : 0;
   }
 }

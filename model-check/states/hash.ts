@@ -8,7 +8,7 @@
 /** Returns the hash of the state that starts at index `from` and is `words` words long. */
 export function hashState(states: Int32Array, from: number, words: number): number {
   let hash = 0;
-  for (let index = from + words - 1; index >= from; index--) hash = mix(hash ^ (states[index] as number));
+  for (let index = from + words - 1; index >= from; index--) hash = mix(hash ^ states[index]!);
   return hash;
 }
 
@@ -22,7 +22,7 @@ export function stateToKey(states: Int32Array, from: number, words: number): voi
 
 /** Turns a key back into its state in place. This is the inverse of `stateToKey`. */
 export function keyToState(keys: Int32Array, from: number, words: number): void {
-  keys[from] = unmix(keys[from] as number) ^ hashState(keys, from + 1, words - 1);
+  keys[from] = unmix(keys[from]!) ^ hashState(keys, from + 1, words - 1);
 }
 
 /** Applies the finalizer of MurmurHash3, a bijection that maps 0 to 0. */

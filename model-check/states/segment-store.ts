@@ -38,7 +38,7 @@ export class HeapStore implements SegmentStore {
   }
 
   segment(index: number): Segment {
-    return this.segments[index] as Segment;
+    return this.segments[index]!;
   }
 
   fits(): boolean {

@@ -70,7 +70,7 @@ export class Segment {
       this.setHead(end, this.headAt(end - 1) + ONE_SLOT);
       // Move the tail, which follows the 4 bytes of the head.
       for (let index = end * entryBytes + 4; index < (end + 1) * entryBytes; index++)
-        bytes[index] = bytes[index - entryBytes] as number;
+        bytes[index] = bytes[index - entryBytes]!;
     }
     this.writeEntry(slot, key);
     return true;
@@ -91,7 +91,7 @@ export class Segment {
     key[0] = (scaled | 7) / scale;
     for (let word = 1; word < key.length; word++) key[word] = 0;
     for (let index = 0; index < tailBytes; index++)
-      setByte(key, index, this.bytes[slot * entryBytes + 4 + index] as number);
+      setByte(key, index, this.bytes[slot * entryBytes + 4 + index]!);
     for (let index = tailBytes, rest = (head >>> droppedBits) & restMask; rest !== 0; rest >>>= 8)
       setByte(key, index++, rest & 255);
     return true;
@@ -123,7 +123,7 @@ export class Segment {
   }
 
   private scaledHash(key: Int32Array): number {
-    return Math.imul((key[0] as number) & HASH_MASK, this.shape.scale);
+    return Math.imul(key[0]! & HASH_MASK, this.shape.scale);
   }
 
   private homeOf(key: Int32Array): number {
@@ -155,11 +155,11 @@ export class Segment {
 
 /** Returns a byte of a key. Byte 0 is the first byte after the hash. */
 function getByte(key: Int32Array, index: number): number {
-  return ((key[1 + (index >>> 2)] as number) >>> (8 * (index & 3))) & 255;
+  return (key[1 + (index >>> 2)]! >>> (8 * (index & 3))) & 255;
 }
 
 /** Sets a byte of a key, counted as in `getByte`. The byte must be 0 before. */
 function setByte(key: Int32Array, index: number, byte: number): void {
   const word = 1 + (index >>> 2);
-  key[word] = (key[word] as number) | (byte << (8 * (index & 3)));
+  key[word] = key[word]! | (byte << (8 * (index & 3)));
 }

@@ -73,9 +73,9 @@ export class SpilledStates {
   store(keys: Int32Array): void {
     const { words } = this.layout;
     for (let from = 0, end = 0; from < keys.length; from = end) {
-      const segment = (keys[from] as number) >>> HASH_BITS;
+      const segment = keys[from]! >>> HASH_BITS;
       const maxEnd = Math.min(keys.length, from + MAX_PIECE_KEYS * words);
-      while (end < maxEnd && (keys[end] as number) >>> HASH_BITS === segment) end += words;
+      while (end < maxEnd && keys[end]! >>> HASH_BITS === segment) end += words;
       this.runs[segment]?.push({ extent: this.disk.write(keys.subarray(from, end)), words });
     }
     this.size += keys.length / words;
@@ -85,7 +85,7 @@ export class SpilledStates {
   *keys(segment: number): Generator<Int32Array> {
     const { words } = this.layout;
     if (this.piece.length < MAX_PIECE_KEYS * words) this.piece = new Int32Array(MAX_PIECE_KEYS * words);
-    for (const run of this.runs[segment] as SortedRun[]) {
+    for (const run of this.runs[segment]!) {
       const count = run.extent.words / run.words;
       this.disk.read(run.extent, this.piece);
       padRecords(this.piece, count, run.words, words, /* noteWords */ 0);
@@ -156,7 +156,7 @@ export class SpilledStates {
     this.filter.clear();
     const shift = HASH_BITS - bits;
     for (let offset = 0; offset < keys.length; offset += words)
-      this.filter.add(((keys[offset] as number) & HASH_MASK) >>> shift);
+      this.filter.add((keys[offset]! & HASH_MASK) >>> shift);
     return shift;
   }
 
@@ -165,7 +165,7 @@ export class SpilledStates {
     const { filter, recent, duplicates } = this;
     for (let offset = 0; offset < diskKeys.length; offset += key.length)
       if (
-        filter.has(((diskKeys[offset] as number) & HASH_MASK) >>> shift) &&
+        filter.has((diskKeys[offset]! & HASH_MASK) >>> shift) &&
         recent.hasKey(copyKey(diskKeys, offset, key))
       )
         duplicates.pushAll(key);
@@ -174,7 +174,7 @@ export class SpilledStates {
 
 /** Copies the key that starts at `keys[from]` into `key`, and returns `key`. */
 function copyKey(keys: Int32Array, from: number, key: Int32Array): Int32Array {
-  for (let word = 0; word < key.length; word++) key[word] = keys[from + word] as number;
+  for (let word = 0; word < key.length; word++) key[word] = keys[from + word]!;
   return key;
 }
 
@@ -187,6 +187,6 @@ function removeRecords(
   let end = 0;
   for (let offset = 0; offset < records.length; offset += recordWords)
     if (!isRemoved(offset))
-      for (let word = 0; word < recordWords; word++) records[end++] = records[offset + word] as number;
+      for (let word = 0; word < recordWords; word++) records[end++] = records[offset + word]!;
   return records.subarray(0, end);
 }

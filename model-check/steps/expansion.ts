@@ -109,7 +109,7 @@ export class Expansion implements MultiActorStepVisitor {
     const { finder, symmetryGroup, usesSleepSets } = this.tables;
     this.layout.unpack(record, 0, this.locals);
     // Symmetry reduction uses no sleep sets. The record's last word holds the size of the orbit instead.
-    finder.find(this.locals, symmetryGroup || !usesSleepSets ? 0 : (record[this.layout.words] as number));
+    finder.find(this.locals, symmetryGroup || !usesSleepSets ? 0 : record[this.layout.words]!);
     return finder;
   }
 
@@ -126,13 +126,13 @@ export class Expansion implements MultiActorStepVisitor {
     this.successorCount = 0;
     for (let index = 0; index < count; index++) {
       // Each step has two words: its transition id, and the sleep set of its successor.
-      const transition = steps[2 * index] as number;
+      const transition = steps[2 * index]!;
       if (isBlocked?.(locals, transition)) continue;
       copyFields(locals, successorLocals);
       this.applyTransition(transition, successorLocals);
-      this.addSuccessor(steps[2 * index + 1] as number, checksAfter.data[transition] as number);
+      this.addSuccessor(steps[2 * index + 1]!, checksAfter.data[transition]!);
     }
-    finder.visitCrashes(locals, locals[crashField] as number, this);
+    finder.visitCrashes(locals, locals[crashField]!, this);
     actions.visit(locals, this);
     this.transitionCount = skippedCount + this.successorCount;
     if (this.layout.overflows) return null;
@@ -146,16 +146,16 @@ export class Expansion implements MultiActorStepVisitor {
    * reduction.
    */
   orbitSize(records: Int32Array, offset: number): number {
-    return this.tables.symmetryGroup ? (records[offset + this.layout.words] as number) : 1;
+    return this.tables.symmetryGroup ? records[offset + this.layout.words]! : 1;
   }
 
   /** Adds the successor for a crash or an action. */
   visitMultiActorStep(transitions: readonly number[], isCrash: boolean): void {
     const { checksAfter, mergeChecks } = this.tables;
     this.applyTransitions(this.locals, transitions, isCrash, this.successorLocals);
-    let checks = checksAfter.data[transitions[0] as number] as number;
+    let checks = checksAfter.data[transitions[0]!]!;
     for (let index = 1; index < transitions.length; index++)
-      checks = mergeChecks(checks, checksAfter.data[transitions[index] as number] as number);
+      checks = mergeChecks(checks, checksAfter.data[transitions[index]!]!);
     this.addSuccessor(/* sleepSet */ 0, checks);
   }
 
@@ -171,20 +171,19 @@ export class Expansion implements MultiActorStepVisitor {
   ): void {
     const { crashField } = this.tables;
     copyFields(locals, after);
-    for (let index = 0; index < transitions.length; index++)
-      this.applyTransition(transitions[index] as number, after);
-    if (isCrash) after[crashField] = (locals[crashField] as number) + 1;
+    for (let index = 0; index < transitions.length; index++) this.applyTransition(transitions[index]!, after);
+    if (isCrash) after[crashField] = locals[crashField]! + 1;
   }
 
   /** Applies one transition to a global state, in place. */
   private applyTransition(transition: number, state: Int32Array): void {
     const { actorByTransition, nextLocalByTransition, observedFields, crashField, observers } = this.tables;
-    state[actorByTransition.data[transition] as number] = nextLocalByTransition.data[transition] as number;
-    const fields = observedFields[transition] as readonly number[];
+    state[actorByTransition.data[transition]!] = nextLocalByTransition.data[transition]!;
+    const fields = observedFields[transition]!;
     for (let index = 0; index < fields.length; index++) {
-      const field = fields[index] as number;
-      const observer = observers[field - crashField + observers.length] as (typeof observers)[number];
-      state[field] = observer.afterTransition(state[field] as number, transition, state);
+      const field = fields[index]!;
+      const observer = observers[field - crashField + observers.length]!;
+      state[field] = observer.afterTransition(state[field]!, transition, state);
     }
   }
 
@@ -195,7 +194,7 @@ export class Expansion implements MultiActorStepVisitor {
     const offset = recordWords * this.successorCount;
     if (offset + recordWords > this.successorRecords.length) this.growRecords(2 * (offset + recordWords));
     const records = this.successorRecords;
-    for (let word = 0; word < words; word++) records[offset + word] = record[word] as number;
+    for (let word = 0; word < words; word++) records[offset + word] = record[word]!;
     if (!this.repack(this.locals, successorLocals, offset)) return;
     this.successorCount += 1;
     records[offset + words] = sleepSet;
@@ -205,7 +204,7 @@ export class Expansion implements MultiActorStepVisitor {
     if (!symmetryGroup || this.layout.overflows) return;
     // Move the state to the end of the record, and put its representative and orbit size in front.
     const stateOffset = offset + this.checkedStateOffset;
-    for (let word = 0; word < words; word++) records[stateOffset + word] = records[offset + word] as number;
+    for (let word = 0; word < words; word++) records[stateOffset + word] = records[offset + word]!;
     records[offset + words] = symmetryGroup.canonicalize(successorLocals, representative);
     this.repack(successorLocals, representative, offset);
   }
@@ -218,10 +217,10 @@ export class Expansion implements MultiActorStepVisitor {
     const { layout } = this;
     let differs = false;
     for (let field = 0; field < after.length; field++) {
-      const changedBits = (before[field] as number) ^ (after[field] as number);
+      const changedBits = before[field]! ^ after[field]!;
       if (changedBits === 0) continue;
       differs = true;
-      layout.widen(field, after[field] as number);
+      layout.widen(field, after[field]!);
       if (!layout.overflows) layout.flip(field, changedBits, this.successorRecords, offset);
     }
     return differs;
@@ -237,5 +236,5 @@ export class Expansion implements MultiActorStepVisitor {
 
 /** For so few fields, a loop is faster than `set`. */
 function copyFields(from: Int32Array, to: Int32Array): void {
-  for (let field = 0; field < from.length; field++) to[field] = from[field] as number;
+  for (let field = 0; field < from.length; field++) to[field] = from[field]!;
 }

@@ -174,7 +174,7 @@ export class StepFinder implements EnabledSteps {
     stepSources.find(locals);
     this.addStepsOfSources(0, stepSources.internalSourceCount, locals, sleepSet);
     for (let index = 0; index < this.jointSteps.length; index++)
-      this.addStepsOfJointStep(this.jointSteps[index] as JointStepTable, locals, sleepSet);
+      this.addStepsOfJointStep(this.jointSteps[index]!, locals, sleepSet);
     this.addStepsOfSources(
       stepSources.internalSourceCount,
       stepSources.currentLists.length,
@@ -212,22 +212,18 @@ export class StepFinder implements EnabledSteps {
     return (
       (sleepSet | element.earlierBits) &
       element.independentBits &
-      ~(this.tables.reenabledSources.data[transition] as number)
+      ~this.tables.reenabledSources.data[transition]!
     );
   }
 
   /** Returns the transition list of a joint step in a global state, without testing the guard. */
   findJointStepList(jointStepIndex: number, locals: Int32Array): number {
-    const { actor, readActors, viewIds, combinations, scratch, lists } = this.jointSteps[
-      jointStepIndex
-    ] as JointStepTable;
+    const { actor, readActors, viewIds, combinations, scratch, lists } = this.jointSteps[jointStepIndex]!;
     for (let index = 0; index < readActors.length; index++) {
-      scratch[index] = (viewIds[index] as IntArray).data[
-        locals[readActors[index] as number] as number
-      ] as number;
+      scratch[index] = viewIds[index]!.data[locals[readActors[index]!]!]!;
     }
     const combinationId = combinations.id(scratch);
-    const local = locals[actor] as number;
+    const local = locals[actor]!;
     let list = lists.get(local, combinationId);
     if (list === -1) {
       list = this.tables.computeJointStepList(jointStepIndex, locals);
@@ -238,10 +234,10 @@ export class StepFinder implements EnabledSteps {
 
   /** Returns the transition id of each member when a group crashes in the given way. The array is reused. */
   findCrashTransitions(groupIndex: number, way: number, locals: Int32Array): readonly number[] {
-    const { members, transitions, transitionCache } = this.crashGroups[groupIndex] as CrashGroup;
+    const { members, transitions, transitionCache } = this.crashGroups[groupIndex]!;
     for (let member = 0; member < members.length; member++) {
-      const local = locals[members[member] as number] as number;
-      const table = transitionCache[member] as PairTable;
+      const local = locals[members[member]!]!;
+      const table = transitionCache[member]!;
       let transition = table.get(way, local);
       if (transition === -1) {
         transition = this.tables.computeCrashTransition(groupIndex, way, member, locals);
@@ -256,13 +252,13 @@ export class StepFinder implements EnabledSteps {
   private addStepsOfSources(start: number, end: number, locals: Int32Array, sleepSet: number): void {
     const { currentLists, sources } = this.stepSources;
     for (let index = start; index < end; index++) {
-      const list = currentLists[index] as number;
+      const list = currentLists[index]!;
       if (list === 0) continue;
       const { data } = this.tables.lists;
-      const { element } = sources[index] as (typeof sources)[number];
-      const lastOffset = list + (data[list] as number);
+      const { element } = sources[index]!;
+      const lastOffset = list + data[list]!;
       for (let offset = list + 1; offset <= lastOffset; offset++)
-        this.addStep(data[offset] as number, element, locals, sleepSet);
+        this.addStep(data[offset]!, element, locals, sleepSet);
     }
   }
 
@@ -297,9 +293,9 @@ export class StepFinder implements EnabledSteps {
     const list = this.findListIfEnabled(table, locals);
     if (list === 0) return;
     const { data } = this.tables.lists;
-    const lastOffset = list + (data[list] as number);
+    const lastOffset = list + data[list]!;
     for (let offset = list + 1; offset <= lastOffset; offset++) {
-      const transition = data[offset] as number;
+      const transition = data[offset]!;
       if (!this.isOfferedEarlier(table, transition, locals))
         this.addStep(transition, table.element, locals, sleepSet);
     }
@@ -313,7 +309,7 @@ export class StepFinder implements EnabledSteps {
   ): boolean {
     if (this.listIncludes(this.stepSources.currentInternalList(actor), transition)) return true;
     for (let index = 0; index < earlierJointSteps.length; index++) {
-      const list = this.findListIfEnabled(earlierJointSteps[index] as JointStepTable, locals);
+      const list = this.findListIfEnabled(earlierJointSteps[index]!, locals);
       if (this.listIncludes(list, transition)) return true;
     }
     return false;
@@ -321,7 +317,7 @@ export class StepFinder implements EnabledSteps {
 
   private listIncludes(list: number, transition: number): boolean {
     const { data } = this.tables.lists;
-    for (let offset = list + (data[list] as number); offset > list; offset--)
+    for (let offset = list + data[list]!; offset > list; offset--)
       if (data[offset] === transition) return true;
     return false;
   }
@@ -331,7 +327,7 @@ export class StepFinder implements EnabledSteps {
     { index, guardIds, guardTrueId, actor }: JointStepTable,
     locals: Int32Array,
   ): number {
-    return guardIds.data[locals[actor] as number] === guardTrueId ? this.findJointStepList(index, locals) : 0;
+    return guardIds.data[locals[actor]!] === guardTrueId ? this.findJointStepList(index, locals) : 0;
   }
 
   /**
@@ -340,9 +336,9 @@ export class StepFinder implements EnabledSteps {
    */
   private canCrashInWay(group: number, way: number, locals: Int32Array): boolean {
     if (way === 0) return true;
-    const { members, ways } = this.crashGroups[group] as CrashGroup;
+    const { members, ways } = this.crashGroups[group]!;
     return members.every(
-      (actor, member) => !ways[way]?.[member] || this.tables.canLoseWrite(actor, locals[actor] as number),
+      (actor, member) => !ways[way]?.[member] || this.tables.canLoseWrite(actor, locals[actor]!),
     );
   }
 }

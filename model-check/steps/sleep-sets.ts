@@ -68,7 +68,7 @@ export class SleepSets {
     };
     this.elements.push(added);
     this.elements.sort((a, b) => a.rank - b.rank);
-    this.bitsByActor[actor] = (this.bitsByActor[actor] as number) | bit;
+    this.bitsByActor[actor] = this.bitsByActor[actor]! | bit;
 
     let earlierBits = 0;
     for (const element of this.elements) {
@@ -77,7 +77,7 @@ export class SleepSets {
       // Collect the elements of the source's own actor and of the actors that it reads, and take the
       // complement.
       element.independentBits = ~[element.actor, ...element.readActors].reduce(
-        (bits, dependentActor) => bits | (this.bitsByActor[dependentActor] as number),
+        (bits, dependentActor) => bits | this.bitsByActor[dependentActor]!,
         0,
       );
     }

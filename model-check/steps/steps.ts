@@ -119,10 +119,10 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   /** Returns the messages of the link in `field` that are next in line, and that the receiver accepts. */
   listAcceptedMessages(field: number, locals: Int32Array): M[] {
     const { tabulation } = this;
-    const table = this.links[field - tabulation.actors.length] as OrderedLink<S, M, E>;
+    const table = this.links[field - tabulation.actors.length]!;
     const receiver = tabulation.actorIndex(table.link.to, 'a link');
-    return listReceivable(table.link, table.messagesIn(locals[field] as number)).filter((message) =>
-      tabulation.accepts(receiver, locals[receiver] as number, message),
+    return listReceivable(table.link, table.messagesIn(locals[field]!)).filter((message) =>
+      tabulation.accepts(receiver, locals[receiver]!, message),
     );
   }
 
@@ -140,9 +140,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   isBlocked(locals: Int32Array, transition: number): boolean {
     if (!this.hasCapacities) return false;
     const firstField = this.tabulation.actors.length;
-    return this.links.some((link, index) =>
-      link.wouldOverflow(locals[firstField + index] as number, transition),
-    );
+    return this.links.some((link, index) => link.wouldOverflow(locals[firstField + index]!, transition));
   }
 
   get totalLocalStates(): number {
@@ -155,35 +153,29 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
 
   computeInternalList(actor: number, locals: Int32Array): number {
     this.tabulation.replayLog?.append(EntryKind.find, locals);
-    return this.tabulation.buildInternalList(actor, locals[actor] as number);
+    return this.tabulation.buildInternalList(actor, locals[actor]!);
   }
 
   computeJointStepList(jointStepIndex: number, locals: Int32Array): number {
-    const { actor } = this.jointSteps[jointStepIndex] as JointStepEntry<S, M, E>;
+    const { actor } = this.jointSteps[jointStepIndex]!;
     this.tabulation.replayLog?.append(EntryKind.find, locals);
     const events = this.listJointStepEvents(jointStepIndex, locals);
-    const list = this.tabulation.buildEventList(actor, locals[actor] as number, events);
+    const list = this.tabulation.buildEventList(actor, locals[actor]!, events);
     this.onNewJointStep?.(jointStepIndex, locals);
     return list;
   }
 
   /** Calls the system for the events that a joint step offers in a global state, without testing the guard. */
   listJointStepEvents(jointStepIndex: number, locals: Int32Array): readonly E[] {
-    const { actor, readActors, viewIds, viewTables, definition } = this.jointSteps[
-      jointStepIndex
-    ] as JointStepEntry<S, M, E>;
+    const { actor, readActors, viewIds, viewTables, definition } = this.jointSteps[jointStepIndex]!;
     const viewValues = viewTables.map(
-      ({ interner }, index) =>
-        interner.values[
-          (viewIds[index] as IntArray).data[locals[readActors[index] as number] as number] as number
-        ],
+      ({ interner }, index) => interner.values[viewIds[index]!.data[locals[readActors[index]!]!]!],
     );
-    return definition.events(this.tabulation.localOf(actor, locals[actor] as number), viewValues);
+    return definition.events(this.tabulation.localOf(actor, locals[actor]!), viewValues);
   }
 
   countWaysToCrash(group: number, locals: Int32Array): number {
-    return (this.findRestartChoices(group, locals) ?? (this.namedCrashGroups[group] as NamedCrashGroup).ways)
-      .length;
+    return (this.findRestartChoices(group, locals) ?? this.namedCrashGroups[group]!.ways).length;
   }
 
   /** Implements `Explored.restartOffersOf`. */
@@ -200,10 +192,10 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     const actor = this.finder.crashGroups[group]?.members[0] as number;
     const listChoices = tabulation.actors[actor]?.actor.restartChoices;
     if (!listChoices) return null;
-    const cache = this.restartChoices[actor] as (readonly unknown[] | null | undefined)[];
-    const stateId = tabulation.stateIdOf(actor, locals[actor] as number);
+    const cache = this.restartChoices[actor]!;
+    const stateId = tabulation.stateIdOf(actor, locals[actor]!);
     if (cache[stateId] === undefined) {
-      const choices = listChoices(tabulation.localOf(actor, locals[actor] as number).state);
+      const choices = listChoices(tabulation.localOf(actor, locals[actor]!).state);
       cache[stateId] = choices ? sortDistinct(choices) : null;
       // No transition records this look-up, but a resumed search must still know that the crash was disabled.
       if (choices?.length === 0) tabulation.replayLog?.append(EntryKind.crash, [group, 0], locals);
@@ -212,7 +204,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   }
 
   computeCrashTransition(group: number, way: number, member: number, locals: Int32Array): number {
-    const { names, ways } = this.namedCrashGroups[group] as NamedCrashGroup;
+    const { names, ways } = this.namedCrashGroups[group]!;
     const choices = this.findRestartChoices(group, locals);
     const lostBy = names.filter((_, index) => ways[way]?.[index]);
     const event: Crash = {
@@ -222,9 +214,9 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       ...(lostBy.length > 0 && names.length > 1 ? { lostBy } : {}),
       ...(choices && { choice: choices[way] }),
     };
-    const actor = this.tabulation.actorIndex(names[member] as string, 'a crash group');
+    const actor = this.tabulation.actorIndex(names[member]!, 'a crash group');
     this.tabulation.replayLog?.append(EntryKind.crash, [group, way], locals);
-    return this.tabulation.crashTransition(actor, locals[actor] as number, event);
+    return this.tabulation.crashTransition(actor, locals[actor]!, event);
   }
 
   canLoseWrite(actor: number, local: number): boolean {
@@ -237,7 +229,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     finder.find(locals, /* sleepSet */ 0);
     // `finder.steps` has two words for each step, of which the first is the transition id.
     for (let index = 0; index < finder.count; index++) {
-      const transition = finder.steps[2 * index] as number;
+      const transition = finder.steps[2 * index]!;
       if (!this.isBlocked(locals, transition)) visitor.visitLocalStep(transition);
     }
     finder.visitCrashes(locals, crashCount, visitor);
@@ -273,7 +265,7 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
   ): void {
     this.finder.stepSources.addDeliverySource(actor, sent, (outbox, locals) => {
       this.tabulation.replayLog?.append(EntryKind.find, locals);
-      return computeList(locals[actor] as number, outbox, locals);
+      return computeList(locals[actor]!, outbox, locals);
     });
   }
 
@@ -349,12 +341,12 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
     const guard = this.tabulation.addView(actor, (local) => definition.when?.(local) ?? true);
     const view = bindForInterning(definition, 'view');
     const wholeViews = readActors.map((readActor, index) =>
-      this.tabulation.addView(readActor, (local) => view(local, definition.of[index] as string)),
+      this.tabulation.addView(readActor, (local) => view(local, definition.of[index]!)),
     );
     const element = this.finder.sleepSets.add(actor, /* rank */ 0, readActors);
     return parts.map((types) => {
       const viewTables = wholeViews.map((whole, index) =>
-        types ? this.addPartView(readActors[index] as number, whole, types) : whole,
+        types ? this.addPartView(readActors[index]!, whole, types) : whole,
       );
       const shape: JointStepShape = {
         actor,

@@ -31,9 +31,7 @@ export class Orbits {
     computeImage: (symmetry: number, field: number, value: number) => number,
   ) {
     this.order = origins.length;
-    this.sourceFields = images.map((_, field) =>
-      Int32Array.from(origins, (origin) => origin[field] as number),
-    );
+    this.sourceFields = images.map((_, field) => Int32Array.from(origins, (origin) => origin[field]!));
     this.images = images;
     this.candidates = new Int32Array(origins.length);
     this.computeImage = computeImage;
@@ -51,15 +49,15 @@ export class Orbits {
     let candidateCount = order;
 
     for (let field = 0; field < locals.length; field++) {
-      const sourceFields = this.sourceFields[field] as Int32Array;
+      const sourceFields = this.sourceFields[field]!;
       // Start above every id.
       let minValue = 0x7fffffff;
       let keptCount = 0;
       for (let index = 0; index < candidateCount; index++) {
-        const candidate = candidates[index] as number;
-        const sourceField = sourceFields[candidate] as number;
-        const local = locals[sourceField] as number;
-        const cached = (images[sourceField] as IntArray).get(order * local + candidate);
+        const candidate = candidates[index]!;
+        const sourceField = sourceFields[candidate]!;
+        const local = locals[sourceField]!;
+        const cached = images[sourceField]!.get(order * local + candidate);
         const value = cached > 0 ? cached - 1 : this.computeImage(candidate, sourceField, local);
         if (value > minValue) continue;
         if (value < minValue) {
@@ -72,7 +70,7 @@ export class Orbits {
       candidateCount = keptCount;
       // Most steps lead from a representative to a representative. The identity is the first symmetry.
       if (candidateCount === 1 && candidates[0] === 0) {
-        while (++field < locals.length) into[field] = locals[field] as number;
+        while (++field < locals.length) into[field] = locals[field]!;
       }
     }
 

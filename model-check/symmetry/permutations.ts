@@ -53,7 +53,7 @@ export function generateGroup(permutations: readonly Permutation[]) {
   }
 
   const toPermutation = (images: readonly number[]): Permutation =>
-    Object.fromEntries(names.map((name, index) => [name, names[images[index] as number] as string]));
+    Object.fromEntries(names.map((name, index) => [name, names[images[index]!]!]));
   return {
     group: group.map(({ images, first, next }) => ({ permutation: toPermutation(images), first, next })),
     generators: generators.map(toPermutation),

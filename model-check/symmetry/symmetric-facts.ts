@@ -31,9 +31,7 @@ export function pairProjectionsWithImages(
   const findProjectionsOver = (fields: readonly number[]) =>
     projections.filter((projection) => toSortedKey(projection.fields) === toSortedKey(fields));
   for (const projection of projections) {
-    const imageProjections = findProjectionsOver(
-      projection.fields.map((field) => fieldPermutation[field] as number),
-    );
+    const imageProjections = findProjectionsOver(projection.fields.map((field) => fieldPermutation[field]!));
     const counterpart = imageProjections[findProjectionsOver(projection.fields).indexOf(projection)];
     if (counterpart) projection.images[generator] = counterpart;
   }

@@ -111,7 +111,7 @@ class BitSetPart implements ChannelPart {
     const messages: number[] = [];
     // `remaining &= remaining - 1` clears the lowest set bit.
     for (let remaining = outbox; remaining !== 0; remaining &= remaining - 1)
-      messages.push(this.messageByBit[lowestBit(remaining)] as number);
+      messages.push(this.messageByBit[lowestBit(remaining)]!);
     return messages;
   }
 
@@ -144,6 +144,6 @@ class InternedPart implements ChannelPart {
   }
 
   messagesIn(outbox: number): readonly number[] {
-    return this.sets.values[outbox] as readonly number[];
+    return this.sets.values[outbox]!;
   }
 }

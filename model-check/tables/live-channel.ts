@@ -79,9 +79,9 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
 
   /** @param locals the global state in which the transition's actor already has its new local state */
   override afterTransition(record: number, transition: number, locals?: Int32Array): number {
-    const label = this.labelIds.data[transition] as number;
+    const label = this.labelIds.data[transition]!;
     const unswept = label === 0 ? record : this.afterLabel(record, label);
-    const state = this.recipientStates.data[(locals as Int32Array)[this.recipient] as number] as number;
+    const state = this.recipientStates.data[(locals as Int32Array)[this.recipient]!]!;
     const swept = this.sweptRecords.get(unswept, state);
     return swept === -1 ? this.sweep(unswept, state) : swept;
   }
@@ -96,7 +96,7 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
     const { tabulation } = this;
     const ids = source
       .messageIdsIn(record)
-      .map((id) => tabulation.internMessage(this.link.from, rename(tabulation.messages.values[id] as M)));
+      .map((id) => tabulation.internMessage(this.link.from, rename(tabulation.messages.values[id]!)));
     return this.internRecord(ids.sort((a, b) => a - b));
   }
 
@@ -116,7 +116,7 @@ export class LiveChannel<S, M extends Envelope, E> extends ObserverTable<S, M, E
     // `filter` is slow on frozen arrays.
     const live: number[] = [];
     for (let index = 0; index < messages.length; index++) {
-      const message = messages[index] as number;
+      const message = messages[index]!;
       if (!this.forgetting.shouldDrop(this.recipient, state, message)) live.push(message);
     }
     const next = live.length === messages.length ? record : this.internRecord(live);

@@ -186,7 +186,7 @@ export class LocalStates<S, M extends Envelope, E> {
 
   /** Returns the id of the actor's variables in a local state. */
   stateIdOf(actor: number, localId: number): number {
-    return this.tableOf(actor).stateIds.data[localId] as number;
+    return this.tableOf(actor).stateIds.data[localId]!;
   }
 
   /** Interns an actor's variables after a step from a local state. Most steps return the very same object. */
@@ -213,7 +213,7 @@ export class LocalStates<S, M extends Envelope, E> {
     const { state, sent: sentSetId, unsynced } = this.recordOf(actor, localId);
     const renameState = (id: number) => this.renameState(actor, id, targetActor, cache);
     let sent = 0;
-    for (const id of this.tableOf(actor).sentSets.members[sentSetId] as readonly number[])
+    for (const id of this.tableOf(actor).sentSets.members[sentSetId]!)
       sent = this.withMessage(target, sent, this.renameMessage(id, targetActor, cache));
     return this.internComponents(
       target,
@@ -225,7 +225,7 @@ export class LocalStates<S, M extends Envelope, E> {
 
   /** Renames the variables of `actor`, and returns the id of the result as a state of `targetActor`. */
   renameState(actor: number, state: number, targetActor: number, { rename, states }: RenamingCache): number {
-    return (states[actor] as IntArray).getOrCompute(state, () =>
+    return states[actor]!.getOrCompute(state, () =>
       this.tableOf(targetActor).states.id(rename(this.tableOf(actor).states.values[state] as S)),
     );
   }
@@ -233,7 +233,7 @@ export class LocalStates<S, M extends Envelope, E> {
   /** Renames a message, and returns the id of the result, which `targetSender` sends. */
   renameMessage(message: number, targetSender: number, { rename, messages }: RenamingCache): number {
     return messages.getOrCompute(message, () =>
-      this.internMessage(this.nameOf(targetSender), rename(this.messages.values[message] as M)),
+      this.internMessage(this.nameOf(targetSender), rename(this.messages.values[message]!)),
     );
   }
 
@@ -245,16 +245,16 @@ export class LocalStates<S, M extends Envelope, E> {
   /** Returns the id of an actor's set of sent messages after it has sent one more. */
   protected withMessage(table: ActorTable<S, M, E>, sent: number, message: number): number {
     const kept =
-      this.history?.representativeOf(table.index, message, this.messages.values[message] as M) ?? message;
+      this.history?.representativeOf(table.index, message, this.messages.values[message]!) ?? message;
     return kept === -1 ? sent : table.sentSets.with(sent, kept);
   }
 
   protected tableOf(actor: number): ActorTable<S, M, E> {
-    return this.actors[actor] as ActorTable<S, M, E>;
+    return this.actors[actor]!;
   }
 
   protected recordOf(actor: number, localId: number): LocalRecord<S, M> {
-    return this.tableOf(actor).locals[localId] as LocalRecord<S, M>;
+    return this.tableOf(actor).locals[localId]!;
   }
 
   /**
@@ -274,7 +274,7 @@ export class LocalStates<S, M extends Envelope, E> {
       if (!this.isLinked(sender, name)) channel?.add(id, locals.length);
     }
     this.senders.push(index);
-    this.receiveEventIds.push(this.events.id({ type: 'receive', message: this.messages.values[id] as M }));
+    this.receiveEventIds.push(this.events.id({ type: 'receive', message: this.messages.values[id]! }));
     return id;
   }
 
@@ -292,14 +292,14 @@ export class LocalStates<S, M extends Envelope, E> {
     const firstId = firstLocalByState.get(state) - 1;
     if (firstId === -1) firstLocalByState.put(state, locals.length + 1);
     else {
-      const first = locals[firstId] as LocalRecord<S, M>;
+      const first = locals[firstId]!;
       if (first.sent === sent && first.unsynced === unsynced) return firstId;
       const { scratchTuple: tuple } = this;
       tuple[0] = state;
       tuple[1] = sent;
       tuple[2] = unsynced + 1;
       const index = laterLocals.id(tuple);
-      if (index < laterLocalIds.length) return laterLocalIds.data[index] as number;
+      if (index < laterLocalIds.length) return laterLocalIds.data[index]!;
       laterLocalIds.push(locals.length);
     }
     this.addLocal(table, state, sent, unsynced);
@@ -311,12 +311,12 @@ export class LocalStates<S, M extends Envelope, E> {
     const firstWithSameSet = table.firstLocalBySentSet.get(sent);
     if (firstWithSameSet !== undefined)
       for (const { parts } of table.channels)
-        for (const { outboxes } of parts) outboxes.push(outboxes.data[firstWithSameSet] as number);
+        for (const { outboxes } of parts) outboxes.push(outboxes.data[firstWithSameSet]!);
 
     const messages =
       firstWithSameSet === undefined
         ? this.addSentSet(table, sent)
-        : (table.locals[firstWithSameSet] as LocalRecord<S, M>).messages;
+        : table.locals[firstWithSameSet]!.messages;
     const variables = table.states.values[state] as S;
     // A shallow freeze is enough, because the state and the messages are already frozen.
     const local =
@@ -335,7 +335,7 @@ export class LocalStates<S, M extends Envelope, E> {
    */
   private addSentSet(table: ActorTable<S, M, E>, sent: number): readonly M[] {
     const { values } = this.messages;
-    const messages = table.sentSets.members[sent] as readonly number[];
+    const messages = table.sentSets.members[sent]!;
     table.firstLocalBySentSet.set(sent, table.locals.length);
     table.channels.forEach((channel, recipient) => {
       const { parts } = channel;
@@ -347,10 +347,10 @@ export class LocalStates<S, M extends Envelope, E> {
       )
         return;
       while (channel.openedPartCount < parts.length)
-        this.onPartOpened?.(recipient, parts[channel.openedPartCount++] as ChannelPart);
+        this.onPartOpened?.(recipient, parts[channel.openedPartCount++]!);
     });
     const byText = [...messages].sort((a, b) => (this.messages.textOf(a) < this.messages.textOf(b) ? -1 : 1));
-    return Object.freeze(byText.map((message) => values[message] as M));
+    return Object.freeze(byText.map((message) => values[message]!));
   }
 }
 

@@ -60,11 +60,11 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
 
     const idle: { event: number; rule: string | null }[] = [];
     // The list grows during the loop if the actor has a choice.
-    const events = [this.receiveEventIds.data[message] as number];
+    const events = [this.receiveEventIds.data[message]!];
     for (const event of events) {
       let outcome = outcomes[outcomeIds.get(state, event)];
       if (!outcome) {
-        const canProbe = actor.canProbe?.(variables, this.messages.values[message] as M) ?? true;
+        const canProbe = actor.canProbe?.(variables, this.messages.values[message]!) ?? true;
         const probed = canProbe ? this.callTransition(actorIndex, state, event) : undefined;
         if (probed?.send.length === 0 && isSameJson(probed.state, variables))
           outcome = this.internOutcome(actorIndex, state, event, probed);
@@ -117,14 +117,14 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const { outcomeIds, outcomes } = this.outcomeMemoOf(actorIndex);
     const { state } = this.recordOf(actorIndex, localId);
     const cached = outcomeIds.get(state, event);
-    if (cached !== -1) return outcomes[cached] as InternedOutcome<M>;
+    if (cached !== -1) return outcomes[cached]!;
 
     return this.internOutcome(actorIndex, state, event, this.callTransition(actorIndex, state, event));
   }
 
   /** Calls the transition function. The outcome is valid only until the next call of the system. */
   private callTransition(actor: number, state: number, event: number): Outcome<S, M> {
-    const transition = this.transitionFunctions[actor] as Actor<S, M, E>['transition'];
+    const transition = this.transitionFunctions[actor]!;
     return transition(this.tableOf(actor).states.values[state] as S, this.eventOf(event) as E | Receive<M>);
   }
 
@@ -166,7 +166,7 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const isQueued = (to: string) => this.isLinked(sender, to);
     for (const sent of send) {
       const id = this.internMessage(sender, sent);
-      const message = this.messages.values[id] as M;
+      const message = this.messages.values[id]!;
       const isOnLink = message.to.some(isQueued);
       if (isOnLink) queued.push(message);
       // A message without recipients is kept, since facts and joint steps may read it.
@@ -177,6 +177,6 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   }
 
   private outcomeMemoOf(actor: number): OutcomeMemo<M> {
-    return this.outcomeMemos[actor] as OutcomeMemo<M>;
+    return this.outcomeMemos[actor]!;
   }
 }

@@ -47,7 +47,7 @@ export class SentHistory<M> {
 
   /** Returns whether some function has read all messages of an actor. */
   keepsAll(actor: number): boolean {
-    return (this.reads[actor] as Reads<M>).readsAll;
+    return this.reads[actor]!.readsAll;
   }
 
   /** Must be called before the history is used with tables that have other ids for the messages. */
@@ -62,7 +62,7 @@ export class SentHistory<M> {
 
   /** Returns the id of the message that the sender's local state keeps in place of this one, or -1 for none. */
   representativeOf(actor: number, id: number, message: M): number {
-    const { selectors, readsAll, representatives, idsBySignature } = this.reads[actor] as Reads<M>;
+    const { selectors, readsAll, representatives, idsBySignature } = this.reads[actor]!;
     if (readsAll) return id;
     let representative = representatives.get(id);
     if (representative === undefined) {
@@ -103,7 +103,7 @@ export class SentHistory<M> {
 
   /** Notes that a function applies a selector or, without one, reads all messages. */
   private noteRead(actor: number, select: Selector<M> | undefined): void {
-    const reads = this.reads[actor] as Reads<M>;
+    const reads = this.reads[actor]!;
     if (this.isClosed || reads.readsAll || (select && reads.selectors.has(select))) return;
     if (select && reads.selectors.size < MAX_SELECTORS) reads.selectors.add(select);
     else reads.readsAll = true;

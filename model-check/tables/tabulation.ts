@@ -96,10 +96,10 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
 
   /** Builds the object form of a transition from the columns. */
   transitionOf(id: number): Transition<S, M, E> {
-    const actor = this.actorIndexes.data[id] as number;
-    const from = this.sourceLocals.data[id] as number;
-    const to = this.targetLocals.data[id] as number;
-    const event = this.eventIds.data[id] as number;
+    const actor = this.actorIndexes.data[id]!;
+    const from = this.sourceLocals.data[id]!;
+    const to = this.targetLocals.data[id]!;
+    const event = this.eventIds.data[id]!;
     const { rule, queued, crash, action } = this.effectOf(id);
     return {
       actor,
@@ -118,14 +118,14 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
 
   /** Returns whether a transition changes the actor's variables. */
   changesState(id: number): boolean {
-    const actor = this.actorIndexes.data[id] as number;
+    const actor = this.actorIndexes.data[id]!;
     return (
       this.stateIdOf(actor, this.sourceLocals.get(id)) !== this.stateIdOf(actor, this.targetLocals.get(id))
     );
   }
 
   effectOf(id: number): Effect<M> {
-    return this.effects[id] as Effect<M>;
+    return this.effects[id]!;
   }
 
   /**
@@ -133,22 +133,22 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
    * order in which they were discovered.
    */
   sortKeyOf(id: number): string {
-    return this.events.textOf(this.eventIds.data[id] as number);
+    return this.events.textOf(this.eventIds.data[id]!);
   }
 
   /** Returns the messages that a transition sends on the unordered network, whether they are new or not. */
   messagesSentBy(id: number): M[] {
     const { messages, repeatedMessages = messages } = this.effectOf(id);
-    return repeatedMessages.map((message) => this.messages.values[message] as M);
+    return repeatedMessages.map((message) => this.messages.values[message]!);
   }
 
   /** Returns the messages that a transition sends and that the actor had not sent before. */
   newMessagesOf(id: number): M[] {
-    const actor = this.actorIndexes.data[id] as number;
-    const { sent } = this.recordOf(actor, this.sourceLocals.data[id] as number);
-    const before = this.tableOf(actor).sentSets.members[sent] as readonly number[];
+    const actor = this.actorIndexes.data[id]!;
+    const { sent } = this.recordOf(actor, this.sourceLocals.data[id]!);
+    const before = this.tableOf(actor).sentSets.members[sent]!;
     const added = this.effectOf(id).messages.filter((message) => !before.includes(message));
-    return added.map((message) => this.messages.values[message] as M);
+    return added.map((message) => this.messages.values[message]!);
   }
 
   /** Builds the transition list for the internal events of an actor. */
@@ -177,13 +177,13 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
   buildLiveDeliveryList(actor: number, localId: number, messages: readonly number[]): number {
     const transitions: number[] = [];
     for (let index = 0; index < messages.length; index++)
-      this.appendDeliveries(actor, localId, messages[index] as number, transitions);
+      this.appendDeliveries(actor, localId, messages[index]!, transitions);
     return this.storeList(transitions);
   }
 
   /** Appends the listed transitions in which an actor receives the message with this id. */
   private appendDeliveries(actor: number, localId: number, message: number, transitions: number[]): void {
-    const event = this.receiveEventIds.data[message] as number;
+    const event = this.receiveEventIds.data[message]!;
     // An event with a choice has no transition of its own.
     const known = this.memoOf(actor).transitionIds.get(localId, event);
     if (known === -1) {
@@ -242,7 +242,7 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
     const id = actionParts.id(actionKey);
     if (id === actionTransitions.length)
       actionTransitions.push(this.addTransition(actor, localId, to, event, effect));
-    return actionTransitions.data[id] as number;
+    return actionTransitions.data[id]!;
   }
 
   private addActionEffect(actor: number, event: number): Effect<M> {
@@ -304,7 +304,7 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
   }
 
   private memoOf(actor: number): ActorMemo<M> {
-    return this.memos[actor] as ActorMemo<M>;
+    return this.memos[actor]!;
   }
 
   /** Returns the id of the transition for an event, and tabulates the transition if it is new. */

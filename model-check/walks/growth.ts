@@ -72,12 +72,12 @@ function measureWalk<S, M extends Envelope, E>(
     // `walker.step()` returns undefined if no step changes the state.
     for (let step = 0; step < MAX_WALK_STEPS && performance.now() < deadline && walker.step(); step++) {
       for (const actor of tabulation.actors.keys()) {
-        const { state } = tabulation.localOf(actor, walker.locals[actor] as number);
+        const { state } = tabulation.localOf(actor, walker.locals[actor]!);
         measureFields(state, '', createRecorder(tabulation.nameOf(actor), step));
       }
       for (const [linkIndex, { observer, records }] of links.entries()) {
         // In a global state, the ids of the links' contents follow the ids of the actors' local states.
-        const record = records.values[walker.locals[tabulation.actors.length + linkIndex] as number];
+        const record = records.values[walker.locals[tabulation.actors.length + linkIndex]!];
         createRecorder(observer.name, step)('sent', (record as Local<S, M>).sent.length);
       }
     }
@@ -97,7 +97,7 @@ function peakSizeIfGrowing(sizes: readonly number[]): number | undefined {
     );
     return sizes.slice(start, end).reduce((peak, size) => Math.max(peak, size ?? 0), 0);
   });
-  const isGrowing = peaks.every((peak, segment) => segment === 0 || peak > (peaks[segment - 1] as number));
+  const isGrowing = peaks.every((peak, segment) => segment === 0 || peak > peaks[segment - 1]!);
   return isGrowing ? peaks[SEGMENT_COUNT - 1] : undefined;
 }
 

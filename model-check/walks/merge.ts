@@ -84,7 +84,7 @@ function assertSameSimulation(
   const expectedSettings = listSettings(reference);
   const actualSettings = listSettings(report);
   actualSettings.forEach(([field, actualValue], index) => {
-    const [, expectedValue] = expectedSettings[index] as (typeof expectedSettings)[number];
+    const [, expectedValue] = expectedSettings[index]!;
     const [actualText, expectedText] = [actualValue, expectedValue].map((value) =>
       value === undefined ? 'nothing' : canonical(value),
     );
@@ -102,7 +102,7 @@ function mergeTwoReports(left: SimulationReport, right: SimulationReport): Simul
   const max = (field: 'longest' | 'peakMemoryBytes') => Math.max(left[field], right[field]);
   const done = [...left.shards.done, ...right.shards.done].sort((a, b) => a - b);
   const properties = left.properties.map((property, index) =>
-    mergePropertyResults(property, right.properties[index] as typeof property),
+    mergePropertyResults(property, right.properties[index]!),
   );
 
   // A report shows the counterexample of only one violated property. Take it from the report that has the

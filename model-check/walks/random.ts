@@ -105,6 +105,6 @@ export class RandomStream {
       this.blockCount += 1;
       this.usedWords = 0;
     }
-    return this.block[this.usedWords++] as number;
+    return this.block[this.usedWords++]!;
   }
 }

@@ -128,7 +128,7 @@ class Simulation<S, M extends Envelope, E> {
         isDeadEnd = walker.step() === undefined;
       }
       const matches = walker.tracked
-        .map(({ name }, index) => ({ name, length: walker.firstMatchDepths[index] as number }))
+        .map(({ name }, index) => ({ name, length: walker.firstMatchDepths[index]! }))
         .filter(({ length }) => length !== -1);
       sampling.totals.add({ walk, length: walker.depth, isDeadEnd, matches, firedRules: walker.firedRules });
     }

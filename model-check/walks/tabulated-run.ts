@@ -34,7 +34,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
   constructor(tables: SystemTables<S, M, E>, initialIndex: number, chooseBelow: (count: number) => number) {
     this.tables = tables;
     this.chooseBelow = chooseBelow;
-    this.initial = tables.initials[initialIndex] as Int32Array;
+    this.initial = tables.initials[initialIndex]!;
     this.locals = this.initial;
     this.checkState(tables.checker.checkSets.fullSetId, []);
   }
@@ -57,7 +57,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
 
   /** Returns the first actor's part of each step. */
   listSteps(): LocalStep<S, M, E>[] {
-    return this.steps.map(({ taken }) => this.tables.tabulation.transitionOf(taken[0] as number).step);
+    return this.steps.map(({ taken }) => this.tables.tabulation.transitionOf(taken[0]!).step);
   }
 
   describeSteps(count: number): CounterexampleStep[] {
@@ -72,7 +72,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
 
   stateOf(actor: string): S {
     const index = this.indexOf(actor);
-    return this.tables.tabulation.localOf(index, this.locals[index] as number).state;
+    return this.tables.tabulation.localOf(index, this.locals[index]!).state;
   }
 
   listOwnEvents(actor: string): StepEvent<M, E>[] {
@@ -109,18 +109,18 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
     const { from, to, lossy } = table.link;
     const isWanted = (other: M) => isSameJson(other, message);
     const isAccepted = (next: M) =>
-      tabulation.accepts(this.indexOf(to), this.locals[this.indexOf(to)] as number, next);
+      tabulation.accepts(this.indexOf(to), this.locals[this.indexOf(to)]!, next);
     while (!this.isOver) {
-      const inTransit = table.messagesIn(this.locals[tabulation.actors.length + linkIndex] as number);
+      const inTransit = table.messagesIn(this.locals[tabulation.actors.length + linkIndex]!);
       if (!inTransit.some(isWanted)) return false;
       if (listReceivable(table.link, inTransit).some(isWanted)) return isAccepted(message);
 
-      const first = inTransit[0] as M;
+      const first = inTransit[0]!;
       if (lossy) {
         const loss: Break = { type: 'break', to, lost: 1, dropped: first, index: 0 };
         const sender = this.indexOf(from);
-        const list = tabulation.buildBreakList(sender, this.locals[sender] as number, [loss]);
-        this.apply([tabulation.lists.data[list + 1] as number]);
+        const list = tabulation.buildBreakList(sender, this.locals[sender]!, [loss]);
+        this.apply([tabulation.lists.data[list + 1]!]);
         continue;
       }
       const send = this.sends.findLast((other) => other.to === to && isSameJson(other.message, first));
@@ -147,7 +147,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
       !['receive', 'crash'].includes(typeOfEvent(event)) && !internal.some((own) => isSameJson(own, event));
     return this.tables
       .stepsFrom(this.locals)
-      .filter((step) => tabulation.actorIndexes.data[step[0] as number] === this.indexOf(actor))
+      .filter((step) => tabulation.actorIndexes.data[step[0]!] === this.indexOf(actor))
       .filter((step) => isShared(this.eventOf(step)))
       .sort((a, b) => compareSteps(this.tables, a, b));
   }
@@ -166,7 +166,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
       return canCrash ? steps.finder.listCrashesOf(group, this.locals) : [];
     }
     if (this.listInternalEvents(actor).some((own) => isSameJson(own, event)))
-      return [[tabulation.transitionFor(index, this.locals[index] as number, tabulation.internEvent(event))]];
+      return [[tabulation.transitionFor(index, this.locals[index]!, tabulation.internEvent(event))]];
     return this.listSharedSteps(actor).filter((step) => isSameJson(this.eventOf(step), event));
   }
 
@@ -174,7 +174,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
     const { tabulation } = this.tables;
     const index = this.indexOf(actor);
     const event = tabulation.internEvent({ type: 'receive', message });
-    return tabulation.deliveriesFor(index, this.locals[index] as number, event).map((id) => [id]);
+    return tabulation.deliveriesFor(index, this.locals[index]!, event).map((id) => [id]);
   }
 
   /** Takes one of the ways to make a move, and prefers the way that has exactly the `wanted` event. */
@@ -190,10 +190,10 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
           enabled[this.chooseBelow(enabled.length)]);
     if (!taken) return false;
 
-    const first = taken[0] as number;
+    const first = taken[0]!;
     const unlinked = tabulation.messagesSentBy(first);
     const messages = [...unlinked, ...tabulation.effectOf(first).queued.filter((m) => !unlinked.includes(m))];
-    const actor = this.nameOf(tabulation.actorIndexes.data[first] as number);
+    const actor = this.nameOf(tabulation.actorIndexes.data[first]!);
     const isIdle = messages.length === 0 && !taken.some((id) => tabulation.changesState(id));
     const move: Move<M, E> = { actor, event: this.eventOf(taken), send, isIdle };
     this.moves.push(move);
@@ -221,7 +221,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
       const { step } = tabulation.transitionOf(id);
       if (step.rule !== null) this.firedRules.add(step.rule);
       matches.push(...checker.testStep(step, (goal) => !this.reachedGoals.has(goal)));
-      checkSetId = checker.checkSets.union(checkSetId, checksAfter.data[id] as number);
+      checkSetId = checker.checkSets.union(checkSetId, checksAfter.data[id]!);
     }
     this.steps.push({ from, taken });
     this.locals = this.tables.successor(from, taken);

@@ -49,7 +49,7 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
     this.tracked = [...tables.checker.properties, ...tables.checker.coverageGoals];
     this.firstMatchDepths = new Int32Array(this.tracked.length);
     // These two values are placeholders until `start` is called.
-    this.locals = tables.initials[0] as Int32Array;
+    this.locals = tables.initials[0]!;
     this.random = new RandomStream(seed, 0);
   }
 
@@ -57,9 +57,7 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
   start(walkIndex: number): void {
     this.random = new RandomStream(this.seed, walkIndex);
     const { initials } = this.tables;
-    this.locals = initials[
-      initials.length === 1 ? 0 : this.random.nextIntBelow(initials.length)
-    ] as Int32Array;
+    this.locals = initials[initials.length === 1 ? 0 : this.random.nextIntBelow(initials.length)]!;
     this.depth = 0;
     this.firstMatchDepths.fill(-1);
     this.firedRules.clear();
@@ -83,7 +81,7 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
     // The order in which steps are visited depends on earlier walks, which have assigned the ids. Sorting
     // makes each walk reproducible.
     choices.sort(this.compareChoices);
-    const chosen = choices[this.random.nextIntBelow(choices.length)] as TakenStep;
+    const chosen = choices[this.random.nextIntBelow(choices.length)]!;
     this.applyStep(chosen);
     return chosen;
   }
@@ -99,13 +97,12 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
     // state after each transition), and leaves every record unchanged. `observers` includes the ordered
     // links.
     const isStuttering =
-      tabulation.targetLocals.data[transition] ===
-        this.locals[tabulation.actorIndexes.data[transition] as number] &&
+      tabulation.targetLocals.data[transition] === this.locals[tabulation.actorIndexes.data[transition]!] &&
       observers.every((observer, index) => {
-        const record = this.locals[tabulation.actors.length + index] as number;
+        const record = this.locals[tabulation.actors.length + index]!;
         return observer.afterTransition(record, transition) === record;
       });
-    if (!isStuttering) this.choices.push(this.singleTransitionSteps[transition] as TakenStep);
+    if (!isStuttering) this.choices.push(this.singleTransitionSteps[transition]!);
   }
 
   /**
@@ -149,7 +146,7 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
     for (const id of transitionIds) {
       const { rule } = tables.tabulation.effectOf(id);
       if (rule !== null) this.firedRules.add(rule);
-      checkSetId = tables.checker.checkSets.union(checkSetId, tables.checksAfter.data[id] as number);
+      checkSetId = tables.checker.checkSets.union(checkSetId, tables.checksAfter.data[id]!);
     }
     this.locals = tables.successor(this.locals, transitionIds);
     this.depth += 1;
@@ -163,7 +160,7 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
     for (const property of this.tracked) property.depth = -1;
     this.tables.checker.evaluate(checkSetId, this.locals, this.depth);
     for (let index = 0; index < this.tracked.length; index++) {
-      if ((this.tracked[index] as TrackedProperty).depth !== -1 && this.firstMatchDepths[index] === -1)
+      if (this.tracked[index]!.depth !== -1 && this.firstMatchDepths[index] === -1)
         this.firstMatchDepths[index] = this.depth;
     }
   }
@@ -186,6 +183,6 @@ export class Walker<S, M extends Envelope, E> implements StepVisitor {
       this.matchesByTransition.push(matches.length === 0 ? NO_MATCHES : matches);
       this.singleTransitionSteps.push([id]);
     }
-    return this.matchesByTransition[transition] as readonly number[];
+    return this.matchesByTransition[transition]!;
   }
 }

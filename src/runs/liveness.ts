@@ -109,7 +109,7 @@ class FairnessJudge<S, M extends Envelope, E> {
     this.enabled = states.map((state) =>
       stepsFromUnvalidated(system, state).map((step) => this.judge(state, step)),
     );
-    this.taken = steps.map((step, index) => this.judge(states[index] as ReferenceState<S, M>, step));
+    this.taken = steps.map((step, index) => this.judge(states[index]!, step));
   }
 
   isFair(): boolean {

@@ -53,7 +53,7 @@ function createScenarios({ maxMoves, acceptors }: Sample): fc.Arbitrary<Scenario
   return fc.record({
     moves: fc.array(move, { maxLength: maxMoves, size: 'max' }),
     log: fc.array(move, { maxLength: 12, size: 'max' }),
-    acceptors: fc.nat(acceptors.length - 1).map((index) => acceptors[index] as number),
+    acceptors: fc.nat(acceptors.length - 1).map((index) => acceptors[index]!),
     setup: move,
     values: fc.array(value, { minLength: 1, maxLength: 6, size: 'max' }),
   });
@@ -129,7 +129,7 @@ function describeFailure(
   { lemmas }: RandomCheck,
   { lemma, message, run }: Failure,
 ): Pick<StatementVerdict, 'wrong' | 'shrunkRun'> {
-  const statement = lemma ? (lemmas[lemma] as string) : 'A role handles every legal event without an error.';
+  const statement = lemma ? lemmas[lemma]! : 'A role handles every legal event without an error.';
   return {
     wrong: `${lemma ?? 'no-error'}: ${message}`,
     shrunkRun: { statement, settings: run.settings, steps: run.steps.map(showStep) },

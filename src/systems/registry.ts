@@ -325,7 +325,7 @@ function createUpgradeMutant(system: NamedSystem, names: readonly string[]): Nam
   )
     return undefined;
 
-  const older = versions.length === 2 ? (versions[0] as NamedMutant) : undefined;
+  const older = versions.length === 2 ? versions[0]! : undefined;
   const build = (configuration: unknown) => {
     if (older !== newer) rejectUnmixable([older, newer], configuration);
     return withRollingUpgrades((older ?? system).build(configuration), newer.build(configuration));

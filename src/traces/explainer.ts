@@ -250,7 +250,7 @@ class Explainer {
     const releasedMessages = unwrittenSteps
       .slice(0, lastWrittenIndex + 1)
       .flatMap(({ messages }) => messages);
-    const { durable } = unwrittenSteps[lastWrittenIndex] as ParticipantState['unwrittenSteps'][number];
+    const { durable } = unwrittenSteps[lastWrittenIndex]!;
     return {
       nextState: { ...local, disk: durable, unwrittenSteps: unwrittenSteps.slice(lastWrittenIndex + 1) },
       releasedMessages,

@@ -184,7 +184,7 @@ function applyChanges(
   const valid = results.filter(({ violation }) => violation === undefined);
   if (valid.length <= 1) return (valid[0] ?? results[0]) as History;
   return {
-    open: (valid[0] as History).open,
+    open: valid[0]!.open,
     candidates: sortDistinct(valid.flatMap(({ candidates }) => candidates)),
   };
 }

@@ -28,8 +28,8 @@ export class MessageSets {
     const sets = this.groups.map(() => 0);
     for (const view of views)
       for (let index = 0; index < view.length; index++) {
-        const id = this.intern(view[index] as AnyMessage);
-        for (const group of this.details[id]!.groups) sets[group] = this.sets.with(sets[group] as number, id);
+        const id = this.intern(view[index]!);
+        for (const group of this.details[id]!.groups) sets[group] = this.sets.with(sets[group]!, id);
       }
     return sets;
   }
@@ -40,7 +40,7 @@ export class MessageSets {
 
   /** Returns the messages of a set, in the order of `sortMessages`. */
   listMessages(set: number): AnyMessage[] {
-    return this.listIds(set).map((id) => this.messages.values[id] as AnyMessage);
+    return this.listIds(set).map((id) => this.messages.values[id]!);
   }
 
   /** Returns the set without its first message, the set without its second message, and so on. */

@@ -103,7 +103,7 @@ function describeScope(
 
 /** Describes the routes of one network. The first line claims only what is true of all properties and messages. */
 function describeRoutes(routes: readonly Route[], properties: readonly AnyProperty[]): string[] {
-  const { link } = routes[0] as Route;
+  const { link } = routes[0]!;
   const mayLose = !link || link.lossy === true;
   const assumingDelivery = properties.filter(
     (property) => mayLose && !routes.every((route) => coversLoss(property, route)),

@@ -74,8 +74,7 @@ function sampleCombinations(lists: readonly (readonly Any[])[], count: number): 
     );
   return upTo(count).map((sample) =>
     lists.map((list, position) => {
-      const stride =
-        (STRIDES[position % STRIDES.length] as number) * (1 + Math.floor(position / STRIDES.length));
+      const stride = STRIDES[position % STRIDES.length]! * (1 + Math.floor(position / STRIDES.length));
       return list[Math.floor(((sample * stride) % 1) * list.length)];
     }),
   );
@@ -122,7 +121,7 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
     for (const type of new Set(received.map((message) => message.type))) {
       const messages = received.filter((message) => message.type === type);
       if (Object.hasOwn(receive, type))
-        addSamples(toTrial({ type: 'receive', message: messages[0] as AnyMessage }), messages);
+        addSamples(toTrial({ type: 'receive', message: messages[0]! }), messages);
       const gatherer = getOwn(gather, type);
       if (gatherer)
         addSamples(toTrial({ ...createEvent(type), messages }), listBatches(messages, gatherer.from));

@@ -150,7 +150,7 @@ function call({ input, run }: Trial, { states, messages }: Arguments) {
 type ObjectVisitor = (object: Any, path: string) => void;
 
 function forEachArgumentObject({ of }: Trial, { states, messages }: Arguments, visit: ObjectVisitor): void {
-  for (const [position, state] of states.entries()) forEachObject(state, of[position] as string, visit);
+  for (const [position, state] of states.entries()) forEachObject(state, of[position]!, visit);
   for (const message of messages) forEachObject(message, `<${message.type} message>`, visit);
 }
 

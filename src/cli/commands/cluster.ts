@@ -57,14 +57,7 @@ export async function runCluster({ nodes, folder, port, trace = false }: Cluster
   const children = localNodes.map(({ id, configFile, isFirstStart }) => {
     const traceArgs = trace ? ['--trace', join(folder, `${id}.trace.jsonl`)] : [];
     // Start the same `synod` script as this process, with the same flags of Node.js.
-    const args = [
-      ...process.execArgv,
-      process.argv[1] as string,
-      'node',
-      '--config',
-      configFile,
-      ...traceArgs,
-    ];
+    const args = [...process.execArgv, process.argv[1]!, 'node', '--config', configFile, ...traceArgs];
     const logFd = openSync(join(folder, `${id}.log`), 'a', 0o600);
     return spawn(process.execPath, isFirstStart ? [...args, '--first-start'] : args, {
       stdio: ['ignore', logFd, logFd],
@@ -84,7 +77,7 @@ export async function runCluster({ nodes, folder, port, trace = false }: Cluster
     .once('exit', stopNodes);
 
   const exits = children.map((child, index) =>
-    waitForExit(child, localNodes[index] as LocalNode, folder, () => isStopping),
+    waitForExit(child, localNodes[index]!, folder, () => isStopping),
   );
   const running = await waitUntilReady(localNodes, children);
   if (running.length > 0 && !isStopping) print(formatInstructions(running, size, folder));
@@ -187,7 +180,7 @@ async function waitUntilReady(
 ): Promise<LocalNode[]> {
   for (;;) {
     const results = await Promise.all(nodes.map(({ id, httpAddress }) => fetchStatus(id, httpAddress)));
-    const running = nodes.filter((_, index) => isRunning(children[index] as ChildProcess));
+    const running = nodes.filter((_, index) => isRunning(children[index]!));
     const hasMajority = 2 * running.length > nodes.length;
     const isReady = (node: LocalNode) => {
       const index = nodes.indexOf(node);

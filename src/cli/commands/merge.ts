@@ -24,7 +24,7 @@ export async function runMerge(
   // The system is needed only to format values. A user's module may not exist on the machine that merges the
   // reports, so it is not loaded, and its values are printed as JSON.
   const isModule = report.configuration['module'] !== undefined;
-  const formatters = isModule ? {} : await rebuildReportedSystem(report, placeInFile(locations[0] as string));
+  const formatters = isModule ? {} : await rebuildReportedSystem(report, placeInFile(locations[0]!));
   if (json) printJson(report);
   else print(formatReportLines(report, formatters, verbose));
   return EXIT_STATUS_BY_VERDICT[report.verdict];
@@ -38,7 +38,7 @@ export async function runMerge(
  */
 function mergeReports(reports: readonly SimulationReport[], locations: readonly string[]): SimulationReport {
   try {
-    return mergeSimulations(reports, (index) => locations[index] as string);
+    return mergeSimulations(reports, (index) => locations[index]!);
   } catch (error) {
     throw error instanceof MergeError ? new InputError(error.message) : error;
   }

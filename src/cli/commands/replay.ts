@@ -220,9 +220,7 @@ export function replayCounterexample<S, M extends Envelope, E>(
     const index = takenSteps.length;
     takenSteps.push(step);
     const actual = describeStep(system, step, index + 1);
-    requireSameStep(steps[index] as CounterexampleStep, actual, (field) =>
-      locateField('steps', index, field),
-    );
+    requireSameStep(steps[index]!, actual, (field) => locateField('steps', index, field));
     describedSteps.push(actual);
   }
   const disabledStep = steps[takenSteps.length];

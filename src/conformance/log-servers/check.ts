@@ -78,7 +78,7 @@ function summarizeGoals({ report, system }: SampleResult): SampleResult {
   const countWalks = (goal: string) => report.reached.find(({ name }) => name === goal)?.walks ?? 0;
   const counts = LOG_LENGTHS.map((slots) => countWalks(nameLengthGoal(slots)));
   const parts = LOG_LENGTHS.flatMap((slots, index) => {
-    const walks = counts[index] as number;
+    const walks = counts[index]!;
     if (walks > 0) return `at least ${slots} slots in ${formatCount(walks, 'walk')}`;
     return counts[index - 1] === 0 ? [] : `never as many as ${slots} slots`;
   });

@@ -64,7 +64,7 @@ export class GeneralFaults {
     const { nemesis } = this;
     const turns: string[] = [];
     for (let left = nemesis.random.pick(TURN_COUNTS) as number; left > 0 && !nemesis.isOver; left--) {
-      const server = (this.happens('returns') && turns.at(-2)) || (nemesis.rank(this.servers)[0] as string);
+      const server = (this.happens('returns') && turns.at(-2)) || nemesis.rank(this.servers)[0]!;
       const maxDecided = left === 1 || this.happens('endsAtDecision') ? nemesis.decidedCount : Infinity;
       turns.push(server);
       this.takeTurn(server, () => nemesis.isOver || nemesis.decidedCount > maxDecided);

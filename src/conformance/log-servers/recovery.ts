@@ -143,11 +143,11 @@ function takeRounds(
   if (newCommands.size === 0) failure = 'none of them becomes the leader';
   else if (connected.some(isRecovering)) failure = `${connected.find(isRecovering)} is still recovering`;
   return {
-    length: (roundStarts[SHOWN_ROUNDS] as number) - 1,
+    length: roundStarts[SHOWN_ROUNDS]! - 1,
     recovery: {
       connected,
-      start: roundStarts[0] as number,
-      repeatsFrom: roundStarts[SHOWN_ROUNDS - 1] as number,
+      start: roundStarts[0]!,
+      repeatsFrom: roundStarts[SHOWN_ROUNDS - 1]!,
     },
     facts: `${connected.join(', ')} of ${run.actors.length} servers stay connected for ${roundStarts.length} rounds, but ${failure}`,
   };

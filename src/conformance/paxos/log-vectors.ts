@@ -60,7 +60,7 @@ function recordRun(features: readonly Feature[], seed: number, number: number): 
   const counts = ACCEPTOR_COUNTS.filter((count) => !features.includes('reads') || count % 2 === 1);
   new NumberedRun(seed, number, {
     isLog: true,
-    fixed: { acceptors: counts[number % counts.length] as number },
+    fixed: { acceptors: counts[number % counts.length]! },
     learners: 2,
     hasElection: features.includes('heartbeats'),
     hasChangesAfter: false,

@@ -51,5 +51,5 @@ export function isWithinBudget(budgets: Budgets, state: unknown, eventType: stri
     throw new Error(
       `budgets: ${previewValue(Object.keys(budgets))}: expected a budget for each type of internal step, including "${eventType}"`,
     );
-  return ((state as StateWithStepCounts).taken[eventType] ?? 0) < (budgets[eventType] as number);
+  return ((state as StateWithStepCounts).taken[eventType] ?? 0) < budgets[eventType]!;
 }

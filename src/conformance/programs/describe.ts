@@ -15,7 +15,7 @@ export function describeProgramCoverage(
   { system }: { readonly system: OpaqueSystem },
   copies: readonly ExternalRole[],
 ): string[] {
-  const { name, hello, kind, options } = copies[0] as ExternalRole;
+  const { name, hello, kind, options } = copies[0]!;
   const actors = copies.flatMap((copy) => copy.actors);
   const actorList = actors.join(', ');
   const kindDescription = {

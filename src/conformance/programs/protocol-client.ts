@@ -149,7 +149,7 @@ export class ProtocolClient {
    */
   call(batch: readonly ActorCall[]): ParsedResponse[] {
     const lines = this.callUnvalidated(batch.map(({ call }) => call));
-    return batch.map((actorCall, index) => this.parseResponse(actorCall, lines[index] as JsonLine, index));
+    return batch.map((actorCall, index) => this.parseResponse(actorCall, lines[index]!, index));
   }
 
   /** Like `call`, for a caller that validates the content of the responses itself. */

@@ -393,7 +393,7 @@ export class ExternalRole {
    */
   private callAndVerify(calls: readonly CheckedCall[]): ExternalResponse[] {
     return this.client.call(calls).map((parsed, index) => {
-      const { expected, history } = calls[index] as CheckedCall;
+      const { expected, history } = calls[index]!;
       const { state, send } = parsed;
       if ((state === undefined) !== this.usesHistoryAsState) {
         const text = `responds with ${state === undefined ? 'no state' : 'a state'}: expected a state in every response or in none`;

@@ -112,7 +112,7 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
         }),
         clause([committed, snapshots], (record, serverSnapshots) =>
           serverSnapshots
-            .map((snapshot, position) => checkSnapshot(servers[position] as string, snapshot, record))
+            .map((snapshot, position) => checkSnapshot(servers[position]!, snapshot, record))
             .find((problem) => problem !== undefined),
         ),
       ],

@@ -117,7 +117,7 @@ export class RecoverySchedule {
     if (this.timeoutCount === 0) this.exposeOldLeaders();
     const candidates = this.connected.filter((server) => this.run.stateOf(server).role !== 'leader');
     const turn = Math.floor(this.timeoutCount++ / TIMEOUTS_PER_TURN);
-    const server = candidates[turn % candidates.length] as string;
+    const server = candidates[turn % candidates.length]!;
     const [{ term }, sendCount] = [this.run.stateOf(server), this.run.sends.length];
     this.act(server, { type: 'time-out' });
     if (!this.hasCampaigned.get(server))

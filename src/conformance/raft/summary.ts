@@ -122,7 +122,7 @@ type ProgramReports = NonNullable<Report['foreign']>;
 /** Adds up the figures of each command, which runs once for each size of cluster. */
 export function mergeProgramReports(programs: ProgramReports): ProgramReports {
   return [...groupBy(programs, ({ command }) => command).values()].map((runs) => ({
-    ...(runs[0] as ProgramReports[number]),
+    ...runs[0]!,
     actors: [...new Set(runs.flatMap(({ actors }) => actors))],
     questions: sumOf(runs, ({ questions }) => questions),
     lines: sumOf(runs, ({ lines }) => lines),

@@ -70,7 +70,7 @@ export function createExternalRaftSystem(
   const limitsOf = (server: string): ProgramLimits => ({
     // Commands need no budget, because a leader gets none once its log has no room for commands.
     budgets: {
-      'time-out': scenario.isUnbounded ? Infinity : (campaigns[server] as number),
+      'time-out': scenario.isUnbounded ? Infinity : campaigns[server]!,
       command: Number.POSITIVE_INFINITY,
       timer: scenario.timers,
       fail: scenario.failedCalls,

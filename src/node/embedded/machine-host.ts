@@ -112,7 +112,7 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
     this.live = live;
     while (live.count < saved.count) {
       this.interruptIfDue();
-      const row = saved.commands[live.count] as string;
+      const row = saved.commands[live.count]!;
       const [command, digest] = JSON.parse(row);
       const reply = this.applyToLive(live, command);
       if (typeof reply !== 'string') {

@@ -38,7 +38,7 @@ export function* diffRows(before: SavedState, after: SavedState): Generator<RowC
       yield [`base/${index}`, after.base[index] ?? null];
   const sharedCount = before.commands === after.commands ? Math.min(before.count, after.count) : 0;
   for (let index = sharedCount; index < Math.max(before.count, after.count); index++)
-    yield [`command/${index}`, index < after.count ? (after.commands[index] as string) : null];
+    yield [`command/${index}`, index < after.count ? after.commands[index]! : null];
 }
 
 /** Applies some of the rows of `diffRows`, in any order. */

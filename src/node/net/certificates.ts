@@ -92,7 +92,7 @@ export function readCertificates<T extends Pem>(files: T): T {
   // OpenSSL takes an empty text for an absent option, and accepts a key of another type than the certificate's.
   const own = validatePem(`${files.cert}: expected a certificate`, () => {
     createSecureContext({ cert });
-    return parseCertificates(cert)[0] as X509Certificate;
+    return parseCertificates(cert)[0]!;
   });
   validatePem(`${files.key}: expected the key of ${files.cert}`, () => {
     createSecureContext({ cert, key });
@@ -127,7 +127,7 @@ const hasExpired = ({ validTo }: X509Certificate): boolean => Date.parse(validTo
 /** Returns why a node with the same authorities would refuse a well-formed certificate now. */
 function findTrustProblem(files: Pem, { cert, ca }: Pem): string | undefined {
   const chain = parseCertificates(cert);
-  const { validFrom, validTo, keyUsage: purposes } = chain[0] as X509Certificate;
+  const { validFrom, validTo, keyUsage: purposes } = chain[0]!;
   if (Date.now() < Date.parse(validFrom) || Date.now() > Date.parse(validTo))
     return `${files.cert}: the certificate is valid only from ${validFrom} to ${validTo}`;
   if (ca === undefined) return undefined;

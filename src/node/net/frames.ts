@@ -51,8 +51,8 @@ export class FrameReader {
    */
   next(): Buffer | undefined {
     if (this.bufferedBytes < HEADER_BYTES) return undefined;
-    if ((this.chunks[0] as Buffer).length < HEADER_BYTES) this.joinChunks();
-    const bodyBytes = (this.chunks[0] as Buffer).readUInt32BE();
+    if (this.chunks[0]!.length < HEADER_BYTES) this.joinChunks();
+    const bodyBytes = this.chunks[0]!.readUInt32BE();
     if (bodyBytes > this.maxFrameBytes)
       throw new FrameError(`a frame of ${bodyBytes} bytes; expected at most ${this.maxFrameBytes}`);
     if (this.bufferedBytes < HEADER_BYTES + bodyBytes) return undefined;
@@ -66,7 +66,7 @@ export class FrameReader {
 
   /** Merges the buffered chunks into one buffer, and returns that buffer. */
   private joinChunks(): Buffer {
-    const buffer = this.chunks.length === 1 ? (this.chunks[0] as Buffer) : Buffer.concat(this.chunks);
+    const buffer = this.chunks.length === 1 ? this.chunks[0]! : Buffer.concat(this.chunks);
     this.chunks = [buffer];
     return buffer;
   }

@@ -39,7 +39,7 @@ export function packEscapes(text: string): Buffer | null {
   // The buffer is rewritten in place, which is safe because the output never overtakes the input.
   let writeIndex = 0;
   for (let index = 0; index < bytes.length; index++) {
-    let byte = bytes[index] as number;
+    let byte = bytes[index]!;
     if (byte < SPACE) return null;
     if (
       byte === BACKSLASH &&
@@ -47,8 +47,8 @@ export function packEscapes(text: string): Buffer | null {
       bytes[index + 2] === DIGIT_ZERO &&
       bytes[index + 3] === DIGIT_ZERO
     ) {
-      const high = HEX_VALUES[bytes[index + 4] ?? 0] as number;
-      const low = HEX_VALUES[bytes[index + 5] ?? 0] as number;
+      const high = HEX_VALUES[bytes[index + 4] ?? 0]!;
+      const low = HEX_VALUES[bytes[index + 5] ?? 0]!;
       if (high < 2 && low < 16) {
         byte = high * 16 + low;
         index += ESCAPE_EXTRA_BYTES;
@@ -63,20 +63,20 @@ export function packEscapes(text: string): Buffer | null {
 export function unpackEscapes(packed: Buffer): string {
   let length = packed.length;
   for (let index = 0; index < packed.length; index++)
-    if ((packed[index] as number) < SPACE) length += ESCAPE_EXTRA_BYTES;
+    if (packed[index]! < SPACE) length += ESCAPE_EXTRA_BYTES;
 
   const bytes = Buffer.allocUnsafe(length);
   let writeIndex = 0;
   for (let index = 0; index < packed.length; index++) {
-    const byte = packed[index] as number;
+    const byte = packed[index]!;
     if (byte >= SPACE) bytes[writeIndex++] = byte;
     else {
       bytes[writeIndex++] = BACKSLASH;
       bytes[writeIndex++] = LETTER_U;
       bytes[writeIndex++] = DIGIT_ZERO;
       bytes[writeIndex++] = DIGIT_ZERO;
-      bytes[writeIndex++] = HEX_DIGITS[byte >> 4] as number;
-      bytes[writeIndex++] = HEX_DIGITS[byte & 15] as number;
+      bytes[writeIndex++] = HEX_DIGITS[byte >> 4]!;
+      bytes[writeIndex++] = HEX_DIGITS[byte & 15]!;
     }
   }
   return bytes.toString('latin1');

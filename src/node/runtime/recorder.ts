@@ -19,7 +19,7 @@ export function traceHeader(
   first = nodes,
 ): TraceHeader {
   // The first argument names the local node, which does not matter here.
-  const { acceptors, leaders, replicas } = clusterActors(nodes[0] as NodeId, nodes);
+  const { acceptors, leaders, replicas } = clusterActors(nodes[0]!, nodes);
   const actorsOn = (id: NodeId) => ({
     acceptor: actorOf('a', id),
     leader: actorOf('p', id),

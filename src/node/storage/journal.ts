@@ -114,7 +114,7 @@ export class Journal {
   switchFile(): void {
     this.currentFile = 1 - this.currentFile;
     this.position = 0;
-    ftruncateSync(this.descriptors[this.currentFile] as number, this.capacity);
+    ftruncateSync(this.descriptors[this.currentFile]!, this.capacity);
   }
 
   /**
@@ -123,7 +123,7 @@ export class Journal {
    */
   append(record: JournalRecord, done: (error?: Error) => void): void {
     const bytes = encodeRecord(record, this.salt);
-    const file = this.descriptors[this.currentFile] as number;
+    const file = this.descriptors[this.currentFile]!;
     this.pendingSync = new Promise((resolve) => {
       const finish = (error?: Error | null) => {
         this.pendingSync = null;

@@ -150,8 +150,7 @@ export class TtlRequests {
       const leftByNumber = new Map(report.leases.map(({ number, left }) => [number, left]));
       // The reply about a lease is [number, duration], or [] for a key without a lease, or null for no key.
       const withTimeLeft = (reply: StoreReply, index: number): StoreReply => {
-        if (!readsTtl(commands[index] as StoreCommand) || !Array.isArray(reply) || reply.length === 0)
-          return reply;
+        if (!readsTtl(commands[index]!) || !Array.isArray(reply) || reply.length === 0) return reply;
         const [leaseNumber, durationMs] = reply.map(Number);
         // A lease that is missing from the report started after the request did, so its full duration is
         // left. A request with writes cannot be repeated, so without a trusted report it gets 0, which

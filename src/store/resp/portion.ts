@@ -51,7 +51,7 @@ export function nextPortion(
     );
   const takeFirst = (count: number) => ({
     count,
-    replyBytes: prefixBytes[count] as number,
+    replyBytes: prefixBytes[count]!,
     isLongWrite: false,
   });
 

@@ -111,7 +111,7 @@ export class RequestReader {
     const rest = this.buffer.subarray(this.offset);
     this.buffer =
       rest.length === 0 && this.newChunks.length === 1
-        ? (this.newChunks[0] as Buffer)
+        ? this.newChunks[0]!
         : Buffer.concat([rest, ...this.newChunks]);
     this.offset = 0;
     this.newChunks = [];

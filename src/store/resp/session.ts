@@ -367,7 +367,7 @@ export class Session {
         return { reply: ENCODED_OK };
       case 'setname':
         if (args.length !== 1) throw wrongArity('client|setname');
-        this.clientName = validateClientName(args[0] as string);
+        this.clientName = validateClientName(args[0]!);
         return { reply: ENCODED_OK };
       case 'getname':
         return {

@@ -331,7 +331,7 @@ export class RaftTraceChecker {
     const { lines, message, text } = findRootCause(blocked, (waiting) =>
       this.isCertainlyLost(waiting.text) ? undefined : this.blocked.get(waiting.message.from),
     );
-    const line = lines[0] as NumberedLine<FactLine>;
+    const line = lines[0]!;
     const sent = this.network.get(text);
     const loss = sent && findLoss(sent);
     if (loss) {

@@ -21,7 +21,7 @@ export const isSameSet = (a: readonly string[], b: readonly string[]): boolean =
   a.length === b.length && a.every((server) => b.includes(server));
 
 export const isSameConfiguration = (a: Configuration, b: Configuration): boolean =>
-  a.length === b.length && a.every((servers, index) => isSameSet(servers, b[index] as readonly string[]));
+  a.length === b.length && a.every((servers, index) => isSameSet(servers, b[index]!));
 
 /** Returns the configuration after some changes. Several changes at once lead to a joint configuration. */
 export function applyChanges([servers = []]: Configuration, changes: readonly VoterChange[]): Configuration {

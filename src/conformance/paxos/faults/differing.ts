@@ -68,11 +68,7 @@ export function findDifferingResponses(
   const comparators = new Map(
     ours.actors.map((actor, index) => [
       actor.name,
-      new ActorComparator(
-        actor,
-        theirs.actors[index] as PaxosActor,
-        collectPossibleInputs(actor.name, steps),
-      ),
+      new ActorComparator(actor, theirs.actors[index]!, collectPossibleInputs(actor.name, steps)),
     ]),
   );
   const responses = steps.flatMap(({ actor, event, number: stepNumber }, index) => {

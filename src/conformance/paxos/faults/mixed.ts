@@ -41,7 +41,7 @@ export function createMixedSystem(
     ...(crashes ? { crashes } : {}),
     properties: specification.properties,
     actors: ours.actors.map((actor, index) => ({
-      ...createMixedActor(actor, theirs.actors[index] as PaxosActor, replacementsByCall),
+      ...createMixedActor(actor, theirs.actors[index]!, replacementsByCall),
       writeBehind: rolesThatLoseWrites.includes(actor.role),
     })),
   };

@@ -27,7 +27,7 @@ export class FairRounds {
   /** @param maxIdleRounds how often all timers fire without any progress, before the actors count as stalled */
   constructor(run: PortRun, connected: readonly string[], maxIdleRounds: number) {
     this.run = run;
-    this.leader = connected[0] as string;
+    this.leader = connected[0]!;
     this.replicas = run.settings.cluster.learners.filter((id) => connected.includes(id));
     this.maxIdleRounds = Math.min(maxIdleRounds, run.settings.maxIdleRounds ?? Infinity);
   }
@@ -46,7 +46,7 @@ export class FairRounds {
 
   private chooseCommand(): Promise<Stall | undefined> {
     const { run } = this;
-    const client = WRITERS[0] as string;
+    const client = WRITERS[0]!;
     const value = pendingCommandOf(run, client);
     return this.retry(this.leader, { type: 'request', value }, () =>
       pendingCommandOf(run, client) === value
@@ -68,7 +68,7 @@ export class FairRounds {
   private read(): Promise<Stall | undefined> {
     const { steps } = this.run;
     const before = steps.length;
-    const reader = READERS[0] as string;
+    const reader = READERS[0]!;
     const hasReply = () =>
       listSent(steps.slice(before)).some(({ type, to }) => type === 'reply' && to.includes(reader));
     return this.retry(reader, BEGIN_READ, () => (hasReply() ? undefined : 'a read gets no reply'));

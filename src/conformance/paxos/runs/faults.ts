@@ -130,7 +130,7 @@ export class Faults {
       const prepare = steps.at(-1)?.send.find((message) => message.type === 'prepare');
       if (!prepare || compareBallots(prepare.ballot, highest) <= 0) continue;
       for (const id of reached) this.relay(choose, prepare, id, choose.below(2));
-      if (request && !choose.oneIn(4)) this.relay(choose, request, reached[0] as string, /* hops */ 1);
+      if (request && !choose.oneIn(4)) this.relay(choose, request, reached[0]!, /* hops */ 1);
       return;
     }
   }

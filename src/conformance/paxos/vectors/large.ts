@@ -80,7 +80,7 @@ export function createLargeSamples(
     }
     const context = { role: 'proposer' as const, id: self.id, acceptors, quorums };
     const inputs = sample((choose, index) =>
-      choosePromises(choose, LAST_REPORTS[index] as number[], self.id, acceptors, nacks),
+      choosePromises(choose, LAST_REPORTS[index]!, self.id, acceptors, nacks),
     );
     return { label, machine: createMachine(context, actorOf(paxosRoles.proposer, context)), inputs };
   });
@@ -165,7 +165,7 @@ function choosePromises(
     PROPOSER_NAMES.filter((name) => name !== id).map((proposer) => ({ round, proposer })),
   );
   const ballots = choose.shuffle(lowerBallots).slice(0, 3).sort(compareBallots);
-  const reports = [null, ...ballots.map((ballot, rank) => ({ ballot, value: values[rank] as string }))];
+  const reports = [null, ...ballots.map((ballot, rank) => ({ ballot, value: values[rank]! }))];
   const quorumSize = Math.floor(acceptors.length / 2) + 1;
   const ranks = [
     ...Array.from({ length: quorumSize - lastRanks.length }, () => choose.below(3)),
@@ -191,7 +191,7 @@ function choosePromises(
   const nack = receive({ type: 'nack', from: choose.pick(acceptors), ...first, promised });
   const staleNack = receive({
     type: 'nack',
-    from: acceptors[0] as string,
+    from: acceptors[0]!,
     ...first,
     promised: { ...promised, round: 2 },
   });

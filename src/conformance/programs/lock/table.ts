@@ -79,15 +79,15 @@ function summarizeProgram({ name, kind, hello }: ExternalRole): unknown {
  */
 export function restoreLocalStates(
   { actor, states, inputs, messages, answers }: ResponseTable,
-  initial: LocalState = createLocalState(actor, states[0] as ExternalState),
+  initial: LocalState = createLocalState(actor, states[0]!),
 ): LocalState[] {
   const localStates: (LocalState | undefined)[] = [initial];
   for (const [fromIndex = 0, inputIndex = 0, toIndex = 0, ...messageIndices] of answers) {
-    const localState = localStates[fromIndex] as LocalState;
-    const input = inputs[inputIndex] as Input;
-    const state = states[toIndex] as ExternalState;
+    const localState = localStates[fromIndex]!;
+    const input = inputs[inputIndex]!;
+    const state = states[toIndex]!;
     localStates[toIndex] ??= createLocalState(actor, state, { localState, input });
-    const send = messageIndices.map((index) => messages[index] as AnyMessage);
+    const send = messageIndices.map((index) => messages[index]!);
     const result: TransitionResult = {
       kind: 'valid',
       response: { state, send },
