@@ -11,6 +11,7 @@ export const RELEASED_COMMITS = [
   '03144a9',
   '1b0eff8',
   'e6a2ce4',
+  '1a1ad63',
 ];
 
 export function fixturePath(...segments: string[]): string {
