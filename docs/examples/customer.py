@@ -18,14 +18,13 @@ def step(order, event):
 
 for line in sys.stdin:
     call = json.loads(line)
-    match call["type"]:
-        case "hello":
-            answer = {"protocol": 1, "kind": "stateless", "restart": True}
-        case "init":
-            answer = {"state": 1}
-        case "restart":  # The order is on disk.
-            answer = {"state": call["state"]}
-        case "step":
-            order, messages = step(call["state"], call["event"])
-            answer = {"state": order, "send": messages}
+    if call["type"] == "hello":
+        answer = {"protocol": 1, "kind": "stateless", "restart": True}
+    elif call["type"] == "init":
+        answer = {"state": 1}
+    elif call["type"] == "restart":  # The order is on disk.
+        answer = {"state": call["state"]}
+    elif call["type"] == "step":
+        order, messages = step(call["state"], call["event"])
+        answer = {"state": order, "send": messages}
     print(json.dumps({"id": call["id"], **answer}), flush=True)

@@ -36,18 +36,17 @@ def report_entries(entries):
 
 def standard_fields(message):
     """The library's log starts with a placeholder at index 1, so its indexes are one too high."""
-    match message["type"]:
-        case "request_vote":
-            last = {"lastIndex": message["last_log_index"] - 1, "lastTerm": message["last_log_term"]}
-            return {"type": "request-vote", "term": message["term"], **last}
-        case "response_vote":
-            return {"type": "vote", "term": message["term"], "granted": True}
-        case "append_entries":
-            previous = {"prevIndex": message["prevLogIdx"] - 1, "prevTerm": message["prevLogTerm"]}
-            new = {"entries": report_entries(message["entries"]), "commit": message["commit_index"] - 1}
-            return {"type": "append", "term": message["term"], **previous, **new}
-        case "next_node_idx":
-            return {"type": "appended", "success": message["success"], "index": message["next_node_idx"] - 2}
+    if message["type"] == "request_vote":
+        last = {"lastIndex": message["last_log_index"] - 1, "lastTerm": message["last_log_term"]}
+        return {"type": "request-vote", "term": message["term"], **last}
+    if message["type"] == "response_vote":
+        return {"type": "vote", "term": message["term"], "granted": True}
+    if message["type"] == "append_entries":
+        previous = {"prevIndex": message["prevLogIdx"] - 1, "prevTerm": message["prevLogTerm"]}
+        new = {"entries": report_entries(message["entries"]), "commit": message["commit_index"] - 1}
+        return {"type": "append", "term": message["term"], **previous, **new}
+    if message["type"] == "next_node_idx":
+        return {"type": "appended", "success": message["success"], "index": message["next_node_idx"] - 2}
 
 
 def convert_commands(message, convert):
@@ -80,15 +79,15 @@ class Server(Transport):
         setattr(self.node, f"_SyncObj__{deadline}", 0)
 
     def step(self, event):
-        match event:
-            case {"type": "time-out"}:
-                self.expire("raftElectionDeadline")
-            case {"type": "timer"}:
-                self.expire("newAppendEntriesTime")
-            case {"type": "command", "command": command}:
-                self.node._applyCommand(CLIENT_KIND + command.encode(), None)
-            case {"message": message}:
-                self._onMessageReceived(Node(message["from"]), convert_commands(message["raw"], str.encode))
+        if event["type"] == "time-out":
+            self.expire("raftElectionDeadline")
+        elif event["type"] == "timer":
+            self.expire("newAppendEntriesTime")
+        elif event["type"] == "command":
+            self.node._applyCommand(CLIENT_KIND + event["command"].encode(), None)
+        elif "message" in event:
+            message = event["message"]
+            self._onMessageReceived(Node(message["from"]), convert_commands(message["raw"], str.encode))
         self.node.doTick()
         sent, self.sent = self.sent, []
         return sent

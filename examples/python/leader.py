@@ -23,22 +23,22 @@ class Leader:
         self.next_slot = 1
 
     def handle(self, event):
-        match event["type"]:
-            case "time-out":
-                return self.start_ballot()
-            case "promise" if self.phase == "prepare" and event["ballot"] == self.ballot():
-                return self.collect(event)
-            case "request" if self.may_propose():  # Rule propose. A client retries a request that is dropped.
-                return [self.propose(event["value"])]
-            case "decision":  # Rule decided.
-                self.chosen.add(event["slot"])
-                return self.move_window()
-            case "ask" if self.is_from_own_server(event) and event["after"] > self.chosen_up_to:  # Rule skip.
-                self.chosen_up_to = event["after"]
-                return self.move_window()
-            case "nack" if self.phase != "idle" and event["ballot"] == self.ballot():  # Rule preempted.
-                self.seen_round = event["promised"]["round"]
-                self.step_down()
+        kind = event["type"]
+        if kind == "time-out":
+            return self.start_ballot()
+        if kind == "promise" and self.phase == "prepare" and event["ballot"] == self.ballot():
+            return self.collect(event)
+        if kind == "request" and self.may_propose():  # Rule propose. A client retries a request that is dropped.
+            return [self.propose(event["value"])]
+        if kind == "decision":  # Rule decided.
+            self.chosen.add(event["slot"])
+            return self.move_window()
+        if kind == "ask" and self.is_from_own_server(event) and event["after"] > self.chosen_up_to:  # Rule skip.
+            self.chosen_up_to = event["after"]
+            return self.move_window()
+        if kind == "nack" and self.phase != "idle" and event["ballot"] == self.ballot():  # Rule preempted.
+            self.seen_round = event["promised"]["round"]
+            self.step_down()
         return []
 
     def start_ballot(self):

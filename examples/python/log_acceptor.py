@@ -12,18 +12,19 @@ class LogAcceptor:
             disk.update(promised=None, accepted={})  # One promise for all slots, and the last vote of each slot.
 
     def handle(self, message):
-        disk = self.disk
-        match message:
-            case {"type": "prepare", "ballot": ballot, "first": first} if key(ballot) > key(disk["promised"]):  # Rule 1b.
-                disk["promised"] = ballot
-                votes = [vote for slot, vote in sorted(disk["accepted"].items()) if slot >= first]
-                return [{"type": "promise", "ballot": ballot, "first": first, "accepted": votes, "truncated": 0}]
-            case {"type": "accept", "ballot": ballot, "slot": slot} if key(ballot) >= key(disk["promised"]):  # Rule 2b.
-                disk["promised"] = ballot
-                disk["accepted"][slot] = {"slot": slot, "ballot": ballot, "value": message["value"]}
-                return [{"type": "accepted", **disk["accepted"][slot]}]
-            case {"type": "prepare" | "accept", "ballot": ballot} if key(ballot) < key(disk["promised"]):  # Rule nack.
-                return [{"type": "nack", "ballot": ballot, "promised": disk["promised"]}]
+        disk, kind, ballot = self.disk, message["type"], message.get("ballot")
+        if kind == "prepare" and key(ballot) > key(disk["promised"]):  # Rule 1b.
+            disk["promised"] = ballot
+            first = message["first"]
+            votes = [vote for slot, vote in sorted(disk["accepted"].items()) if slot >= first]
+            return [{"type": "promise", "ballot": ballot, "first": first, "accepted": votes, "truncated": 0}]
+        if kind == "accept" and key(ballot) >= key(disk["promised"]):  # Rule 2b.
+            disk["promised"] = ballot
+            slot = message["slot"]
+            disk["accepted"][slot] = {"slot": slot, "ballot": ballot, "value": message["value"]}
+            return [{"type": "accepted", **disk["accepted"][slot]}]
+        if kind in ("prepare", "accept") and key(ballot) < key(disk["promised"]):  # Rule nack.
+            return [{"type": "nack", "ballot": ballot, "promised": disk["promised"]}]
         return []
 
     def state(self):

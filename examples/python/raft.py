@@ -29,24 +29,22 @@ def step(me, server, event):
     """The next state of a server, and the messages that it sends."""
     others = [each for each in me["servers"] if each != me["id"]]
     majority = len(me["servers"]) // 2 + 1
-    match event["type"]:
-        case "time-out":
-            return campaign(me["id"], server, others)
-        case "command":
-            server["log"].append({"term": server["term"], "command": event["command"]})
-            return server, [append_to(server, each) for each in others]
+    if event["type"] == "time-out":
+        return campaign(me["id"], server, others)
+    if event["type"] == "command":
+        server["log"].append({"term": server["term"], "command": event["command"]})
+        return server, [append_to(server, each) for each in others]
     message = event["message"]
     if message["term"] > server["term"]:
         server = follower(message["term"], None, server["log"], server["commit"])
-    match message["type"]:
-        case "request-vote":
-            return answer_candidate(server, message)
-        case "vote":
-            return count_vote(server, message, others, majority)
-        case "append":
-            return answer_leader(server, message)
-        case "appended":
-            return count_copy(server, message, majority)
+    if message["type"] == "request-vote":
+        return answer_candidate(server, message)
+    if message["type"] == "vote":
+        return count_vote(server, message, others, majority)
+    if message["type"] == "append":
+        return answer_leader(server, message)
+    if message["type"] == "appended":
+        return count_copy(server, message, majority)
 
 
 def campaign(name, server, others):

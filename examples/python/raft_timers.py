@@ -15,29 +15,30 @@ def report(server):
 
 
 def step(me, server, event):
+    message = event.get("message")
+    kind = (message or event)["type"]
     send = []
-    match event:
-        case {"type": "timer", "name": "heartbeat"}:
-            send = replicate(server)
-        case {"type": "timer", "name": "commit"}:
-            advance_commit(server)
-        case {"type": "fail", "call": call}:
-            request = server["waiting"].pop(call)
-            if MISTAKE == "failure-confirms":
-                server["match"][request["to"]] = request["index"]
-        case {"message": {"type": "appended", "of": call}} if call not in server.get("waiting", {}):
-            pass  # The call has ended, so nobody waits for this response.
-        case {"message": {"type": "appended", "of": call}}:
-            del server["waiting"][call]
-            commit = server["commit"]
-            server, _ = raft.step(me, server, event)
-            server["commit"] = commit
-        case {"message": {"type": "append"} as request}:
-            server, send = raft.step(me, server, event)
-            send = [{**each, "of": call_id(me["id"], request)} for each in send]
-        case _:
-            server, send = raft.step(me, server, event)
-            send = [each for each in send if each["type"] != "append"]
+    if kind == "timer" and event["name"] == "heartbeat":
+        send = replicate(server)
+    elif kind == "timer" and event["name"] == "commit":
+        advance_commit(server)
+    elif kind == "fail":
+        request = server["waiting"].pop(event["call"])
+        if MISTAKE == "failure-confirms":
+            server["match"][request["to"]] = request["index"]
+    elif kind == "appended" and message["of"] not in server.get("waiting", {}):
+        pass  # The call has ended, so nobody waits for this response.
+    elif kind == "appended":
+        del server["waiting"][message["of"]]
+        commit = server["commit"]
+        server, _ = raft.step(me, server, event)
+        server["commit"] = commit
+    elif kind == "append":
+        server, send = raft.step(me, server, event)
+        send = [{**each, "of": call_id(me["id"], message)} for each in send]
+    else:
+        server, send = raft.step(me, server, event)
+        send = [each for each in send if each["type"] != "append"]
     return report(server), send
 
 

@@ -18,20 +18,20 @@ class Replica:
         self.votes = {}  # By undecided slot, a set of (ballot, acceptor).
 
     def handle(self, message):
-        match message["type"]:
-            case "accepted" if message["slot"] in self.disk["decided"]:
-                # Rule remind. Without it, a leader that has missed or forgotten this decision waits forever.
-                return self.announce(message["slot"], self.disk["decided"][message["slot"]])
-            case "accepted":
-                return self.learn(message)
-            case "decision" if message["slot"] not in self.disk["decided"]:  # Rule learn-decision.
-                return self.decide(message["slot"], message["value"])
-            case "catch-up":  # Rule ask.
-                return [{"type": "ask", "after": self.disk["applied"]}]
-            case "ask":  # Rule supply.
-                slots = range(message["after"] + 1, message["after"] + 1 + MAX_SLOTS_PER_ANSWER)
-                missed = [entry for entry in self.log()["decided"] if entry["slot"] in slots]
-                return [{"type": "decision", "to": [message["from"]], **entry} for entry in missed]
+        kind = message["type"]
+        if kind == "accepted" and message["slot"] in self.disk["decided"]:
+            # Rule remind. Without it, a leader that has missed or forgotten this decision waits forever.
+            return self.announce(message["slot"], self.disk["decided"][message["slot"]])
+        if kind == "accepted":
+            return self.learn(message)
+        if kind == "decision" and message["slot"] not in self.disk["decided"]:  # Rule learn-decision.
+            return self.decide(message["slot"], message["value"])
+        if kind == "catch-up":  # Rule ask.
+            return [{"type": "ask", "after": self.disk["applied"]}]
+        if kind == "ask":  # Rule supply.
+            slots = range(message["after"] + 1, message["after"] + 1 + MAX_SLOTS_PER_ANSWER)
+            missed = [entry for entry in self.log()["decided"] if entry["slot"] in slots]
+            return [{"type": "decision", "to": [message["from"]], **entry} for entry in missed]
         return []
 
     def learn(self, vote):

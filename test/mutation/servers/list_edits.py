@@ -20,10 +20,15 @@ def is_switch(node):
     return isinstance(node, ast.Compare) and ast.unparse(node.left) == "MISTAKE"
 
 
+def is_dispatch(node):
+    """Whether a comparison only selects the handler of an event, and so is no rule of Raft."""
+    return ast.unparse(node.left).endswith("['type']")
+
+
 def list_replacements(node):
     show = ast.unparse
     match node:
-        case ast.Compare(left=left, ops=[operator], comparators=[right]) if not is_switch(node):
+        case ast.Compare(left=left, ops=[operator], comparators=[right]) if not is_switch(node) and not is_dispatch(node):
             # Names and roles have no meaningful order.
             is_text = isinstance(getattr(right, "value", None), str) or show(left) == "each"
             others = COMPARISONS[type(operator)][: 1 if is_text else None]

@@ -81,8 +81,8 @@ export const WRITTEN_EDITS: Readonly<Record<string, Replacements>> = {
   ],
   'a leader commits a command at once': [
     [
-      '            return server, [append_to(server, each)',
-      '            server["commit"] = len(server["log"])\n            return server, [append_to(server, each)',
+      '        return server, [append_to(server, each)',
+      '        server["commit"] = len(server["log"])\n        return server, [append_to(server, each)',
     ],
   ],
   'a leader announces its last index as committed': [['"commit": server["commit"]}', '"commit": len(log)}']],
