@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-const isNeeded =
-  process.env.npm_command !== 'ci' && !existsSync('dist') && existsSync('node_modules/rolldown');
+// A build without this file has failed, or is too old to notice that its sources have changed.
+const isBuilt = existsSync('dist/sources.sha256');
+const isNeeded = process.env.npm_command !== 'ci' && !isBuilt && existsSync('node_modules/rolldown');
 if (isNeeded) process.exitCode = spawnSync('npm run -s build', { shell: true, stdio: 'inherit' }).status ?? 1;

@@ -1,0 +1,36 @@
+/**
+ * In a clone, `npx synod` and `import 'synod'` load dist/. After an edit of a rule, that build would give a verdict on
+ * the old rule. The build therefore records a digest of its sources, which unlike a file's time survives `git restore`.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const DIGEST_FILE = 'dist/sources.sha256';
+
+export function digestSources(root: string): string {
+  const hash = createHash('sha256');
+  for (const file of ['spec', 'model-check', 'src'].flatMap((folder) => listSources(root, folder)).sort())
+    hash.update(`\0${file}\0`).update(readFileSync(`${root}/${file}`));
+  return hash.digest('hex');
+}
+
+function listSources(root: string, folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) return listSources(root, path);
+    return entry.isFile() && path.endsWith('.ts') ? [path] : [];
+  });
+}
+
+/** Returns the text of an error if an entry point, such as dist/cli/main.js, belongs to an outdated build in a clone. */
+export function describeStaleBuild(entryUrl: string): string | undefined {
+  if (!/^file:.*\/dist\/\w+\/\w+\.js$/.test(entryUrl)) return undefined;
+  const root = join(fileURLToPath(entryUrl), '../../..');
+  // An installed package has the sources too, but not their loader.
+  const isBuiltClone = ['register.mjs', DIGEST_FILE].every((file) => existsSync(join(root, file)));
+  if (!isBuiltClone || readFileSync(join(root, DIGEST_FILE), 'utf8') === digestSources(root))
+    return undefined;
+  return `the sources in ${root} have changed since they were built: run "npm run build" there`;
+}
