@@ -1,6 +1,16 @@
 /** Paxos chooses Ann. A second proposer wants Bo, but the promises report the votes for Ann, so it proposes Ann. */
 import type { Message, Role } from 'synod/spec';
-import { acceptor, learner, majorities, proposer, showMessage, transition } from 'synod/spec';
+import {
+  AcceptorContext,
+  acceptor,
+  LearnerContext,
+  learner,
+  majorities,
+  ProposerContext,
+  proposer,
+  showMessage,
+  transition,
+} from 'synod/spec';
 
 const network: Message[] = [];
 
@@ -19,11 +29,14 @@ function createActor<C extends { id: string }, S extends object, E>(role: Role<C
 
 const acceptors = ['a1', 'a2', 'a3'];
 const quorums = majorities(acceptors);
-const voters = acceptors.map((id) => createActor(acceptor, { id, tells: ['l1'], nacks: false }));
-const l1 = createActor(learner, { id: 'l1', quorums, announcesTo: [] });
+// `transition` trusts its context, so each context is parsed once. Disjoint quorums would be refused here.
+const voters = acceptors.map((id) =>
+  createActor(acceptor, AcceptorContext.parse({ id, tells: ['l1'], nacks: false })),
+);
+const l1 = createActor(learner, LearnerContext.parse({ id: 'l1', quorums, announcesTo: [] }));
 
 for (const [id, value] of Object.entries({ p1: 'Ann', p2: 'Bo' })) {
-  const candidate = createActor(proposer, { id, acceptors, quorums });
+  const candidate = createActor(proposer, ProposerContext.parse({ id, acceptors, quorums }));
   candidate.handle({ type: 'start', value });
   for (let message = network.shift(); message; message = network.shift()) {
     console.log(`${message.from} -> ${message.to}: ${showMessage(message)}`);

@@ -1,0 +1,41 @@
+/**
+ * The schemas of the roles' contexts. `transition` and `fire` trust their context, because comparing all quorums
+ * would take far longer than a step. A program therefore parses each context once, when it starts.
+ */
+import { z } from 'zod';
+import type * as acceptor from './acceptor.ts';
+import { ActorId } from './ballot.ts';
+import type * as learner from './learner.ts';
+import type * as proposer from './proposer.ts';
+import { QuorumSystem, quorumProblem } from './quorum.ts';
+
+export const ActorIds = z
+  .array(ActorId)
+  .refine((ids) => new Set(ids).size === ids.length, { error: 'expected each member once' });
+
+/** An actor that has no list of the acceptors cannot tell that a member of a quorum is unknown. */
+function checkQuorums(
+  { quorums, acceptors }: { readonly quorums: QuorumSystem; readonly acceptors?: readonly ActorId[] },
+  refinement: z.RefinementCtx,
+): void {
+  const members = acceptors ?? [...new Set([...quorums.phase1, ...quorums.phase2].flat())];
+  const problem = quorumProblem(quorums, members, /* mayBeDisjoint */ false, { suggestFlag: false });
+  if (problem) refinement.addIssue({ code: 'custom', ...problem, path: ['quorums', ...problem.path] });
+}
+
+/** The settings of `acceptor`. */
+export const AcceptorContext = z.strictObject({ id: ActorId, tells: ActorIds, nacks: z.boolean() });
+export interface AcceptorContext extends acceptor.AcceptorContext {}
+
+/** The settings of `proposer`. */
+export const ProposerContext = z
+  .strictObject({ id: ActorId, acceptors: ActorIds.min(1), quorums: QuorumSystem })
+  .superRefine(checkQuorums);
+export interface ProposerContext extends proposer.ProposerContext {}
+
+/** The settings of `learner`. */
+export const LearnerContext = z
+  .strictObject({ id: ActorId, quorums: QuorumSystem, announcesTo: ActorIds })
+  // Only the quorums are passed, because a full replica extends this schema, and gives `acceptors` another meaning.
+  .superRefine(({ quorums }, refinement) => checkQuorums({ quorums }, refinement));
+export interface LearnerContext extends learner.LearnerContext {}
