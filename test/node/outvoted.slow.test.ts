@@ -39,6 +39,7 @@ test('an outvoted node gives no backup, running or stopped, until its state is r
   expect(readFileSync(file, 'utf8')).toBe('1\n');
   const restarted = await restart('n3');
   await expect.poll(() => restarted.status().warnings.join()).toContain(OUTVOTED);
+  expect(restarted.status().warnings.join()).toContain('back up another node before you stop any node');
   await restarted.submit('reset');
   await expect.poll(() => restarted.status().warnings).toEqual([]);
   await restarted.stop();

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { built, root, temporaryFolder } from '../cli/run.ts';
 import { needsPosix, needsTool } from '../needs.ts';
 import { has } from '../programs.ts';
+import { freePorts } from '../store/node/machine.ts';
 import { clusterOf, key, start } from './cluster.ts';
 import { journal } from './journal.ts';
 
@@ -108,6 +109,33 @@ test('a lost node is replaced, after which another node may fail', async () => {
   await n1.stop();
   await n4.submit('last');
   expect(await n4.read('')).toBe([...lines, 'last'].join());
+});
+
+test('a second call of replace corrects a mistyped address, and the first call gives way', async () => {
+  const { peers, spare, startPeer } = await clusterOf(3);
+  const [n1, n2] = [await startPeer('n1'), await startPeer('n2'), await startPeer('n3')];
+  await n1.submit('first');
+  await n2.stop();
+  const n4 = await startPeer('n4', {
+    peers: { n1: peers['n1'], n3: peers['n3'], n4: spare },
+    first: Object.keys(peers),
+  });
+  const [wrongPort] = await freePorts(1);
+  let attempts = 0;
+  const stranger = new Server((socket) => {
+    attempts += 1;
+    socket.destroy();
+  }).listen(wrongPort, '127.0.0.1');
+  onTestFinished(() => void stranger.close());
+
+  const mistyped = n1.replace('n2', { id: 'n4', address: `127.0.0.1:${wrongPort}` }).catch(String);
+  // The nodes retry the wrong address once it is in the log.
+  await expect.poll(() => attempts).toBeGreaterThan(5);
+  expect(n1.status().voters).toEqual(['n1', 'n2', 'n3']);
+  await n1.replace('n2', { id: 'n4', address: spare });
+  expect(await mistyped).toContain('another call has moved or replaced n4');
+  expect(n1.status().voters).toEqual(['n1', 'n3', 'n4']);
+  expect(await n4.read('')).toBe('first');
 });
 
 test('a new node and a restarted node are told that they need the option first', async () => {
