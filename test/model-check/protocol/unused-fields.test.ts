@@ -206,6 +206,21 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
   expect(await listFieldWarnings(behaviour)).toContainEqual(expect.stringContaining(text));
 });
 
+test('the warning about a field of another type gives a remedy that works', async () => {
+  const isRead = (type: string) => type === 'read';
+  expect(await listFieldWarnings({ accepts: (_, { type, ballot }) => isRead(type) || ballot > 0 })).toEqual([
+    expect.stringContaining('write message.ballot'),
+  ]);
+  expect(
+    await listFieldWarnings({ accepts: (_, message) => isRead(message.type) || message.ballot > 0 }),
+  ).toEqual([]);
+});
+
+test('the warning about a field of no type does not blame destructuring', async () => {
+  const [warning] = await listFieldWarnings({ accepts: (_, { term }) => term !== 1 });
+  expect(warning).toMatch(/never has a value$/);
+});
+
 /** The server counts to `limit`, and uses the ballot of a `read` only at `countOfUse`. */
 function listWarningsOfCounter(limit: number, countOfUse: number, log = '') {
   return listFieldWarnings({
