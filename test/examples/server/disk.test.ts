@@ -22,6 +22,6 @@ test('the file restores the state that `decide` has built, despite gaps, retries
   for (const log of fc.sample(logs, { numRuns: 40, seed: 1 })) {
     writeFileSync(path, log.map((decided) => `${JSON.stringify({ decided })}\n`).join(''));
     const expected = log.reduce<Replicated>((state, next) => decide(text, state, next).state, role.initial);
-    expect(restart(role, openDisk(path, text).replica)).toEqual(expected);
+    expect(restart(role, openDisk(path, text, 3).replica)).toEqual(expected);
   }
 });

@@ -182,10 +182,10 @@ test('a server restarts from states and replies that are not JSON', async () => 
   const server = await cluster.startServer(1);
   await cluster.submit('none', 'nan', 'set', 'big');
   await cluster.sendToFirst(toLines(request('ann:1:silent')));
-  expect(await cluster.submit('last')).toBe('last: none,nan,set,big,silent');
+  expect(await cluster.submit('last')).toBe('last: none,nan,set,big');
   await server.kill();
   await cluster.startServer(1);
-  expect(await cluster.submit('last')).toBe('last: none,nan,set,big,silent,last');
+  expect(await cluster.submit('last')).toBe('last: none,nan,set,big,last');
 });
 
 test('a command whose apply throws ends no server, neither at once nor after a restart', async () => {
@@ -196,6 +196,41 @@ test('a command whose apply throws ends no server, neither at once nor after a r
     expect(await cluster.submit('+1')).toBe(`+1: balance ${balance}`);
     await Promise.all(servers.map(({ kill }) => kill()));
   }
+});
+
+test('a server survives an async apply that rejects', async () => {
+  const cluster = await createCluster(1, [
+    'server.ts',
+    'apply(balance, amount) {',
+    'async $& BigInt(amount);',
+  ]);
+  const server = await cluster.startServer(1);
+  expect(await Promise.race([cluster.submit('ten', '+1'), server.ended])).toMatch(
+    /^\+1: failed: .*synchronously/,
+  );
+});
+
+test('a server refuses the file of a cluster of another size, and leaves it intact', async () => {
+  const [single, triple] = [await createCluster(1), await createCluster(3)];
+  // The lines of 0.6.0 have no size.
+  writeFileSync(single.fileOf(1), toLines({ decided: { slot: 1, value: 'ann:1:+100' } }));
+  await single.startServer(1);
+  expect(await single.submit('+1')).toBe('+1: balance 101');
+  const saved = readFileSync(single.fileOf(1), 'utf8');
+  writeFileSync(triple.fileOf(1), saved);
+  expect(await triple.spawnServer(1).ended).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('1.jsonl is from a cluster of 1, not 3'),
+  });
+  expect(readFileSync(triple.fileOf(1), 'utf8')).toBe(saved);
+});
+
+test('a server starts under the rules that Windows has for files', async () => {
+  const importWindows = `import ${JSON.stringify(join(root, 'test/examples/server/windows.mjs'))};`;
+  const cluster = await createCluster(1, ['server.ts', /^/, importWindows]);
+  writeFileSync(cluster.fileOf(1), '{"voted":');
+  await cluster.startServer(1);
+  expect(await cluster.submit('+1')).toBe('+1: balance 1');
 });
 
 test('a server restarts from a file that is too long for a string', async () => {
