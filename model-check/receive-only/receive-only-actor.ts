@@ -27,11 +27,11 @@ export class TooLargeToDerive extends NotReceiveOnly {}
  */
 export interface Closure {
   /** The ids of the local states, in breadth-first order. */
-  readonly states: readonly number[];
+  readonly states: Int32Array;
   /** The length of the shortest path to each local state, in the order of `states`. */
-  readonly distances: readonly number[];
+  readonly distances: Uint16Array;
   /** The ids of the events in which the actor receives the given messages. */
-  readonly receiveEvents: ReadonlySet<number>;
+  readonly receiveEvents: readonly number[];
   /** The largest of the distances. */
   readonly maxDistance: number;
   /** Whether the crash steps from these local states have been counted and passed to the step tests. */
@@ -58,8 +58,10 @@ const CRASH_EVENT = -2;
 const MAX_LOCAL_STATES = 2 ** 20;
 const MAX_CLOSURE_STATES = 2 ** 16;
 const MAX_CLOSURE_STEPS = 2 ** 10;
-/** The cache of closures is cleared when its closures hold more than this many local states in total. */
-const MAX_CACHED_STATES = 2 ** 21;
+/** The cache of closures is cleared when it exceeds this size. */
+const MAX_CACHE_BYTES = 2 ** 26;
+/** An estimate of the memory that a cached closure takes besides its states and distances. */
+const CLOSURE_OVERHEAD_BYTES = 512;
 
 /**
  * Derives the behaviour of one receive-only actor, apart from the search of the other actors (see
@@ -88,8 +90,8 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   private readonly internalEvents: (readonly number[] | undefined)[] = [];
   /** The id of the state after a crash, indexed by state id; -1 if it has not been computed yet. */
   private readonly restartStates = new IntArray();
-  /** The ids of the states whose crash steps have been recorded. */
-  private readonly statesWithRecordedCrashes = new Set<number>();
+  /** Holds 1 at the id of each state whose crash steps have been recorded. */
+  private readonly hasRecordedCrashes = new IntArray();
   /** The steps that have matched so far, indexed like `stepTests`. */
   private readonly matchingSteps: MatchingStep[][] = [];
   /** The steps other than crashes that have been taken so far, as columns of ids and rules. */
@@ -100,14 +102,14 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   };
   /** The cached closures, keyed by the comma-separated ids of their receive events. */
   private readonly closureCache = new Map<string, Closure>();
-  private cachedStateCount = 0;
+  private cacheBytes = 0;
   /**
    * The id of the latest closure search that visited a state, indexed by state id. Stamping the states in
    * this way saves clearing a visited set for each search.
    */
-  private readonly visitedBy: number[] = [];
+  private readonly visitedBy = new IntArray();
   /** The distance from the initial state in the search named by `visitedBy`, indexed by state id. */
-  private readonly distances: number[] = [];
+  private readonly distances = new IntArray();
   private searchCount = 0;
 
   /**
@@ -138,7 +140,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
       const receiveEvents = messages.map((message) => this.internReceiveEvent(message));
       const key = receiveEvents.join();
       const closure =
-        this.closureCache.get(key) ?? this.cacheClosure(key, this.computeClosure(new Set(receiveEvents)));
+        this.closureCache.get(key) ?? this.cacheClosure(key, this.computeClosure(receiveEvents));
       if (mayCrash && !closure.areCrashesRecorded) this.recordCrashes(closure);
       return closure;
     } catch (error) {
@@ -182,10 +184,12 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   distanceToMatchingStep(testIndex: number, closure: Closure, mayCrash: boolean): number {
     const matches = this.matchingSteps[testIndex];
     if (!matches) return -1;
-    const distanceByState = new Map(closure.states.map((state, index) => [state, closure.distances[index]!]));
+    const distanceByState = new Map(
+      Array.from(closure.states, (state, index) => [state, closure.distances[index]!]),
+    );
     const isEnabled = ({ state, event }: MatchingStep) =>
       distanceByState.has(state) &&
-      (event === CRASH_EVENT ? mayCrash : event === INTERNAL_EVENT || closure.receiveEvents.has(event));
+      (event === CRASH_EVENT ? mayCrash : event === INTERNAL_EVENT || closure.receiveEvents.includes(event));
     const lengths = matches.filter(isEnabled).map(({ state }) => 1 + (distanceByState.get(state) as number));
     return lengths.length === 0 ? -1 : lengths.reduce((shortest, length) => Math.min(shortest, length));
   }
@@ -200,23 +204,24 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   }
 
   private cacheClosure(key: string, closure: Closure): Closure {
-    this.cachedStateCount += closure.states.length;
-    if (this.cachedStateCount > MAX_CACHED_STATES) {
+    const bytes = CLOSURE_OVERHEAD_BYTES + closure.states.byteLength + closure.distances.byteLength;
+    this.cacheBytes += bytes;
+    if (this.cacheBytes > MAX_CACHE_BYTES) {
       this.closureCache.clear();
-      this.cachedStateCount = closure.states.length;
+      this.cacheBytes = bytes;
     }
     this.closureCache.set(key, closure);
     return closure;
   }
 
   /** Computes a closure breadth-first. It takes no crash steps, but verifies that they would add nothing. */
-  private computeClosure(receiveEventIds: ReadonlySet<number>): Closure {
-    const { visitedBy, distances } = this;
+  private computeClosure(receiveEvents: readonly number[]): Closure {
+    const { visitedBy, distances, nextStates } = this;
     const searchId = ++this.searchCount;
     const initial = this.states.id(this.actor.initial);
     const states = [initial];
-    visitedBy[initial] = searchId;
-    distances[initial] = 0;
+    visitedBy.put(initial, searchId);
+    distances.put(initial, 0);
 
     for (let index = 0; index < states.length; index++) {
       const state = states[index]!;
@@ -225,28 +230,31 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
           this.name,
           `it can reach more than ${MAX_CLOSURE_STATES} local states on its own`,
         );
-      if (distances[state]! > MAX_CLOSURE_STEPS)
+      if (distances.get(state) > MAX_CLOSURE_STEPS)
         throw new TooLargeToDerive(
           this.name,
           `it still reaches new local states after ${MAX_CLOSURE_STEPS} steps`,
         );
-      const visit = (event: number, isInternal: boolean) => {
-        const next = this.computeNextState(state, event, isInternal);
-        if (visitedBy[next] === searchId) return;
-        visitedBy[next] = searchId;
-        distances[next] = distances[state]! + 1;
+      const internalEvents = this.internalEventsOf(state);
+      const events = internalEvents.length === 0 ? receiveEvents : [...internalEvents, ...receiveEvents];
+      for (let eventIndex = 0; eventIndex < events.length; eventIndex++) {
+        const event = events[eventIndex]!;
+        let next = nextStates.get(state, event);
+        if (next === -1)
+          next = this.takeStep(state, event, /* isInternal */ eventIndex < internalEvents.length);
+        if (visitedBy.get(next) === searchId) continue;
+        visitedBy.put(next, searchId);
+        distances.put(next, distances.get(state) + 1);
         states.push(next);
-      };
-      for (const event of this.internalEventsOf(state)) visit(event, /* isInternal */ true);
-      for (const event of receiveEventIds) visit(event, /* isInternal */ false);
+      }
     }
 
     if (this.crashEvents.length > 0) for (const state of states) this.checkRestart(state, initial, searchId);
-    const closureDistances = states.map((state) => distances[state]!);
+    const closureDistances = states.map((state) => distances.get(state));
     return {
-      states,
-      distances: closureDistances,
-      receiveEvents: receiveEventIds,
+      states: new Int32Array(states),
+      distances: new Uint16Array(closureDistances),
+      receiveEvents,
       maxDistance: closureDistances[closureDistances.length - 1]!,
       areCrashesRecorded: false,
     };
@@ -258,7 +266,10 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
    */
   private checkRestart(state: number, initial: number, searchId: number): void {
     const restarted = this.restartStateOf(state);
-    if (this.visitedBy[restarted] !== searchId || this.distances[restarted]! > this.distances[state]!)
+    if (
+      this.visitedBy.get(restarted) !== searchId ||
+      this.distances.get(restarted) > this.distances.get(state)
+    )
       throw new NotReceiveOnly(
         this.name,
         'a crash leads to a local state that is unreachable, or takes more steps to reach, without a crash',
@@ -268,19 +279,18 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   }
 
   private internalEventsOf(state: number): readonly number[] {
-    const cachedIds = this.internalEvents[state];
-    if (cachedIds) return cachedIds;
+    return this.internalEvents[state] ?? this.addInternalEvents(state);
+  }
+
+  private addInternalEvents(state: number): readonly number[] {
     const events = this.actor.internal?.(this.states.values[state] as S) ?? [];
     const ids = [...new Set(events.map((event) => this.events.id(event)))];
     this.internalEvents[state] = ids;
     return ids;
   }
 
-  /** Returns the id of the state after an event. The first call for a state and event records the step. */
-  private computeNextState(state: number, eventId: number, isInternal: boolean): number {
-    const cachedNext = this.nextStates.get(state, eventId);
-    if (cachedNext !== -1) return cachedNext;
-
+  /** Takes and records a step that is not in `nextStates` yet, and returns the id of the next state. */
+  private takeStep(state: number, eventId: number, isInternal: boolean): number {
     const event = this.events.values[eventId] as E | Receive<M>;
     const {
       rule,
@@ -321,8 +331,8 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   private recordCrashes(closure: Closure): void {
     closure.areCrashesRecorded = true;
     for (const state of closure.states) {
-      if (this.statesWithRecordedCrashes.has(state)) continue;
-      this.statesWithRecordedCrashes.add(state);
+      if (this.hasRecordedCrashes.get(state) === 1) continue;
+      this.hasRecordedCrashes.put(state, 1);
       for (const event of this.crashEvents)
         this.recordStep(state, this.restartStateOf(state), CRASH_EVENT, { event, rule: 'crash' });
     }
