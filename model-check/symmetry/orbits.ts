@@ -5,6 +5,7 @@
  */
 
 import type { IntArray } from '../containers/int-array.ts';
+import { ABOVE_ALL_IDS, CandidateSets, type RenameValue } from './candidate-sets.ts';
 
 /**
  * Finds the representative of a state's orbit, which is the lexicographically smallest image of the state.
@@ -17,7 +18,9 @@ export class Orbits {
   private readonly images: readonly IntArray[];
   /** A buffer for the indexes of the symmetries that may still yield the smallest image. */
   private readonly candidates: Int32Array;
-  private readonly computeImage: (symmetry: number, field: number, value: number) => number;
+  private readonly computeImage: RenameValue;
+  private readonly maxScannedCandidates: number;
+  readonly candidateSets: CandidateSets;
 
   /**
    * @param origins for each symmetry, the field from which each field of the image takes its value
@@ -28,37 +31,46 @@ export class Orbits {
   constructor(
     origins: readonly Int32Array[],
     images: readonly IntArray[],
-    computeImage: (symmetry: number, field: number, value: number) => number,
+    computeImage: RenameValue,
+    maxScannedCandidates: number,
   ) {
     this.order = origins.length;
     this.sourceFields = images.map((_, field) => Int32Array.from(origins, (origin) => origin[field]!));
     this.images = images;
     this.candidates = new Int32Array(origins.length);
     this.computeImage = computeImage;
+    this.maxScannedCandidates = maxScannedCandidates;
+    this.candidateSets = new CandidateSets(this.order, this.sourceFields, (symmetry, field, value) =>
+      this.imageOf(symmetry, field, value),
+    );
   }
 
   /**
    * Writes the representative of a state's orbit to `into`, and returns the size of the orbit.
    *
    * The images are compared field by field. After each field, only the symmetries that give the smallest
-   * value remain candidates, so most images are never computed in full.
+   * value remain candidates, so most images are never computed in full. Many candidates are narrowed by table
+   * look-ups, and the last few are tried one by one.
    */
   canonicalize(locals: Int32Array, into: Int32Array): number {
-    const { order, images, candidates } = this;
-    for (let index = 0; index < order; index++) candidates[index] = index;
-    let candidateCount = order;
+    const { order, candidates, candidateSets } = this;
+    let field = 0;
+    let set = candidateSets.wholeGroup;
+    for (; field < locals.length && candidateSets.sizeOf(set) > this.maxScannedCandidates; field++)
+      set = candidateSets.narrow(set, field, locals, into);
+    let candidateCount = candidateSets.sizeOf(set);
+    if (field < locals.length)
+      for (let index = 0; index < candidateCount; index++)
+        candidates[index] = candidateSets.memberAt(set, index);
 
-    for (let field = 0; field < locals.length; field++) {
+    for (; field < locals.length; field++) {
       const sourceFields = this.sourceFields[field]!;
-      // Start above every id.
-      let minValue = 0x7fffffff;
+      let minValue = ABOVE_ALL_IDS;
       let keptCount = 0;
       for (let index = 0; index < candidateCount; index++) {
         const candidate = candidates[index]!;
         const sourceField = sourceFields[candidate]!;
-        const local = locals[sourceField]!;
-        const cached = images[sourceField]!.get(order * local + candidate);
-        const value = cached > 0 ? cached - 1 : this.computeImage(candidate, sourceField, local);
+        const value = this.imageOf(candidate, sourceField, locals[sourceField]!);
         if (value > minValue) continue;
         if (value < minValue) {
           minValue = value;
@@ -77,5 +89,10 @@ export class Orbits {
     // The remaining candidates map the state to its representative. There are as many of them as there are
     // symmetries that leave the representative unchanged, so the orbit-stabilizer theorem gives the size.
     return order / candidateCount;
+  }
+
+  private imageOf(symmetry: number, field: number, value: number): number {
+    const cached = this.images[field]!.get(this.order * value + symmetry);
+    return cached > 0 ? cached - 1 : this.computeImage(symmetry, field, value);
   }
 }

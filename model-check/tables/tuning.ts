@@ -17,6 +17,8 @@ export interface Tuning {
   readonly minKernelBytes: number;
   /** A WebAssembly module in base 64 that replaces the kernel's own. Tests plant faults in this way. */
   readonly kernelCode?: string;
+  /** Up to this many candidates for a representative are tried one by one, which is faster than `CandidateSets`. */
+  readonly maxScannedCandidates: number;
   /** Whether a `KernelPairTable` may be a grid. Otherwise it is always a hash table. */
   readonly allowsGrids: boolean;
   /** The number of entries in each thread's cache of property checks, a power of two. */
@@ -49,6 +51,7 @@ export const DEFAULT_TUNING: Tuning = {
   // This is 4 GiB less one WebAssembly page.
   maxKernelBytes: 2 ** 32 - 2 ** 16,
   minKernelBytes: 2 ** 28,
+  maxScannedCandidates: 24,
   allowsGrids: true,
   checkCacheEntries: 1 << 16,
   maxBlockStates: 1024,

@@ -100,6 +100,7 @@ describe('the kernel', () => {
 
   test.each<[string, boolean, AnySystem]>([
     ...familiar,
+    ['paxos with five acceptors and symmetry', true, paxos(PaxosConfiguration.parse({ acceptors: 5 }))],
     ['paxos with symmetry', true, paxos(PaxosConfiguration.parse({ learners: 1 }))],
     [
       'paxos with quorums that leave one symmetry',

@@ -7,7 +7,7 @@ import { Rounds } from '../../../model-check/kernel/rounds.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
 import { Symmetry } from '../../../model-check/symmetry/symmetry.ts';
 import type { Envelope } from '../../../model-check/system/system.ts';
-import type { Tuning } from '../../../model-check/tables/tuning.ts';
+import { DEFAULT_TUNING, type Tuning } from '../../../model-check/tables/tuning.ts';
 import { compileKernel, readKernelSource } from '../../../scripts/assembly.ts';
 import { everyNth } from '../../budget.ts';
 import { buildSymmetric, SymmetricSpec, type SymmetricSystem } from '../symmetry/symmetric-system.ts';
@@ -33,25 +33,30 @@ function orbitsOf(system: SymmetricSystem, tuning: Partial<Tuning>) {
 function isSeenInOrbits(change: Partial<Tuning> = {}): boolean {
   // The systems are small, so use blocks of one state: each block can use the entries of the previous ones.
   const tuning = { ...little, maxBlockStates: 1, ...change };
-  return symmetric.some(({ system, without }) => differs(without, () => orbitsOf(system, tuning)));
+  // Their groups are small too, so lower the limit above which the tables of candidates are used.
+  return [DEFAULT_TUNING.maxScannedCandidates, 1].some((maxScannedCandidates) =>
+    symmetric.some(({ system, without }) =>
+      differs(without, () => orbitsOf(system, { ...tuning, maxScannedCandidates })),
+    ),
+  );
 }
 
 /** Faults in the symmetry reduction. */
 const inOrbits: Record<string, Fault> = {
-  'the greatest image of the first field decides': [
-    'if (image < least) candidateCount = 0;\n    least',
-    'least',
-  ],
-  'the first field has one candidate only': ['candidateCount += count;', 'candidateCount = count;'],
-  'a candidate that has lost stays in the race': ['if (image < least) kept = 0;', ''],
+  'a part that has lost stays in the race': ['      tiedCount = 0;', ''],
+  'only the first of the tied parts remains': ['index < tiedCount;', 'index < 1;'],
+  'a candidate that has lost is still counted': ['winnerCount = 1;', 'winnerCount += 1;'],
   'the last field does not matter': [
-    'u32 = 1; field < renamedFieldCount;',
-    'u32 = 1; field < renamedFieldCount - 1;',
+    'firstField; field < renamedFieldCount;',
+    'firstField; field < renamedFieldCount - 1;',
   ],
-  'a value is looked for in another field': ['load<u32>(originRow + symmetry)', '<u32>WORD * field'],
-  'an orbit has one state too few': ['groupOrder / candidateCount);', 'groupOrder / candidateCount - 1);'],
+  'a value is looked for in another field': ['origins + end * symmetry', 'origins'],
+  'an orbit has one state too few': ['groupOrder / winnerCount);', 'groupOrder / winnerCount - 1);'],
   'each state represents itself': ['if (image != 0 && image - 1 != value) replace', 'if (false) replace'],
-  'any last candidate is taken for the identity': [' && load<u32>(candidates) == 0) break;', ') break;'],
+  'any last candidate is taken for the identity': [
+    ' && wordAt(records, set + 1) == 0) return 1;',
+    ') return 1;',
+  ],
   'a state with an unknown image loses its successors': [
     'if (!canonicalize(successor)) return MISSING;',
     'if (!canonicalize(successor)) return from;',
