@@ -112,7 +112,7 @@ export async function withSearchOptions<T>(
             paths: runOptions.json || runOptions.verbose,
             signal,
             onProgress: (progress) => {
-              const suggestion = suggestReduce(built.system, request.run, progress);
+              const suggestion = suggestReduce(built.system, request, progress);
               if (suggestion) {
                 statusLine.end();
                 printToStderr(suggestion);

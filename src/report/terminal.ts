@@ -46,6 +46,11 @@ export function print(...lines: readonly (string | readonly string[])[]): void {
   process.stdout.write(`${wrappedLines.join('\n')}\n`);
 }
 
+/** Prints a line without wrapping it, so that a command can be copied. */
+export function printUnwrapped(line: string): void {
+  process.stdout.write(`${renderForTerminal(line)}\n`);
+}
+
 /** Prints a value as one line of JSON. */
 export function printJson(value: unknown): void {
   process.stdout.write(`${toJsonLine(value)}\n`);

@@ -74,26 +74,67 @@ describe('--reduce', () => {
 });
 
 describe('the suggestion of --reduce', () => {
+  const toRequest = (options: object, commandLine = ['check']) => ({
+    run: RunOptions.parse(options),
+    commandLine,
+  });
+  const WITH_REDUCE = [expect.stringMatching(/^hint: /), expect.stringContaining('synod check --reduce')];
   const suggest = (system: AnySystem, options: object, hasMessages = true) =>
-    createReduceSuggester()(system, RunOptions.parse(options), { seconds: 11, hasMessages });
+    createReduceSuggester()(system, toRequest(options), { seconds: 11, hasMessages });
 
   test('comes once, after ten seconds', () => {
     const suggester = createReduceSuggester();
-    const suggestions = [9, 10, 11].map((seconds) =>
-      suggester(buildPaxos(), RunOptions.parse({}), { seconds }),
-    );
-    expect(suggestions).toEqual([undefined, expect.stringContaining('--reduce'), undefined]);
+    const suggestions = [9, 10, 11].map((seconds) => suggester(buildPaxos(), toRequest({}), { seconds }));
+    expect(suggestions).toEqual([undefined, WITH_REDUCE, undefined]);
   });
 
   test('comes for programs only if the states, and not the calls, take the time', () => {
-    const run = RunOptions.parse({ acceptor: './acceptor' });
-    const suggestAt = (states: number) => createReduceSuggester()(buildPaxos(), run, { seconds: 11, states });
-    expect([500_000, 5_000_000].map(suggestAt)).toEqual([undefined, expect.stringContaining('--reduce')]);
+    const request = toRequest({ acceptor: './acceptor' });
+    const suggestAt = (states: number) =>
+      createReduceSuggester()(buildPaxos(), request, { seconds: 11, states });
+    expect([500_000, 5_000_000].map(suggestAt)).toEqual([undefined, WITH_REDUCE]);
+  });
+
+  test.each([[[]], [['--reduce']]])(
+    'ends an incomplete report with a command that finishes, given %j',
+    async (flags) => {
+      const args = ['check', 'paxos', '--learners', '1', '--crashes', '1', '--max-states', '2000'];
+      const { status, stdout } = await synod(...args, ...flags);
+      const [sentence, command = ''] = stdout.trimEnd().split('\n').slice(-2);
+      expect([status, sentence]).toEqual([3, expect.stringContaining('leaves out the lemmas')]);
+      expect(command).toBe(
+        `  synod ${args.join(' ')} --reduce --property validity --property agreement --property learned-is-chosen`,
+      );
+      const faster = await synod(...command.trim().split(' ').slice(1));
+      expect([faster.status, faster.stdout]).toEqual([0, expect.not.stringContaining('hint:')]);
+    },
+  );
+
+  test('keeps the properties that the user or a variant has selected, and the lemmas of a program', () => {
+    for (const options of [{ property: 'P2' }, { variants: true }, { acceptor: './acceptor' }]) {
+      const suggestion = createReduceSuggester()(buildPaxos(), toRequest(options), {
+        seconds: 11,
+        states: 5e6,
+      });
+      expect(suggestion).toEqual([expect.stringContaining('the same verdict'), '  synod check --reduce']);
+    }
+  });
+
+  test('quotes the arguments, and adds its options before --', () => {
+    const request = toRequest({ property: 'P2' }, ['check', '--', 'my $design.ts']);
+    const suggestion = createReduceSuggester()(buildPaxos(), request, { seconds: 11 });
+    expect(suggestion?.[1]).toBe("  synod check --reduce -- 'my $design.ts'");
   });
 
   test('does not come if the switch is given, refused or useless, or the run is quiet', () => {
     const paxos = buildPaxos();
-    for (const options of [{ reduce: true }, { quiet: true }, { checkpoint: 'saved' }, { resume: 'saved' }])
+    for (const options of [
+      { reduce: true, property: 'agreement' },
+      { engine: 'spark' },
+      { quiet: true },
+      { checkpoint: 'saved' },
+      { resume: 'saved' },
+    ])
       expect(suggest(paxos, options)).toBeUndefined();
     const deadlocks = { name: 'ends', kind: 'requirement', statement: '', finalStates: [] } as never;
     const withDeadlocks = { ...paxos, properties: [...paxos.properties, deadlocks] };

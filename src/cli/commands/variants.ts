@@ -79,7 +79,7 @@ async function runChecks(checks: readonly VariantCheck[]): Promise<VariantResult
   try {
     const results: VariantResult[] = [];
     for (const { expectation, built, request } of checks) {
-      const report = await runSearch(built, request, undefined, controller.signal);
+      const report = await runSearch(built, request, undefined, { interrupted: controller.signal });
       results.push({ ...expectation, system: built.system, report });
     }
     return results;
