@@ -1,18 +1,29 @@
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 
-/** Returns the size of a file of the bundle, together with the files that it imports. */
-function measureLoadedCode(file: string, loaded = new Set<string>()): number {
-  if (loaded.has(file)) return 0;
+/** Returns the code of a file of the bundle, together with the files that it imports. */
+function readLoadedCode(file: string, loaded = new Set<string>()): string {
+  if (loaded.has(file)) return '';
   loaded.add(file);
-  const code = readFileSync(join(tmpdir(), 'package/dist/cli', file), 'utf8');
-  const imports = [...code.matchAll(/^import .*"\.\/(.+)";$/gm)];
-  return imports.reduce((sum, [, name = '']) => sum + measureLoadedCode(name, loaded), code.length);
+  const code = readFileSync(join(tmpdir(), 'package/dist', file), 'utf8');
+  const imports = [...code.matchAll(/^import .*"(\.\.?\/.+)";$/gm)];
+  return code + imports.map(([, name = '']) => readLoadedCode(join(dirname(file), name), loaded)).join('');
 }
 
+test.each([
+  ['spec/index.js', ['specification']],
+  ['model-check/index.js', ['checker']],
+  ['src/index.js', ['specification', 'checker']],
+])('the library %s loads only what it needs', (entry, expected) => {
+  const markers = { specification: 'phase2b', checker: 'BreadthFirstSearch', commands: 'CommanderError' };
+  const code = readLoadedCode(entry);
+  const loaded = Object.entries(markers).filter(([, marker]) => code.includes(marker));
+  expect(loaded.map(([part]) => part)).toEqual(expected);
+});
+
 test("an external program's thread does not load the checker", () => {
-  expect(measureLoadedCode('child-worker.js')).toBeLessThan(50_000);
-  expect(measureLoadedCode('suite-worker.js')).toBeGreaterThan(500_000);
+  expect(readLoadedCode('cli/child-worker.js').length).toBeLessThan(50_000);
+  expect(readLoadedCode('cli/suite-worker.js').length).toBeGreaterThan(500_000);
 });
