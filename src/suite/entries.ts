@@ -338,6 +338,8 @@ export const correctEntries: readonly SuiteEntry[] = [
 
 /** Correct systems in configurations whose full search would take too long. Mutation testing omits them. */
 export const largeEntries: readonly SuiteEntry[] = [
+  // Five acceptors, as in many deployed clusters, with a learner and a crash.
+  expectHoldsReduced('paxos', { acceptors: 5, proposers: 2, learners: 1, ballots: 1, crashes: 1 }),
   // All three servers stand for election, logs have two entries, and one server crashes.
   expectHoldsReduced('raft', { campaigns: [1, 1, 1], entries: 2, crashes: 1 }),
   // Two leaders compete for three acceptors, while two clients write.

@@ -18,7 +18,9 @@ interface Common {
   readonly name: string;
   /** The number of states that the full search must count, if that number is known. */
   readonly states?: number;
-  /** Whether the full search is out of reach. The reduced search then runs once, and only with `--full`. */
+  /** Whether the full search is out of reach. The reduced search then runs once. */
+  readonly isOnlyReduced?: true;
+  /** Whether the question is measured only with `--full`. */
   readonly large?: true;
 }
 
@@ -52,6 +54,11 @@ const builtIn = (name: string, system: string, bounds: BuiltInQuestion['bounds']
   name,
   system,
   bounds,
+});
+
+const largeCluster = (name: string, size: BuiltInQuestion['bounds']): BuiltInQuestion => ({
+  ...builtIn(name, 'paxos', { ...size, learners: 1, crashes: 1 }),
+  isOnlyReduced: true,
 });
 
 const paxosInTlc = (ballots: readonly number[], states: number): PaxosQuestion => ({
@@ -103,7 +110,9 @@ export const questions: readonly Question[] = [
   { ...builtIn('raft-entries', 'raft', { campaigns: [2, 1, 0], entries: 2 }), states: 15_453_163 },
   { ...builtIn('raft-campaigns', 'raft', { campaigns: [2, 2, 1] }), states: 16_721_154 },
   { ...builtIn('raft-crash', 'raft', { campaigns: [2, 1, 1], crashes: 1 }), states: 2_797_406 },
-  { ...builtIn('paxos-proposers', 'paxos', { proposers: 3, ballots: 2 }), large: true },
+  largeCluster('paxos-five', { acceptors: 5, proposers: 3 }),
+  largeCluster('paxos-seven', { acceptors: 7, proposers: 2 }),
+  { ...builtIn('paxos-proposers', 'paxos', { proposers: 3, ballots: 2 }), isOnlyReduced: true, large: true },
   paxosInTlc([2, 1], 119_865),
   { ...readersWriters, states: 21_527 },
   { ...blockingQueue('blocking-queue', 4, 3, 3), states: 10_524 },
@@ -127,10 +136,10 @@ export const smallestQuestions: readonly Question[] = [
 ];
 
 /** Returns the searches that answer a question, and how often each is run. */
-export function planSearches({ part, states = 0, large }: Question, times: number) {
+export function planSearches({ part, states = 0, isOnlyReduced }: Question, times: number) {
   const full = { reduce: false, times: states > MAX_REPEATED_STATES ? 1 : times };
   if (part !== 'same-question') return [full];
-  return large ? [{ reduce: true, times: 1 }] : [full, { reduce: true, times }];
+  return isOnlyReduced ? [{ reduce: true, times: 1 }] : [full, { reduce: true, times }];
 }
 
 /** Returns the names of the requirements that are invariants or properties of steps. */
