@@ -1,5 +1,6 @@
 /** Formats the results of the roles of a port. */
 import type { Report } from '../../model-check/internal.ts';
+import { LONGER_OPERATIONS } from '../conformance/programs/protocol.ts';
 import { formatList } from '../support/words.ts';
 import type { AnyReport } from './rows.ts';
 import { holdsSymbol, incompleteSymbol, violatedSymbol } from './tables.ts';
@@ -31,6 +32,10 @@ export function formatCompleteness(report: AnyReport): string[] {
   const rows = listRoleRows(report);
   if (report.verdict !== 'holds' || rows.length < ROLES_OF_A_SYSTEM) return [];
   if (rows.some(({ missingRules }) => !missingRules)) return [];
+  if (rows.some(({ missingRules }) => missingRules?.includes(LONGER_OPERATIONS)))
+    return [
+      'The program lacks rules of the plain roles. Its replica is safe only with operations of one letter.',
+    ];
   return rows.some(({ missingRules }) => missingRules?.length)
     ? ['The program lacks rules of the plain roles. Safety does not depend on those rules.']
     : ['The program has every rule of the plain roles.'];

@@ -22,6 +22,11 @@ export function escapeInvisible(text: string): string {
   return text.replace(UNSAFE_CHARACTERS, toEscapeSequence);
 }
 
+/** JSON allows these characters in a string, but Java's Scanner and Node's readline may end a line at them. */
+export function escapeLineSeparators(json: string): string {
+  return json.replace(/[\u0085\u2028\u2029]/g, toEscapeSequence);
+}
+
 /** Serializes a value as one line of JSON that every parser accepts and that is safe to print. */
 export function toJsonLine(value: unknown): string {
   return escapeInvisible(replaceLoneSurrogates(JSON.stringify(value)));

@@ -80,4 +80,9 @@ export const PASSING_EDITS: readonly string[] = [
   'spec/multi-paxos/plain/leader.ts plainLeader: { ballot: true } -> { ballot: true, chosen: true }',
   'spec/multi-paxos/plain/replica.ts plainReplicaOf: { decided: true, applied: true, machine: true, sessions: true } -> { decided: true, applied: true, machine: true, sessions: true, votes: true }',
   'spec/multi-paxos/plain/replica.ts plainReplicaOf: remind -> ...{}',
+  // The replica counts the votes of a decided slot again, and so learns the same value again.
+  'spec/multi-paxos/state-machine.ts isDecided: slot <= truncated || hasEntry(decided, slot) -> slot <= truncated',
+  // A plain replica never truncates.
+  'spec/multi-paxos/state-machine.ts isDecided: slot <= truncated || hasEntry(decided, slot) -> hasEntry(decided, slot)',
+  'spec/multi-paxos/state-machine.ts isDecided: slot <= truncated -> slot < truncated',
 ];

@@ -1,6 +1,6 @@
 /**
- * Gives the mechanical edits of the six plain roles to the check of programs. An edit may pass only if it is harmless,
- * or if ports-passing.ts says why it breaks no safety that the protocol can show.
+ * Gives the mechanical edits of the six plain roles and the state machine to the check of programs. An edit may pass
+ * only if it is harmless, or if ports-passing.ts says why it breaks no safety that the protocol can show.
  */
 import { describe, expect, test } from 'vitest';
 import { assertRoles } from '../../src/index.ts';
@@ -12,6 +12,7 @@ import { editedModule } from './load.ts';
 import { PASSING_EDITS } from './ports-passing.ts';
 import { compiling } from './types.ts';
 
+const STATE_MACHINE = 'spec/multi-paxos/state-machine.ts';
 const ROLES = [
   ['spec/acceptor.ts', 'paxos', 'acceptor', 'acceptor'],
   ['spec/proposer.ts', 'paxos', 'proposer', 'proposer'],
@@ -19,6 +20,7 @@ const ROLES = [
   ['spec/multi-paxos/plain/acceptor.ts', 'multi-paxos', 'acceptor', 'plainAcceptor'],
   ['spec/multi-paxos/plain/leader.ts', 'multi-paxos', 'leader', 'plainLeader'],
   ['spec/multi-paxos/plain/replica.ts', 'multi-paxos', 'replica', 'plainReplicaOf'],
+  [STATE_MACHINE, 'multi-paxos', 'replica', 'plainReplicaOf'],
 ] as const;
 
 const REFUSAL = /^✗ violated|unbounded state growth|expected a first ballot with round 1|when initialized/m;
@@ -38,7 +40,10 @@ describe.each(ROLES)('%s', (file, system, role, exported) => {
   test.each(edits.map((edit) => [nameOfEdit(edit), edit] as const))(
     'fails with the edit %s',
     async (_, edit) => {
-      const edited = Reflect.get(editedModule(file, edit), exported);
+      const edited = Reflect.get(
+        editedModule(file === STATE_MACHINE ? 'spec/multi-paxos/plain/replica.ts' : file, edit),
+        exported,
+      );
       await expect((assertRoles as Any)(system, { [role]: edited })).rejects.toThrow(REFUSAL);
     },
   );

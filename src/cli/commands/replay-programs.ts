@@ -68,7 +68,11 @@ export function replayReport(
 ): Promise<Replay> {
   const { system, configuration, counterexample } = report;
   // A program that does not report its state must get every delivery of the run.
-  const callOptions = { ...DEFAULT_CALL_LIMITS, maxDeliveries: counterexample.steps.length + 1 };
+  const callOptions = {
+    ...DEFAULT_CALL_LIMITS,
+    maxDeliveries: counterexample.steps.length + 1,
+    flag: run.roles && '--roles',
+  };
   const parseBounds = <Schema extends z.ZodType>(schema: Schema, bounds: object = configuration) =>
     parseInput(schema, bounds, (path) => locate(['configuration', ...path]));
 

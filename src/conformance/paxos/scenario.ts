@@ -18,7 +18,7 @@ export interface Scenario {
   /** Whether the cluster is not the one that the user has fixed, so that a program may refuse to work in it. */
   readonly isOptional?: boolean;
   /**
-   * The only acceptors that each proposer reaches. A scenario with this field is a *substitute*: it has the user's
+   * The only acceptors that each proposer reaches. A scenario with this field is a *fallback*: it has the user's
    * acceptors, and is searched if the programs do not work with a single acceptor.
    */
   readonly reach?: Readonly<Record<string, readonly string[]>>;

@@ -56,6 +56,8 @@ export interface CallOptions {
   readonly timeout: number;
   /** The maximum number of events on one path of an actor whose program does not report its state. */
   readonly maxDeliveries: number;
+  /** The option that has set all commands, if that is not the option of each role. Errors name this option. */
+  readonly flag?: string | undefined;
   readonly status?: Status | undefined;
   readonly onStderr?: StderrListener;
   /** Plays the roles of Paxos in this process. A command is then only a name for the report. */

@@ -1,6 +1,9 @@
 /** Go writes `null` for a nil slice, and other languages for any field without a value. */
 import type { z } from 'zod';
 
+const ownerOf = (value: unknown, path: readonly PropertyKey[]): object =>
+  Object(path.slice(0, -1).reduce((part: unknown, key) => Object(part)[key], value));
+
 /**
  * Validates a parsed response, in which `null` means absent wherever the schema does not allow `null` itself. Such
  * fields are deleted from `value`. If a field is required, the error still shows its `null`.
@@ -15,7 +18,7 @@ export function parseWithoutNulls<S extends z.ZodType>(
     issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...issue.path, key]) : [issue.path],
   );
   const nulls = paths.flatMap((path) => {
-    const owner = path.slice(0, -1).reduce((part: unknown, key) => Object(part)[key], value) as object;
+    const owner = ownerOf(value, path);
     const key = path.at(-1);
     return typeof key === 'string' && Object(owner)[key] === null ? [{ path, owner, key }] : [];
   });
@@ -28,4 +31,18 @@ export function parseWithoutNulls<S extends z.ZodType>(
     if (isRequired) Reflect.set(owner, key, null);
   }
   return retried.success ? retried : schema.safeParse(value);
+}
+
+/** Returns the path of the first issue, if that is a missing field of a message in which `null` would be valid. */
+export function findOmittedNull(
+  schema: z.ZodType,
+  value: unknown,
+  { issues: [issue] }: z.ZodError,
+): readonly PropertyKey[] | undefined {
+  const path = issue?.path ?? [];
+  if (path[0] !== 'send' || path.at(-1)! in ownerOf(value, path)) return undefined;
+  const filled = structuredClone(value);
+  Reflect.set(ownerOf(filled, path), path.at(-1)!, null);
+  const remains = schema.safeParse(filled).error?.issues.some((each) => each.path.join() === path.join());
+  return remains ? undefined : path;
 }

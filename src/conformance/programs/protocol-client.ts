@@ -1,12 +1,13 @@
 import type { z } from 'zod';
 import { canonical, type Link } from '../../../model-check/internal.ts';
 import type { Replicated } from '../../../spec/multi-paxos/state-machine.ts';
+import { escapeLineSeparators } from '../../support/escape.ts';
 import { previewValue, zodToInputError } from '../../support/input-error.ts';
 import type { ChildProgram, LineResponse } from './child.ts';
 import { parseExactJson } from './exact-json.ts';
 import type { AnyMessage, Finding } from './local-state.ts';
 import { normalizeForLinks, sortPromiseBySlot } from './normalize-messages.ts';
-import { parseWithoutNulls } from './null-fields.ts';
+import { findOmittedNull, parseWithoutNulls } from './null-fields.ts';
 import { OutboxWatch, UNCLEARED_OUTBOX } from './outbox-watch.ts';
 import type { OutputLine } from './output-lines.ts';
 import {
@@ -194,7 +195,7 @@ export class ProtocolClient {
     const hideProposers = (call: Call) =>
       'self' in call && !this.hello.needsProposers && { self: { ...call.self, proposers: undefined } };
     const texts = calls.map((call, index) =>
-      JSON.stringify({ id: firstId + index, ...call, ...hideProposers(call) }),
+      escapeLineSeparators(JSON.stringify({ id: firstId + index, ...call, ...hideProposers(call) })),
     );
     // If the process exits, hangs or writes unreadable output, `problem` says so, and `lines` has only the
     // responses before that.
@@ -297,5 +298,10 @@ export function validateLine<S extends z.ZodType>(schema: S, line: JsonLine, cal
   const { success, data, error } = parseWithoutNulls(schema, line.value);
   if (success) return data;
   const formatPath = (path: readonly PropertyKey[]) => path.map(String).join('.') || 'the response';
+  const omitted = findOmittedNull(schema, line.value, error);
+  if (omitted) {
+    const text = `${formatPath(omitted)}: nothing: expected a value or null; make your JSON library write null fields`;
+    throw createMalformedError(line, new Error(text), callIndex);
+  }
   throw createMalformedError(line, zodToInputError(error, line.value, formatPath), callIndex);
 }

@@ -10,7 +10,7 @@ test('each set of labels for a log with replicas renames a client, also inside i
   expect(command).not.toBeNull();
 
   const labelSets = createLogLabelSets(topology, false);
-  expect(labelSets).toHaveLength(3);
+  expect(labelSets).toHaveLength(4);
   for (const labels of labelSets) {
     const client = relabel(command?.client, labels);
     expect(client).not.toBe(command?.client);

@@ -123,10 +123,10 @@ function applied(log) {
   const entry = log.decided.find(({ slot }) => slot === log.applied + 1);
   if (!entry || mistake === 'never-applies') return log;
   const next = { ...log, applied: entry.slot };
-  const [client, number, operation] = entry.value.split(':');
+  const [, client, number, operation] = /^([^:]+):(\d+):(.*)$/s.exec(entry.value) ?? [];
   if (operation === undefined) return applied(next);
   if (has(log.sessions, client) && !(Number(number) > log.sessions[client].number)) return applied(next);
-  const machine = log.machine + operation.replace('?', '');
+  const machine = operation === '?' ? log.machine : log.machine + operation;
   const sessions = { ...log.sessions, [client]: { number: Number(number), reply: machine } };
   return applied({ ...next, machine, sessions });
 }
