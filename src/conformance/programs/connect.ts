@@ -3,6 +3,10 @@ import type { CallOptions } from './limits.ts';
 import type { LineTransport } from './protocol-client.ts';
 
 /** Returns the transport to a program, which starts with its first call. */
-export function connect(command: string, { createTransport, timeout, onStderr }: CallOptions): LineTransport {
-  return createTransport?.() ?? new ChildProgram(command, timeout, onStderr);
+export function connect(
+  command: string,
+  { createTransport, timeout, onStderr }: CallOptions,
+  purpose = { isWalked: false },
+): LineTransport {
+  return createTransport?.(purpose) ?? new ChildProgram(command, timeout, onStderr);
 }

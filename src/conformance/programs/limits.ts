@@ -61,7 +61,9 @@ export interface CallOptions {
   readonly status?: Status | undefined;
   readonly onStderr?: StderrListener;
   /** Plays the roles of Paxos in this process. A command is then only a name for the report. */
-  readonly createTransport?: () => Pick<ChildProgram, 'exchange' | 'stop'>;
+  readonly createTransport?: (purpose: {
+    readonly isWalked: boolean;
+  }) => Pick<ChildProgram, 'exchange' | 'stop'>;
   /** Gets a warning as soon as it is found, if the check goes on. It may get a warning more than once. */
   readonly onWarning?: (warning: Warning) => void;
 }

@@ -37,12 +37,22 @@ export class ProgramError extends Error {
   /** The index of the failed call in its batch. */
   readonly callIndex: number;
 
-  constructor(kind: Finding['kind'], text: string, callIndex = 0) {
-    super(text);
+  constructor(kind: Finding['kind'], text: string, callIndex = 0, cause?: unknown) {
+    super(text, { cause });
     this.kind = kind;
     this.callIndex = callIndex;
   }
+
+  /** @param text the message, after the actor and the call */
+  toFinding(actor: string, text: string): Finding {
+    const finding = { kind: this.kind, actor, text };
+    exceptionByFinding.set(finding, this.cause);
+    return finding;
+  }
 }
+
+/** What a role in this process has thrown. A finding is part of a report, and so can hold only JSON. */
+export const exceptionByFinding = new WeakMap<Finding, unknown>();
 
 /**
  * Sends lines, and receives one line in response to each. The other end is a process or, in tests, a
@@ -199,12 +209,12 @@ export class ProtocolClient {
     );
     // If the process exits, hangs or writes unreadable output, `problem` says so, and `lines` has only the
     // responses before that.
-    const { lines, problem, readStderr } = this.transport.exchange(texts, startsNewProcess);
+    const { lines, problem, thrown, readStderr } = this.transport.exchange(texts, startsNewProcess);
 
     // After any of these errors, the process is dead or out of step with the calls, and has to be replaced.
     const closeWithError = (kind: Finding['kind'], text: string, callIndex: number) => {
       this.isOpen = false;
-      return new ProgramError(kind, text, callIndex);
+      return new ProgramError(kind, text, callIndex, thrown);
     };
     const jsonLines = lines.map((line, index) => {
       const parsed = parseExactJson(line.text);

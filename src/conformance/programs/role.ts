@@ -256,11 +256,7 @@ export class ExternalRole {
       const result = this.catchProgramError(() => this.callAndVerify([this.initialCallFor(self)]));
       if (!(result instanceof ProgramError)) continue;
       this.isAbandoned = true;
-      this.findings.push({
-        kind: result.kind,
-        actor: self.id,
-        text: `${self.id}, when initialized, ${result.message}`,
-      });
+      this.findings.push(result.toFinding(self.id, `${self.id}, when initialized, ${result.message}`));
       return;
     }
   }
@@ -444,7 +440,7 @@ export class ExternalRole {
     { actor, state }: LocalState,
     input: Input,
     path: readonly Input[],
-    { kind, message }: ProgramError,
+    error: ProgramError,
   ): Finding {
     const show = (shownInput: Input) =>
       showRoleInput(this.name, this.options.adaptedProtocol?.translateInput(shownInput) ?? shownInput);
@@ -455,8 +451,8 @@ export class ExternalRole {
       path.length === 0 || this.client.hello.kind === 'stateless' || this.isWalked
         ? ''
         : ` after ${path.map(show).join(', ')}`;
-    const text = `${actor}, given ${show(input)}${inState}${afterPath}, ${message}`;
-    const finding = { kind, actor, text };
+    const text = `${actor}, given ${show(input)}${inState}${afterPath}, ${error.message}`;
+    const finding = error.toFinding(actor, text);
     this.findings.push(finding);
     return finding;
   }

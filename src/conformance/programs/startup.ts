@@ -42,7 +42,9 @@ export function startProgram(role: Pick<ExternalRole, 'name' | 'options' | 'star
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
     if (role.options.createTransport)
-      throw new InputError(`${role.options.command}, when initialized, ${error.message}`);
+      throw new InputError(`${role.options.command}, when initialized, ${error.message}`, {
+        cause: error.cause,
+      });
     const page =
       role.options.adaptedProtocol?.page ??
       (role.name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md');

@@ -22,7 +22,7 @@ export const PLAIN_ROLES = toLogFunctions(spec.plainAcceptor, spec.plainLeader, 
 export const FULL_ROLES = toLogFunctions(spec.logAcceptor, spec.leader, spec.replicaOf(journal));
 
 export function createPlayers(roles: FunctionsByRole): Processes {
-  const createTransport = () => new InProcessTransport(roles);
+  const createTransport = (purpose: object) => new InProcessTransport(roles, purpose);
   return new Processes({ ...DEFAULT_CALL_LIMITS, createTransport }, { isSerial: false });
 }
 
