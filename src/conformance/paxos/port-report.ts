@@ -2,15 +2,12 @@
 import { addWarnings, listWarnings, type Report, type Warning } from '../../../model-check/internal.ts';
 import { groupBy, sumOf } from '../../support/collections.ts';
 import type { CheckLimits } from '../programs/limits.ts';
-import type { OpaqueSystem } from '../programs/local-state.ts';
+import type { ConformanceResult } from '../programs/plan/stage.ts';
 import type { BuiltInRoleName } from '../programs/protocol.ts';
 import { describeConformanceStop } from '../programs/stop-reason.ts';
 import { optionNameOf } from './startup.ts';
 
-interface Result {
-  readonly report: Report;
-  readonly system: OpaqueSystem;
-}
+type Result = Omit<ConformanceResult, 'roles'>;
 
 export interface RoleResult extends Result {
   readonly role: BuiltInRoleName;
@@ -21,8 +18,6 @@ export interface RoleResult extends Result {
 
 type Scope = NonNullable<Report['scope']>;
 type Property = Report['properties'][number];
-
-const NOT_EXERCISED = describeConformanceStop({ kind: 'not-exercised' });
 
 /**
  * @param results those of the first roles, up to a violation or a limit
@@ -49,7 +44,7 @@ export function mergeReports(
   if (violated) return { system: violated.system, report: { ...violated.report, ...common } };
 
   // A selected property may judge only some of the roles.
-  const exercised = all.filter(({ report }) => report.stopped !== NOT_EXERCISED);
+  const exercised = all.filter(({ stopped }) => stopped?.kind !== 'not-exercised');
   const incomplete = exercised.filter(({ report }) => report.verdict === 'incomplete');
   const unfinished = incomplete.find(({ report }) => !report.failedByWarnings);
   // The merged report takes its verdict and its reason from the worst part: one that has not finished, or else one

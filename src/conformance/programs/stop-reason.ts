@@ -44,8 +44,7 @@ export type ConformanceStopReason =
 export type ConformanceDraft = DraftReport<ConformanceStopReason>;
 
 /**
- * Returns the text that completes "stopped by ...". Reports publish this text, so its wording must not
- * change.
+ * Returns the text that completes "stopped by ...". Reports publish this text, so avoid rewording it.
  */
 export function describeConformanceStop(reason: ConformanceStopReason): string {
   switch (reason.kind) {
@@ -68,7 +67,7 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
     case 'vacuous':
       return `servers that make no progress: ${describeCoverageGap(reason.gap)}${reason.hint ? ` (${reason.hint})` : ''}`;
     case 'known-mistakes-incomplete':
-      return `${describeConformanceStop(reason.cause)}, in the bounds of known mistakes`;
+      return `${describeConformanceStop(reason.cause)}, before the further searches were finished`;
     default:
       return describeStopReason(reason);
   }

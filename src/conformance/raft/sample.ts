@@ -3,7 +3,7 @@ import type { Warning } from '../../../model-check/internal.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
 import { createCluster } from './cluster.ts';
-import { describeLimits } from './coverage.ts';
+import { describeBounds, describeLimits } from './coverage.ts';
 import type { ServerPrograms } from './programs.ts';
 import { listCapabilityWarnings } from './recorded-responses.ts';
 import { listRestartWarnings } from './restarts.ts';
@@ -22,19 +22,17 @@ export function sampleRaftServers(programs: ServerPrograms, options: SampleOptio
     const scenario = { ...createUnboundedScenario(servers), skippedLemmas: programs.skippedLemmas };
     const result = await walkServers(scenario, programs, walkOptions);
     const { report: sample, system, roles } = result;
+    const cluster = createCluster(
+      system.actors.map(({ name }) => name),
+      roles,
+    );
+    const sizeAndLimits = describeBounds(scenario, cluster);
     return {
       sample,
       system,
-      // The first line of `covers` has the size of the cluster.
       conditions: [
-        describeLimits(
-          scenario,
-          createCluster(
-            system.actors.map(({ name }) => name),
-            roles,
-          ),
-        ),
-        ...sample.covers.slice(1),
+        describeLimits(scenario, cluster),
+        ...sample.covers.filter((line) => line !== sizeAndLimits),
       ],
       crashable: roles,
       scope: [describeWalks(result), ...listRemarks([scenario], roles)],

@@ -26,7 +26,7 @@ test.each<[ConformanceStopReason, string]>([
   ],
   [
     { kind: 'known-mistakes-incomplete', cause: { kind: 'time-limit', seconds: 2 } },
-    'the time limit of 2 s, in the bounds of known mistakes',
+    'the time limit of 2 s, before the further searches were finished',
   ],
 ])('renders %j as the published text', (reason, text) => {
   expect(describeConformanceStop(reason)).toBe(text);
