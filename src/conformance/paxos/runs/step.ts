@@ -51,7 +51,12 @@ export const inSlot = (message: object): string => ('slot' in message ? ` in slo
 export const listReceived = (steps: readonly Step[]): AnyMessage[] =>
   steps.flatMap(({ event }) => (event.type === 'receive' ? [event.message] : []));
 
-export const listSent = (steps: readonly Outcome[]): AnyMessage[] => steps.flatMap(({ send }) => send);
+/** With `flatMap`, this function would take a tenth of the check of a leader. */
+export function listSent(steps: readonly Outcome[]): AnyMessage[] {
+  const sent: AnyMessage[] = [];
+  for (const { send } of steps) for (const message of send) sent.push(message);
+  return sent;
+}
 
 export function findHighestBallot(steps: readonly Outcome[]): Ballot | null {
   const ballots = selectByType(listSent(steps), 'prepare').map(({ ballot }) => ballot);
