@@ -14,7 +14,8 @@ test('a build runs only while its sources are unchanged, unless it is installed'
   const run = (...command: [string, ...string[]]) => start(command, { cwd: clone }).ended;
   // Like npx, this executes the file itself.
   const runCommand = () => run(join(clone, 'dist/cli/main.js'), 'check', 'paxos');
-  const importLibrary = () => run(process.execPath, '--input-type=module', '-e', 'import "synod"');
+  const importLibrary = (name = 'synod') =>
+    run(process.execPath, '--input-type=module', '-e', `import "${name}"`);
   expect(await run(process.execPath, 'scripts/prepare.mjs')).toMatchObject({ status: 0 });
 
   const file = join(clone, 'spec/acceptor.ts');
@@ -26,10 +27,11 @@ test('a build runs only while its sources are unchanged, unless it is installed'
     stdout: '',
     stderr: expect.stringContaining('npm run -s synod --'),
   });
-  expect(await importLibrary()).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining('npm run build'),
-  });
+  for (const name of ['synod', 'synod/spec'])
+    expect(await importLibrary(name)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('npm run build'),
+    });
 
   writeFileSync(file, original);
   expect([await runCommand(), await importLibrary()]).toMatchObject([{ status: 0 }, { status: 0 }]);

@@ -34,3 +34,9 @@ export function describeStaleBuild(entryUrl: string): string | undefined {
     return undefined;
   return `the sources in ${root} have changed since they were built: run "npm run build" there`;
 }
+
+/** Keeps an entry point of the library from loading if its build is outdated. */
+export function assertCurrentBuild(entryUrl: string): void {
+  const problem = describeStaleBuild(entryUrl);
+  if (problem) throw new Error(`${problem}, or use "node --import ./register.mjs", which needs no build`);
+}
