@@ -1,6 +1,8 @@
 /** `assertRoles` judges the objects that a role really keeps. */
 import { describe, expect, test } from 'vitest';
+import { z } from 'zod';
 import * as spec from '../../spec/index.ts';
+import { toFunctions } from '../../src/conformance/paxos/in-process.ts';
 import { assertRoles } from '../../src/index.ts';
 import type { Any } from '../model-check/untyped.ts';
 
@@ -73,7 +75,7 @@ describe('shared references', () => {
     const empty = { promised: null, accepted: null };
     const checkWith = (restart: Any) => check({ acceptor: { initial: () => empty, step: vote, restart } });
     expect((await checkWith((_self: Any, state: Any) => state)).verdict).toBe('holds');
-    await expect(checkWith(() => empty)).rejects.toThrow('has forgotten what it must keep on disk');
+    await expect(checkWith(() => empty)).rejects.toThrow(/must keep on disk.*which a restart resets/s);
   });
 
   test('a constant keeps its identity', async () => {
@@ -153,6 +155,12 @@ describe("a copied role's schema", () => {
       'no v2',
     );
     await expect(check({ acceptor: { ...spec.acceptor, [name]: schema } })).rejects.toThrow('no v2');
+  });
+
+  test('drops a field inside a Map too', () => {
+    const state = z.object({ votes: z.map(z.string(), z.object({})) });
+    const role: Any = { state, initial: { votes: new Map([['a1', { value: 'x' }]]) } };
+    expect(toFunctions(role).initial({} as Any)).toEqual({ votes: new Map([['a1', {}]]) });
   });
 
   test('drops a field that it does not list, as in transition', async () => {

@@ -9,20 +9,27 @@ test('values that JSON confuses have different descriptions', () => {
     ...[{}, { a: undefined }, { a: null }, { a: '<undefined>' }, new (class A {})(), new (class B {})()],
     ...[[], [undefined], [null], Array(1), Object.assign([], { a: 1 }), { [Symbol('a')]: 1 }],
     ...[new Map(), new Set(), { '<Map>': [] }, new Set([1, 2]), new Set([2, 1]), new Map([[1, 2]])],
-    ...[
-      0,
-      0n,
-      '0',
-      '<0n>',
-      NaN,
-      Infinity,
-      null,
-      new Date(0),
-      new Date(1),
-      Object.defineProperty({}, 'a', { value: 1 }),
-    ],
+    ...[0, 0n, '0', '<0n>', NaN, Infinity, null, new Date(0), new Date(1)],
   ];
   expect(new Set(values.map(describeAs(false))).size).toBe(values.length);
+});
+
+test.each([
+  [{ a: () => 0 }, 'state.a'],
+  [
+    {
+      get a() {
+        return 0;
+      },
+    },
+    'state.a',
+  ],
+  [Object.defineProperty({}, 'a', { value: 1 }), 'state.a'],
+  [[Object.create({})], 'state.0'],
+])('a value that may hide memory is reported with its path: %#', (state, path) => {
+  const paths: string[] = [];
+  describeState(state, { isExact: false, onOpaque: (each) => paths.push(each) });
+  expect(paths).toEqual([path]);
 });
 
 test('only an exact description shows which objects are shared, but any description has an end', () => {

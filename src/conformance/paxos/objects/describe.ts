@@ -4,16 +4,19 @@ import { types } from 'node:util';
 export interface DescriptionOptions {
   /** Whether the order of an object's keys counts too, and which fields refer to the same object. */
   readonly isExact: boolean;
-  /** Gets the path of each *opaque* value: a function or an instance, which may have memory that no other code can read. */
+  /** Gets the path of each *opaque* value, such as a function or an instance, which may have memory that no other code can read. */
   onOpaque(path: string, kind: string): void;
 }
 
-const DATA_CLASSES: readonly unknown[] = [undefined, 'Object', 'Array', 'Map', 'Set'];
+const DATA_CLASSES: readonly unknown[] = ['Object', 'Array', 'Map', 'Set'];
 
 /** A test runner may load a role in another realm, which has its own `Object` and `Map`. */
 const classNameOf = (value: object): string | undefined => Object.getPrototypeOf(value)?.constructor?.name;
 
-export const isData = (value: object): boolean => DATA_CLASSES.includes(classNameOf(value));
+export function isData(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value);
+  return !prototype || (Object.hasOwn(prototype, 'constructor') && DATA_CLASSES.includes(classNameOf(value)));
+}
 
 /** What JSON lacks is written as `<...>`, so a string that begins with `<` gets a second one. */
 const quote = (text: string) => JSON.stringify(text.startsWith('<') ? `<${text}` : text);
@@ -43,7 +46,8 @@ export function describeState(state: unknown, { isExact, onOpaque }: Description
     if (earlier) return tag(`the same as ${show(earlier)}`);
     pathsOfObjects.set(value, [...path]);
     const text = describeObject(value);
-    if (!isExact) pathsOfObjects.delete(value);
+    // Instances often refer to one another, and describing each on every path would take factorial time.
+    if (!isExact && isData(value)) pathsOfObjects.delete(value);
     return text;
   }
 
@@ -52,7 +56,12 @@ export function describeState(state: unknown, { isExact, onOpaque }: Description
       Array.isArray(value) && Object.keys(value).length === value.length && !value.includes(undefined);
     if (isList && isData(value)) return `[${value.map((item, index) => describeField(index, item))}]`;
 
-    const keys = Reflect.ownKeys(value);
+    const keys = Reflect.ownKeys(value).filter((key) => {
+      const { enumerable, get } = Object.getOwnPropertyDescriptor(value, key)!;
+      const isShown = enumerable || Array.isArray(value);
+      if (get || !isShown) onOpaque(show([...path, key]), isShown ? 'a getter' : 'not enumerable');
+      return isShown;
+    });
     const fields = keys.map((key, index) => {
       const name = typeof key === 'string' ? quote(key) : tag(`${String(key)} ${index}`);
       return `${name}:${describeField(key, Reflect.get(value, key))}`;
