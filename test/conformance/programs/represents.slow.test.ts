@@ -14,7 +14,7 @@ test('repeats the calls of a correct program under other labels, and reports tha
   const report = await reportOn('acceptor', mistaken('none'));
   expect(found(report)).toBe('holds');
   expect(report.covers.join('\n')).toMatch(
-    /^\d+ calls gave the same responses with other rounds, values and names: rounds of 1 to 4 digits, names of several lengths, rounds above 2\^32$/m,
+    /^\d+ calls gave the same responses with other rounds, values and names: rounds of 1 to 4 digits, names of several lengths, rounds above 2\^32, equal rounds above 256$/m,
   );
 });
 
