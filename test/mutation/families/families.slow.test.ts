@@ -34,7 +34,7 @@ function select(family: readonly Member[], count: number, always: RegExp): Membe
 
 test('the families have their sizes, and each reason applies to a member', () => {
   const families = [lostWrites, damagedTexts, smallNumbers];
-  expect(families.map(({ length }) => length)).toEqual([18, 441, 91]);
+  expect(families.map(({ length }) => length)).toEqual([18, 455, 91]);
   expect(MAY_PASS.filter((pattern) => !families.flat().some(({ name }) => pattern.test(name)))).toEqual([]);
 });
 
@@ -49,9 +49,12 @@ test.each(select(lostWrites, 1, /2b does not write promised|decision does not wr
   },
 );
 
-test.each(select(damagedTexts, 20, /U\+003a|trims the start/))('a walk finds $name', async (member) => {
-  expect(await walk(member)).toMatch(/^(reports-votes|learned-is-chosen|in-order|linearizable)$/);
-});
+test.each(select(damagedTexts, 20, /U\+003a|trims the start|final spaces|second line/))(
+  'a walk finds $name',
+  async (member) => {
+    expect(await walk(member)).toMatch(/^(reports-votes|learned-is-chosen|in-order|linearizable)$/);
+  },
+);
 
 const NUMBERS_IN_CI =
   /^acceptor: .* is higher|^(proposer: the disk|learner: the parser) wraps round at 16 bits$|number is wrong/;

@@ -104,6 +104,8 @@ const DAMAGES: [string, (text: string) => string][] = [
   ['trims', (text) => text.trim()],
   ['trims the start', (text) => text.trimStart()],
   ['trims the end', (text) => text.trimEnd()],
+  ['trims final spaces', (text) => text.replace(/ +$/, '')],
+  ['cuts at the second line break', (text) => text.split('\n', 2).join('\n')],
   ['changes to lower case', (text) => text.toLowerCase()],
   ['changes to upper case', (text) => text.toUpperCase()],
 ];
