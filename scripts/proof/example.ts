@@ -38,13 +38,13 @@ export class Example {
     this.mentioned = new Set(listSymbols(script));
     this.literals = findTexts(script).map((text) => [text, this.probe(encodeText(text))]);
     this.hasLengths = script.includes('(text-length ');
-    this.demandPositiveSettings(inputs['context']);
+    this.assertPositiveSettings(inputs['context']);
     const printers = Object.entries(inputs).map(([name, value]) => [name, this.describe(value)] as const);
     this.print = (probes) => printers.map(([name, print]) => `${name}: ${print(probes)}`).join('\n');
   }
 
   /** Most claims hold for any `window` and `changesAfter`, but an example should show settings that occur. */
-  private demandPositiveSettings(context: Value | undefined): void {
+  private assertPositiveSettings(context: Value | undefined): void {
     if (context?.kind !== 'object') return;
     for (const setting of context.fields.values())
       if (setting.kind === 'number') this.lines.push(`(assert (>= ${setting.term} 1))`);
@@ -130,7 +130,7 @@ export class Example {
     };
   }
 
-  /** Demands that a part has only a few elements, and returns them. */
+  /** Asserts that a part has only a few elements, and returns them. */
   private limit(part: Part): Part[] {
     const { variables, guard } = part;
     const places = Array.from({ length: this.maxElements }, () =>

@@ -106,7 +106,7 @@ export const paxosProtocol: Protocol = {
   usedRequirements: [],
   alwaysHolds: 'true',
   isListed: () => 'true',
-  isGenuine(message) {
+  isJustified(message) {
     switch (getType(message)) {
       case 'promise':
         return `(promise ${getString(message, 'from')} ${getBallot(message)} ${pairOf(get(message, 'accepted'))})`;

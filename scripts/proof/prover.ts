@@ -3,7 +3,8 @@
 import { formatCount } from '../../src/support/words.ts';
 import type { Solve } from '../solver.ts';
 import { Example } from './example.ts';
-import { type Obligation, Obligations, type PathQuestion } from './obligations.ts';
+import type { Obligation, Obligations, PathQuestion } from './obligations/collection.ts';
+import { buildObligations } from './obligations.ts';
 import { get, type Protocol, type RoleProof } from './protocol.ts';
 import { createScript } from './script.ts';
 import type { ReadFile } from './translator/source.ts';
@@ -30,7 +31,7 @@ export async function proveRole(
 ): Promise<RoleResult> {
   let obligations: Obligations;
   try {
-    obligations = new Obligations(protocol, role, read);
+    obligations = buildObligations(protocol, role, read);
   } catch (error) {
     if (!(error instanceof Unsupported)) throw error;
     return describeRefusal(error, role);
@@ -47,7 +48,7 @@ export async function proveRole(
     const advice = claim.file
       ? `update ${claim.file}`
       : `update ${role.describedIn}, which says what the state means and which steps take an action. The proof also ignores the order of arrays: see ${SUBSET}`;
-    return fail(`${role.file}, ${claim.occasion}`, `Not proved: ${claim.claim}.\n  ${details}`, advice);
+    return fail(`${role.file}, ${claim.subject}`, `Not proved: ${claim.claim}.\n  ${details}`, advice);
   }
 
   // Contradictory assumptions would make every claim true, so each rule must also be possible.
@@ -96,7 +97,7 @@ async function findPossiblePaths(obligations: Obligations, solve: Solve): Promis
     const answer = hasExample ? 'sat' : await decide(obligations, path, solve);
     if (answer === 'unknown')
       return fail(
-        `${role.file}, ${path.occasion}`,
+        `${role.file}, ${path.subject}`,
         'The solver cannot tell whether a path is possible or dead.',
         advice,
       );

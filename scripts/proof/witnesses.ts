@@ -4,7 +4,7 @@
  */
 import type { Solve } from '../solver.ts';
 import { isValue } from './comparison.ts';
-import type { Obligations, PathQuestion } from './obligations.ts';
+import type { Obligations, PathQuestion } from './obligations/collection.ts';
 import type { RealStep } from './protocol.ts';
 import { createScript } from './script.ts';
 import { and, not, type Term } from './translator/terms.ts';

@@ -57,7 +57,7 @@ test.each([
   paths.explore(() =>
     call(program.import('test.ts', 'run'), createArbitrary(paths, arrayOf(INT), 'numbers')),
   );
-  const denial = `(assert (not ${and(...paths.demands.map(({ formula }) => formula))}))`;
+  const denial = `(assert (not ${and(...paths.goals.map(({ formula }) => formula))}))`;
   const { result } = await solve([EXACT_PRELUDE, declareUnknowns(paths, denial), denial].join('\n'), 'code');
   expect(result).toBe(isRight ? 'unsat' : 'sat');
 });

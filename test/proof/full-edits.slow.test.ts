@@ -3,7 +3,7 @@
  * so each edit names the claim that it breaks. solver.slow.test.ts proves that claim of the unedited code.
  */
 import { describe, expect, test } from 'vitest';
-import { Obligations } from '../../scripts/proof/obligations.ts';
+import { buildObligations } from '../../scripts/proof/obligations.ts';
 import { decide } from '../../scripts/proof/prover.ts';
 import { everyNth } from '../budget.ts';
 import { findProof, readEdited } from './edits.ts';
@@ -25,12 +25,12 @@ const EDITS: Record<string, [name: string, file: string, before: string, after: 
     ['the wrong quorums confirm a read', 'reads', 'meetsEvery(quorums.phase1, waiting.confirmed)', 'meetsEvery(quorums.phase1.slice(1), waiting.confirmed)', 'the model allows "Forward a read"'],
   ],
   replicaOf: [
-    ['a large snapshot has no sessions', 'snapshots', 'last, machine, sessions, ...', 'last, machine, sessions: Object.keys(sessions).length > 1000 ? {} : sessions, ...', 'the snapshot message is genuine'],
+    ['a large snapshot has no sessions', 'snapshots', 'last, machine, sessions, ...', 'last, machine, sessions: Object.keys(sessions).length > 1000 ? {} : sessions, ...', 'the snapshot message is justified'],
     ['a truncation keeps only 100 changes', 'snapshots', 'changesIn(state.decided).map', 'changesIn(state.decided).slice(-100).map', 'the applied slots are chosen, and their changes are kept'],
     ['a snapshot leaves the old sessions', 'snapshots', 'machine: snapshotState,\n      sessions,', 'machine: snapshotState,', 'the sessions result from the chosen commands'],
     ['votes are counted before the acceptors are known', 'replica', 'slot > applied + changesAfter', 'slot > applied + changesAfter + 1', 'only chosen values are learned'],
-    ['a replica that is behind serves a read', 'reads', 'state.applied < message.index', 'state.applied + 1 < message.index', 'the reply message is genuine'],
-    ['a reminder overstates the decided prefix', 'catch-up', 'state, state.truncated)', 'state, state.truncated + 1)', 'the truncated message is genuine'],
+    ['a replica that is behind serves a read', 'reads', 'state.applied < message.index', 'state.applied + 1 < message.index', 'the reply message is justified'],
+    ['a reminder overstates the decided prefix', 'catch-up', 'state, state.truncated)', 'state, state.truncated + 1)', 'the truncated message is justified'],
   ],
 };
 
@@ -43,7 +43,7 @@ describe.each(Object.entries(EDITS))('a harmful edit of %s', (role, edits) => {
   });
 
   test.each(everyNth(edits, 4))('is not proved: %s', async (_name, file, before, after, claim) => {
-    const obligations = new Obligations(
+    const obligations = buildObligations(
       ...findProof(role),
       readEdited([`spec/multi-paxos/full/${file}.ts`, before, after]),
     );

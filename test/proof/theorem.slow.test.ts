@@ -1,6 +1,6 @@
 /** The prover uses the formulas of theorem.ts, and a weaker description of the roles no longer proves them. */
 import { expect, test } from 'vitest';
-import { Obligations } from '../../scripts/proof/obligations.ts';
+import { buildObligations } from '../../scripts/proof/obligations.ts';
 import { getType, type Protocol, type RoleProof } from '../../scripts/proof/protocol.ts';
 import { decide, findExample, proveRole } from '../../scripts/proof/prover.ts';
 import type { Conclusion } from '../../spec/verification/proofs/statement.ts';
@@ -21,8 +21,8 @@ const withAnyMessage =
   (protocol, role) => [
     {
       ...protocol,
-      isGenuine: (message, paths) =>
-        getType(message) === type ? 'true' : protocol.isGenuine(message, paths),
+      isJustified: (message, paths) =>
+        getType(message) === type ? 'true' : protocol.isJustified(message, paths),
     },
     role,
   ];
@@ -53,7 +53,7 @@ test.each<[string, string, Change, string]>([
   ['the theorem says that no command is ever new', 'plainAcceptor', withFormula('a command runs at most once', '(<= 1 j k)', '(<= 1 j (+ k 1))'), 'a command runs at most once'],
   ['the theorem says that a read sees a slot more', 'plainAcceptor', withFormula('a reply is right', '(<= 1 s (+ k 1))', '(<= 1 s k)'), 'a reply is right'],
 ])('the proof fails if %s', async (_name, role, change, claim) => {
-  const obligations = new Obligations(...change(...findProof(role)), readEdited());
+  const obligations = buildObligations(...change(...findProof(role)), readEdited());
   const [obligation, ...others] = obligations.claims.filter((each) => each.claim === claim);
   expect(others).toEqual([]);
   const isRefuted = (await findExample(obligations, obligation!, solve)) !== undefined;
@@ -66,9 +66,9 @@ test('a list that the proof takes for sorted must stay sorted', async () => {
     'accepted, truncated }, send',
     'accepted: accepted.toSorted((a, b) => b.slot - a.slot), truncated }, send',
   ]);
-  const obligations = new Obligations(...findProof('logAcceptor'), read);
+  const obligations = buildObligations(...findProof('logAcceptor'), read);
   const claims = obligations.claims.filter(({ claim }) => claim === '`accepted` is sorted by slot');
-  expect(claims.map(({ occasion }) => occasion)).toEqual(['rule forget, given truncated']);
+  expect(claims.map(({ subject }) => subject)).toEqual(['rule forget, given truncated']);
   expect(await findExample(obligations, claims[0]!, solve)).toBeDefined();
 });
 
@@ -106,9 +106,9 @@ const withProtocol =
 test.each<[string, string, Change]>([
   ['a coupling', 'frontier', withCoupling('(<= frontier 100000)')],
   ['a coupling', 'frontier', withCoupling('(<= |frontier| 100000)')],
-  ['message', 'frontier', withProtocol({ isGenuine: () => '(<= frontier 100000)' })],
-  ['message', 'id', withProtocol({ isGenuine: () => '(= id 1)' })],
-  ['message', 'window', withProtocol({ isGenuine: () => '(= window 1)' })],
+  ['message', 'frontier', withProtocol({ isJustified: () => '(<= frontier 100000)' })],
+  ['message', 'id', withProtocol({ isJustified: () => '(= id 1)' })],
+  ['message', 'window', withProtocol({ isJustified: () => '(= window 1)' })],
   ['`alwaysHolds`', 'frontier', withProtocol({ alwaysHolds: '(<= frontier 100000)' })],
   ['a definition', 'frontier', withProtocol({ definitions: { last: '(define-fun last () Int frontier)' } })],
   ['a definition', 'truncated', withProtocol({ definitions: { lost: '(define-fun lost () Bool (truncated 1 1))' } })],

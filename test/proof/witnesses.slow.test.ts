@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { DEFINE_ERA } from '../../scripts/proof/log/memberships.ts';
 import { defineSlotAfter } from '../../scripts/proof/log/state-machine.ts';
-import { Obligations } from '../../scripts/proof/obligations.ts';
+import { buildObligations } from '../../scripts/proof/obligations.ts';
 import { checkWitnesses } from '../../scripts/proof/prover.ts';
 import { createScript } from '../../scripts/proof/script.ts';
 import { checkWitness } from '../../scripts/proof/witnesses.ts';
@@ -15,7 +15,7 @@ test.each([
   ['leader', 'leader'],
   ['replicaOf', 'replica'],
 ])("the translation of %s allows Node's outcome throughout a run", async (name, roleName) => {
-  const obligations = new Obligations(...findProof(name), readEdited());
+  const obligations = buildObligations(...findProof(name), readEdited());
   const steps = obligations.protocol
     .witnesses!.play()
     .filter(({ role, outcome }) => role === roleName && outcome.rule);
@@ -28,7 +28,7 @@ test.each([
   ['the state machine', defineSlotAfter('s')],
   ['the eras', DEFINE_ERA],
 ])('a real run satisfies the recursive definition of %s', async (_name, definition) => {
-  const obligations = new Obligations(...findProof('logAcceptor'), readEdited());
+  const obligations = buildObligations(...findProof('logAcceptor'), readEdited());
   const interpretation = obligations.protocol.witnesses!.play()[0]!.interpret();
   const script = createScript(obligations, [`(assert (exists ((s Int)) (not ${definition})))`], {
     interpretation,
@@ -44,6 +44,6 @@ test.each<[string, string[], Edit[], string]>([
   ['a rule that never fires', [], [inFullAcceptor("rules: { '1b'", "rules: { idle: () => undefined, '1b'")], 'rule idle\n  The rule does not fire in the run of scripts/proof/log/witness-run.ts'],
 ])('the witnesses expose %s', async (_name, background, edits, failure) => {
   const [protocol, role] = findProof('logAcceptor');
-  const obligations = new Obligations(protocol, { ...role, background }, readEdited(...edits));
+  const obligations = buildObligations(protocol, { ...role, background }, readEdited(...edits));
   expect((await checkWitnesses(obligations, protocol.witnesses!, solve)).failure).toContain(failure);
 });

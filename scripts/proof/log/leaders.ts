@@ -192,7 +192,7 @@ export const fullLeader: RoleProof = {
   }),
   findMove(message, before, after) {
     const type = getType(message);
-    // A proposal that is sent again takes no action, so it is genuine only if the model already has it.
+    // A proposal that is sent again takes no action, so it is justified only if the model already has it.
     const hasAdvanced = get(after, 'next') !== get(before, 'next');
     if (type === 'accept' && hasAdvanced)
       return {

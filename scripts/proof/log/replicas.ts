@@ -8,7 +8,7 @@ import { and, equals, or } from '../translator/terms.ts';
 import { byCases, type Value } from '../translator/values.ts';
 import { FRONTIER, forSlotsUpTo, GHOST_HAS_LEARNED, hasSlot, isChosen, slotOf, tripleOf } from './chosen.ts';
 import { GHOST_HAS_DERIVED, knowsChangeIn, REENCODING_KEEPS_A_CHANGE, reencode } from './memberships.ts';
-import { isGenuine } from './messages.ts';
+import { isJustified } from './messages.ts';
 import { isAnswerAt, isResultOfPrefix, NO_SESSIONS_AT_START } from './state-machine.ts';
 
 function coupleLog(state: Value, paths: Paths): Claims {
@@ -90,8 +90,8 @@ function describeLearnPendingSlots(program: Program): Contract {
   });
   const isRight = (effect: Value): Claims => ({
     ...couple(get(effect, 'state'), paths),
-    'the messages are genuine': paths.every(getList(effect, 'send'), (each) =>
-      byCases(each, (message) => isGenuine(message, paths)),
+    'the messages are justified': paths.every(getList(effect, 'send'), (each) =>
+      byCases(each, (message) => isJustified(message, paths)),
     ),
   });
   return {

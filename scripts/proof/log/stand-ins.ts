@@ -54,7 +54,7 @@ export const withDecided: StandIn = ({ paths, library }) =>
     const isInSlot = (each: Value) => equals(slotOf(each), slotOf(entry));
     const meansTheSame = (other: Formula) =>
       or(equals(other, value), and(`(is-change ${value})`, equals(other, reencode(value))));
-    paths.demand({
+    paths.addGoals({
       'no decision is overwritten': paths.every(asList(entries), (each) =>
         implies(isInSlot(each), meansTheSame(getString(each, 'value'))),
       ),
@@ -141,7 +141,7 @@ export function createMembership(paths: Paths): Record<string, Value> {
 function checkArguments(context: Value, changes: List, paths: Paths): void {
   if (!initialQuorums.has(get(context, 'quorums')) || getNumber(context, 'changesAfter') !== 'alpha')
     refuse('other initial quorums or another delay than those of the context');
-  paths.demand({ 'the acceptors are computed from chosen changes': areChosenChanges(changes, paths) });
+  paths.addGoals({ 'the acceptors are computed from chosen changes': areChosenChanges(changes, paths) });
 }
 
 /** Returns a test of whether a slot precedes the first change of the log that the list lacks. */

@@ -59,16 +59,16 @@ export function replaceByContract(
       firstArgs = args;
       source.locateHere(() =>
         paths.exploreLemma(`the function ${source.name}`, () =>
-          demandContract(translator, source.value, contract, args),
+          addContractGoals(translator, source.value, contract, args),
         ),
       );
     }
-    paths.demand(contract.requires?.(...args) ?? {});
+    paths.addGoals(contract.requires?.(...args) ?? {});
     return assumeSome(paths, contract.result, (result) => contract.ensures(result, ...args));
   });
 }
 
-function demandContract(
+function addContractGoals(
   translator: Translator,
   code: Value,
   contract: Contract,
@@ -81,7 +81,7 @@ function demandContract(
   paths.assume(and(...Object.values(contract.requires?.(...args) ?? {})));
   const outerLoop = library.contractLoop;
   library.contractLoop = contract.loop && summarizeByInvariant(translator, contract.loop, args);
-  paths.demand(contract.ensures(checkType(call(code, ...args), contract.result), ...args));
+  paths.addGoals(contract.ensures(checkType(call(code, ...args), contract.result), ...args));
   library.contractLoop = outerLoop;
 }
 
@@ -92,13 +92,13 @@ function summarizeByInvariant(
 ): SummarizeLoop {
   const holds = (value: Value, seen: List) => loop.holds(checkType(value, loop.accumulator), seen, ...args);
   return (elements, step, start) => {
-    paths.demand(holds(start, list([])));
+    paths.addGoals(holds(start, list([])));
     paths.explore(() => {
       const [seen, next] = [library.takeSome(elements), library.pickAny(elements)];
       const before = assumeSome(paths, loop.accumulator, (value) => holds(value, seen));
       const index = loop.unfoldAt?.(before);
       if (index && options.unfoldDefinition) paths.assume(options.unfoldDefinition(index));
-      paths.demand(holds(call(step, before, next), list([...seen.parts, single(next)])));
+      paths.addGoals(holds(call(step, before, next), list([...seen.parts, single(next)])));
     });
     return assumeSome(paths, loop.accumulator, (value) => holds(value, elements));
   };
