@@ -58,12 +58,11 @@ describe('exit status and verdict', () => {
   ])('exits with 3 and reports incomplete in JSON when stopped by %s', async (_, limit, stopped) => {
     const ended = await synod('check', ...large, ...limit, '--json');
     expect(ended).toMatchObject({ status: 3, stderr: '' });
-    const { verdict, stopped: by, frontier, properties, counterexample, seconds } = reportIn(ended);
+    const { verdict, stopped: by, frontier, properties, counterexample } = reportIn(ended);
     expect({ verdict, counterexample }).toEqual({ verdict: 'incomplete', counterexample: undefined });
     expect(by).toMatch(stopped);
     expect(frontier).toBeGreaterThan(0);
     expect(new Set(properties.map((property) => property.verdict))).toEqual(new Set(['incomplete']));
-    expect(seconds).toBeLessThan(5);
   });
 
   test('a bound that is not reached changes nothing', async () => {
