@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { readGeneratedFile } from '../../scripts/generated.ts';
 import { listParts } from '../../scripts/pages/parts.ts';
 import { renderRule } from '../../scripts/pages/rules.ts';
+import { paxos } from '../../spec/index.ts';
 
 const PAGE = 'docs/reading/specification.md';
 const parts = listParts(readGeneratedFile(PAGE));
@@ -17,6 +18,18 @@ test.each(['phase1a', 'phase1b', 'phase2a', 'phase2b', 'learn'])(
         's',
       ),
     );
+  },
+);
+
+test.each(['validity', 'agreement', 'learnedIsChosen'])(
+  'the invariant %s has the sentence that a check reports, and then its predicate',
+  (name) => {
+    const { content } = parts.find(({ argument }) => argument.split(' ')[1] === name)!;
+    const { statement } = paxos({}).properties.find(
+      (each) => each.name.replaceAll('-', '') === name.toLowerCase(),
+    )!;
+    expect(content).toContain(`> ${statement} (Section 2.1)`);
+    expect(content).toContain(`const ${name} = `);
   },
 );
 
