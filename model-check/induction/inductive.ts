@@ -32,6 +32,7 @@ export interface Induction<S, M, E> {
   readonly counterexample?: CounterexampleToInduction<S, M, E>;
 }
 
+/** Shows why `inductive` has rejected an invariant. */
 export interface CounterexampleToInduction<S, M, E> {
   /**
    * An initial state, or a state that satisfies the invariant, as the local state of each actor and ordered

@@ -16,6 +16,7 @@ export interface Shard {
   readonly of: number;
 }
 
+/** What `simulate` reports to `onProgress` while it runs. */
 export interface SimulationProgress {
   /** The number of walks taken so far. */
   readonly walked: number;
@@ -27,6 +28,7 @@ export interface SimulationProgress {
   readonly violated: readonly string[];
 }
 
+/** The options of `simulate`. */
 export interface SimulationOptions {
   /** The names of the properties to check; all by default. */
   readonly properties?: readonly string[];

@@ -17,6 +17,7 @@ export const MAX_SHARDS = 100_000;
 /** There is no verdict `holds`, because random walks never show that a property holds. */
 const Verdict = z.enum(['violated', 'incomplete']);
 
+/** The result of a series of random walks, as `simulate` returns it. */
 export const SimulationReport = z.strictObject({
   format: z.literal('synod-simulation/1'),
   system: z.string(),

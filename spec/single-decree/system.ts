@@ -26,6 +26,7 @@ import { createPaxosProperties, type PaxosEvent } from './properties.ts';
 import { paxosRecovery } from './recovery.ts';
 import { show } from './show.ts';
 
+/** The system that `paxos` builds for the checker. */
 export type PaxosSystem = System<RoleState, Message, PaxosEvent>;
 type PaxosActor = Actor<RoleState, Message, PaxosEvent>;
 

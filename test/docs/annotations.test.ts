@@ -50,6 +50,7 @@ test('the code for phones has the same words in short lines, and only the schema
   expect(sections.filter(({ group }) => group === 'Types').map(({ code }) => code.split(' ')[2])).toEqual([
     'ProposerState',
     'Start',
+    'ProposerEvent',
   ]);
 });
 

@@ -1,6 +1,7 @@
 /** The ranking of the site's search. */
 import type { DefaultTheme } from 'vitepress';
 import { annotate } from './annotations.ts';
+import { anchorOf, listApiEntries } from './api.ts';
 import { listAnnotatedFiles } from './sources.ts';
 
 /** The index has these words in front of a page's title, because readers search for them and the titles lack them. */
@@ -18,10 +19,17 @@ const TITLE_PREFIXES: Readonly<Record<string, string>> = {
  */
 function boostDocument(id: string, term: string, section?: Record<string, unknown>): number {
   const isInTitle = String(section?.['title']).toLowerCase().split(/\W+/).includes(term);
+  if (/^invariants?$/.test(term) && id.endsWith('#the-three-invariants')) return 4;
+  const isExport = id.includes('/api/synod');
   if (/^(split|brain|partition|quorum|leader|epoch|term|flp|multi)s?$/.test(term)) {
     if (id.includes('/reading/')) return isInTitle ? 400 : 40;
     if (id.includes('/gallery.html')) return 20;
+    if (isExport && isInTitle) return 100;
   }
+  // A reader who types one of these words more likely wants the guide than the export.
+  if (isExport && /^(backup|ballot)$/.test(term)) return 1.3;
+  // Only an export's whole name counts, or the many similar names would crowd out the guides.
+  if (isExport) return isInTitle ? 3 : 0.5;
   // The tables of mutants repeat the gallery.
   if (id.includes('/mutants/')) return 0.3;
   const isPage = (section?.['titles'] as string[] | undefined)?.length === 0;
@@ -49,11 +57,22 @@ function renderAnnotatedFiles(): string {
   return sections.join('\n');
 }
 
+/** VitePress indexes nothing of a page that has no source file, so the API's pages name their sections here. */
+function listApiSections(file: string): { anchor: string; titles: string[]; text: string }[] | undefined {
+  const module = /\/docs\/api\/(synod.*)\.md$/.exec(file.replaceAll('\\', '/'))?.[1];
+  if (!module) return undefined;
+  return listApiEntries()
+    .filter((entry) => entry.module === module && entry.group !== 'Not exported')
+    .map((entry) => ({ anchor: anchorOf(entry), titles: ['API', entry.name], text: entry.name }));
+}
+
 export const searchOptions: DefaultTheme.LocalSearchOptions = {
   detailedView: false,
   // A whole word counts far more than a longer word that starts with it, as "client" does with "CLI".
   miniSearch: {
     options: { processTerm },
+    // Given undefined, VitePress splits the page itself, although its types do not say so.
+    _splitIntoSections: (file) => listApiSections(file)!,
     searchOptions: { boostDocument, weights: { prefix: 0.1, fuzzy: 0.1 } },
   },
   _render(source, env, md) {

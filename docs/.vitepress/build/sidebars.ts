@@ -11,7 +11,7 @@ interface SidebarGroup {
   items: { text: string; link: string }[];
 }
 
-/** TypeDoc generates this page and the pages next to it during the build. */
+/** api.ts generates this page and the pages next to it during the build. */
 const API_INDEX = 'docs/api/index.md';
 
 const inDocs = (...names: string[]): string[] => names.map((name) => `docs/${name}.md`);

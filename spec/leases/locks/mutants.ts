@@ -8,6 +8,7 @@ import { execute } from './machine.ts';
 import { createApplyRule, type LockRules, lockRules } from './roles.ts';
 import type { LocksConfiguration } from './system.ts';
 
+/** A variant of the locks with one deliberate mistake in its rules. */
 export interface LockMutant extends MutantOf<z.input<typeof LocksConfiguration>> {
   readonly rules: LockRules;
 }
@@ -18,6 +19,7 @@ const withMachine = (machine: typeof execute): LockRules => ({
   apply: createApplyRule(machine),
 });
 
+/** The variants of the locks that have one deliberate mistake each. */
 export const lockMutants: readonly LockMutant[] = [
   {
     name: 'holds-until-the-end',

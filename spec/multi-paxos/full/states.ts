@@ -110,6 +110,7 @@ export type Beat = z.infer<typeof Beat>;
 export const Resend = z.strictObject({ type: z.literal('resend') });
 export type Resend = z.infer<typeof Resend>;
 
+/** The events of the full leader: one of its timers, a request, or a message. */
 export const LeaderEvent = z.discriminatedUnion('type', [TimeOut, Beat, Resend, Request, LogReceive]);
 export type LeaderEvent = z.infer<typeof LeaderEvent>;
 
@@ -147,6 +148,7 @@ export interface ReplicaContext extends PlainReplicaContext, Pick<Membership, 'c
 export const Truncate = z.strictObject({ type: z.literal('truncate') });
 export type Truncate = z.infer<typeof Truncate>;
 
+/** The events of the full replica: a prompt to truncate its log or to catch up, or a message. */
 export const ReplicaEvent = z.discriminatedUnion('type', [Truncate, CatchUp, LogReceive]);
 export type ReplicaEvent = z.infer<typeof ReplicaEvent>;
 
@@ -170,6 +172,7 @@ export type ClientState = z.infer<typeof ClientState>;
 /** The application asks the client to send a request. */
 const Invoke = z.strictObject({ type: z.literal('invoke'), ...Asked.shape });
 
+/** The events of a client: a call from the application, or a message. */
 export const ClientEvent = z.discriminatedUnion('type', [Invoke, LogReceive]);
 export type ClientEvent = z.infer<typeof ClientEvent>;
 

@@ -8,7 +8,7 @@ import type { Role, Rule } from '../../role.ts';
 import { Slot, SlotProposal } from '../entry.ts';
 import { LogMessage, LogReceive } from '../message.ts';
 
-/** All of an acceptor's state is durable, as in single-decree Paxos. */
+/** What an acceptor of the plain log remembers. All of it is durable, as in single-decree Paxos. */
 export const PlainAcceptorState = z.strictObject({
   /** The highest ballot in which the acceptor has promised or voted. Null is lower than every ballot. */
   promised: Ballot.nullable(),
@@ -63,7 +63,7 @@ const nack: AcceptorRule = ({ id, nacks }, state, { message }) => {
   return { state, send: [{ type: 'nack', from: id, to: [ballot.proposer], ballot, promised }] };
 };
 
-/** The acceptor needs no timer. */
+/** The acceptor of the plain log, which needs no timer. */
 export const plainAcceptor: Role<PlainAcceptorContext, PlainAcceptorState, LogReceive, LogMessage> = {
   name: 'acceptor',
   state: PlainAcceptorState,

@@ -10,7 +10,7 @@ import type { Effect, Role, Rule } from '../../role.ts';
 import { NO_OP, Slot, SlotProposal } from '../entry.ts';
 import { LogMessage, LogReceive } from '../message.ts';
 
-/** Only `ballot` is durable, so that a restarted leader never uses a ballot twice. */
+/** The state of a plain leader. Only `ballot` is durable, so that a restarted leader never uses a ballot twice. */
 export const PlainLeaderState = z.strictObject({
   /** The highest ballot that this leader has started. */
   ballot: Ballot.nullable(),
@@ -40,6 +40,7 @@ export type TimeOut = z.infer<typeof TimeOut>;
 export const Request = z.strictObject({ type: z.literal('request'), value: Value });
 export type Request = z.infer<typeof Request>;
 
+/** The events of the plain leader: a timeout, a request, or a message. */
 export const PlainLeaderEvent = z.discriminatedUnion('type', [TimeOut, Request, LogReceive]);
 export type PlainLeaderEvent = z.infer<typeof PlainLeaderEvent>;
 
