@@ -2,6 +2,7 @@
 import { parentPort } from 'node:worker_threads';
 import { check, type Report } from '../model-check/index.ts';
 import { listReducedSizes, listSmallerSizes, sizeOf, totalSize } from '../spec/mutants/index.ts';
+import { InputError } from '../src/support/input-error.ts';
 import {
   type AnySystem,
   findMutant,
@@ -100,7 +101,7 @@ const getRequirementNames = ({ properties }: AnySystem) =>
 /**
  * Searches the configurations of single-decree Paxos that are smaller than a mutant's `smallest`.
  *
- * @throws Error if one of them also violates a requirement
+ * @throws InputError if one of them also violates a requirement
  */
 async function searchSmaller({ name, smallest, build }: NamedMutant): Promise<SmallerSearchResult> {
   const searchesAll = totalSize(sizeOf(smallest)) <= MAX_SIZE_FOR_FULL_SEARCH;
@@ -114,7 +115,9 @@ async function searchSmaller({ name, smallest, build }: NamedMutant): Promise<Sm
       maxStates: MAX_STATES.smaller,
     });
     if (report.verdict === 'violated')
-      throw new Error(`${name}: a smaller configuration also shows the bug: ${JSON.stringify(size)}`);
+      throw new InputError(
+        `${name}: smallest: ${JSON.stringify(smallest)}: expected the smallest configuration, but ${JSON.stringify(size)} also shows the bug`,
+      );
     if (report.verdict === 'incomplete') undecided.push({ ...size });
     else distinctStates += report.distinctStates;
   }

@@ -41,11 +41,18 @@ const idleWorkers = Array.from(
 /** The callbacks of the jobs that are waiting for a worker, oldest first. */
 const workerWaiters: ((worker: Worker) => void)[] = [];
 
+/** An error from a worker keeps its name, but not its class. */
+function exitOnBadMutant(error: Error): never {
+  if (error.name !== 'InputError') throw error;
+  process.stderr.write(`npm run gallery: ${error.message}\n`);
+  process.exit(2);
+}
+
 /** Runs a job on the next idle worker. */
 async function dispatch(job: GalleryJob): Promise<unknown> {
   const worker = idleWorkers.pop() ?? (await new Promise<Worker>((resolve) => workerWaiters.push(resolve)));
   worker.postMessage(job);
-  const [result] = await once(worker, 'message');
+  const [result] = await once(worker, 'message').catch(exitOnBadMutant);
   const next = workerWaiters.shift();
   if (next) next(worker);
   else idleWorkers.push(worker);
