@@ -7,7 +7,10 @@ import repaired from './two-phase-commit.ts';
 const unrepaired: typeof repaired = {
   ...repaired,
   name: 'two-phase commit, never repaired',
-  covers: ['2 participants, 1 crash of the coordinator, for good', ...repaired.covers.slice(1)],
+  covers: [
+    '2 participants, 1 crash of the coordinator, for good',
+    'every order, delay, duplication and loss of messages',
+  ],
   actors: repaired.actors.map((actor) =>
     actor.role === 'coordinator'
       ? {

@@ -103,7 +103,7 @@ export async function renderStill(page: string, tag: string): Promise<string> {
       renderExperiment('paxos'),
     ],
     '<SourceViewer />': () => [
-      'The site shows source files on this page. In the repository, start with [the specification](../spec/README.md).',
+      'The site shows source files on this page. In the repository, start with [the specification](reading/specification.md).',
     ],
   };
   const render = stills[tag];

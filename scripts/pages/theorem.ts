@@ -49,22 +49,16 @@ const renderStatement = ({ meaning, formula, ...scope }: Assumption & Scope): st
 const renderSummary = (claims: readonly string[]): string =>
   claims.length === 1 ? ` ${claims[0]}.` : `:\n\n${claims.map((claim) => `- ${claim}`).join(';\n')}.`;
 
-function renderTheorem({
-  files,
-  summary,
-  conditions,
-  vocabulary,
-  definitions,
-  assumptions,
-  conclusions,
-}: Theorem): string {
+const renderClaim = ({ conditions, summary }: Theorem): string =>
+  `if ${conditions}, then${renderSummary(summary)}`;
+
+function renderTheorem({ files, vocabulary, definitions, assumptions, conclusions }: Theorem): string {
   const links = files.map((file) => `[${shorten(file)}](${linkFrom(PAGE, file)})`);
   const defined = Object.entries(definitions).flatMap(([head, { meaning, formula }]) => [
     meaning,
     fence('lisp', `${head} :=\n${dedent(formula).replace(/^/gm, '  ')}`),
   ]);
   return [
-    `**If** ${conditions}, **then**${renderSummary(summary)}`,
     `The code is in ${links.join(', ')}.`,
     '### Terms',
     Object.entries(vocabulary)
@@ -98,6 +92,7 @@ const renderFingerprint = (): string =>
   ].join('\n\n');
 
 const PARTS: Readonly<Record<string, () => string>> = {
+  summary: () => `**In Paxos,** ${renderClaim(paxosTheorem)}\n\n**In the log,** ${renderClaim(logTheorem)}`,
   environment: () => ENVIRONMENT.map(({ meaning }) => `- ${meaning}`).join('\n'),
   paxos: () => renderTheorem(paxosTheorem),
   log: () => renderTheorem(logTheorem),

@@ -23,9 +23,12 @@ const SERVERS_LEFT = 92;
 const ROW_HEIGHT = 44;
 const PERSON_X: Readonly<Record<string, number>> = { p1: 242, p2: 392 };
 
-/** The colors are those of the site's light theme. The picture has its own background, so it suits dark pages too. */
+/** The colors are those of the site's two themes. The picture has its own background, so either version suits any page. */
 const STYLE = `text { font: 700 17px system-ui, Helvetica, Arial, sans-serif; fill: #24292f; text-anchor: middle }
-.plain { font-size: 15px; font-weight: 400 } .left { text-anchor: start } .right { text-anchor: end } .white { fill: #fff }`;
+.plain { font-size: 15px; font-weight: 400 } .left { text-anchor: start } .right { text-anchor: end } .white { fill: #fff }
+@media (prefers-color-scheme: dark) {
+text { fill: #dfdfd6 } [stroke="#24292f"] { stroke: #dfdfd6 } [fill="#fff"] { fill: #1b1b1f; stroke: #3c424d }
+[fill="#f5f6f8"] { fill: #22242a } [fill="#e4edfa"] { fill: #14274a } [fill="#fdf0d3"] { fill: #3a2a08 } }`;
 const RED = '#c8102e';
 const GRAY = { fill: '#e6e8ec', text: '#24292f', wash: '#f5f6f8' };
 const HUES: Readonly<Record<string, typeof GRAY>> = {

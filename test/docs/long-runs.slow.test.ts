@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { budget } from '../budget.ts';
 import { synod } from '../cli/run.ts';
 
-const page = readFileSync(new URL('../../model-check/README.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/long-runs.md', import.meta.url), 'utf8');
 /** The rows of its table: what is checked, how many states there are, and how many of them were explored. */
 const rows = [...page.matchAll(/^\| `([^`]+)`[^|]*\| ([\d,]+) \| ([\d,]+) \|/gm)].map(
   ([, bounds = '', states = '', explored = '']) => ({ bounds, states, explored }),
@@ -16,7 +16,7 @@ const amount = (text: string) => Number(text.replaceAll(',', ''));
 const isQuick = ({ states, explored }: (typeof rows)[number]) =>
   amount(explored) < 1e6 && amount(states) < 1e9;
 
-describe('the state counts in model-check/README.md', () => {
+describe('the state counts in docs/long-runs.md', () => {
   test('are listed in more than 5 table rows, and for a reduced search', () => {
     expect(rows.length).toBeGreaterThan(5);
     expect(reducedBounds).toContain('--proposers 3');

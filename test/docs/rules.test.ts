@@ -43,6 +43,6 @@ test.each([
 test("the README's first screen links to the specification, the three roles and the plain checker", () => {
   const [opening] = readGeneratedFile('README.md').split('```');
   const files = [PAGE, 'spec/acceptor.ts', 'spec/proposer.ts', 'spec/learner.ts'];
-  for (const target of [...files, 'model-check/README.md#the-plain-checker'])
+  for (const target of [...files, `${PAGE}#the-three-invariants`, 'model-check/README.md#the-plain-checker'])
     expect(opening).toContain(`](${target})`);
 });

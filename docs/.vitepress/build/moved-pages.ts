@@ -22,7 +22,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   'docs/lock-file.md': 'docs/port-protocol.md#options',
   'docs/random-walks.md': 'docs/long-runs.md#random-walks',
   'docs/locks.md': 'docs/node.md#locks-and-leases',
-  'docs/raft.md': 'docs/verified.md#the-built-in-raft-server',
+  'docs/raft.md': 'spec/verification/README.md#the-built-in-raft-server',
   'docs/reading/database.md': 'docs/reading/log.md#the-network-splits',
   'docs/reading/machine.md': 'docs/reading/log.md#implementing-a-state-machine',
   'docs/reading/answers.md': 'docs/reading/questions.md#test-yourself',

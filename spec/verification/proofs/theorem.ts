@@ -259,7 +259,7 @@ export const logTheorem = {
     },
     'a reply is right': {
       meaning:
-        "A `reply` comes from some chosen prefix, the slots 1 to k. The reply to a command is the output of the client's command with that number. The reply to a read is the result of the client's query in the state after slot k. That state is not stale: when a leader took on the read, one of the slots 1 to k + 1 was not yet chosen, so no replica had applied more than k slots.",
+        "A `reply` comes from some chosen prefix, the slots 1 to k. The reply to a command is the output of the client's command with that number. The reply to a read is the result of the client's query in the state after slot k. That state is not stale: when a leader took on the read, no replica had applied more than k slots. A replica applies only an unbroken prefix of chosen slots, and the formula says that this prefix was then at most k slots long.",
       sent: 'reply',
       formula: `
         (exists ((k Slot)) (and (chosen-up-to k) (or

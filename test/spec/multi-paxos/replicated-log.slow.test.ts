@@ -238,7 +238,7 @@ test.each(deciders)('the steps needed to decide commands over %s match the READM
     });
     cells.push(reached.find(({ name }) => name === 'all-decided')?.length);
   }
-  const readme = readFileSync(new URL('../../../spec/README.md', import.meta.url), 'utf8');
+  const readme = readFileSync(new URL('../../../spec/verification/README.md', import.meta.url), 'utf8');
   expect(readme).toContain(`| \`${decider}\` | ${cells.join(' | ')} |`);
 });
 
