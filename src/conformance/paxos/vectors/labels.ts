@@ -20,6 +20,9 @@ export interface ActorVectors {
   readonly lines: readonly VectorLine[];
 }
 
+/** Users commit the vectors and compare their digests, so later sets of labels add no file. */
+const RELEASED_LABEL_SETS = 3;
+
 /**
  * Returns a copy of an actor's vectors for each alternative set of labels. A proposer chooses its own rounds
  * by counting up from 1, so it gets copies only for the sets of labels whose rounds it can reach in that way.
@@ -36,6 +39,7 @@ export function createRelabelledCopies(
   // The setups are built only for their labels. `targetBallots` lists the relabelled ballots, lowest first.
   return createPaxosSetup(configuration)
     .relabelledSetups(choosesRounds)
+    .slice(0, RELEASED_LABEL_SETS)
     .flatMap(({ labels }) => {
       const { targetBallots: relabelledBallots } = labels as Labels;
       if (choosesRounds && (relabelledBallots[0]?.round ?? 0) > MAX_CONSECUTIVE_BALLOTS) return [];
