@@ -92,7 +92,8 @@ const renderFingerprint = (): string =>
   ].join('\n\n');
 
 const PARTS: Readonly<Record<string, () => string>> = {
-  summary: () => `**In Paxos,** ${renderClaim(paxosTheorem)}\n\n**In the log,** ${renderClaim(logTheorem)}`,
+  summary: () =>
+    `**In Paxos,** ${renderClaim(paxosTheorem)}\n\n**In Multi-Paxos,** ${renderClaim(logTheorem)}`,
   environment: () => ENVIRONMENT.map(({ meaning }) => `- ${meaning}`).join('\n'),
   paxos: () => renderTheorem(paxosTheorem),
   log: () => renderTheorem(logTheorem),

@@ -27,7 +27,7 @@ function boostDocument(id: string, term: string, section?: Record<string, unknow
     if (isExport && isInTitle) return 100;
   }
   // A reader who types one of these words more likely wants the guide than the export.
-  if (isExport && /^(backup|ballot)$/.test(term)) return 1.3;
+  if (isExport && /^(backup|ballot|crash|counterexample)$/.test(term)) return 1.3;
   // Only an export's whole name counts, or the many similar names would crowd out the guides.
   if (isExport) return isInTitle ? 3 : 0.5;
   // The tables of mutants repeat the gallery.

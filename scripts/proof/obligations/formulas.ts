@@ -4,7 +4,7 @@ import type { Action, Formula } from '../../../spec/verification/proofs/theory.t
 import { listSymbols } from '../translator/terms.ts';
 import { Outdated } from '../translator/values.ts';
 
-/** The solver takes a symbol for the same value wherever it occurs, so a formula must avoid those that are not. */
+/** Throws if a formula uses one of `symbols`. Their values differ between steps or actors, but the solver gives each one value. */
 export function refuseSymbols(
   subject: string,
   formulas: readonly Formula[],

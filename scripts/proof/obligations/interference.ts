@@ -7,6 +7,8 @@
  *     Guard(A) ∧ Justified(m)                        ⇒  Justified'(m)
  *     Owns(id, A) ∧ Owns(other, A)                   ⇒  other = id
  *
+ * Always does not mention `id`, so an actor that does not own A proves Always' for the owner too.
+ *
  * For the protocol's `repeatable` action, where the prime refers to the model after A(p1):
  *
  *     Guard(A(p2)) ∧ p1.key ≠ p2.key  ⇒  Guard'(A(p2))

@@ -11,6 +11,11 @@
  *
  * The prime refers to the model after the actions that the path stands for. actions.ts proves that they are enabled.
  * If e is no message, Justified(e) is what the theorem assumes about such an event, if anything.
+ * The translator's types decide whether a value matches its schema, and the solver gets only the result.
+ *
+ * For each goal G of the translator, such as the precondition of a contract (a lemma may assume only Background):
+ *
+ *     Background ∧ Always ∧ Coupled(s) ∧ Justified(e)  ⇒  G
  */
 import type { Formula } from '../../../spec/verification/proofs/theory.ts';
 import { get, getType } from '../protocol.ts';

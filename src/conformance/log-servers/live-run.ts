@@ -240,8 +240,8 @@ export class LiveRun implements ServerRun {
 
   private fail(actor: string, event: RunEvent | undefined, problem: string): void {
     const input = event && toProtocolEvent(eventToInput(event as never));
-    const occasion = input ? `given ${showRoleInput('server', input)}` : 'when initialized';
-    this.violated.push({ ...WELL_BEHAVED, facts: `${actor}, ${occasion}, ${problem}` });
+    const when = input ? `given ${showRoleInput('server', input)}` : 'when initialized';
+    this.violated.push({ ...WELL_BEHAVED, facts: `${actor}, ${when}, ${problem}` });
   }
 }
 
