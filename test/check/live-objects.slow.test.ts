@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import * as spec from '../../spec/index.ts';
-import { toFunctions } from '../../src/conformance/paxos/in-process.ts';
+import { toFunctions } from '../../src/conformance/paxos/copied-role.ts';
 import { assertRoles } from '../../src/index.ts';
 import type { Any } from '../model-check/untyped.ts';
 
@@ -155,6 +155,27 @@ describe("a copied role's schema", () => {
       'no v2',
     );
     await expect(check({ acceptor: { ...spec.acceptor, [name]: schema } })).rejects.toThrow('no v2');
+  });
+
+  const withoutNack = spec.Message.options.filter((each) => each !== spec.Nack) as Any;
+  const checkProposerFor = (message: Any) => {
+    const event = z.union([spec.ProposerEvent.options[0], spec.Receive.extend({ message })]);
+    return check({ proposer: { ...spec.proposer, event } });
+  };
+
+  test.each([
+    ['a discriminated union', z.discriminatedUnion('type', withoutNack)],
+    ['a union', z.union(withoutNack)],
+    ['a predicate', spec.Message.refine(({ type }) => type !== 'nack')],
+  ])('may leave out the nack with %s', async (_name, message) => {
+    expect((await checkProposerFor(message)).scope?.notChecked.join()).toContain('nack');
+  });
+
+  test('must accept every nack if it lists the nack', async () => {
+    const nack = spec.Nack.extend({ from: z.literal('a1') });
+    await expect(checkProposerFor(z.union([...withoutNack, nack]))).rejects.toThrow(
+      'does not fit its own event schema',
+    );
   });
 
   test('drops a field inside a Map too', () => {

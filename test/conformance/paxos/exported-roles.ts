@@ -1,11 +1,8 @@
 /** Synod's exported roles as programs in this process. Their features come from the real probes. */
 import * as spec from '../../../spec/index.ts';
 import { journal } from '../../../spec/multi-paxos/model/journal.ts';
-import {
-  type FunctionsByRole,
-  InProcessTransport,
-  toFunctions,
-} from '../../../src/conformance/paxos/in-process.ts';
+import { toFunctions } from '../../../src/conformance/paxos/copied-role.ts';
+import { type FunctionsByRole, InProcessTransport } from '../../../src/conformance/paxos/in-process.ts';
 import type { Cluster, ClusterOptions } from '../../../src/conformance/paxos/runs/cluster.ts';
 import { probeProgram } from '../../../src/conformance/paxos/runs/features.ts';
 import { Processes } from '../../../src/conformance/paxos/runs/processes.ts';

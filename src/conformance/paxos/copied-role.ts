@@ -1,0 +1,65 @@
+/** Turns a copy of one of Synod's role files into the functions that in-process.ts plays. */
+import { isDeepStrictEqual } from 'node:util';
+import type { z } from 'zod';
+import type { Replicated } from '../../../spec/multi-paxos/state-machine.ts';
+import { parse } from '../../../spec/parse.ts';
+import { fire, type Identity, type Role, restart } from '../../../spec/role.ts';
+import { describeThrownValue } from '../../support/input-error.ts';
+import type { AnyEvent } from '../programs/local-state.ts';
+import { type AnyRoleFunctions, BadResult } from './in-process.ts';
+import { FEATURE_BY_INPUT } from './runs/features.ts';
+
+/**
+ * Wires a `Role` as the manual says, with nacks, and with the elections and snapshots of the full roles. Each step is
+ * validated by the role's own schemas, as in `transition`.
+ */
+export function toFunctions(role: Role<Identity, object, unknown, unknown>): AnyRoleFunctions {
+  function validate(schema: 'state' | 'event' | 'message', value: unknown): unknown {
+    try {
+      return parse(role[schema], value);
+    } catch (error) {
+      throw new BadResult(`does not fit its own ${schema} schema: ${describeThrownValue(error)}`);
+    }
+  }
+  /** Parsing makes a copy, which would hide shared references. But a schema may also drop or add a field. */
+  function validateState(state: object): unknown {
+    const parsed = validate('state', state);
+    return isDeepStrictEqual(parsed, state) ? state : parsed;
+  }
+  return {
+    initial: () => validateState(role.initial),
+    step(self, state, event) {
+      const election = self.role === 'leader' && self.peers ? { peers: self.peers, backOff: 0 } : undefined;
+      const context = { ...self, nacks: true, election, ...('changesAfter' in self && { snapshots: true }) };
+      if (lacksFeatureOf(role.event, event as AnyEvent)) return { state };
+      const outcome = fire(role, context, state as object, validate('event', event));
+      if (outcome.rule === null) return { state };
+      return {
+        state: validateState(outcome.state),
+        send: outcome.send.map((message) => validate('message', message)),
+      };
+    },
+    restart: (_self, state) => restart(role, state),
+    log(state) {
+      const { decided, applied, truncated, machine, sessions } = state as Replicated;
+      return { decided, applied, truncated, machine, sessions };
+    },
+  };
+}
+
+/** Returns whether an event belongs to an optional feature, and has a type that the role's schema does not list. */
+function lacksFeatureOf(schema: z.ZodType, event: AnyEvent): boolean {
+  const type = event.type === 'receive' ? event.message.type : event.type;
+  return type in FEATURE_BY_INPUT && mayRejectType(schema.safeParse(event).error?.issues ?? []);
+}
+
+function mayRejectType(issues: readonly z.core.$ZodIssue[], parent: readonly PropertyKey[] = []): boolean {
+  return issues.some((issue) => {
+    const path = [...parent, ...issue.path];
+    if (issue.code === 'invalid_union' && issue.errors.length > 0)
+      return issue.errors.every((ofOption) => mayRejectType(ofOption, path));
+    // A predicate on the whole event or message does not say which field it rejects.
+    const place = path.join('.');
+    return ['type', 'message.type', ...(issue.code === 'custom' ? ['', 'message'] : [])].includes(place);
+  });
+}
