@@ -1,12 +1,12 @@
 /** Paxos chooses Ann. A second proposer wants Bo, but the promises report the votes for Ann, so it proposes Ann. */
 import type { Message, Role } from 'synod/spec';
 import {
-  AcceptorContext,
+  AcceptorContextSchema,
   acceptor,
-  LearnerContext,
+  LearnerContextSchema,
   learner,
   majorities,
-  ProposerContext,
+  ProposerContextSchema,
   proposer,
   showMessage,
   transition,
@@ -31,12 +31,12 @@ const acceptors = ['a1', 'a2', 'a3'];
 const quorums = majorities(acceptors);
 // `transition` trusts its context, so each context is parsed once. Disjoint quorums would be refused here.
 const voters = acceptors.map((id) =>
-  createActor(acceptor, AcceptorContext.parse({ id, tells: ['l1'], nacks: false })),
+  createActor(acceptor, AcceptorContextSchema.parse({ id, tells: ['l1'], nacks: false })),
 );
-const l1 = createActor(learner, LearnerContext.parse({ id: 'l1', quorums, announcesTo: [] }));
+const l1 = createActor(learner, LearnerContextSchema.parse({ id: 'l1', quorums, announcesTo: [] }));
 
 for (const [id, value] of Object.entries({ p1: 'Ann', p2: 'Bo' })) {
-  const candidate = createActor(proposer, ProposerContext.parse({ id, acceptors, quorums }));
+  const candidate = createActor(proposer, ProposerContextSchema.parse({ id, acceptors, quorums }));
   candidate.handle({ type: 'start', value });
   for (let message = network.shift(); message; message = network.shift()) {
     console.log(`${message.from} -> ${message.to}: ${showMessage(message)}`);

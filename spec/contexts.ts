@@ -3,10 +3,7 @@
  * would take far longer than a step. A program therefore parses each context once, when it starts.
  */
 import { z } from 'zod';
-import type * as acceptor from './acceptor.ts';
 import { ActorId } from './ballot.ts';
-import type * as learner from './learner.ts';
-import type * as proposer from './proposer.ts';
 import { QuorumSystem, quorumProblem } from './quorum.ts';
 
 export const ActorIds = z
@@ -24,18 +21,15 @@ function checkQuorums(
 }
 
 /** The settings of `acceptor`. */
-export const AcceptorContext = z.strictObject({ id: ActorId, tells: ActorIds, nacks: z.boolean() });
-export interface AcceptorContext extends acceptor.AcceptorContext {}
+export const AcceptorContextSchema = z.strictObject({ id: ActorId, tells: ActorIds, nacks: z.boolean() });
 
 /** The settings of `proposer`. */
-export const ProposerContext = z
+export const ProposerContextSchema = z
   .strictObject({ id: ActorId, acceptors: ActorIds.min(1), quorums: QuorumSystem })
   .superRefine(checkQuorums);
-export interface ProposerContext extends proposer.ProposerContext {}
 
 /** The settings of `learner`. */
-export const LearnerContext = z
+export const LearnerContextSchema = z
   .strictObject({ id: ActorId, quorums: QuorumSystem, announcesTo: ActorIds })
   // Only the quorums are passed, because a full replica extends this schema, and gives `acceptors` another meaning.
   .superRefine(({ quorums }, refinement) => checkQuorums({ quorums }, refinement));
-export interface LearnerContext extends learner.LearnerContext {}

@@ -24,16 +24,16 @@ function createCase<Context extends object>(
 }
 
 const cases = [
-  createCase<spec.AcceptorContext>('acceptor', spec.AcceptorContext, acceptor),
-  createCase<spec.ProposerContext>('proposer', spec.ProposerContext, proposer),
-  createCase<spec.LearnerContext>('learner', spec.LearnerContext, learner),
-  createCase<spec.PlainAcceptorContext>('plain acceptor', spec.PlainAcceptorContext, acceptor),
-  createCase<spec.PlainLeaderContext>('plain leader', spec.PlainLeaderContext, plainLeader),
-  createCase<spec.PlainReplicaContext>('plain replica', spec.PlainReplicaContext, plainReplica),
-  createCase<spec.LogAcceptorContext>('full acceptor', spec.LogAcceptorContext, acceptor),
-  createCase<spec.LeaderContext>('full leader', spec.LeaderContext, leader),
-  createCase<spec.ReplicaContext>('full replica', spec.ReplicaContext, replica),
-  createCase<spec.ClientContext>('client', spec.ClientContext, client),
+  createCase<spec.AcceptorContext>('acceptor', spec.AcceptorContextSchema, acceptor),
+  createCase<spec.ProposerContext>('proposer', spec.ProposerContextSchema, proposer),
+  createCase<spec.LearnerContext>('learner', spec.LearnerContextSchema, learner),
+  createCase<spec.PlainAcceptorContext>('plain acceptor', spec.PlainAcceptorContextSchema, acceptor),
+  createCase<spec.PlainLeaderContext>('plain leader', spec.PlainLeaderContextSchema, plainLeader),
+  createCase<spec.PlainReplicaContext>('plain replica', spec.PlainReplicaContextSchema, plainReplica),
+  createCase<spec.LogAcceptorContext>('full acceptor', spec.LogAcceptorContextSchema, acceptor),
+  createCase<spec.LeaderContext>('full leader', spec.LeaderContextSchema, leader),
+  createCase<spec.ReplicaContext>('full replica', spec.ReplicaContextSchema, replica),
+  createCase<spec.ClientContext>('client', spec.ClientContextSchema, client),
 ];
 
 const findFaultyField = (schema: z.ZodType, context: object) =>
@@ -80,13 +80,13 @@ describe.each(cases.filter(({ valid }) => 'quorums' in valid))(
 );
 
 test.each<[string, z.ZodType, object, string]>([
-  ["a proposer's unknown member", spec.ProposerContext, { ...proposer, acceptors: ['a1'] }, 'quorums'],
-  ["a leader's unknown member", spec.LeaderContext, { ...leader, acceptors: ['a1'] }, 'quorums'],
-  ['a window of 0', spec.PlainLeaderContext, { ...plainLeader, window: 0 }, 'window'],
-  ['a fractional window', spec.LeaderContext, { ...leader, window: 1.5 }, 'window'],
-  ['a window above changesAfter', spec.LeaderContext, { ...leader, window: 3 }, 'window'],
-  ['a changesAfter of 0', spec.ReplicaContext, { ...replica, changesAfter: 0 }, 'changesAfter'],
-  ['a name that no command can carry', spec.ClientContext, { ...client, id: 'host:1' }, 'id'],
+  ["a proposer's unknown member", spec.ProposerContextSchema, { ...proposer, acceptors: ['a1'] }, 'quorums'],
+  ["a leader's unknown member", spec.LeaderContextSchema, { ...leader, acceptors: ['a1'] }, 'quorums'],
+  ['a window of 0', spec.PlainLeaderContextSchema, { ...plainLeader, window: 0 }, 'window'],
+  ['a fractional window', spec.LeaderContextSchema, { ...leader, window: 1.5 }, 'window'],
+  ['a window above changesAfter', spec.LeaderContextSchema, { ...leader, window: 3 }, 'window'],
+  ['a changesAfter of 0', spec.ReplicaContextSchema, { ...replica, changesAfter: 0 }, 'changesAfter'],
+  ['a name that no command can carry', spec.ClientContextSchema, { ...client, id: 'host:1' }, 'id'],
 ])('%s is refused', (_, schema, context, field) => {
   expect(findFaultyField(schema, context)).toBe(field);
 });

@@ -1,5 +1,5 @@
 import {
-  AcceptorContext,
+  AcceptorContextSchema,
   acceptor,
   compareBallots,
   durablePart,
@@ -9,7 +9,7 @@ import {
   step,
 } from 'synod/spec';
 
-const context = AcceptorContext.parse({ id: 'a1', tells: ['l1'], nacks: false });
+const context = AcceptorContextSchema.parse({ id: 'a1', tells: ['l1'], nacks: false });
 const ballot = { round: 1, proposer: 'p1' };
 const event: unknown = { type: 'receive', message: { type: 'prepare', from: 'p1', to: ['a1'], ballot } };
 
