@@ -1,5 +1,5 @@
 /** What a newcomer types in a clone. */
-import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root, start, temporaryFolder } from './cli/run.ts';
@@ -35,6 +35,11 @@ test('a build runs only while its sources are unchanged, unless it is installed'
 
   writeFileSync(file, original);
   expect([await runCommand(), await importLibrary()]).toMatchObject([{ status: 0 }, { status: 0 }]);
+
+  // A deployment may keep the build without its sources.
+  renameSync(join(clone, 'src'), join(clone, 'removed'));
+  expect(await importLibrary()).toMatchObject({ status: 0 });
+  renameSync(join(clone, 'removed'), join(clone, 'src'));
 
   writeFileSync(file, broken);
   rmSync(join(clone, 'register.mjs'));

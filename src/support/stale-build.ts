@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const DIGEST_FILE = 'dist/sources.sha256';
+const SOURCE_FOLDERS = ['spec', 'model-check', 'src'];
 
 export function digestSources(root: string): string {
   const hash = createHash('sha256');
-  for (const file of ['spec', 'model-check', 'src'].flatMap((folder) => listSources(root, folder)).sort())
+  for (const file of SOURCE_FOLDERS.flatMap((folder) => listSources(root, folder)).sort())
     hash.update(`\0${file}\0`).update(readFileSync(`${root}/${file}`));
   return hash.digest('hex');
 }
@@ -29,7 +30,9 @@ export function describeStaleBuild(entryUrl: string): string | undefined {
   if (!/^file:.*\/dist\/\w+\/\w+\.js$/.test(entryUrl)) return undefined;
   const root = join(fileURLToPath(entryUrl), '../../..');
   // An installed package has the sources too, but not their loader.
-  const isBuiltClone = ['register.mjs', DIGEST_FILE].every((file) => existsSync(join(root, file)));
+  const isBuiltClone = ['register.mjs', DIGEST_FILE, ...SOURCE_FOLDERS].every((file) =>
+    existsSync(join(root, file)),
+  );
   if (!isBuiltClone || readFileSync(join(root, DIGEST_FILE), 'utf8') === digestSources(root))
     return undefined;
   return `the sources in ${root} have changed since they were built: run "npm run build" there`;
