@@ -20,15 +20,15 @@ function checkQuorums(
   if (problem) refinement.addIssue({ code: 'custom', ...problem, path: ['quorums', ...problem.path] });
 }
 
-/** The settings of `acceptor`. */
+/** Validates the settings of `acceptor`. */
 export const AcceptorContextSchema = z.strictObject({ id: ActorId, tells: ActorIds, nacks: z.boolean() });
 
-/** The settings of `proposer`. */
+/** Validates the settings of `proposer`. */
 export const ProposerContextSchema = z
   .strictObject({ id: ActorId, acceptors: ActorIds.min(1), quorums: QuorumSystem })
   .superRefine(checkQuorums);
 
-/** The settings of `learner`. */
+/** Validates the settings of `learner`. */
 export const LearnerContextSchema = z
   .strictObject({ id: ActorId, quorums: QuorumSystem, announcesTo: ActorIds })
   // Only the quorums are passed, because a full replica extends this schema, and gives `acceptors` another meaning.
