@@ -1,6 +1,7 @@
 /** `assertRoles` judges the objects that a role really keeps. */
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
+import { z as z3 } from 'zod/v3';
 import * as spec from '../../spec/index.ts';
 import { toFunctions } from '../../src/conformance/paxos/copied-role.ts';
 import { assertRoles } from '../../src/index.ts';
@@ -169,6 +170,13 @@ describe("a copied role's schema", () => {
     ['a predicate', spec.Message.refine(({ type }) => type !== 'nack')],
   ])('may leave out the nack with %s', async (_name, message) => {
     expect((await checkProposerFor(message)).scope?.notChecked.join()).toContain('nack');
+  });
+
+  test('may leave out the nack with a union of Zod 3', () => {
+    const ofType = (type: string) => z3.object({ message: z3.object({ type: z3.literal(type) }) });
+    const role: Any = { event: z3.union([ofType('prepare'), ofType('promise')]) };
+    const nack = { type: 'receive', message: { type: 'nack' } };
+    expect(toFunctions(role).step({} as Any, 'idle', nack)).toEqual({ state: 'idle' });
   });
 
   test('must accept every nack if it lists the nack', async () => {

@@ -56,6 +56,8 @@ function lacksFeatureOf(schema: z.ZodType, event: AnyEvent): boolean {
 function mayRejectType(issues: readonly z.core.$ZodIssue[], parent: readonly PropertyKey[] = []): boolean {
   return issues.some((issue) => {
     const path = [...parent, ...issue.path];
+    // A union of Zod 3 has no `errors`.
+    if (issue.code === 'invalid_union' && !issue.errors) return true;
     if (issue.code === 'invalid_union' && issue.errors.length > 0)
       return issue.errors.every((ofOption) => mayRejectType(ofOption, path));
     // A predicate on the whole event or message does not say which field it rejects.
