@@ -65,7 +65,8 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
   },
   learner: {
     text: 'makes-progress',
-    modulo: 'makes-progress',
+    // The learner adds up the votes of the rounds 300 and 65,836.
+    modulo: 'learned-is-chosen',
     'int-32': 'makes-progress',
     'names-by-length': 'holds',
     'empty-is-none': 'makes-progress',
