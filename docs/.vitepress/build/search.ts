@@ -24,7 +24,7 @@ function boostDocument(id: string, term: string, section?: Record<string, unknow
   if (/^(split|brain|partition|quorum|leader|epoch|term|flp|multi)s?$/.test(term)) {
     if (id.includes('/reading/')) return isInTitle ? 400 : 40;
     if (id.includes('/gallery.html')) return 20;
-    if (isExport && isInTitle) return 100;
+    if (isExport && isInTitle) return 15;
   }
   // A reader who types one of these words more likely wants the guide than the export.
   if (isExport && /^(backup|ballot|crash|counterexample)$/.test(term)) return 1.3;

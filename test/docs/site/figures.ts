@@ -140,9 +140,10 @@ export function testFigures(open: OpenSite): void {
     expect(new Set(await page.evaluate<number[]>(hidden))).toEqual(new Set([0]));
   });
 
-  test.each(
-    everyNth(['split brain', 'partition', 'quorum', 'leader', 'epoch', 'term', 'FLP', 'Multi-Paxos'], 4),
-  )('a search for %s lists the tutorial first and the gallery second', async (word) => {
+  test.each([
+    'leader',
+    ...everyNth(['split brain', 'partition', 'quorum', 'term', 'epoch', 'FLP', 'Multi-Paxos'], 4),
+  ])('a search for %s lists the tutorial first and the gallery second', async (word) => {
     const page = await onPhone('check');
     await page.getByRole('button', { name: 'Search' }).click();
     await page.getByRole('searchbox').fill(word);
@@ -153,5 +154,6 @@ export function testFigures(open: OpenSite): void {
       'reading',
       'gallery',
     ]);
+    if (word === 'leader') expect(links).toContain('/api/synod/spec.html#leader');
   });
 }
