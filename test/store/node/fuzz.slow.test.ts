@@ -68,6 +68,8 @@ async function growthOf(times: number, act: (round: number) => Promise<void>): P
     };
     await Promise.all(Array.from({ length: AT_ONCE }, worker));
     collect();
+    // After one collection, `external` can still count dead buffers, which would fake or hide a leak.
+    collect();
     const { heapUsed, external } = process.memoryUsage();
     return heapUsed + external;
   };
