@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline';
 
-const [mistake] = process.argv.slice(2);
+const [mistake, variant] = process.argv.slice(2);
 
 const inOrder = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
 const byKeys =
@@ -100,7 +100,8 @@ const roles = {
       if (type === 'decision') return mistake === 'ignores-decisions' ? same(state) : learn(value);
       if (has(state.votes, from) && compare(ballot, state.votes[from]) <= 0) return same(state);
       const votes = { ...state.votes, [from]: ballot };
-      const equal = Object.entries(votes).filter(([, vote]) => compare(vote, ballot) === 0);
+      const compareVotes = variant === 'counts-exactly' ? right : compare;
+      const equal = Object.entries(votes).filter(([, vote]) => compareVotes(vote, ballot) === 0);
       if (!isQuorum(quorums.phase2, Object.fromEntries(equal))) return same({ ...state, votes });
       return learn(value);
     },

@@ -65,8 +65,10 @@ const verdicts: Readonly<Partial<Record<BuiltInRoleName, Readonly<Record<string,
   },
   learner: {
     text: 'makes-progress',
-    // The learner adds up the votes of the rounds 300 and 65,836.
-    modulo: 'learned-is-chosen',
+    modulo: 'makes-progress',
+    // These learners are safe, but drop a newer vote.
+    'modulo counts-exactly': 'makes-progress',
+    'uint-16 counts-exactly': 'makes-progress',
     'int-32': 'makes-progress',
     'names-by-length': 'holds',
     'empty-is-none': 'makes-progress',
@@ -89,7 +91,12 @@ const rows = Object.entries(verdicts).flatMap(([role, mistakes]) =>
   Object.entries(mistakes).map(([mistake, verdict]) => [role as BuiltInRoleName, mistake, verdict] as const),
 );
 /** Only the random walks under unusual labels find these stalls. */
-const STALLS = ['acceptor padded', 'learner int-32', 'proposer inherited-names'];
+const STALLS = [
+  'acceptor padded',
+  'learner int-32',
+  'learner modulo counts-exactly',
+  'proposer inherited-names',
+];
 /** These mistakes show only in a third ballot. */
 const RIVALRIES = ['acceptor false-is-none', 'proposer modulo', 'leader modulo'];
 const sample = rows.filter(
