@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { logTopologyOf } from '../../../spec/multi-paxos/model/configuration.ts';
 import { decodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
-import { chooseLabelSet, createLogLabelSets, relabel } from '../../../src/conformance/paxos/setup/labels.ts';
+import { createLogLabelSets, relabel } from '../../../src/conformance/paxos/setup/labels.ts';
 
 test('each set of labels for a log with replicas renames a client, also inside its commands', () => {
   const topology = logTopologyOf({ replicas: 1, slots: 2, clients: 'w,w' });
@@ -16,15 +16,4 @@ test('each set of labels for a log with replicas renames a client, also inside i
     expect(client).not.toBe(command?.client);
     expect(decodeCommand(relabel(value, labels))).toEqual({ ...command, client });
   }
-});
-
-test.each([
-  [[], '------------'],
-  [[2], '2-2-2-2-2-2-'],
-  [[3], '3-3-3-3-3-3-'],
-  [[2, 3], '232-232-232-'],
-  [[0, 1, 2], '012---012---'],
-  [[0, 1, 2, 3], '012333012---'],
-])('the walks use the sets of labels %j in the order %s', (labelSets, order) => {
-  expect(Array.from(order, (_, walk) => chooseLabelSet(labelSets, walk) ?? '-').join('')).toBe(order);
 });

@@ -54,6 +54,9 @@ const roles = {
     step(_self, state, { message: { type, ballot, value } }) {
       const { promised, accepted } = state;
       const order = compare(ballot, promised);
+      // This harmless variant loses ties above round 256, as if it compared rounds with Python's `is`.
+      const isLargeTie = ballot.round === promised?.round && ballot.round > 256;
+      if (variant === 'ignores-ties' && type === 'prepare' && isLargeTie) return same(state);
       if (type === 'prepare' && order > 0)
         return {
           state: { promised: ballot, accepted },
@@ -246,7 +249,10 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   const answers = {
     hello: () => ({ protocol: 1, kind: 'stateless', restart: true }),
     init: () => ({ state: role.initial }),
-    restart: () => ({ state }),
+    restart: () => ({
+      state:
+        mistake === 'disk-loses-empty' && state.accepted?.value === '' ? { ...state, accepted: null } : state,
+    }),
     step: () => role.step(self, state, event),
   };
   const answer = answers[type]();

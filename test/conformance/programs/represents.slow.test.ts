@@ -26,6 +26,22 @@ test('reports a harmless difference under other labels without a violation', asy
   );
 });
 
+test('the walks with equal rounds catch a learner that adds up the votes of rounds 300 and 65,836', async () => {
+  const options = ['--quick', '--property', 'learned-is-chosen'];
+  const report = await reportOfCheck('paxos', '--learner', mistaken('modulo'), ...options);
+  expect(found(report)).toBe('learned-is-chosen');
+});
+
+test.each([
+  ['none', 'holds'],
+  ['disk-loses-empty', 'reports-votes'],
+])('a harmless difference in equal rounds takes no walk away: %s gives %s', async (mistake, result) => {
+  // With this seed, 0.6.0 finds the mistake in a walk under the usual labels.
+  const options = ['--quick', '--seed', '3'];
+  const report = await reportOfCheck('paxos', '--acceptor', mistaken(`${mistake} ignores-ties`), ...options);
+  expect(found(report)).toBe(result);
+});
+
 test('a lock file does not hide a response that depends on labels', async () => {
   const lock = join(temporaryFolder(), 'answers.lock');
   const options = ['--acceptors', '1', '--quick', '--walks', '1', '--lock', lock];
