@@ -119,6 +119,18 @@ test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
     /expected 'first' to be undefined/,
   ],
   [
+    'a late result without a majority of votes',
+    [
+      [
+        'proposer.ts',
+        'value : undefined',
+        'value : new Promise((resolve) => setTimeout(resolve, 200, value))',
+      ],
+    ],
+    'the result of propose',
+    /expected 'first' to be undefined/,
+  ],
+  [
     'half of the acceptors as a majority',
     [['proposer.ts', 'Math.floor(this.peers.length / 2) + 1', 'Math.ceil(this.peers.length / 2)']],
     'the result of propose',
