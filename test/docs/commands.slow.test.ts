@@ -14,6 +14,14 @@ const fitsBudget = (command: string) => budget({ ci: !command.startsWith('npm ru
 
 const needsPython = needsTool('python3');
 
+/** Several pages show the proof, which writes no file and so needs only one run. */
+let proof: ReturnType<typeof runInShell> | undefined;
+function run(command: string, folder: string) {
+  if (command !== 'npm run -s prove') return runInShell(command, folder);
+  proof ??= runInShell(command, folder);
+  return proof;
+}
+
 for (const page of documentsWithCommands()) {
   const text = readFileSync(join(root, page), 'utf8');
   const shown = shownIn(text).filter(({ command }) => fitsBudget(command));
@@ -26,7 +34,7 @@ for (const page of documentsWithCommands()) {
           .split('\n')
           .slice(line - 1)
           .find((each) => !each.endsWith('\\')) as string;
-        expectTranscript({ page, after, output }, (await runInShell(command, folder)).lines);
+        expectTranscript({ page, after, output }, (await run(command, folder)).lines);
       });
   });
 }

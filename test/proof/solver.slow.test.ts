@@ -5,8 +5,8 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { root } from '../cli/run.ts';
 
-const prove = (argument: string) =>
-  promisify(execFile)('npm', ['run', '-s', 'prove', '--', argument], { cwd: root });
+const prove = (...args: string[]) =>
+  promisify(execFile)('npm', ['run', '-s', 'prove', '--', ...args], { cwd: root });
 
 // The proof of single-decree Paxos runs as a transcript of docs/verified.md.
 test.each([
@@ -24,7 +24,9 @@ test.each([
   ],
   ['raft', 'election safety, log matching, leader completeness, and state machine safety', []],
 ])('%s is proved, and each control of its model fails', async (model, theorem, files) => {
-  const { stdout } = await prove(model);
+  // One of the two runs also tests the option that prints the intended failures.
+  const printsControls = model === 'raft';
+  const { stdout } = await prove(model, ...(printsControls ? ['--controls'] : []));
   expect(stdout).toContain(`✓ proved of the model: ${theorem}`);
   expect([...stdout.matchAll(/^✓ (\S+): \d+ claims proved/gm)].map(([, file]) => file)).toEqual(files);
   expect(stdout.includes('✓ proved of the code')).toBe(files.length > 0);
@@ -32,7 +34,8 @@ test.each([
     files.length > 0,
   );
   expect(stdout).toMatch(/^The proof notices [1-9]\d+ deliberate mistakes/m);
-  expect(stdout).not.toContain('The proof fails');
+  if (printsControls) expect(stdout).toContain('a server votes twice in a term\n  The proof fails in "vote"');
+  else expect(stdout).not.toContain('The proof fails');
 });
 
 test.each([
@@ -53,9 +56,4 @@ test('a file without a role is refused with the list of the roles', async () => 
     code: 2,
     stderr: expect.stringContaining('\n  spec/multi-paxos/full/leader.ts\n'),
   });
-});
-
-test('the intended failures are printed on request', async () => {
-  const { stdout } = await prove('--controls');
-  expect(stdout).toContain('a proposer proposes twice in one ballot\n  The proof fails in "Phase 2a"');
 });
