@@ -1,9 +1,12 @@
 /** The rules of leader election: heartbeats, stepping down, back-off and resending. */
 import { describe, expect, test } from 'vitest';
+import { check } from '../../../model-check/index.ts';
 import { logAcceptor } from '../../../spec/multi-paxos/full/acceptor.ts';
 import { electionTimeoutFactor } from '../../../spec/multi-paxos/full/election.ts';
-import { leader } from '../../../spec/multi-paxos/full/leader.ts';
+import { leader, nextLeaderRound } from '../../../spec/multi-paxos/full/leader.ts';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { logRoles, multiPaxos } from '../../../spec/multi-paxos/model/multi-paxos.ts';
+import { withLeader } from '../../../spec/multi-paxos/mutants/mutant.ts';
 import { restart } from '../../../spec/role.ts';
 import { ACCEPTORS, actor, ballot, QUORUMS } from '../paper.ts';
 import { accept, decision, nack, prepare, promise, receive, request, timeOut } from './log.ts';
@@ -124,5 +127,24 @@ describe('resending', () => {
     const a1 = actor(logAcceptor, { id: 'a1', tells: ['r1'], nacks: true });
     const first = a1.takes(receive(accept('1.p1 1 x')));
     expect(a1.takes(receive(accept('1.p1 1 x')))).toEqual(first);
+  });
+});
+
+describe('a timely election with a single leader', () => {
+  const bounds = { acceptors: 1, leaders: 1, slots: 1, ballots: 2, crashes: 1, election: 'timely' } as const;
+  const verdictOf = async (roles: typeof logRoles) =>
+    (await check(multiPaxos(bounds, roles))).properties.find(({ name }) => name === 'decision-in-reach')
+      ?.verdict;
+
+  test('keeps a decision in reach', async () => {
+    expect(await verdictOf(logRoles)).toBe('holds');
+  });
+
+  test('is stuck if the leader starts no ballot after a crash', async () => {
+    const roles = withLeader(logRoles, {
+      '1a': (context, state, event) =>
+        nextLeaderRound(state) === 1 ? leader.rules['1a']?.(context, state, event) : undefined,
+    });
+    expect(await verdictOf(roles)).toBe('violated');
   });
 });
