@@ -74,6 +74,28 @@ test('a leader that stores every request is reported for unbounded state growth'
   expect([status, stdout]).toEqual([1, expect.stringContaining('violated: makes-progress')]);
 });
 
+/** A leader that counts its timeouts, and sends a prepare request at every `period`-th one. */
+const counting = (period: number) => `
+  require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
+    const { id, type, state = 0, event } = JSON.parse(line);
+    const count = type === 'step' && event.type === 'time-out' ? state + 1 : state;
+    const ballot = { round: count / ${period}, proposer: 'p1' };
+    const starts = count > state && count % ${period} === 0;
+    const send = starts ? [{ type: 'prepare', from: 'p1', to: ['a1'], ballot, first: 1 }] : undefined;
+    const answer = type === 'hello' ? { protocol: 1, kind: 'stateless' } : { state: count, send };
+    console.log(JSON.stringify({ id, ...answer }));
+  });`;
+
+test.each([
+  ['never sends a prepare request', Infinity, /^unbounded state growth: p1, .* 100 times in a row/],
+  ['sends a prepare request at every third timeout', 3, /^holds$/],
+])('the search ends for a leader that %s', async (_, period, expected) => {
+  const configuration = MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 1, slots: 1 });
+  const program = `'${process.execPath}' -e "${counting(period).replace(/\s+/g, ' ')}"`;
+  const { stopped, verdict } = await checked(createLogSetup(configuration), { leader: program });
+  expect(stopped ?? verdict).toMatch(expected);
+});
+
 test('the command line accepts programs for the roles of multi-paxos and refuses unsupported ones', async () => {
   const configuration = MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 1, replicas: 1, slots: 1 });
   const program = ours('none', 'stateless', configuration);
