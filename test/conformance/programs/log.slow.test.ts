@@ -74,24 +74,29 @@ test('a leader that stores every request is reported for unbounded state growth'
   expect([status, stdout]).toEqual([1, expect.stringContaining('violated: makes-progress')]);
 });
 
-/** A leader that counts its timeouts, and sends a prepare request at every `period`-th one. */
-const counting = (period: number) => `
+/** A leader that counts its timeouts, and sends a prepare request at number `first` and then at every 150th. */
+const counting = (first: number) => `
   require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
     const { id, type, state = 0, event } = JSON.parse(line);
     const count = type === 'step' && event.type === 'time-out' ? state + 1 : state;
-    const ballot = { round: count / ${period}, proposer: 'p1' };
-    const starts = count > state && count % ${period} === 0;
+    const ballot = { round: 1 + (count - ${first}) / 150, proposer: 'p1' };
+    const starts = count > state && (count - ${first}) % 150 === 0;
     const send = starts ? [{ type: 'prepare', from: 'p1', to: ['a1'], ballot, first: 1 }] : undefined;
     const answer = type === 'hello' ? { protocol: 1, kind: 'stateless' } : { state: count, send };
     console.log(JSON.stringify({ id, ...answer }));
   });`;
 
 test.each([
-  ['never sends a prepare request', Infinity, /^unbounded state growth: p1, .* 100 times in a row/],
-  ['sends a prepare request at every third timeout', 3, /^holds$/],
-])('the search ends for a leader that %s', async (_, period, expected) => {
+  [
+    'never sends a prepare request',
+    Infinity,
+    /^unbounded state growth: p1, .* first 100 timeouts, but has sent nothing/,
+  ],
+  ['sends its first prepare request at the third timeout', 3, /^holds$/],
+  ['waits for 150 timeouts after its first ballot', 1, /^holds$/],
+])('the search ends for a leader that %s', async (_, first, expected) => {
   const configuration = MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 1, slots: 1 });
-  const program = `'${process.execPath}' -e "${counting(period).replace(/\s+/g, ' ')}"`;
+  const program = `'${process.execPath}' -e "${counting(first).replace(/\s+/g, ' ')}"`;
   const { stopped, verdict } = await checked(createLogSetup(configuration), { leader: program });
   expect(stopped ?? verdict).toMatch(expected);
 });
