@@ -5,7 +5,7 @@ import { previewValue } from '../../support/input-error.ts';
 import { buildInitialCall, buildTransitionCalls, type CheckedCall, type TransitionRequest } from './calls.ts';
 import { ChildProgram } from './child.ts';
 import { FastForwardTransport } from './fast-forward.ts';
-import { detectSilentLeader, detectUnboundedGrowth, listRepeatableInputs } from './growth.ts';
+import { detectUnboundedGrowth, listRepeatableInputs } from './growth.ts';
 import type { CallOptions } from './limits.ts';
 import {
   countStepsBetween,
@@ -410,16 +410,16 @@ export class ExternalRole {
     if (this.usesHistoryAsState || this.isGrowthCheckDisabled || this.isAbandoned) return;
     // For Raft servers and user-defined systems only the number of states is limited. Repeating their inputs
     // would report growth before the search could find a violation to which that growth leads.
-    const isBuiltIn = usesBuiltInMessages(this.name);
-    const inputs = isBuiltIn ? listRepeatableInputs(localState) : [];
+    const inputs = usesBuiltInMessages(this.name) ? listRepeatableInputs(localState) : [];
 
     // Detecting growth takes further transitions. The states that they discover must not be checked in turn.
     this.isGrowthCheckDisabled = true;
-    const growth =
-      (isBuiltIn ? detectSilentLeader(localState) : undefined) ??
-      detectUnboundedGrowth(localState, inputs, this.getLocalStates(localState.actor), (probedState, input) =>
-        this.takeTransition(probedState, input),
-      );
+    const growth = detectUnboundedGrowth(
+      localState,
+      inputs,
+      this.getLocalStates(localState.actor),
+      (probedState, input) => this.takeTransition(probedState, input),
+    );
     this.isGrowthCheckDisabled = false;
     if (growth === undefined) return;
 

@@ -74,31 +74,19 @@ test('a leader that stores every request is reported for unbounded state growth'
   expect([status, stdout]).toEqual([1, expect.stringContaining('violated: makes-progress')]);
 });
 
-/** A leader that counts its timeouts, and sends a prepare request at number `first` and then at every 150th. */
-const counting = (first: number) => `
+/** A leader that counts its timeouts, and sends nothing. */
+const SILENT = `
   require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
     const { id, type, state = 0, event } = JSON.parse(line);
-    const count = type === 'step' && event.type === 'time-out' ? state + 1 : state;
-    const ballot = { round: 1 + (count - ${first}) / 150, proposer: 'p1' };
-    const starts = count > state && (count - ${first}) % 150 === 0;
-    const send = starts ? [{ type: 'prepare', from: 'p1', to: ['a1'], ballot, first: 1 }] : undefined;
-    const answer = type === 'hello' ? { protocol: 1, kind: 'stateless' } : { state: count, send };
+    const answer = type === 'hello' ? { protocol: 1, kind: 'stateless' }
+      : { state: type === 'step' && event.type === 'time-out' ? state + 1 : state };
     console.log(JSON.stringify({ id, ...answer }));
   });`;
 
-test.each([
-  [
-    'never sends a prepare request',
-    Infinity,
-    /^unbounded state growth: p1, .* first 100 timeouts, but has sent nothing/,
-  ],
-  ['sends its first prepare request at the third timeout', 3, /^holds$/],
-  ['waits for 150 timeouts after its first ballot', 1, /^holds$/],
-])('the search ends for a leader that %s', async (_, first, expected) => {
-  const configuration = MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 1, slots: 1 });
-  const program = `'${process.execPath}' -e "${counting(first).replace(/\s+/g, ' ')}"`;
-  const { stopped, verdict } = await checked(createLogSetup(configuration), { leader: program });
-  expect(stopped ?? verdict).toMatch(expected);
+test('with --max-states, the random walks report a leader that never sends a prepare request', async () => {
+  const program = `'${process.execPath}' -e "${SILENT.replace(/\s+/g, ' ')}"`;
+  const { status, stdout } = await synod('check', 'multi-paxos', '--leader', program, '--max-states', '1000');
+  expect([status, stdout]).toEqual([1, expect.stringContaining('p1 should start a ballot')]);
 });
 
 test('the command line accepts programs for the roles of multi-paxos and refuses unsupported ones', async () => {
