@@ -13,7 +13,13 @@ export const RELEASED_COMMITS = [
   'e6a2ce4',
   '1a1ad63',
   '7f97aaa',
-];
+  '9122589',
+] as const;
+
+/** Returns the commit of a release, and those of all later releases. */
+export function releasesSince(commit: (typeof RELEASED_COMMITS)[number]): string[] {
+  return RELEASED_COMMITS.slice(RELEASED_COMMITS.indexOf(commit));
+}
 
 export function fixturePath(...segments: string[]): string {
   return join(fileURLToPath(new URL('fixtures', import.meta.url)), ...segments);

@@ -12,7 +12,7 @@ import { RELEASED_NAMES } from '../../spec/shared/released-names.ts';
 import { openBuiltInCheckpoint } from '../../src/cli/checkpoint.ts';
 import { correctEntries } from '../../src/suite/entries.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
-import { fixturePath } from '../fixtures.ts';
+import { fixturePath, releasesSince } from '../fixtures.ts';
 import { MemoryCluster } from '../model-check/distributed/memory-cluster.ts';
 import { copyOf, savedRun } from '../model-check/saved.ts';
 import type { Any, AnySystem } from '../model-check/untyped.ts';
@@ -61,7 +61,7 @@ const extract = (commit: string, name: string) =>
   ]);
 
 const released: [name: string, read: () => Buffer, report: object][] = [
-  ...['53038f0', 'e6a2ce4', '1a1ad63', '7f97aaa'].flatMap((commit) =>
+  ...['53038f0', ...releasesSince('e6a2ce4')].flatMap((commit) =>
     Object.entries<Any>(JSON.parse(extract(commit, 'expected.json').toString()).runs)
       .filter(([, run]) => run.arguments.split(' ')[0] in RELEASED_NAMES)
       .map(

@@ -6,53 +6,45 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { fixturePath } from '../fixtures.ts';
+import { fixturePath, releasesSince } from '../fixtures.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
 import { built, folderForAll, reportIn, spawnSynod } from './run.ts';
 
-describe.each(['03144a9', '1b0eff8', 'e6a2ce4', '1a1ad63', '7f97aaa'])(
-  'the release %s',
-  needsTool('python3'),
-  (commit) => {
-    const cwd = folderForAll();
-    const read = (name: string): Any => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
-    const synod = (...args: string[]) => spawnSynod(args, { cwd });
+describe.each(releasesSince('03144a9'))('the release %s', needsTool('python3'), (commit) => {
+  const archive = fixturePath('released', `programs-${commit}.tar.gz`);
+  const cases: Any = JSON.parse(
+    execFileSync('tar', ['-xzOf', archive, '--no-anchored', 'cases.json']).toString(),
+  );
+  const cwd = folderForAll();
+  const read = (name: string): Any => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
+  const synod = (...args: string[]) => spawnSynod(args, { cwd });
 
-    beforeAll(() => {
-      execFileSync('tar', ['-xzf', fixturePath('released', `programs-${commit}.tar.gz`), '-C', cwd]);
-      mkdirSync(join(cwd, 'node_modules'));
-      symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+  beforeAll(() => {
+    execFileSync('tar', ['-xzf', archive, '-C', cwd]);
+    mkdirSync(join(cwd, 'node_modules'));
+    symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+  });
+
+  test.each(Object.keys(cases.counterexamples))(
+    'saved a counterexample that still replays: %s',
+    async (name) => {
+      const { property, length } = read(`${name}.json`).counterexample;
+      const replayed = await synod('replay', `${name}.json`, ...cases.counterexamples[name].program);
+      expect(replayed.status, replayed.stderr).toBe(1);
+      expect(replayed.stdout).toContain(`${property} is violated in ${length} steps`);
+    },
+  );
+
+  test.each(Object.keys(cases.locks))('wrote a lock file that is read and renewed: %s', async (name) => {
+    const check = () => synod('check', ...cases.locks[name], '--lock', `${name}.lock`, '--json');
+    const first = await check();
+    expect(first.status, first.stderr).toBe(0);
+    // A lock file is valid for one build of Synod, so this check searches again.
+    expect(reportIn(first).lock).toMatchObject({
+      unchanged: false,
+      reason: expect.stringMatching(/Synod/),
     });
-
-    test.each(['paxos-role', 'log-role', 'raft-server', 'raft-walk', 'multi-paxos-server', 'design'])(
-      'saved a counterexample that still replays: %s',
-      async (name) => {
-        const { property, length } = read(`${name}.json`).counterexample;
-        const replayed = await synod(
-          'replay',
-          `${name}.json`,
-          ...read('cases.json').counterexamples[name].program,
-        );
-        expect(replayed.status, replayed.stderr).toBe(1);
-        expect(replayed.stdout).toContain(`${property} is violated in ${length} steps`);
-      },
-    );
-
-    test.each(['paxos-role', 'log-role', 'raft-server'])(
-      'wrote a lock file that is read and renewed: %s',
-      async (name) => {
-        const check = () =>
-          synod('check', ...read('cases.json').locks[name], '--lock', `${name}.lock`, '--json');
-        const first = await check();
-        expect(first.status, first.stderr).toBe(0);
-        // A lock file is valid for one build of Synod, so this check searches again.
-        expect(reportIn(first).lock).toMatchObject({
-          unchanged: false,
-          reason: expect.stringMatching(/Synod/),
-        });
-        expect(reportIn(await check()).lock).toMatchObject({ unchanged: true });
-      },
-    );
-  },
-);
+    expect(reportIn(await check()).lock).toMatchObject({ unchanged: true });
+  });
+});

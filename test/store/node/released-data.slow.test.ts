@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type NodeConfig, readConfig } from '../../../src/store/node/config.ts';
 import { type RunningNode, runNode } from '../../../src/store/server.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
-import { fixturePath, RELEASED_COMMITS } from '../../fixtures.ts';
+import { fixturePath, RELEASED_COMMITS, releasesSince } from '../../fixtures.ts';
 import { freePorts } from './machine.ts';
 
 const WRITERS_OF_FORMAT_2 = ['50f0789', '0c6d19c', '53038f0'];
@@ -115,16 +115,13 @@ describe('data written by a released version', () => {
     }
   });
 
-  test.each(['53038f0', '1d98376', '0bf596a', '03144a9', '1b0eff8', 'e6a2ce4', '1a1ad63', '7f97aaa'])(
-    'is fully restored from the backup of %s',
-    async (commit) => {
-      const { folder, files } = await unpack(commit);
-      const configs = files.map((file) => readConfig(file));
-      for (const { data } of configs) rmSync(data, { recursive: true });
-      await startNodes(configs, true);
-      const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
-      expect(restored.status, restored.stdout).toBe(0);
-      for (const config of configs) await expectWholeStore(config, commit);
-    },
-  );
+  test.each(releasesSince('53038f0'))('is fully restored from the backup of %s', async (commit) => {
+    const { folder, files } = await unpack(commit);
+    const configs = files.map((file) => readConfig(file));
+    for (const { data } of configs) rmSync(data, { recursive: true });
+    await startNodes(configs, true);
+    const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
+    expect(restored.status, restored.stdout).toBe(0);
+    for (const config of configs) await expectWholeStore(config, commit);
+  });
 });
