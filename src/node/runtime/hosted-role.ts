@@ -1,6 +1,7 @@
 import type { ActorId } from '../../../spec/ballot.ts';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { durablePart, fire, type Role } from '../../../spec/role.ts';
+import { pushAll } from '../../support/collections.ts';
 import type { RoleTransitionListener } from './observe.ts';
 
 /**
@@ -81,7 +82,7 @@ export class HostedRole<
     });
 
     if (this.changeCount === this.syncedCount) return send;
-    this.held.push(...send.filter(this.needsSync));
+    pushAll(this.held, send.filter(this.needsSync));
     return send.filter((message) => !this.needsSync(message));
   }
 

@@ -9,6 +9,7 @@
  * quorum, and to the node of its client. A vote (`accepted`) goes at once only to the nodes that wait for it.
  */
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import { pushAll } from '../../support/collections.ts';
 import type { NodeId, Random } from '../ports/interfaces.ts';
 import { type ClusterActors, nodeOf, recipientNodes } from './actors.ts';
 import { ThriftyQuorum } from './thrifty-quorum.ts';
@@ -65,7 +66,7 @@ export class MessageRouter {
   admitDeferred(): boolean {
     const { deferred } = this;
     this.deferred = [];
-    this.inbox.push(...deferred);
+    pushAll(this.inbox, deferred);
     return deferred.length > 0;
   }
 

@@ -223,7 +223,7 @@ export class RequestBatcher<C, R, F> {
         unanswered.push(request);
       else this.release(request).done({ replies: requestReplies });
     }
-    this.queues[kind].unshift(...unanswered);
+    if (unanswered.length > 0) this.queues[kind] = [...unanswered, ...this.queues[kind]];
 
     // Replicas keep the last reply to each session. Send an empty batch, whose reply replaces the long reply.
     if (kind === 'command' && message.reply.length > LONG_REPLY_CHARS) this.invoke(session);

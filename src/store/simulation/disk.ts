@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type RowChange, StorageError } from '../../node/ports/interfaces.ts';
+import { pushAll } from '../../support/collections.ts';
 
 /** Returns a checksum of 16 hexadecimal digits. */
 const computeChecksum = (text: string) => createHash('sha256').update(text).digest('hex').slice(0, 16);
@@ -54,7 +55,7 @@ export class Disk {
     if (keptFraction === 1) return { lost: 0, torn: 0 };
     const unsynced = this.records.splice(this.syncedCount);
     const keptCount = keptFraction * unsynced.length;
-    this.records.push(...unsynced.slice(0, keptCount));
+    pushAll(this.records, unsynced.slice(0, keptCount));
     this.syncedCount = this.records.length;
     // If `keptCount` is not an integer, its fractional part says how much of the next record survives.
     const torn = unsynced[Math.floor(keptCount)];

@@ -44,3 +44,8 @@ test("a vote is handled at once by the leader, by the client's node, and when no
   ] as const)
     expect(taken(router, [vote(value), accept])).toEqual({ first: [vote(value), accept], last: [] });
 });
+
+test('admits more deferred votes than one call can take as arguments', () => {
+  const { last } = taken(routerOf('n2', 'n1'), Array(140_000).fill(vote('c1-w0:1:x')));
+  expect(last).toHaveLength(140_000);
+});
