@@ -39,6 +39,7 @@ class Server {
   }
 
   heartbeat() {
+    if (!this.term?.leads) return;
     const { ballot, proposals } = this.term;
     this.broadcast({ type: 'learn', ballot, chosen: this.disk.chosen });
     for (const [slot, { command }] of proposals.entries())
@@ -46,6 +47,7 @@ class Server {
   }
 
   propose(command) {
+    if (!this.term?.leads) return;
     const { ballot, proposals } = this.term;
     this.broadcast({ type: 'accept', ballot, slot: proposals.length, command });
     proposals.push({ command, voters: new Set() });

@@ -39,6 +39,10 @@ static void text_of(const char *line, const char *name, char *into) {
   from += strlen(key);
   int length = 0;
   while (from[length] != '"' && from[length] != '\0') length += from[length] == '\\' ? 2 : 1;
+  if (length >= TEXT) {
+    fprintf(stderr, "the %s is too long in %s", name, line);
+    exit(1);
+  }
   snprintf(into, TEXT, "%.*s", length, from);
 }
 

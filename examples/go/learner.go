@@ -36,6 +36,9 @@ func (l *Learner) count(m Message, alike func(one, other Proposal) bool) []any {
 		l.Learned, l.Votes = &m.Value, nil
 		return nil
 	}
+	if m.Type != "accepted" {
+		return nil
+	}
 	vote := Vote{Proposal{m.Ballot, m.Value}, m.From}
 	voted := map[string]bool{vote.Acceptor: true}
 	isKnown := false

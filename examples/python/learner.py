@@ -20,6 +20,8 @@ class Learner:
         if message["type"] == "decision":  # Rule learn-decision.
             self.learned, self.votes = message["value"], set()
             return []
+        if message["type"] != "accepted":
+            return []
         self.votes.add((key(message["ballot"]), message["value"], message["from"]))
         return self.learn(message["value"]) if quorum(self.quorums, self.voters(message)) else []
 

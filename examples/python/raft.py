@@ -1,5 +1,6 @@
 """A Raft server (Figure 2 of the paper) as pure functions: synod check raft --server "python3 examples/python/raft.py"
 
+To run on a real clock, the server would also need regular heartbeats, which reset the election timer.
 MISTAKE=votes-twice makes it wrong; the other mistakes are named where they are made.
 """
 
@@ -32,6 +33,8 @@ def step(me, server, event):
     if event["type"] == "time-out":
         return campaign(me["id"], server, others)
     if event["type"] == "command":
+        if server["role"] != "leader":
+            return server, []
         server["log"].append({"term": server["term"], "command": event["command"]})
         return server, [append_to(server, each) for each in others]
     message = event["message"]

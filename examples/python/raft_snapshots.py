@@ -27,7 +27,9 @@ def step(me, server, event):
     server["log"] = padding + server["log"]
     message = event.get("message", {})
 
-    if event["type"] == "compact":
+    if event["type"] == "compact" and not snapshot["index"] < event["index"] <= server["commit"]:
+        send = []
+    elif event["type"] == "compact":
         index = len(server["log"]) if MISTAKE == "compacts-uncommitted" else event["index"]
         snapshot, send = take_snapshot(server["log"], index), []
     elif message.get("type") == "install-snapshot":

@@ -18,7 +18,11 @@ def step(me, server, event):
     message = event.get("message")
     kind = (message or event)["type"]
     send = []
-    if kind == "timer" and event["name"] == "heartbeat":
+    if kind == "timer" and server["role"] != "leader":
+        pass  # The timer was set while the server led.
+    elif kind == "fail" and event["call"] not in server.get("waiting", {}):
+        pass  # The call has ended already.
+    elif kind == "timer" and event["name"] == "heartbeat":
         send = replicate(server)
     elif kind == "timer" and event["name"] == "commit":
         advance_commit(server)

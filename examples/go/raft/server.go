@@ -2,7 +2,7 @@ package main
 
 import "os"
 
-// Server is a Raft server (Figure 2 of the paper). Its exported fields are its state.
+// Server is a Raft server (Figure 2 of the paper) without regular heartbeats. Its exported fields are its state.
 type Server struct {
 	me     Self
 	sent   []fields
@@ -62,6 +62,9 @@ func (s *Server) Campaign() {
 }
 
 func (s *Server) Accept(command string) {
+	if s.Role != "leader" {
+		return
+	}
 	s.Log = append(s.Log, Entry{s.Term, command})
 	s.replicate()
 }
@@ -81,7 +84,7 @@ func (s *Server) Receive(m Message) {
 			s.send(m.From, "vote", fields{"granted": true})
 		}
 	case "vote":
-		if s.Role == "candidate" && (isCurrent || mistake("counts-late-votes")) {
+		if s.Role == "candidate" && m.Granted && (isCurrent || mistake("counts-late-votes")) {
 			s.Votes[m.From] = true
 			if s.isMajority(len(s.Votes)) {
 				s.lead()

@@ -59,6 +59,7 @@ export async function sampleLogServers(
         scope: [
           describeWalks(result),
           { kind: 'remark', heading: 'notChecked', text: 'reads and changes of membership' },
+          { kind: 'remark', heading: 'notChecked', text: 'commands at a server that reports leads: false' },
         ],
         warnings: (sample.namedWarnings ?? []) as Warning[],
       };

@@ -69,6 +69,7 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
       ? ['no two servers get the same command']
       : []),
     ...describeQuorums(cluster),
+    `not checked: ${UNSENT_EVENTS}`,
     ...(scenario.skippedLemmas ?? []).map((name) => `not checked: the lemma ${name}, because you skipped it`),
     ...timers,
     ...describeCapability(
@@ -83,6 +84,8 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
     ),
   ];
 }
+
+export const UNSENT_EVENTS = 'commands at a server that does not lead, and election timeouts at a leader';
 
 /** Lists the quorums for all sizes of cluster, since one verdict may cover several sizes. */
 const describeQuorums = ({ announcedQuorums }: Cluster): string[] =>

@@ -8,7 +8,7 @@ import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
 import type { HelloResponse } from '../programs/protocol.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
-import { GOALS_OF_EVERY_CONFIGURATION, HINT_BY_GOAL } from './coverage.ts';
+import { GOALS_OF_EVERY_CONFIGURATION, HINT_BY_GOAL, UNSENT_EVENTS } from './coverage.ts';
 import { listLostKinds } from './lost-messages.ts';
 import type { ServerScenario } from './scenarios.ts';
 
@@ -59,6 +59,7 @@ export function listRemarks(
     searched: lostKinds.size > 0 ? [`except that ${searchers} ${[...lostKinds].join('; ')}`] : [],
     notChecked: [
       ...(roles.some(({ hello }) => hello.timers) ? [] : ['timers other than the election timeout']),
+      UNSENT_EVENTS,
       ...(scenarios[0]?.skippedLemmas ?? []).map((name) => `the lemma ${name}, because you skipped it`),
     ],
     assumed: roles.some(({ hello }) => hello.quorums) ? ['the quorums that the servers announce'] : [],

@@ -18,6 +18,8 @@ const VARIANTS_BY_REASON: Readonly<Record<string, readonly string[]>> = {
   'No entry has a later term than the leader.': [
     "count_copy: term_at(server['log'], index) == server['term'] => term_at(server['log'], index) >= server['term']",
   ],
+  'This variant is safe only because the check gives commands only to leaders. examples/guards.slow.test.ts tests the guard.':
+    ["step: server['role'] != 'leader' => False"],
   'An index is never negative.': ['count_copy: index == 0 => index <= 0'],
   'A leader never reads the votes that it keeps.': ["count_vote: del server['votes'] => pass"],
   'A new leader sends nothing until its first command. An append may be lost anyway.': [
