@@ -88,7 +88,8 @@ export interface ReferenceResult {
   readonly diameter: number;
   /**
    * The length of the shortest run that violates a property or reaches a coverage goal, keyed by name.
-   * Properties that hold and goals that are not reached have no key.
+   * Properties that hold and goals that are not reached have no key. Nor have liveness properties and
+   * scripted runs, which this search ignores.
    */
   readonly found: Readonly<Record<string, number>>;
   /**

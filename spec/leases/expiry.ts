@@ -4,13 +4,13 @@
  * log ends the lease, and time enters the log as a value in that command:
  *
  * - Each node notes the time on its own clock when its replica applies a lease.
- * - When the leader's clock shows that a lease is over, the leader proposes to end it, stating the elapsed
- *   time.
- * - Every replica compares the elapsed time with the lease's duration, and removes the key if the time is up.
+ * - When the leader's clock shows that a lease is over, the leader proposes to end it, stating the lease's
+ *   number and the elapsed time.
+ * - Every replica removes the key if the key still has that lease, and the elapsed time is at least its duration.
  *
  * A replica applies a lease only after the client has sent the request. So the key exists for at least the
  * lease's duration, measured from the request on a clock that runs at the same rate, whichever node leads and
- * however late messages are. A new or restarted leader starts counting later, which only makes the lease last
+ * however late messages are. A restarted leader starts counting later, which only makes the lease last
  * longer. The clocks of two nodes need not agree; only their rates matter.
  */
 import { z } from 'zod';

@@ -74,13 +74,10 @@ export const LogReply = z.strictObject({
   reply: z.string(),
 });
 
-/**
- * A client sends a command to all leaders, since it does not know which is active. The client retries if it
- * gets no reply, so a command may be chosen twice.
- */
+/** A client sends a command to all leaders. `invoke` in full/client.ts says how the client retries. */
 const LogRequest = z.strictObject({ type: z.literal('request'), ...envelope, value: Value });
 
-/** A client sends a read-only query. If no reply comes, it retries with a new number. */
+/** A client sends a read-only query to all leaders. */
 const LogRead = z.strictObject({
   type: z.literal('read'),
   ...envelope,

@@ -66,7 +66,7 @@ export const MachineState = z
 
 /** A replica's log and state machine. They do not depend on how values are chosen: see `decide`. */
 export const Replicated = z.strictObject({
-  /** The known decisions that are not truncated, sorted by slot. */
+  /** The known decisions that are not truncated, and all changes of the acceptors, sorted by slot. */
   decided: z.array(Decided).readonly(),
   /** The last applied slot; all slots up to it are applied, in order. */
   applied: z.int().min(0),

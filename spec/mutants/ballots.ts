@@ -59,17 +59,18 @@ export const ballotMutants: readonly Mutant[] = [
     name: 'shared-ballots-promised-again',
     breaks:
       'This combines two mistakes: two proposers use the same ballots, and an acceptor promises the same ballot again. Both proposers can then collect a quorum, although each promise goes only to the one that asked.',
-    who: 'Ballots as bare counters together with >= for >: each alone is harmless, the two together are not.',
+    who: 'Ballots as bare counters together with >= for >: with majorities, each alone is harmless, but the two together are not.',
     roles: (roles, topology) => withAcceptor(withSharedBallots(roles, topology), { '1b': promisesAgain }),
     smallest: { acceptors: 1, proposers: 2, ballots: 1 },
     also: [{ acceptors: 3, proposers: 2, ballots: 1 }],
   },
   {
     name: 'shared-ballots-addressed',
-    breaks: 'Two proposers use the same ballots, but each promise goes only to the one that asked.',
+    breaks:
+      'In a cluster with majority quorums, two proposers use the same ballots, but each promise goes only to the one that asked.',
     who: 'Ballots as bare counters, in a request-response protocol.',
     harmless:
-      'An acceptor promises a ballot only once, to one proposer. Two majorities have an acceptor in common, so only one proposer can collect a majority of promises for a ballot, and in effect it owns the ballot. The cost is progress: two proposers that start together split the promises between them.',
+      'An acceptor promises a ballot only once, to one proposer. Two majorities have an acceptor in common, so only one proposer can collect a majority of promises for a ballot, and in effect it owns the ballot. This is unsafe with flexible quorums in which two phase 1 quorums do not overlap. The cost is progress: two proposers that start together split the promises between them.',
     roles: (roles, topology) => withPromiseRecipients(withSharedBallots(roles, topology), (from) => [from]),
     smallest: { acceptors: 3, proposers: 2, ballots: 2 },
     also: [{ acceptors: 3, proposers: 2, learners: 1, ballots: 1, crashes: 1 }],
@@ -80,7 +81,7 @@ export const ballotMutants: readonly Mutant[] = [
       'An acceptor promises again for a ballot equal to its promise (>= where the paper has "greater than").',
     who: 'Anyone who has to choose between > and >=. Many choose >= on purpose, to respond to a retransmitted request.',
     harmless:
-      'A ballot has only one owner, however often the owner asks for promises. The second promise may report a proposal that was accepted in the same ballot, but that proposal has the value that the ballot has anyway. The cost is extra messages.',
+      'As long as no ballot is shared, or is used again after a crash, a ballot has only one value, however often its owner asks for promises. The second promise may report a proposal that was accepted in the same ballot, but that proposal has the value that the ballot has anyway. The cost is extra messages.',
     roles: (roles) => withAcceptor(roles, { '1b': promisesAgain }),
     smallest: { acceptors: 3, proposers: 2, ballots: [2, 1] },
     also: [{ acceptors: 3, proposers: 2, learners: 1, ballots: 1, crashes: 1 }],

@@ -8,9 +8,9 @@ import { append, backUp, catchUp, command, commit } from './replication.ts';
 import { ServerEvent, type ServerRole, ServerState } from './states.ts';
 
 /**
- * The server, which is the only role in Raft. Its term, its vote and its log are "Updated on stable storage
- * before responding to RPCs" (Figure 2), and so is its snapshot. The first rule in `rules` that applies to an
- * event handles that event.
+ * The server, which is the only role in Raft. Its term, its vote and its log are "Updated on stable storage before
+ * responding to RPCs" (Figure 2), and so is its snapshot. They must also be stored before the server sends a
+ * request. The first rule in `rules` that applies to an event handles that event.
  */
 export const server: ServerRole = {
   name: 'server',

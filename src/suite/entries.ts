@@ -31,7 +31,7 @@ const expectHoldsReduced = (system: string, configuration: Record<string, unknow
  * - `clients: 'wr,w'` means two clients, of which the first writes and then reads, and the second writes.
  * - `reconfigure: 'a2,a3'` names the acceptors after a reconfiguration.
  * - `memberships: 's1,s2,s3/s2,s3'` lists the successive sets of Raft servers.
- * - `window` is the number of undecided slots in which a leader may propose at once.
+ * - `window` is how far a leader may get ahead of the decided prefix of the log.
  * - `learning: 'distinguished'` means that acceptors send their votes to some learners or replicas only,
  *   which inform the others.
  * - `unrepaired` means that a crashed process never restarts.

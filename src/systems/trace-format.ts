@@ -56,7 +56,7 @@ export const TraceHeader = z
         system: z.literal('multi-paxos'),
         leaders: NonEmptyActorList,
         replicas: ActorList.default([]),
-        /** How many undecided slots a leader may propose in at once: alpha in "Paxos Made Simple". */
+        /** How far a leader may get ahead of the decided prefix of the log: alpha in "Paxos Made Simple". */
         window: z.int().min(1),
         /** The number of slots until a reconfiguration takes effect. Absent if the acceptors never change. */
         changesAfter: z.int().min(1).optional(),

@@ -52,3 +52,17 @@ test.each(Object.keys(invariants))('%s has the sentence that a check reports', (
   expect(notApplicable).toBeUndefined();
   expect(findPart('spec/multi-paxos/model/invariants.ts', name)).toContain(statement);
 });
+
+test('a quoted comment keeps its paragraphs and its list', () => {
+  const text = renderRule(PAGE, 'spec/multi-paxos/full/client.ts', 'invoke', []);
+  expect(text).toMatch(/\.\n\n.+:\n\n- .+\.\n- .+\.\n\n/);
+});
+
+test('the page of the full log quotes each rule that reads and snapshots add', () => {
+  const quoted = listParts(readGeneratedFile('docs/reading/full-log.md')).map(
+    ({ argument }) => argument.split(' ')[1],
+  );
+  const ofReads = ['read', 'mayRead', 'confirm', 'readIndex', 'answer'];
+  const ofSnapshots = ['truncate', 'forget', 'install', 'firstUntruncatedSlot', 'isPhase1Complete'];
+  expect(quoted).toEqual(expect.arrayContaining([...ofReads, ...ofSnapshots]));
+});

@@ -25,8 +25,8 @@ const start: Section = {
   ],
 };
 
-/** The first of these pages is also the last lesson, but both have the sidebar of the specification. */
-const SPECIFICATION_PAGES = lessons('specification', 'log-specification');
+/** The first of these pages is also the last lesson, but all have the sidebar of the specification. */
+const SPECIFICATION_PAGES = lessons('specification', 'log-specification', 'full-log');
 
 const specification: Section = {
   Specification: [...SPECIFICATION_PAGES, 'spec/README.md'],

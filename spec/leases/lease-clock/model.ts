@@ -3,7 +3,7 @@
  * lease's time to live, and two nodes on top of an abstract log. The whole cluster is a single actor.
  *
  * Either node may become the timekeeper at any time, which covers restarts and elections. Proposals may be
- * delayed, and replicas may lag. All clocks have the same rate here; the system `locks` covers drift.
+ * delayed, and replicas may lag. All clocks have the same rate here.
  */
 import type { Envelope, Local, System } from '../../../model-check/index.ts';
 import { clause, viewOf } from '../../shared/clause.ts';

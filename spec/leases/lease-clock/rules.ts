@@ -12,7 +12,8 @@
  * - A replica stores the current horizon with each new lease. The lease cannot have started after that
  *   horizon, so later timekeepers count from there. etcd checkpoints every lease separately; here one
  *   checkpoint covers all leases.
- * - Only the timekeeper reports how much time a lease has left. A later timekeeper may let the lease last
+ * - Only the timekeeper reports how much time a lease has left. The report counts only if a later
+ *   linearizable read finds the same epoch. A later timekeeper may let the lease last
  *   longer than reported, but never ends it sooner.
  *
  * The store runs these rules, and model.ts checks them.

@@ -1,6 +1,6 @@
 /**
- * A lock as a state machine. It models what the store does with one key for `SET lock value NX PX`, `PEXPIRE`
- * and `DELEX lock IFEQ value`.
+ * A lock as a state machine. It models what the store does with one key for `SET lock value NX PX`,
+ * `SET lock value IFEQ value PX` and `DELEX lock IFEQ value`.
  */
 import { z } from 'zod';
 import { endsLease, Lease, LeaseEnd } from '../expiry.ts';

@@ -5,8 +5,15 @@ import { encodeCommand } from '../state-machine.ts';
 import { type ClientContext, ClientEvent, type ClientRule, ClientState } from './states.ts';
 
 /**
- * The paper leaves open how a client finds the leader, so the client numbers its request and sends it to all leaders.
- * Retries need no rule, because a retried command is the same message again.
+ * The paper leaves open how a client finds the leader, so the client sends its request to all leaders. A client has
+ * a name of its own, and one request pending at a time. Each new request gets a higher number, also after a crash.
+ *
+ * If no reply comes, the program around the client retries:
+ *
+ * - It retries a command by sending the same message again. Under a new number, the command could take effect
+ *   twice.
+ * - It retries a query under a new number, because a leader takes each read only once. To do so, `restart` the
+ *   client, which drops the pending request, and invoke the query again.
  */
 const invoke: ClientRule = ({ id, leaders }, state, event) => {
   if (event.type !== 'invoke' || state.pending !== null) return undefined;

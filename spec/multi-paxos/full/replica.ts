@@ -46,7 +46,11 @@ function recordDecision(
   return { state: { votes: undecided, ...after }, send: replyMessages(context, answers) };
 }
 
-/** Returns the quorums of a slot, or undefined while the replica does not know the slot's acceptors. */
+/**
+ * A replica learns a value from votes only if a phase 2 quorum of that slot's acceptors has voted in one ballot.
+ * For a slot s, the replica knows those acceptors once it has applied slot s − `changesAfter`. Until then, it only
+ * keeps the votes.
+ */
 function quorumsAt(
   { quorums, changesAfter }: ReplicaContext,
   { applied, decided }: ReplicaState,

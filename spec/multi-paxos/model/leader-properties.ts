@@ -35,15 +35,15 @@ export function leaderProperties(topology: LogTopology, facts: LogFacts): LogPro
         hasRivals && (nacks || !!election),
         'at least 2 leaders, and nacks or heartbeats',
       ),
-      statement: "A deposed leader's next ballot is higher than the ballot that deposed it.",
+      statement:
+        'A leader that steps down notes the round that deposed it, so that its next ballot can be higher.',
       step: checkNextBallotIsHigher,
     },
     {
       name: 'refusal-justified',
       kind: 'requirement',
       notApplicable: notApplicableUnless(nacks && ballots.length >= 2, 'nacks and at least 2 ballots'),
-      statement:
-        'An acceptor sends a nack only if it has promised a higher ballot, and the nack names that ballot.',
+      statement: 'A nack names a ballot that is higher than the refused one.',
       step: checkNackJustified,
     },
     {
@@ -51,7 +51,7 @@ export function leaderProperties(topology: LogTopology, facts: LogFacts): LogPro
       kind: 'requirement',
       notApplicable: notApplicableUnless(nacks && hasRivals, 'nacks and at least 2 leaders'),
       statement:
-        'A leader steps down when an acceptor of a slot that it does not know to be decided rejects its current ballot. It ignores nacks for other ballots.',
+        'A leader steps down when an acceptor of a slot in its window rejects its current ballot. It ignores nacks for other ballots.',
       step: (step) => checkNackDeposes(topology, step),
     },
     {

@@ -28,7 +28,7 @@ export function progressProperties(topology: LogTopology, { applied, chosen }: L
       kind: 'requirement',
       notApplicable: needsReplicas(topology, 1),
       statement:
-        'A replica that has received the votes of a quorum for a proposal, and is able to know the acceptors of its slot, has learned the value.',
+        'A replica that has received the votes of a quorum for a proposal, and is able to know the acceptors of its slot, has learned the value. With a reconfiguration, this is checked only for a quorum of both the old and the new acceptors.',
       step: (step) => checkVotesCounted(topology, step),
     },
     {
@@ -52,7 +52,7 @@ export function progressProperties(topology: LogTopology, { applied, chosen }: L
       kind: 'requirement',
       notApplicable: topology.catchUp ? undefined : NEEDS_CATCH_UP,
       statement:
-        'A replica responds to a catch-up request with everything that the sender needs to apply the log equally far.',
+        'A replica responds to a catch-up request with everything that the sender needs to apply the log equally far, up to the limit of one response.',
       step: checkCatchUpResponse,
     },
     {
@@ -60,7 +60,7 @@ export function progressProperties(topology: LogTopology, { applied, chosen }: L
       kind: 'requirement',
       notApplicable: topology.catchUp ? undefined : NEEDS_CATCH_UP,
       statement:
-        'It always remains possible for every replica to apply all slots before the first slot in which no value is chosen.',
+        'If every message sent can still arrive, it always remains possible for every replica to apply all slots before the first slot in which no value is chosen.',
       ...(topology.catchUp
         ? {
             alwaysReachable: {

@@ -18,7 +18,7 @@ export function readProperties(topology: LogTopology): LogProperty[] {
       kind: 'requirement',
       notApplicable: hasReads ? undefined : 'needs read-index reads',
       statement:
-        'A read is not delayed needlessly: its read index is no higher than the last slot that the leader knows of, the leader waits for no more confirmations than it needs, and a replica that has applied the read index serves the read.',
+        'A read is not delayed needlessly: its read index is no higher than the last slot that the leader knows of, a leader with fixed acceptors waits for no more confirmations than it needs, and a replica that has applied the read index serves the read.',
       step: (step) =>
         checkReadIndexNotTooHigh(step) ??
         checkLeaderDoesNotDelay(topology, step) ??

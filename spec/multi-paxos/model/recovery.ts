@@ -63,7 +63,7 @@ export function logRecovery(topology: LogTopology, roles: ServerRoles): LogPrope
     );
   });
   return recoveryProperty(
-    `the timers of one leader and of the replicas, which all fire at least once, bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer.`,
+    `the timers of one leader and of the replicas, which all fire at least once, bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer${topology.changed ? ', except to start a ballot with the new acceptors' : ''}.`,
     clauses as NonNullable<LogProperty['clauses']>,
   );
 }

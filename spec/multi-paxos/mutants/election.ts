@@ -82,7 +82,7 @@ const catchUpBounds = { leaders: 1, replicas: 2, catchUp: true };
 export const electionMutants: readonly LogMutant[] = [
   {
     name: 'deposed-leader-stays',
-    breaks: 'A leader that learns of a higher ballot keeps leading, and keeps sending heartbeats.',
+    breaks: 'A leader that receives a nack keeps leading, and keeps sending heartbeats.',
     who: 'Implementations in which a lease or a lock determines the leader, and refusals by acceptors are only logged.',
     roles: (roles) => withLeader(roles, { preempted: keepsLeading }),
     smallest: {
@@ -104,7 +104,8 @@ export const electionMutants: readonly LogMutant[] = [
   },
   {
     name: 'resent-in-new-ballot',
-    breaks: 'A leader that is deposed and then elected again resends its old proposals in its new ballot.',
+    breaks:
+      'A leader that is deposed and then elected again resends its old proposals in its new ballot. It resends no prepare request.',
     who: 'Implementations that keep unacknowledged requests in a queue, and add the current ballot when they send them.',
     roles: (roles) =>
       withLeader(roles, {

@@ -25,13 +25,13 @@ export const logMutantTopics: readonly LogMutantTopic[] = [
   {
     title: 'Reads and replies',
     introduction:
-      'A read is not written to the log. The leader notes the last slot in which it has proposed, or in which phase 1 found a value, the *read index*, and asks the acceptors to *confirm* that they have promised no higher ballot. A replica answers the read once it has applied the log up to that index. A client that retries a command must get the original reply.',
+      'A read is not written to the log. By [the rules of reads](../../../docs/reading/full-log.md#reads), the leader notes a slot, the *read index*, and the acceptors *confirm* that it still leads. A client that retries a command must get the original reply.',
     mutants: readMutants,
   },
   {
     title: 'Snapshots and truncation',
     introduction:
-      'A replica that has applied the first slots may save its state as a *snapshot*. The acceptors can then *truncate* the log, which means that they discard their votes in those slots. They must tell every new leader so, or it would take the slots for empty.',
+      'A replica that has applied the first slots may save its state as a *snapshot*. The acceptors can then *truncate* the log, which means that they discard their votes in those slots. They must tell every new leader so, or it would take the slots for empty. These mutants break [the rules of snapshots](../../../docs/reading/full-log.md#snapshots).',
     mutants: snapshotMutants,
   },
   {
@@ -49,7 +49,7 @@ export const logMutantTopics: readonly LogMutantTopic[] = [
   {
     title: 'Changing the acceptors',
     introduction:
-      'A command in the log can replace the acceptors. The change takes effect only some slots later, so that every leader knows the acceptors of a slot before it proposes there. Votes count only if they come from the acceptors of that slot. These mutants are checked with a single change, so a harmless verdict says nothing about several changes in a row.',
+      'A command in the log can replace the acceptors, by [the rules of reconfiguration](../../../docs/reading/full-log.md#reconfiguration). These mutants are checked with a single change, so a harmless verdict says nothing about several changes in a row.',
     mutants: reconfigurationMutants,
   },
 ];

@@ -88,7 +88,7 @@ export const leadingMutants: readonly LogMutant[] = [
   },
   {
     name: 'repetition-refused',
-    breaks: 'An acceptor refuses a prepare request for the ballot that it has already promised.',
+    breaks: 'An acceptor answers a repeated prepare request with a nack, which deposes its own leader.',
     who: 'Acceptors that only distinguish higher ballots from all others: a duplicated request then deposes its own sender.',
     roles: (roles) => withAcceptor(roles, { nack: refusesAgain }),
     smallest: { acceptors: 1, leaders: 1, slots: 1, nacks: true },
@@ -175,7 +175,8 @@ export const leadingMutants: readonly LogMutant[] = [
   },
   {
     name: 'truncation-overstated',
-    breaks: 'A replica tells the leaders that it has truncated one more slot than it has applied.',
+    breaks:
+      'A replica tells the leaders and the acceptors that it has truncated one more slot than it has applied.',
     who: 'An off-by-one error between the last slot that is deleted and the first slot that is kept.',
     roles: (roles) => withReplica(roles, { truncate: overstatesTruncation }),
     smallest: { acceptors: 1, leaders: 1, replicas: 1, slots: 2, snapshots: true, learning: 'distinguished' },

@@ -117,8 +117,7 @@ const twoLeaders = { acceptors: 1, leaders: 2 };
 export const phaseMutants: readonly LogMutant[] = [
   {
     name: 'phase-1-skipped',
-    breaks:
-      'A new leader skips phase 1, and starts proposing in the first slot that it does not know to be decided.',
+    breaks: 'A new leader skips phase 1, and starts proposing at once.',
     who: 'Implementations in which a leader that is elected by a lock, a timer or another service simply continues the log.',
     roles: (roles) => withLeader(roles, { '1a': leadsAtOnce }),
     smallest: { ...twoLeaders, slots: 1 },
@@ -140,7 +139,7 @@ export const phaseMutants: readonly LogMutant[] = [
   {
     name: 'promise-per-slot',
     breaks:
-      'An acceptor compares ballots slot by slot: a promise does not bind it in slots in which it has accepted nothing.',
+      'An acceptor compares an accept request only with its last vote in that slot, and not with its promise.',
     who: 'Implementations with a table of instances, in which each instance is created on first use and has its own ballot.',
     roles: (roles) => withAcceptor(roles, { '2b': comparesPerSlot }),
     smallest: { ...twoLeaders, slots: 1 },

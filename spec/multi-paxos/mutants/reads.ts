@@ -183,7 +183,7 @@ export const readMutants: readonly LogMutant[] = [
       'A leader serves a read once a phase 1 quorum has confirmed its leadership, although that quorum need not intersect every phase 1 quorum.',
     who: 'Implementations that move to flexible quorums from majorities, for which the two conditions are equivalent.',
     harmless:
-      'A value that was chosen in a higher ballot was accepted by a phase 2 quorum, whose members promised that ballot by accepting. Every phase 1 quorum includes one of these members.',
+      'A value that was chosen in a higher ballot was accepted by a phase 2 quorum, whose members promised that ballot by accepting. Every phase 1 quorum includes one of these members. The cost is progress: if phase 1 quorums are the larger ones, a read waits for more acceptors than it needs, which violates reads-served.',
     roles: (roles) => withLeader(roles, { 'read-index': createReadIndexRule(confirmedRead, byPhase1Quorum) }),
     smallest: {
       ...writerAndReader,
@@ -204,7 +204,7 @@ export const readMutants: readonly LogMutant[] = [
   {
     name: 'read-nonce-reused',
     breaks:
-      'A leader counts a confirmation that was given for an earlier read in its ballot towards the current read.',
+      'A leader counts a confirmation that was given for an earlier read in its ballot towards the current read, and waits for no further confirmation.',
     who: 'Implementations whose leadership checks do not identify the read, on networks that delay messages.',
     roles: (roles) =>
       withLeader(roles, { 'read-index': createReadIndexRule(countStaleConfirmation, () => true) }),

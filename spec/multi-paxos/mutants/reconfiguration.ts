@@ -87,10 +87,11 @@ export const reconfigurationMutants: readonly LogMutant[] = [
   },
   {
     name: 'change-at-once-of-one',
-    breaks: 'A reconfiguration that adds one acceptor takes effect in the next slot.',
+    breaks:
+      'A single reconfiguration, which adds one acceptor to a cluster with majority quorums, takes effect in the next slot.',
     who: 'Implementations that add and remove one member at a time, such as those of Raft.',
     harmless:
-      'If only one acceptor is added or removed, every majority of the old acceptors intersects every majority of the new acceptors. So a new leader that knows of the change learns what was chosen under leaders that did not.',
+      'If only one acceptor is added or removed, every majority of the old acceptors intersects every majority of the new acceptors. So a new leader that knows of the change learns what was chosen under leaders that did not. This is unsafe with flexible quorums, for a change that replaces an acceptor, and for several changes within one window, whose first and last majorities need not overlap.',
     roles: withImmediateChanges,
     smallest: { ...oneDistinguishedReplica, slots: 2, reconfigure: 'a1,a2' },
   },
@@ -112,7 +113,7 @@ export const reconfigurationMutants: readonly LogMutant[] = [
   {
     name: 'removed-member-counted',
     breaks:
-      'A new leader counts promises without checking their senders, so a removed acceptor can stand in for an added acceptor.',
+      'A new leader counts promises without checking their senders, so old and new acceptors can stand in for each other.',
     who: 'Implementations that keep only the number of members and a counter for each ballot.',
     roles: (roles) => withPhase2a(roles, { hasEnoughPromises: hasEnoughPromisesFromAnyone }),
     smallest: { ...oneDistinguishedReplica, reconfigure: 'a2' },

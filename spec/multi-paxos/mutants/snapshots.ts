@@ -76,7 +76,7 @@ export const snapshotMutants: readonly LogMutant[] = [
   },
   {
     name: 'truncation-ignored',
-    breaks: 'A new leader proposes no-ops in slots that an acceptor has reported as truncated.',
+    breaks: 'A new leader proposes other values in slots that an acceptor has reported as truncated.',
     who: 'Leaders that read only the proposals in a promise.',
     roles: (roles) => withLeader(roles, { '2a': fillsTruncated }),
     smallest: oneDecides,
@@ -86,7 +86,7 @@ export const snapshotMutants: readonly LogMutant[] = [
     breaks: 'An acceptor accepts again in slots that it has truncated.',
     who: 'Implementations that check for truncation when they promise, but not when they accept.',
     harmless:
-      'As long as promises report the truncation, no leader proposes anything but the chosen value in a truncated slot. The omitted check is a second line of defence; without it, deleted entries can reappear.',
+      'As long as promises report the truncation, only a leader whose ballot is below the chosen one can propose another value in a truncated slot, and a quorum has promised to refuse that ballot. The omitted check is a second line of defence; without it, deleted entries can reappear.',
     roles: (roles) => withAcceptor(roles, { '2b': acceptsAnywhere }),
     smallest: oneDecides,
   },
@@ -136,11 +136,19 @@ export const snapshotMutants: readonly LogMutant[] = [
   },
   {
     name: 'older-snapshot-installed',
-    breaks: 'A replica installs a snapshot that is older than its own state.',
+    breaks:
+      'A replica installs a snapshot that is older than its own state. Slots that it has truncated since then may be lost for good.',
     who: 'Implementations that install every snapshot that arrives, including one that the network has delayed.',
-    harmless:
-      'The sessions are rolled back together with the state, so no command takes effect twice, and each read waits for its read index. The replica merely appears slow. However, it violates the lemma only-grow, and must fetch the truncated slots again.',
     roles: (roles) => withReplica(roles, { install: installsOlder }),
-    smallest: { acceptors: 1, leaders: 1, replicas: 2, slots: 2, snapshots: true, clients: 'w,wr' },
+    smallest: {
+      acceptors: 1,
+      leaders: 1,
+      replicas: 2,
+      slots: 2,
+      snapshots: true,
+      clients: 'w',
+      catchUp: true,
+      recovery: true,
+    },
   },
 ];

@@ -48,7 +48,7 @@ export interface PlainLeaderContext {
   readonly id: ActorId;
   readonly acceptors: readonly ActorId[];
   readonly quorums: QuorumSystem;
-  /** The paper's α: the leader proposes in slot i only if it knows that all slots up to i − α are decided. */
+  /** The paper's α: how far the leader may get ahead of the decided prefix of the log. See the rule `decided`. */
   readonly window: number;
 }
 
@@ -69,7 +69,10 @@ const phase1a: LeaderRule = ({ id, acceptors }, state, event) => {
   };
 };
 
-/** Returns the state with the promise in `event` added, if that is a new promise for the ballot in progress. */
+/**
+ * Returns the state with the promise in `event` added, if the leader is still in phase 1, and that is a new promise
+ * for its current ballot. The promise must report the votes of all slots from `next` on.
+ */
 function withPromise(state: State, event: PlainLeaderEvent): State | undefined {
   if (event.type !== 'receive' || event.message.type !== 'promise') return undefined;
   const { from, ballot, first, accepted, truncated } = event.message;
@@ -120,9 +123,9 @@ function accept({ id, acceptors }: PlainLeaderContext, ballot: Ballot, slot: Slo
 }
 
 /**
- * Section 3: "Clients send commands to the leader, who decides where in the sequence each command should appear." This
- * is phase 2a for a new command, once all reported slots are proposed. A request that comes earlier, or while the
- * window is full, is dropped, and the client retries.
+ * Section 3: "Clients send commands to the leader, who decides where in the sequence each command should appear."
+ * This is phase 2a for a new command, once all reported slots are proposed. A request that comes earlier, or while
+ * the next slot is beyond the window, is dropped, and the client retries.
  */
 const propose: LeaderRule = (context, state, event) => {
   const request = event.type === 'receive' ? event.message : event;
@@ -133,9 +136,12 @@ const propose: LeaderRule = (context, state, event) => {
 };
 
 /**
- * Section 3: "In general, suppose a leader can get α commands ahead—that is, it can propose commands i + 1 through i +
- * α after commands 1 through i are chosen." Here, α is `window` and i is `chosenUpTo`, which grows when a replica
- * announces that the next slot is decided.
+ * Section 3: "In general, suppose a leader can get α commands ahead—that is, it can propose commands i + 1 through
+ * i + α after commands 1 through i are chosen." Here, α is `window`. A leader proposes in a slot s only if it knows
+ * that all slots up to s − `window` are decided. This applies to new commands, reported values and no-ops.
+ *
+ * Counting the open slots is not enough: with a window of 2, slot 143 waits for slot 141, even if slot 142 is
+ * decided. `chosenUpTo` therefore stops before the first slot that the leader does not know to be decided.
  */
 const decided: LeaderRule = (context, state, event) => {
   if (event.type !== 'receive' || event.message.type !== 'decision') return undefined;

@@ -13,7 +13,7 @@ export const ENVIRONMENT: readonly Assumption[] = [
   { meaning: 'Messages may be lost, repeated, reordered and misdelivered, but not forged or altered.' },
   {
     meaning:
-      "An actor may crash between any two steps, and keeps only its durable fields, which it stores atomically. Acceptors, proposers and leaders store them before they send the messages of a step. A learner or replica may send its messages before it has stored its fields, as in Synod's store. After a crash, it may therefore restart from an older state.",
+      'An actor may crash between any two steps, and keeps only its durable fields, which it stores atomically. Acceptors, proposers and leaders store them before they send the messages of a step. The theorems do not assume this of a learner or replica, which may therefore restart from an older state.',
   },
   {
     meaning: 'A step that throws has no effect. The store relies on this to interrupt a slow state machine.',

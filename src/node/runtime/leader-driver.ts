@@ -40,10 +40,7 @@ interface LeaderDriverParts {
  */
 export class LeaderDriver {
   private readonly parts: LeaderDriverParts;
-  /**
-   * The requests that wait until the leader may propose again, for example when a decision makes room in its
-   * window, the range of slots that it may have in progress.
-   */
+  /** The requests that wait until the leader may propose again, for example when a decision moves its window. */
   private parkedRequests: LogMessage[] = [];
   /** The reads that wait until the leader knows which acceptors must confirm its leadership. */
   private parkedReads: LogMessage[] = [];

@@ -35,7 +35,7 @@ export const Settings = z.strictObject({
   timeout: milliseconds.default(5000),
   /** The time after which a node sends a request to the leader again. */
   retry: milliseconds.default(500),
-  /** The number of slots that the leader may have in progress: alpha in "Paxos Made Simple". */
+  /** How far a leader may get ahead of the decided prefix of the log: alpha in "Paxos Made Simple". */
   window: count.default(64),
   /**
    * The number of slots after which a membership change is in force. It must be at least `window`, must be

@@ -30,6 +30,21 @@ const LARGE_PAGES = budget({ ci: [], night: ['/api/synod.html'] });
 export function testPages(open: OpenSite): void {
   const asked = new Set<string>();
 
+  test.each(['specification', 'log-specification', 'full-log'])(
+    'little code of %s wraps at 1280 pixels',
+    async (name) => {
+      const { page, context } = await open.page({ viewport: { width: 1280, height: 900 } });
+      await visit(page, `${open.url}/reading/${name}.html`);
+      const heights = await page
+        .locator('.language-ts .line')
+        .evaluateAll((lines) => lines.map((line) => line.clientHeight));
+      await context.close();
+      const lineHeight = Math.min(...heights.filter(Boolean));
+      expect(heights.filter(Boolean).length).toBeGreaterThan(80);
+      expect(heights.filter((height) => height > 1.5 * lineHeight).length).toBeLessThan(heights.length / 10);
+    },
+  );
+
   // In CI every fourth page, and of their boxes every third.
   describe.each([...everyNth([...PAGES, ...OTHERS], 4), ...LARGE_PAGES])('%s', (path) => {
     let watched: Watched;

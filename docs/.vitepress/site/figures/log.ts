@@ -31,7 +31,7 @@ export function* logScenes() {
   cluster.exchange(trip(first.leader.act({ type: 'time-out' })), up);
   yield scene(
     'Ask',
-    'Server 1 asks once, and leads. A promise names no booking, so one can cover every slot.',
+    'Server 1 asks once, and leads. Its request names no booking, so it can cover every slot.',
   );
   cluster.exchange(trip(book(first, '11A')), up);
   yield scene(

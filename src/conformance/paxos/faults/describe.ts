@@ -17,8 +17,8 @@ type ReportedResponse = WrongResponsesSection['answers'][number];
 /**
  * Describes each response by a sentence, and by a test vector that reproduces it.
  *
- * `alone` is true if each wrong response violates the property on its own, and false if only all of them
- * together do. `others` are the responses that differ from the correct ones, but are not needed for the
+ * `alone` is true if a search has shown that each wrong response violates the property on
+ * its own. `others` are the responses that differ from the correct ones, but are not needed for the
  * violation.
  *
  * @param ours the system with Synod's correct roles, from which the expected messages are computed

@@ -16,7 +16,7 @@ const MAX_STATES_PER_CHECK = 500_000;
 
 /** The differing responses of a counterexample, divided into the wrong ones and the rest. */
 export interface WrongResponses {
-  /** True if each wrong response alone violates the property, and false if only all of them together do. */
+  /** Whether a search, within its limit, has shown that each wrong response alone violates the property. */
   readonly alone: boolean;
   /** The wrong responses. */
   readonly responses: readonly DifferingResponse[];
