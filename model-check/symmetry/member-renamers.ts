@@ -5,8 +5,8 @@ import { createIdentity, createRenamer, type Renamer } from './renamer.ts';
 /**
  * Creates a renamer for each member of the group, starting with the identity.
  *
- * Only a search with checkpoints uses these instead of `walkOrbit`. The digest of a checkpoint covers the calls that
- * check the symmetry, so the checks must make the same calls in the same order as in earlier releases.
+ * Only a search that began in 0.8.0 or earlier uses these instead of `walkOrbit`. The digest of its checkpoint covers the
+ * calls that check the symmetry, so the checks must make the same calls in the same order as in that release.
  *
  * @param sourceFields see `listSourceFields`
  */
