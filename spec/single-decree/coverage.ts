@@ -4,7 +4,9 @@
  */
 
 import type { QuorumSystem } from '../quorum.ts';
+import { listNotChecked } from '../shared/unreached.ts';
 import { type PaxosConfiguration, plural, type Topology } from './configuration.ts';
+import { listUnreachedOfPaxos } from './unreached.ts';
 
 /** Returns whether every acceptor is a quorum of the family by itself. */
 export function isEveryAcceptorAQuorum(
@@ -79,11 +81,19 @@ export interface PaxosCoverage {
   readonly network: string;
   readonly crashes: string;
   readonly nacks: string;
+  readonly notChecked: readonly string[];
 }
 
 /** Returns the lines in the order in which a report lists them. */
-export function listPaxosCoverage({ bounds, quorums, network, crashes, nacks }: PaxosCoverage): string[] {
-  return [bounds, quorums, network, crashes, nacks];
+export function listPaxosCoverage({
+  bounds,
+  quorums,
+  network,
+  crashes,
+  nacks,
+  notChecked,
+}: PaxosCoverage): string[] {
+  return [bounds, quorums, network, crashes, nacks, ...notChecked];
 }
 
 /** Describes each aspect of a configuration for the `covers` lines of a report. By default, all actors may crash. */
@@ -109,5 +119,6 @@ export function describePaxosCoverage(
     network: NETWORK_COVERAGE,
     crashes: describeCrashCoverage(crashes, crashing),
     nacks: describeNackCoverage(nacks),
+    notChecked: listNotChecked(listUnreachedOfPaxos(configuration)),
   };
 }

@@ -28,7 +28,7 @@ export const RaftConfiguration = z
       .describe('elections that each server may start: one limit for all (1), or one for each (2,1,0)'),
     entries: countSchema('entry', 0, 9)
       .default(1)
-      .describe('maximum length of a log: leaders accept commands until it is reached'),
+      .describe('maximum length of a log; with the timely election, a leader appends only one entry'),
     election: z
       .enum(['asynchronous', 'timely'], { error: 'expected asynchronous or timely' })
       .default('asynchronous')
