@@ -24,7 +24,7 @@ const HARM_BY_REQUIREMENT: Readonly<Record<string, string>> = {
   'above-refusal': 'an election can take many more ballots',
   'refusal-justified': 'a leader can be deposed without a rival',
   'quorum-elects': STALL,
-  'reports-proposed': STALL,
+  'reports-proposed': 'a new leader needs more round trips before it takes commands',
   'decisions-known': STALL,
   'decisions-announced': STALL,
   recovers: STALL,

@@ -138,7 +138,10 @@ export type LeaderRule = Rule<LeaderContext, LeaderState, LeaderEvent, LogMessag
 export type Vote = ReplicaState['votes'][number];
 
 export interface ReplicaContext extends PlainReplicaContext, Pick<Membership, 'changesAfter'> {
-  /** Whether any replica of the cluster truncates its log. By default, this is true once this replica has done so. */
+  /**
+   * Whether any replica of the cluster truncates its log, or the acceptors change. By default, this is true once
+   * this replica has truncated its log.
+   */
   readonly snapshots?: boolean;
   /** The acceptors that this replica tells when it truncates its log, so that they can do the same. */
   readonly acceptors: readonly ActorId[];

@@ -177,7 +177,8 @@ const IDLE = { phase: 'idle' as const, next: 1, promisedBy: [], reported: [] };
 
 /**
  * Section 2.2: "It is probably a good idea to abandon a proposal if some proposer has begun trying to issue a
- * higher-numbered one." A nack shows that an acceptor has promised a higher ballot, so the leader steps down.
+ * higher-numbered one." A nack for the current ballot shows that an acceptor has promised a higher one, so the
+ * leader steps down, and notes that round. It ignores other nacks.
  */
 const preempted: LeaderRule = (_context, state, event) => {
   if (event.type !== 'receive' || event.message.type !== 'nack' || state.phase === 'idle') return undefined;
