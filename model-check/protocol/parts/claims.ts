@@ -42,11 +42,11 @@ export const SOURCE = Symbol('claim source');
 type WithSource<T> = T & { readonly [SOURCE]?: ClaimSource };
 
 /** A property of a design, for any types of states and messages. */
-export type AnyProperty = WithSource<Property<Any, Any, Any>>;
+export type ProtocolProperty = WithSource<Property<Any, Any, Any>>;
 /** A coverage goal of a design, for any types of states and messages. */
-export type AnyGoal = WithSource<CoverageGoal<Any, Any, Any>>;
+export type ProtocolGoal = WithSource<CoverageGoal<Any, Any, Any>>;
 /** A state constraint of a design, for any types of states and messages. */
-export type AnyConstraint = WithSource<StateConstraint<Any, Any>>;
+export type ProtocolConstraint = WithSource<StateConstraint<Any, Any>>;
 
 /** Stands for a view whose value is undefined, which JSON cannot have in a list. */
 const UNDEFINED_VIEW = { '#undefined': true };
@@ -147,7 +147,7 @@ export function always<const Actors extends readonly View[]>(
   name: string,
   actors: Actors,
   holds: StateTest<Actors>,
-): AnyProperty {
+): ProtocolProperty {
   const reader = createReader('always', name, actors, holds);
   const check = (values: unknown) => {
     const result = reader.read(...toArguments(values));
@@ -174,7 +174,7 @@ export function everyStep<const Actors extends readonly View[]>(
   name: string,
   actors: Actors,
   holds: (before: StatesOf<Actors>, after: StatesOf<Actors>) => boolean | string,
-): AnyProperty {
+): ProtocolProperty {
   expectName('everyStep', name);
   expectViews(`everyStep "${name}"`, actors);
   expectFunction(`everyStep "${name}"`, holds, ['the states before', 'the states after']);
@@ -216,7 +216,7 @@ export function deadlockFree<const Actors extends readonly View[]>(
   name: string,
   actors?: Actors,
   isFinal?: StateTest<Actors>,
-): AnyProperty {
+): ProtocolProperty {
   expectName('deadlockFree', name);
   if (actors === undefined && isFinal === undefined)
     return { ...createRequirement(name, { readers: [] }), finalStates: { facts: [], holds: () => false } };
@@ -233,7 +233,7 @@ export function possible<const Actors extends readonly View[]>(
   steps: readonly string[],
   actors?: Actors,
   holds?: StateTest<Actors>,
-): AnyProperty {
+): ProtocolProperty {
   expectName('possible', name);
   const areSteps = isNameList(steps) && steps.length > 0 && !steps.includes('');
   expectThat(
@@ -259,7 +259,7 @@ export function sometimes<const Actors extends readonly View[]>(
   name: string,
   actors: Actors,
   holds: StateTest<Actors>,
-): AnyGoal {
+): ProtocolGoal {
   const reader = createReader('sometimes', name, actors, holds);
   return { name, statement: name, state: toPredicate(reader), [SOURCE]: { readers: [reader] } };
 }
@@ -269,7 +269,7 @@ export function constraint<const Actors extends readonly View[]>(
   name: string,
   actors: Actors,
   holds: StateTest<Actors>,
-): AnyConstraint {
+): ProtocolConstraint {
   const reader = createReader('constraint', name, actors, holds);
   return { name, ...toPredicate(reader), [SOURCE]: { readers: [reader] } };
 }

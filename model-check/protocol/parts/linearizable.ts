@@ -13,7 +13,7 @@ import { actionEventOf } from '../../report/describe-step.ts';
 import { statesOfWay } from '../../system/action-way.ts';
 import { sortDistinct } from '../../system/select-sent.ts';
 import type { Action, Observer } from '../../system/system.ts';
-import { type AnyProperty, createRequirement } from './claims.ts';
+import { createRequirement, type ProtocolProperty } from './claims.ts';
 import { copyJson } from './drafts.ts';
 import {
   expectFields,
@@ -72,7 +72,7 @@ export function linearizable<State, Input>(
   name: string,
   clients: readonly View<readonly Operation<Input>[]>[],
   model: SequentialModel<State, Input>,
-): AnyProperty {
+): ProtocolProperty {
   expectName('linearizable', name);
   const place = `linearizable "${name}"`;
   expectViews(place, clients);

@@ -6,7 +6,13 @@ import { getOwn } from '../../json/get-own.ts';
 import { actionEventOf, isFault } from '../../report/describe-step.ts';
 import type { Delivery, FairnessCondition, Liveness, LocalStep } from '../../system/system.ts';
 import { SystemError } from '../../system/system-error.ts';
-import { type AnyProperty, createReader, createRequirement, type Reader, toPredicate } from './claims.ts';
+import {
+  createReader,
+  createRequirement,
+  type ProtocolProperty,
+  type Reader,
+  toPredicate,
+} from './claims.ts';
 import { type HandlerEvent, handlerNameOf } from './events.ts';
 import { expectFields, expectThat, isNameList, isRecord } from './misuse.ts';
 import type { Any, AnyMessage, FairnessOptions, StateTest, View } from './types.ts';
@@ -40,7 +46,7 @@ function createLivenessProperty(
   readers: readonly [goal: Reader, whenever?: Reader],
   fairness: FairnessOptions | readonly string[] | undefined,
   recurrence?: Liveness<Any, Any, Any>['recurrence'],
-): AnyProperty {
+): ProtocolProperty {
   const [goal, whenever] = readers;
   return {
     ...createRequirement(name, { readers: readers as readonly Reader[], fairness }),
@@ -63,7 +69,7 @@ export function eventually<const Actors extends readonly View[]>(
   actors: Actors,
   holds: StateTest<Actors>,
   fairness?: FairnessOptions | readonly string[],
-): AnyProperty {
+): ProtocolProperty {
   const goal = createReader('eventually', name, actors, holds);
   if (fairness !== undefined) validateFairness(`eventually "${name}"`, toOptions(fairness));
   return createLivenessProperty(name, [goal], fairness);
@@ -76,7 +82,7 @@ export function leadsTo<const Actors extends readonly View[]>(
   condition: StateTest<Actors>,
   goal: StateTest<Actors>,
   fairness?: FairnessOptions,
-): AnyProperty {
+): ProtocolProperty {
   // Elsewhere a string counts as false. A condition that is false by accident would hide violations.
   const readCondition = (...states: Any) => {
     const result = read(...states);
@@ -97,7 +103,7 @@ export function alwaysEventually<const Actors extends readonly View[]>(
   actors: Actors,
   holds: StateTest<Actors>,
   fairness?: FairnessOptions,
-): AnyProperty {
+): ProtocolProperty {
   const goal = createReader('alwaysEventually', name, actors, holds);
   if (fairness !== undefined) validateFairness(`alwaysEventually "${name}"`, fairness);
   return createLivenessProperty(name, [goal], fairness, 'always-eventually');
@@ -109,7 +115,7 @@ export function eventuallyAlways<const Actors extends readonly View[]>(
   actors: Actors,
   holds: StateTest<Actors>,
   fairness?: FairnessOptions,
-): AnyProperty {
+): ProtocolProperty {
   const goal = createReader('eventuallyAlways', name, actors, holds);
   if (fairness !== undefined) validateFairness(`eventuallyAlways "${name}"`, fairness);
   return createLivenessProperty(name, [goal], fairness, 'eventually-always');

@@ -1,7 +1,7 @@
 import type { Action, Link } from '../../system/system.ts';
 import type { WarningName } from '../../system/warning.ts';
 import type { ProtocolAction } from './action.ts';
-import type { AnyConstraint, AnyGoal, AnyProperty } from './claims.ts';
+import type { ProtocolConstraint, ProtocolGoal, ProtocolProperty } from './claims.ts';
 import type { Restarts } from './crashes.ts';
 import type { Any, AnyActor } from './types.ts';
 
@@ -17,10 +17,10 @@ export interface ProtocolParts {
   /** The actors that `protocol` has created since it assembled the previous system. */
   readonly createdActors: readonly AnyActor[];
   readonly actions: readonly (Action<Any> & Partial<ProtocolAction>)[];
-  readonly properties: readonly AnyProperty[];
-  readonly constraints: readonly AnyConstraint[];
+  readonly properties: readonly ProtocolProperty[];
+  readonly constraints: readonly ProtocolConstraint[];
   /** The properties, coverage goals and constraints. */
-  readonly claims: readonly (AnyProperty | AnyGoal | AnyConstraint)[];
+  readonly claims: readonly (ProtocolProperty | ProtocolGoal | ProtocolConstraint)[];
   readonly links: readonly Link[];
   /** Undefined if the system does not mention crashes. */
   readonly crashes: number | undefined;

@@ -5,7 +5,7 @@
 import { getOwn } from '../../json/get-own.ts';
 import { resolveDelivery } from '../../system/links.ts';
 import type { Explored, Link } from '../../system/system.ts';
-import type { AnyProperty } from './claims.ts';
+import type { ProtocolProperty } from './claims.ts';
 import type { Restarts } from './crashes.ts';
 import { MAX_PERMUTED_MESSAGES } from './gather.ts';
 import type { ProtocolParts } from './parts.ts';
@@ -102,7 +102,7 @@ function describeScope(
 }
 
 /** Describes the routes of one network. The first line claims only what is true of all properties and messages. */
-function describeRoutes(routes: readonly Route[], properties: readonly AnyProperty[]): string[] {
+function describeRoutes(routes: readonly Route[], properties: readonly ProtocolProperty[]): string[] {
   const { link } = routes[0]!;
   const mayLose = !link || link.lossy === true;
   const assumingDelivery = properties.filter(
@@ -128,7 +128,7 @@ function describeRoutes(routes: readonly Route[], properties: readonly AnyProper
 
 /** Returns whether the verdict on a property covers the runs in which a message never arrives. */
 function coversLoss(
-  { eventually, finalStates, alwaysReachable }: AnyProperty,
+  { eventually, finalStates, alwaysReachable }: ProtocolProperty,
   { link, message }: Route,
 ): boolean {
   if (eventually) return resolveDelivery(link, eventually.delivery?.(message)) === 'lossy';
@@ -174,5 +174,5 @@ function describeGatherOrders(actors: ProtocolParts['actors'], messages: readonl
 }
 
 const listDistinct = (texts: readonly string[]) => [...new Set(texts)].sort().join(', ');
-const listNames = (properties: readonly AnyProperty[]) =>
+const listNames = (properties: readonly ProtocolProperty[]) =>
   properties.map(({ name }) => `"${name}"`).join(', ');
