@@ -41,6 +41,8 @@ export interface Cause {
   readonly did: string;
   /** Follows the word "should". */
   readonly should: string;
+  /** Whether the step is a timeout at which the actor has sent no prepare request, or has repeated its last one. */
+  readonly mayBeWaiting?: boolean;
 }
 
 /** Single-decree Paxos is treated as a log with one slot. */
