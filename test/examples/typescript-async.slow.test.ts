@@ -7,7 +7,7 @@ import { type Ended, root, start, synodOnPath, temporaryFolder } from '../cli/ru
 
 type Edit = readonly [file: string, from: string, to: string];
 
-/** A checkout lacks tsx, so the programs are bundled here. .ci/try-package runs the unchanged example. */
+/** A checkout lacks tsx, so the programs are bundled here. .ci/try-guide runs the unchanged example. */
 const WITHOUT_TSX: readonly Edit[] = [
   ['test/paxos.test.ts', '--import tsx ', ''],
   ['test/paxos.test.ts', '}.ts"', '}.js"'],
@@ -33,10 +33,55 @@ async function runExample(edits: readonly Edit[], testName: string): Promise<End
 test('the example passes', async () => {
   const { status, stdout, stderr } = await runExample([], '.');
   expect(status, stderr).toBe(0);
-  expect(stdout).toMatch(/Tests +9 passed/);
+  expect(stdout).toMatch(/Tests +10 passed/);
+});
+
+/** Replaces the way in which the proposer calls the acceptors. `body` pushes their replies to `all`. */
+const callWith = (body: string): Edit => [
+  'proposer.ts',
+  'private callMajority(',
+  `private async callMajority(request) {
+    const all = [];
+    ${body}
+    for (const reply of all) if (reply?.type === 'nack') this.round = Math.max(this.round, reply.promised.round);
+    const grants = all.filter((reply) => reply && reply.type !== 'nack');
+    return grants.length > this.peers.length / 2 ? grants : undefined;
+  }
+  private unused(`,
+];
+
+const inTurn = (peers: string) =>
+  callWith(`for (const call of ${peers}) all.push(await call(request).catch(() => undefined));`);
+
+test('a proposer that awaits one acceptor after another passes', async () => {
+  const { status, stdout, stderr } = await runExample([inTurn('this.peers')], 'propose');
+  expect(status, stderr).toBe(0);
+  expect(stdout).toMatch(/Tests +7 passed/);
 });
 
 test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
+  [
+    'prepare requests to a minority',
+    [inTurn("request.type === 'prepare' ? this.peers.slice(0, 1) : this.peers")],
+    'whichever acceptor is down',
+    /Error: A request reaches only a minority/,
+  ],
+  [
+    'accept requests that leave out one acceptor',
+    [inTurn("request.type === 'accept' ? this.peers.slice(0, 2) : this.peers")],
+    'whichever acceptor is down',
+    /Error: A request reaches only a minority/,
+  ],
+  [
+    'a timeout that counts as a promise',
+    [
+      callWith(
+        'all.push(...(await Promise.all(this.peers.map((call) => call(request).catch(() => ({}))))));',
+      ),
+    ],
+    'passes the proposer',
+    /violated: (agreement|proposes-safely)/,
+  ],
   [
     'a vote that is not written',
     [
@@ -59,7 +104,7 @@ test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
     'a write that the proposer does not await',
     [['proposer.ts', 'await this.storage.write', 'this.storage.write']],
     'passes the proposer',
-    /Error: "prepare" was sent before a write had finished/,
+    /Error: "prepare" was sent before a write had finished.* A timer/,
   ],
   [
     'overlapping handlers',

@@ -68,7 +68,7 @@ async function suggestCommands(path: string): Promise<string[]> {
       return [...moduleSetup, checkCommand];
     return [
       ...moduleSetup,
-      `npm install --save-dev tsx    # Node ${process.versions.node} needs it for TypeScript`,
+      `npm install --save-dev tsx@4    # Node ${process.versions.node} needs it for TypeScript`,
       `NODE_OPTIONS=--import=tsx ${checkCommand}`,
     ];
   }
