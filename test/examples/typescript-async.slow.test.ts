@@ -51,7 +51,10 @@ const callWith = (body: string): Edit => [
 ];
 
 const inTurn = (peers: string) =>
-  callWith(`for (const call of ${peers}) all.push(await call(request).catch(() => undefined));`);
+  callWith(`for (const call of ${peers}) {
+    all.push(await call(request).catch(() => undefined));
+    if (all.filter(Boolean).length > this.peers.length / 2) break;
+  }`);
 
 test('a proposer that awaits one acceptor after another passes', async () => {
   const { status, stdout, stderr } = await runExample([inTurn('this.peers')], 'propose');
@@ -63,14 +66,14 @@ test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
   [
     'prepare requests to a minority',
     [inTurn("request.type === 'prepare' ? this.peers.slice(0, 1) : this.peers")],
-    'whichever acceptor is down',
-    /Error: A request reaches only a minority/,
+    'a minority is down',
+    /Error: A request reaches no majority/,
   ],
   [
-    'accept requests that leave out one acceptor',
-    [inTurn("request.type === 'accept' ? this.peers.slice(0, 2) : this.peers")],
-    'whichever acceptor is down',
-    /Error: A request reaches only a minority/,
+    'accept requests to at most three acceptors',
+    [inTurn("request.type === 'accept' ? this.peers.slice(0, 3) : this.peers")],
+    'a minority is down',
+    /Error: A request reaches no majority/,
   ],
   [
     'a timeout that counts as a promise',
