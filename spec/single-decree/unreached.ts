@@ -19,11 +19,13 @@ export function listUnreachedOfPaxos(configuration: PaxosConfiguration): Unreach
     const needs = `--proposers ${values}${Array.isArray(configuration.ballots) ? ' --ballots 1' : ''}`;
     unreached.push({ part: `more than ${plural(proposers, 'value')}`, needs });
   }
-  if (nacks && ballots.length < 2) unreached.push({ part: 'nacks', needs: '--ballots 2' });
+  // A distinguished proposer starts another ballot only after a crash or a nack.
+  const canRetry = !distinguishedProposer || crashes > 0 || (nacks && proposers > 1);
+  if (nacks && (ballots.length < 2 || !canRetry))
+    unreached.push({ part: 'nacks', needs: canRetry ? '--ballots 2' : '--ballots 2 --crashes 1' });
   if (learning === 'distinguished' && voteRecipients.length === learners)
     unreached.push({ part: 'learning from a distinguished learner', needs: `--learners ${learners + 1}` });
-  const canLoseBallot = crashes > 0 || (nacks && proposers > 1);
-  if (distinguishedProposer && bounds['p1']! > 1 && !canLoseBallot)
+  if (bounds['p1']! > 1 && !canRetry)
     unreached.push({ part: 'a second ballot of p1', needs: proposers > 1 ? '--nacks' : '--crashes 1' });
   return unreached;
 }

@@ -5,6 +5,7 @@ import { check, type Report } from '../../model-check/index.ts';
 import * as spec from '../../spec/index.ts';
 import { findLastUsableSlot } from '../../spec/multi-paxos/model/unreached.ts';
 import { budget } from '../budget.ts';
+import { synod, temporaryFile } from '../cli/run.ts';
 import type { Any, AnySystem } from '../model-check/untyped.ts';
 import { SMALL_BOUNDS } from './any-bounds.ts';
 
@@ -34,7 +35,7 @@ function expectTrueOfPaxos(bounds: Any, report: Report, sent: Any[]) {
   expect(leavesOut(report, 'more than')).toBe(values.size < (bounds.values ?? 0));
   const hasRetried = ofType(sent, 'prepare').some(({ from, ballot }) => from === 'p1' && ballot.round > 1);
   expect(leavesOut(report, 'second ballot')).toBe(bounds.ballots[0] > 1 && !hasRetried);
-  if (leavesOut(report, ': nacks')) expect(ofType(sent, 'nack')).toEqual([]);
+  if (bounds.nacks) expect(leavesOut(report, ': nacks')).toBe(ofType(sent, 'nack').length === 0);
   if (bounds.learning) expect(leavesOut(report, 'learning from')).toBe(ofType(sent, 'decision').length === 0);
 }
 
@@ -60,10 +61,15 @@ function expectTrueOfRaft(bounds: Any, report: Report, sent: Any[]) {
     );
 }
 
+function parseValue(text: string | undefined) {
+  if (text === undefined) return true;
+  return text.includes(',') ? text.split(',').map(Number) : Number(text) || text;
+}
+
 /** Returns the bounds that a text such as "needs --slots 2 --nacks" names. */
 function parseAdvice(text: string) {
-  const options = [...text.matchAll(/--(\w+)(?: (\w+))?/g)];
-  return Object.fromEntries(options.map(([, name, value]) => [name, value ? Number(value) || value : true]));
+  const options = [...text.matchAll(/--(\w+)(?: ([\w,]+))?/g)];
+  return Object.fromEntries(options.map(([, name, value]) => [name, parseValue(value)]));
 }
 
 const findInReach = ({ properties }: AnySystem) =>
@@ -110,6 +116,14 @@ test('the comparison notices a report that hides an unused slot', async () => {
   expect(() => expectTrueOfLog(bounds, report, sent)).toThrow('an unused slot is named');
 });
 
+test('snapshots do not move the window of a leader that is never deposed', async () => {
+  const bounds = { acceptors: 1, leaders: 1, replicas: 1, ballots: 2, window: 1, snapshots: true };
+  const [report, sent] = await search(spec.multiPaxos({ ...bounds, election: 'timely' }));
+  expect(new Set(ofType(sent, 'accept').map(({ slot }) => slot))).toEqual(new Set([1]));
+  expect(leavesOut(report, 'the slots after slot 1')).toBe(true);
+  expect(report.reached.find(({ name }) => name === 'preempted')?.notApplicable).toBeDefined();
+});
+
 describe('decision-in-reach', () => {
   const timely = (bounds: object): AnySystem =>
     spec.multiPaxos({ acceptors: 1, election: 'timely', ...bounds });
@@ -117,6 +131,7 @@ describe('decision-in-reach', () => {
   test.each([
     { slots: 1, ballots: [2, 1], crashes: 1 },
     { slots: 1, leaders: 3, crashes: 1 },
+    { slots: 1, commands: 1, ballots: 2, crashes: 1, nacks: true },
     { window: 1 },
     { leaders: 1, replicas: 1, clients: 'r' },
     { leaders: 1, replicas: 1, window: 1, ballots: 2, reconfigure: 'a2' },
@@ -138,6 +153,17 @@ describe('decision-in-reach', () => {
     expect(properties.map(({ verdict, notApplicable }) => [verdict, notApplicable])).toEqual([
       ['holds', undefined],
     ]);
+  });
+
+  test('is explained in the replay of a run that an earlier release has blamed', async () => {
+    const configuration = { acceptors: 1, election: 'timely', leaders: 1, window: 1 };
+    const system = timely(configuration);
+    const report = await check({
+      ...system,
+      properties: [{ ...findInReach(system), notApplicable: undefined }],
+    });
+    const { stdout } = await synod('replay', temporaryFile('run.json', { ...report, configuration }));
+    expect(stdout).toContain('but correct roles violate it too within these bounds (needs --replicas 1');
   });
 
   test('is checked without nacks if only the last leader has a further ballot', async () => {

@@ -13,6 +13,7 @@ import { catchUpGoals, electionGoals } from './election-properties.ts';
 import type { LogCoverageGoal, LogFacts, LogStep } from './facts.ts';
 import { READ } from './journal.ts';
 import { reconfigurationGoals } from './reconfiguration-properties.ts';
+import { isNeverDeposed } from './unreached.ts';
 
 /** Returns all coverage goals of Multi-Paxos. */
 export function logCoverageGoalsOf(topology: LogTopology, facts: LogFacts): LogCoverageGoal[] {
@@ -103,7 +104,9 @@ function leaderGoals(topology: LogTopology, facts: LogFacts): LogCoverageGoal[] 
       name: 'preempted',
       statement:
         'an acceptor that has promised a higher ballot rejects a proposal in a slot where it has never voted',
-      notApplicable: notApplicableUnless(ballotCount >= 2, 'at least 2 ballots in total'),
+      notApplicable:
+        notApplicableUnless(ballotCount >= 2, 'at least 2 ballots in total') ??
+        notApplicableUnless(!isNeverDeposed(topology), 'a second leader or a crash'),
       step: rejectsInEmptySlot,
     },
     {

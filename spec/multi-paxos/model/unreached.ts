@@ -18,8 +18,13 @@ export function findLastUsableSlot(topology: LogTopology): number {
   if (mustProposeChangeFirst && !canStartBallotAfterChange(topology)) return Math.min(slots.length, window);
   if (!isWindowStuck(topology)) return slots.length;
   // A promise that reports a truncation also moves the window, but only once in each ballot.
-  return Math.min(slots.length, snapshots ? window * ballots.length : window);
+  const windowCount = snapshots && !isNeverDeposed(topology) ? ballots.length : 1;
+  return Math.min(slots.length, window * windowCount);
 }
+
+/** Whether the only leader keeps the ballot in which it is elected, unless the acceptors change. */
+export const isNeverDeposed = ({ leaders, election, crashes }: LogTopology): boolean =>
+  leaders.length === 1 && election === 'timely' && crashes === 0;
 
 const isWindowStuck = ({ slots, window, decisionRecipients }: LogTopology): boolean =>
   slots.length > window && decisionRecipients.length === 0;
@@ -90,6 +95,7 @@ export function findObstacleToDecisions(topology: LogTopology): string | undefin
     ...(commands.length === 0 ? [WRITING_CLIENT] : []),
     ...(isWindowStuck(topology) ? [suggestDecisions(topology)] : []),
     ...(mayWaitInSilence(topology) ? ['--nacks'] : []),
+    ...suggestUnequalBallots(topology),
   ];
   return options.length > 0 ? `needs ${options.join(' ')}` : undefined;
 }
@@ -101,4 +107,18 @@ export function findObstacleToDecisions(topology: LogTopology): string | undefin
 function mayWaitInSilence({ nacks, crashes, leaders, bounds }: LogTopology): boolean {
   if (nacks !== false || crashes === 0) return false;
   return leaders.length > 2 || (leaders.length === 2 && bounds[leaders[0]!]! > 1);
+}
+
+/**
+ * A nack makes a leader skip its rival's round. If that is the last round of both, and the rival has crashed, the leader
+ * loses a ballot on which `decision-in-reach` has counted.
+ */
+function suggestUnequalBallots({ crashes, leaders, bounds }: LogTopology): string[] {
+  const limits = leaders.map((id) => bounds[id]!);
+  const highest = Math.max(...limits);
+  const first = limits.indexOf(highest);
+  if (crashes === 0 || highest === 1 || first === limits.lastIndexOf(highest)) return [];
+  return [
+    `--ballots ${limits.map((limit, index) => (index === first ? limit : Math.min(limit, highest - 1)))}`,
+  ];
 }

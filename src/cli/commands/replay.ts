@@ -113,7 +113,11 @@ export async function runReplay(file: string, options: Record<string, unknown>):
       );
     }
     const { property, length, facts } = replayed;
-    const summary = `replayed ${formatCount(length, 'step')} on the current ${subject}: ${property} is violated`;
+    const declared = system.properties.find(({ name }) => name === property);
+    const remark = declared?.alwaysReachable?.isSkipped
+      ? `, but correct roles violate it too within these bounds (${declared.notApplicable})`
+      : '';
+    const summary = `replayed ${formatCount(length, 'step')} on the current ${subject}: ${property} is violated${remark}`;
     if (run.json) printJson({ replayed: length, violated: property, facts });
     else print(formatCounterexampleLines(replayed, system, /* lengthRemark */ ''), '', summary);
     return 1;
