@@ -101,11 +101,9 @@ describe('the report of a benchmark run', () => {
   test('divides the median time of the bare loop by that of the walks', () => {
     const seconds = { synodSeconds: [12, 5, 6], bareSeconds: [2, 3, 1] };
     const walks = [{ run: 'one', name: 'a', file: 'a.py', walks: 9, calls: 2_000, ...seconds }];
-    const summary = filled('<!-- summary -->\n<!-- end -->', { ...run, walks });
     expect(line('`a.py`', document({ ...run, walks }))).toEqual([
       '| `a.py` | 9 | 2,000 | 6.0 | 2.0 | 0.33 |',
     ]);
-    expect(summary).toMatch(/a bare loop of the same calls \| +0.33 \|/);
   });
 
   test('names the machine and the skipped programs, and warns of other work', () => {
@@ -241,14 +239,13 @@ describe('the time to a verdict', () => {
     expect(selectSafetyRequirements(questionNamed('paxos-agreement'))).toEqual(['agreement']);
   });
 
-  test('of Fast Paxos with symmetry is compared with TLC, and with the search without symmetry', () => {
+  test('of Fast Paxos with symmetry is compared with TLC', () => {
     const fastPaxos: Timing[] = [
       { ...timing('fast-paxos', false, 90, [4]), part: 'gather' },
       { ...timing('fast-paxos-symmetry', false, 9, [3]), part: 'gather', tlcCosts: row('synod', [30]).costs },
     ];
     const summary = filled('<!-- summary -->\n<!-- end -->', { ...run, timings: fastPaxos });
     expect(squeeze(summary)).toContain('against TLC, on Fast Paxos with symmetry | 10 |');
-    expect(squeeze(summary)).toContain('without reductions, on Fast Paxos | 1.3 |');
   });
 
   test('can be reported without the other parts', () => {
@@ -296,7 +293,7 @@ describe('the time to a verdict', () => {
       planSearches(questionNamed(name), 3).map(
         ({ reduce, times }) => `${reduce ? 'reduced' : 'full'} ${times}`,
       );
-    expect(['raft-crash', 'raft-entries', 'paxos-proposers', 'readers-writers'].map(plan)).toEqual([
+    expect(['raft-entries', 'paxos-ballots', 'paxos-proposers', 'readers-writers'].map(plan)).toEqual([
       ['full 3', 'reduced 3'],
       ['full 1', 'reduced 3'],
       ['reduced 1'],

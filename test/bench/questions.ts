@@ -11,7 +11,7 @@ import { createDesignModel, measureTlc, readFastPaxosModel, readPaxosModel, type
 
 const MODULES = new URL('../../examples/protocols/public/', import.meta.url);
 /** A full search of more states takes minutes, and is not repeated. */
-const MAX_REPEATED_STATES = 10_000_000;
+const MAX_REPEATED_STATES = 20_000_000;
 
 interface Common {
   /** The name that `--only` selects. */

@@ -159,12 +159,11 @@ function formatReductions({ timings = [] }: Run): string {
 }
 
 /** States the time for Paxos, and then the range of each speed-up that the run has measured. */
-function formatSummary({ rows, timings = [], walks = [] }: Run): string {
+function formatSummary({ rows, timings = [] }: Run): string {
   const overSpin = (isWanted: (row: Row) => boolean) => compareWithSpin(rows.filter(isWanted)).map(speedUp);
   const overTlc = (wanted: Timing['part']) =>
     compareWithTlc(timings.filter(({ part }) => part === wanted)).map(speedUp);
   const ifMeasured = (synod?: Timing, other?: Timing) => (synod && other ? [speedUp({ synod, other })] : []);
-  const findTiming = (wanted: string) => timings.find(({ name }) => name === wanted);
   const speedUps: Record<string, number[]> = {
     'Synod against Spin, on Paxos and Multi-Paxos': overSpin(({ space }) => space !== 'raft'),
     'Synod against Spin, on Raft': overSpin(({ space }) => space === 'raft'),
@@ -174,12 +173,6 @@ function formatSummary({ rows, timings = [], walks = [] }: Run): string {
     '`--reduce` against a search without reductions': listReducedSearches(timings).flatMap(
       ({ reduced, full }) => ifMeasured(reduced, full),
     ),
-    'Symmetry alone against a search without reductions, on Fast Paxos': ifMeasured(
-      findTiming('fast-paxos-symmetry'),
-      findTiming('fast-paxos'),
-    ),
-    'Random walks of an external server against a bare loop of the same calls':
-      walks.map(speedUpOverBareLoop),
   };
   const lines = Object.entries(speedUps)
     .filter(([, ratios]) => ratios.length > 0)
