@@ -33,7 +33,7 @@ async function runExample(edits: readonly Edit[], testName: string): Promise<End
 test('the example passes', async () => {
   const { status, stdout, stderr } = await runExample([], '.');
   expect(status, stderr).toBe(0);
-  expect(stdout).toMatch(/Tests +10 passed/);
+  expect(stdout).toMatch(/Tests +9 passed/);
 });
 
 /** Replaces the way in which the proposer calls the acceptors. `body` pushes their replies to `all`. */
@@ -50,30 +50,29 @@ const callWith = (body: string): Edit => [
   private unused(`,
 ];
 
-const inTurn = (peers: string) =>
-  callWith(`for (const call of ${peers}) {
-    all.push(await call(request).catch(() => undefined));
-    if (all.filter(Boolean).length > this.peers.length / 2) break;
-  }`);
-
-test('a proposer that awaits one acceptor after another passes', async () => {
-  const { status, stdout, stderr } = await runExample([inTurn('this.peers')], 'propose');
-  expect(status, stderr).toBe(0);
-  expect(stdout).toMatch(/Tests +7 passed/);
+test('a proposer that awaits one acceptor after another is told of the limit', async () => {
+  const inTurn = callWith(
+    'for (const call of this.peers) all.push(await call(request).catch(() => undefined));',
+  );
+  const { status, stderr } = await runExample([inTurn], 'passes the proposer');
+  expect([status, stderr]).toEqual([
+    1,
+    expect.stringContaining('only a proposer that calls them in parallel'),
+  ]);
 });
 
 test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
   [
-    'prepare requests to a minority',
-    [inTurn("request.type === 'prepare' ? this.peers.slice(0, 1) : this.peers")],
-    'a minority is down',
-    /Error: A request reaches no majority/,
-  ],
-  [
-    'accept requests to at most three acceptors',
-    [inTurn("request.type === 'accept' ? this.peers.slice(0, 3) : this.peers")],
-    'a minority is down',
-    /Error: A request reaches no majority/,
+    'accept requests to only one acceptor',
+    [
+      [
+        'proposer.ts',
+        'call of this.peers)',
+        "call of this.peers.slice(0, request.type === 'accept' ? 1 : undefined))",
+      ],
+    ],
+    'passes the proposer',
+    /sends its accept request only to a1/,
   ],
   [
     'a timeout that counts as a promise',
