@@ -51,12 +51,13 @@ export async function runBenchmark(
   times: number,
   say: (line: string) => void,
 ): Promise<Run> {
+  // The probe of the compiler would count as other work on the machine.
+  const before = load();
   const noCompiler = await missingForCpp();
   if (noCompiler) throw new InputError(noCompiler);
   const folder = mkdtempSync(join(tmpdir(), 'synod-bench-'));
   try {
     const id = randomUUID();
-    const before = load();
     const noSpin = await findMissingSpinTool();
     const lacksTlcModel = questions.some((question) => 'tlc' in question && !question.tlc);
     const skipped = [
