@@ -33,6 +33,7 @@ const LINKED_OUTPUTS = new Map([
   ],
   ['commands.ts', 'c1:1:+5 +5\ncount 5\n'],
   ['election-timeout.ts', 'wait between 600 and 1200 ms\n'],
+  ['grid.ts', 'holds\n'],
   ['node.ts', '5\n'],
   ['restart.ts', '0\nnull\n'],
   ['servers.ts', ''],

@@ -21,6 +21,8 @@ function boostDocument(id: string, term: string, section?: Record<string, unknow
   const isInTitle = String(section?.['title']).toLowerCase().split(/\W+/).includes(term);
   if (/^invariants?$/.test(term) && id.endsWith('#the-three-invariants')) return 4;
   const isExport = id.includes('/api/synod');
+  // This page is a reference for porters, and its many sections would crowd out the lessons.
+  if (id.includes('/reading/full-log')) return 1;
   if (/^(split|brain|partition|quorum|leader|epoch|term|flp|multi)s?$/.test(term)) {
     if (id.includes('/reading/')) return isInTitle ? 400 : 40;
     if (id.includes('/gallery.html')) return 20;
