@@ -147,7 +147,7 @@ export const fixed = [
     build: () => extended(build() as never, additions),
     symmetric: false,
   })),
-  ...fc.sample(smallSymmetricExtended, { seed: 2026, numRuns: 20 }),
+  ...fc.sample(smallSymmetricExtended, { seed: 2026, numRuns: 25 }),
 ] as unknown as { build: () => System; symmetric: boolean }[];
 
 /** A search of a system that has expanded half of its states; none if it has few. */

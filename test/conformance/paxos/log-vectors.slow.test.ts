@@ -139,6 +139,6 @@ test('the mutants without reconfiguration fail, unless they differ only in timin
     const roles = mutant.roles(logRoles, logTopologyOf(MultiPaxosConfiguration.parse(mutant.smallest)));
     return !names.some((name) => roles[name] !== logRoles[name] && failsAs(name, roles));
   });
-  expect(harmful).toHaveLength(54);
+  expect(harmful).toHaveLength(55);
   expect(passing.map(({ name }) => name)).toEqual(['repetition-refused', 'waits-ever-longer']);
 });

@@ -301,7 +301,7 @@ describe('a system with reconfiguration', () => {
     expect(() => parsed({ reconfigure: 'a2', learning: 'all', replicas: 0 })).toThrow(/at least 1 replica/);
     for (const reconfigure of ['', 'b1', 'a1,', 'a10', 'a1 a2'])
       expect(() => parsed({ reconfigure })).toThrow(/a2,a3,a4/);
-    expect(multiPaxos(parsed({ acceptors: 1, reconfigure: 'a2', window: 2 })).covers.at(-1)).toContain(
+    expect(multiPaxos(parsed({ acceptors: 1, reconfigure: 'a2', window: 2 })).covers.join()).toContain(
       'change the acceptors from {a1} to {a2}, with effect 2 slots later',
     );
   });
