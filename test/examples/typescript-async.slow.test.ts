@@ -59,6 +59,7 @@ test('a proposer that awaits one acceptor after another is told of the limit', a
     1,
     expect.stringContaining('only a proposer that calls them in parallel'),
   ]);
+  expect(stderr).toMatch(/is asked to propose v1\.\s+p1 then sends its prepare request only to a1/);
 });
 
 test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
