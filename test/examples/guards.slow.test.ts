@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { root, temporaryFile } from '../cli/run.ts';
+import { root, temporaryFile, temporaryFolder } from '../cli/run.ts';
 import { readTutorial } from '../docs/tutorial.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
@@ -10,12 +10,18 @@ import { has } from '../programs.ts';
 
 const self = { id: 's1', servers: ['s1', 's2', 's3'] };
 const COMMAND = { type: 'command', command: 'x' };
+const PROPOSAL = { from: 's1', ballot: { round: 1, proposer: 's1' }, value: 'x' };
 const python = (name: string) => ['python3', '-B', `../python/${name}.py`];
 
 /** Returns the response to the last call. */
 function call([program, ...args]: string[], ...calls: object[]): Any {
   const input = calls.map((each, id) => `${JSON.stringify({ id, self, ...each })}\n`).join('');
-  const output = execFileSync(program!, args, { input, cwd: join(root, 'examples/go'), encoding: 'utf8' });
+  const output = execFileSync(program!, args, {
+    input,
+    cwd: join(root, 'examples/go'),
+    encoding: 'utf8',
+    stdio: 'pipe',
+  });
   return JSON.parse(output.trim().split('\n').at(-1)!);
 }
 
@@ -49,14 +55,33 @@ describe('Python', needsTool('python3'), () => {
   ])('a new follower of %s ignores %j', (name, event) => {
     expectIgnored(python(name), call(python(name), { type: 'init' }).state, event);
   });
+});
 
-  test('the learner does not count an accept request as a vote', () => {
-    const reset = { type: 'reset', self: { quorums: { phase2: [['s1']] }, announcesTo: ['s2'] } };
-    const message = { type: 'accept', from: 's1', ballot: { round: 1, proposer: 's1' }, value: 'x' };
-    expect(
-      call(python('learner'), reset, { type: 'step', event: { type: 'receive', message } }).send,
-    ).toEqual([]);
+describe.each([
+  ['Python', needsTool('python3'), python('learner')],
+  ['Go', needsTool('go', has('go', 'version')), ['go', 'run', '.', 'learner']],
+])('the learner in %s', (_, needs, learner) => {
+  test('does not count an accept request as a vote', needs, () => {
+    const self = { quorums: { phase2: [['s1']] }, announcesTo: ['s2'] };
+    const receive = (type: string) => {
+      const event = { type: 'receive', message: { ...PROPOSAL, type } };
+      return call(learner, { type: 'reset', self }, { type: 'step', self, event }).send;
+    };
+    expect(receive('accept')).toEqual([]);
+    expect(receive('accepted')).toMatchObject([{ type: 'decision', value: 'x' }]);
   });
+});
+
+test('the acceptor in C exits instead of accepting a truncated value', needsTool('gcc'), () => {
+  const acceptor = join(temporaryFolder(), 'acceptor');
+  execFileSync('gcc', ['-o', acceptor, join(root, 'examples/c/acceptor.c')]);
+  const accept = (value: string) => {
+    const event = { type: 'receive', message: { ...PROPOSAL, type: 'accept', value } };
+    return call([acceptor], { type: 'step', event }).send;
+  };
+  const longest = 'x'.repeat(255);
+  expect(accept(longest)).toMatchObject([{ type: 'accepted', value: longest }]);
+  expect(() => accept(`${longest}x`)).toThrow('the value is too long');
 });
 
 test.each([COMMAND, { type: 'timer', name: 'heartbeat' }])('a Multi-Paxos candidate ignores %j', (event) => {
