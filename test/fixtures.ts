@@ -14,6 +14,7 @@ export const RELEASED_COMMITS = [
   '1a1ad63',
   '7f97aaa',
   '9122589',
+  'b889eaf',
 ] as const;
 
 /** Returns the commit of a release, and those of all later releases. */
