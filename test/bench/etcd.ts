@@ -4,7 +4,7 @@ import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../store/node/machine.ts';
+import { freePorts } from '../ports.ts';
 import { type Client, VALUE } from './load.ts';
 
 /** Three nodes of etcd, with their clients' side by its JSON gateway. */

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { freePorts } from '../store/node/machine.ts';
+import { freePorts } from '../ports.ts';
 
 const LOG_SIZES = [1000, 10_000, 20_000, 50_000];
 const SERVERS = ['1', '2', '3'];

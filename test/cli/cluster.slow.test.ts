@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { fetchStatus } from '../../src/cli/survey.ts';
-import { freePorts } from '../store/node/machine.ts';
+import { freePorts } from '../ports.ts';
 import { command, spawnSynod, start, temporaryFolder } from './run.ts';
 
 test('synod cluster reports how many nodes are running', async () => {

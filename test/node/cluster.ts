@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { startNode } from '../../src/node/index.ts';
 import { temporaryFolder } from '../cli/run.ts';
-import { freePorts } from '../store/node/machine.ts';
+import { freePorts } from '../ports.ts';
 import { journal } from './journal.ts';
 
 export const key = 'a key of the tests';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished, vi } from 'vitest';
 import { root, temporaryFolder } from '../cli/run.ts';
-import { freePorts } from '../store/node/machine.ts';
+import { freePorts } from '../ports.ts';
 
 export const readExample = (name: string) =>
   readFileSync(join(root, 'docs/examples/job-queue', name), 'utf8');

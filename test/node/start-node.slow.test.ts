@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { built, root, temporaryFolder } from '../cli/run.ts';
 import { needsPosix, needsTool } from '../needs.ts';
+import { freePorts } from '../ports.ts';
 import { has } from '../programs.ts';
-import { freePorts } from '../store/node/machine.ts';
 import { clusterOf, key, start } from './cluster.ts';
 import { journal } from './journal.ts';
 

@@ -7,7 +7,7 @@ import { build } from 'rolldown';
 import { expect, onTestFinished } from 'vitest';
 import type { LogMessage } from '../../../spec/index.ts';
 import { root, start, temporaryFolder } from '../../cli/run.ts';
-import { freePorts } from '../../store/node/machine.ts';
+import { freePorts } from '../../ports.ts';
 
 export type Mistake = readonly [file: string, from: string | RegExp, to: string];
 export type Cluster = Awaited<ReturnType<typeof createCluster>>;

@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Listener } from '../../../src/node/net/listener.ts';
-import { freePorts } from '../../store/node/machine.ts';
+import { freePorts } from '../../ports.ts';
 
 const pem = (name: string) => readFileSync(new URL(`../../store/fixtures/${name}`, import.meta.url), 'utf8');
 const tls = { cert: pem('node.pem'), key: pem('node.key') };

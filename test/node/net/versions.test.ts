@@ -7,7 +7,7 @@ import { Link } from '../../../src/node/net/link.ts';
 import { PeerRecords } from '../../../src/node/net/peers.ts';
 import { openTransport, type TransportOptions } from '../../../src/node/net/transport.ts';
 import type { PeerMessage } from '../../../src/node/ports/interfaces.ts';
-import { freePorts } from '../../store/node/machine.ts';
+import { freePorts } from '../../ports.ts';
 
 const MESSAGE: LogMessage = { type: 'truncated', from: 'r2', to: ['a1'], last: 1 };
 

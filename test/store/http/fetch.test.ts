@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
 import { fetchFromNode } from '../../../src/store/http/fetch.ts';
+import { freePorts } from '../../ports.ts';
 
 /** Ports that the global `fetch` refuses. */
 const REFUSED = [6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10080];
@@ -28,9 +29,10 @@ test('requests reach ports that fetch refuses', async () => {
 });
 
 test('a request that times out or cannot connect rejects with the cause', async () => {
-  const server = createServer(() => {}).listen(0, '127.0.0.1');
+  const [port] = await freePorts(1);
+  const server = createServer(() => {}).listen(port, '127.0.0.1');
   await once(server, 'listening');
-  const url = `http://127.0.0.1:${(server.address() as { port: number }).port}/`;
+  const url = `http://127.0.0.1:${port}/`;
   const late = fetchFromNode(url, { signal: AbortSignal.timeout(50) });
   await expect(late).rejects.toMatchObject({ cause: { name: 'TimeoutError' } });
   server.close();

@@ -6,12 +6,14 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import { type ClientServer, serveClients } from '../../../src/store/resp/server.ts';
-import { freePorts } from '../node/machine.ts';
+import { freePorts } from '../../ports.ts';
 
 const fixture = (name: string) =>
   readFileSync(fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url)), 'utf8');
 const tls = { cert: fixture('node.pem'), key: fixture('node.key') };
 const body = 'SET from-a-web-page yes\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\nb\r\n';
+/** The client sees a reset if the server closes the connection before it has read the whole request. */
+const CLOSED_BY_SERVER = { code: expect.stringMatching(/^(UND_ERR_SOCKET|ECONNRESET|EPIPE)$/) };
 
 let server: ClientServer | undefined;
 afterEach(() => server?.close());
@@ -59,8 +61,9 @@ describe('an HTTP request with commands in its body', () => {
     'executes nothing and logs one warning if the method is %s',
     async (method) => {
       const { port, executed, warnings } = await serve();
-      await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow('fetch failed');
-      await expect(fetch(`http://127.0.0.1:${port}/a`, { method, body })).rejects.toThrow('fetch failed');
+      const send = () => fetch(`http://127.0.0.1:${port}/a`, { method, body });
+      await expect(send()).rejects.toMatchObject({ cause: CLOSED_BY_SERVER });
+      await expect(send()).rejects.toMatchObject({ cause: CLOSED_BY_SERVER });
       expect(executed).toEqual([]);
       expect(warnings).toEqual([expect.stringMatching(/^closed a connection that sent an HTTP request/)]);
     },
@@ -72,7 +75,7 @@ describe('an HTTP request with commands in its body', () => {
       const options = { port, method: 'POST', rejectUnauthorized: false };
       request(options, resolve).on('error', resolve).end(body);
     });
-    expect(failure).toBeInstanceOf(Error);
+    expect(failure).toMatchObject(CLOSED_BY_SERVER);
     expect([executed, warnings.length]).toEqual([[], 1]);
   });
 

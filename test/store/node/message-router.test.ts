@@ -15,7 +15,11 @@ const accept: LogMessage = {
 };
 
 function routerOf(self: string, leader: string | null): MessageRouter {
-  const router = new MessageRouter(clusterActors(self, ['n1', 'n2', 'n3']), () => {}, Math.random);
+  const router = new MessageRouter(
+    clusterActors(self, ['n1', 'n2', 'n3']),
+    () => {},
+    () => 0.5,
+  );
   router.leader = leader;
   return router;
 }

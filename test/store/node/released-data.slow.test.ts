@@ -10,7 +10,7 @@ import { type NodeConfig, readConfig } from '../../../src/store/node/config.ts';
 import { type RunningNode, runNode } from '../../../src/store/server.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
 import { fixturePath, RELEASED_COMMITS, releasesSince } from '../../fixtures.ts';
-import { freePorts } from './machine.ts';
+import { freePorts } from '../../ports.ts';
 
 const WRITERS_OF_FORMAT_2 = ['50f0789', '0c6d19c', '53038f0'];
 const PATIENCE = { timeout: 120_000, interval: 100 };

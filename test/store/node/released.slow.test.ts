@@ -11,7 +11,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { NodeConfig } from '../../../src/store/node/config.ts';
 import { type RunningNode, runNode } from '../../../src/store/server.ts';
 import { temporaryFolder } from '../../cli/run.ts';
-import { freePorts } from './machine.ts';
+import { freePorts } from '../../ports.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 

@@ -14,7 +14,8 @@ import type { NodeConfig } from '../../../src/store/node/config.ts';
 import { runNode } from '../../../src/store/server.ts';
 import { built } from '../../cli/run.ts';
 import { needsLinux } from '../../needs.ts';
-import { freePorts, type Place, place } from './machine.ts';
+import { freePorts } from '../../ports.ts';
+import { type Place, place } from './machine.ts';
 import { Line } from './processes.ts';
 
 const host = '127.0.0.1';

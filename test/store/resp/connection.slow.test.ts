@@ -10,7 +10,7 @@ import { decodeReplies, encodeCommands } from '../../../src/store/machine/encodi
 import { replyLengths, store } from '../../../src/store/machine/machine.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { type ClientServer, type ClientServerOptions, serveClients } from '../../../src/store/resp/server.ts';
-import { freePorts } from '../node/machine.ts';
+import { freePorts } from '../../ports.ts';
 
 const fixture = (name: string) =>
   readFileSync(fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url)), 'utf8');

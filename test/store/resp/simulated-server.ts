@@ -6,8 +6,8 @@ import { replyLengths } from '../../../src/store/machine/machine.ts';
 import type { StoreState } from '../../../src/store/machine/state.ts';
 import type { RequestResult } from '../../../src/store/node/request-failure.ts';
 import { type ClientServerOptions, serveClients } from '../../../src/store/resp/server.ts';
+import { freePorts } from '../../ports.ts';
 import type { Cluster } from '../node/cluster.ts';
-import { freePorts } from '../node/machine.ts';
 import { Client } from './client.ts';
 
 export interface SimulatedServer {
