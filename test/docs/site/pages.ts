@@ -45,6 +45,21 @@ export function testPages(open: OpenSite): void {
     },
   );
 
+  test.each([
+    ['specification', 1280],
+    ['log-specification', 1440],
+    ['full-log', 1920],
+  ])('%s has an outline at %i pixels', async (name, width) => {
+    const { page, context } = await open.page({ viewport: { width, height: 900 } });
+    await visit(page, `${open.url}/reading/${name}.html`);
+    await page.getByRole('button', { name: 'On this page' }).click();
+    const link = page.locator('.VPLocalNav .outline-link').last();
+    const target = await link.getAttribute('href');
+    await link.click();
+    await expect.poll(() => new URL(page.url()).hash).toBe(target);
+    await context.close();
+  });
+
   // In CI every fourth page, and of their boxes every third.
   describe.each([...everyNth([...PAGES, ...OTHERS], 4), ...LARGE_PAGES])('%s', (path) => {
     let watched: Watched;
