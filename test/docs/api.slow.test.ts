@@ -31,6 +31,7 @@ const LINKED_OUTPUTS = new Map([
     'check-design.ts',
     'violated: ships at most once\n1 customer: order\n2 shop receives order from customer\n3 shop receives order from customer\n',
   ],
+  ['changes.ts', 'acceptors=a3,a4,a5 after 5\nnew ballot: true\n'],
   ['commands.ts', 'c1:1:+5 +5\ncount 5\n'],
   ['election-timeout.ts', 'wait between 600 and 1200 ms\n'],
   ['grid.ts', 'holds\n'],

@@ -1,19 +1,27 @@
 /** The simulated server of spec/README.md: it stops without the events that the page asks for. Its output is compared in commands.slow.test.ts. */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { budget } from '../budget.ts';
 import { root } from '../cli/run.ts';
 
 const path = join(root, 'docs/examples/server.ts');
 const program = readFileSync(path, 'utf8');
 
-/** What a changed program prints; it ends after a bounded number of steps. */
-function run(text: string, steps: number): string {
+/** Runs a changed program once with each seed. */
+function run(text: string, seeds = 1) {
   const file = join(root, `docs/examples/server-${process.pid}.ts`);
   onTestFinished(() => rmSync(file, { force: true }));
-  writeFileSync(file, text.replace('number <= 200;', `number <= 200 && time < ${steps};`));
-  return execFileSync('node', ['--import', './register.mjs', file], { cwd: root, encoding: 'utf8' });
+  const [imports, body] = text.split(/(?<= from 'synod\/spec';)/);
+  writeFileSync(file, `${imports} for (let n = 1; n <= ${seeds}; n++) { process.argv[2] = n; ${body} }`);
+  return spawnSync('node', ['--import', './register.mjs', file], { cwd: root, encoding: 'utf8' });
+}
+
+function edit(part: string | RegExp, replacement: string): string {
+  const changed = program.replace(part, replacement);
+  expect(changed).not.toBe(program);
+  return changed;
 }
 
 test('server.ts imports only the package, so users can copy it', () => {
@@ -22,18 +30,45 @@ test('server.ts imports only the package, so users can copy it', () => {
 
 test('the contexts of the leaders and replicas are within the scope of the proof', () => {
   const start = '  return {\n    state: role.initial,';
-  const printed = run(program.replace(start, `console.log(JSON.stringify(context));${start}`), 0);
+  const printed = run(edit(start, `console.log(JSON.stringify(getContext()));${start}`)).stdout;
   const contexts = printed.match(/^\{"id":"[pr].*/gm)!.map((line) => JSON.parse(line));
-  expect(contexts.map(({ changesAfter }) => changesAfter)).toEqual([10, 10, 10, 10, 10, 10]);
-  expect(contexts.flatMap(({ window }) => window ?? [])).toEqual([10, 10, 10]);
+  expect(contexts.map(({ changesAfter }) => changesAfter)).toEqual(Array(8).fill(10));
+  expect(contexts.flatMap(({ window }) => window ?? [])).toEqual(Array(4).fill(10));
 });
 
 test.each(['time-out', 'resend'])('without the event %s the log stops', (event) => {
-  const changed = program.replace(new RegExp(`\\w\\.take\\(\\{ type: '${event}' \\}\\)`), 'void 0');
-  expect(changed).not.toBe(program);
-  const counts = [...run(changed, 5000).matchAll(/'(\d+) after slot/g)].map(([, count]) => Number(count));
-  expect(counts).toHaveLength(3);
-  expect(Math.max(...counts)).toBeLessThan(200);
+  const changed = edit(new RegExp(`\\w\\.take\\(\\{ type: '${event}' \\}\\)`, 'g'), 'void 0');
+  const { stdout, stderr } = run(changed.replace('time > deadline', 'time > 5000'));
+  expect([stdout, stderr]).toEqual(['', expect.stringContaining('Error: the log has stopped')]);
+});
+
+test('an idle cluster replaces a server, and then survives the loss of that server and any other', () => {
+  const seeds = budget({ ci: 20, night: 300 });
+  const { status, stdout, stderr } = run(program, seeds);
+  expect(status, stderr).toBe(0);
+  const ending =
+    /server 4 replaces server 1 .*\nserver 1 has stopped.*\nserver (\d) has stopped.*\n250 commands.*\n.*'250 after/g;
+  const lostServers = [...stdout.matchAll(ending)].map(([, id]) => id);
+  expect(lostServers).toHaveLength(seeds);
+  expect(new Set(lostServers)).toEqual(new Set(['2', '3', '4']));
+});
+
+test('a second replacement follows the first', () => {
+  const { status, stderr } = run(
+    edit('replaceServer(1, 4);', 'replaceServer(1, 4); replaceServer(2, 5);'),
+    3,
+  );
+  expect(status, stderr).toBe(0);
+});
+
+test.each([
+  ['no-ops', ', NO_OP)', ')'],
+  ['the wait for the old slots', '>= lastOldSlot', '>= change.slot'],
+  ['needsNewBallot', 'needsNewBallot(membership, p.state)', 'false'],
+])('without %s, a replacement stops the log', (_, part, replacement) => {
+  // A crash would start a new ballot too.
+  const { stderr } = run(edit(part, replacement).replace('random() < 0.01', 'false'), 10);
+  expect(stderr).toMatch(/Error: the log has stopped after 20\d commands/);
 });
 
 test('a role restarts from its saved durable state and rejects an empty one', async () => {
