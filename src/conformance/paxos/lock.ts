@@ -3,6 +3,7 @@ import { verifyResponseTables } from '../programs/lock/verify.ts';
 import { describeScope, listsMissingFeatures } from '../programs/plan/scope.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';
+import { describeChanges } from './change-scope.ts';
 import { describeLabelDifferences } from './label-check.ts';
 import { probePrograms, takeLargeRuns } from './large-runs.ts';
 import type { Plan } from './plan.ts';
@@ -53,7 +54,7 @@ async function confirmLock(
   const leftOut = further.filter((_, index) => lock.tables[index + 1]?.length === 0);
   if (!(await areStillLeftOut(leftOut, programs, probed, lock.report.covers))) return undefined;
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
-  const lines = describeScope(describeSample(probed, sample, plan));
+  const lines = describeScope([...describeSample(probed, sample, plan), ...describeChanges(sample, plan)]);
   const { covers } = lock.report;
   const isSame =
     lines.every((line) => covers.includes(line)) &&

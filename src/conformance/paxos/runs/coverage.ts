@@ -1,9 +1,9 @@
 /** What the programs have met in the random walks, so that the verdict claims no more than that. */
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { type LargeRuns, PROGRESS_FEATURE } from '../../programs/plan/scope.ts';
+import type { STATEMENTS } from './breach.ts';
 import { PROGRESS_PROPERTY } from './exchange.ts';
 import { FEATURE_BY_INPUT } from './features.ts';
-import type { STATEMENTS } from './judge.ts';
 import type { PortRun } from './run.ts';
 import { listReceived, listSent, type Step } from './step.ts';
 
@@ -33,6 +33,12 @@ export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
       ...new Set([...reached.features, ...features, ...(testsProgress(run) ? [PROGRESS_FEATURE] : [])]),
     ].sort(),
   };
+}
+
+/** Returns the actors that a program has played or has heard from. */
+export function listContacts({ steps, settings: { programs } }: PortRun): string[] {
+  const own = steps.filter(({ actor }) => programs.has(actor));
+  return [...own.map(({ actor }) => actor), ...listReceived(own).map(({ from }) => from)];
 }
 
 /** Returns whether a replica's `ask` would have made its leader skip a slot that the replica lacks. */

@@ -151,10 +151,10 @@ export class Faults {
 
   /** Restarts a quorum that includes the last voter, and with it some of the other actors. */
   private restartMajority(choose: Choices): void {
-    const { actors, settings, steps } = this.run;
+    const { actors, ledger, settings, steps } = this.run;
     const { proposers, learners } = settings.cluster;
     const others = [...proposers, ...learners].filter(() => choose.oneIn(3));
-    for (const id of new Set([steps.at(-1)!.actor, ...chooseBareQuorum(choose, settings.cluster), ...others]))
+    for (const id of new Set([steps.at(-1)!.actor, ...chooseBareQuorum(choose, ledger), ...others]))
       actors.get(id)?.crash();
   }
 }

@@ -74,6 +74,13 @@ type AnyScopePart =
       readonly line?: string;
     };
 
+export const notChecked = (text: string): ScopePart => ({
+  kind: 'remark',
+  heading: 'notChecked',
+  text,
+  line: `not checked: ${text}`,
+});
+
 const CAUSES = {
   'own-bounds': 'you gave bounds of your own',
   'single-actors': 'programs are assigned to single actors',
@@ -95,7 +102,7 @@ const selectKind = <Kind extends ScopePart['kind']>(scope: readonly ScopePart[],
 
 /** Returns the heading and the phrase of the summary, and the line of `covers`. Searches and walks are added up. */
 function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof Summary, string, string?] {
-  const notChecked = (text: string): [keyof Summary, string, string] => [
+  const asNotChecked = (text: string): [keyof Summary, string, string] => [
     'notChecked',
     text,
     `not checked: ${text}`,
@@ -133,15 +140,15 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
       ];
     }
     case 'quick':
-      return notChecked(
+      return asNotChecked(
         'further configurations and most random walks, which many mistakes need, because of --quick',
       );
     case 'left-out':
-      return notChecked(
+      return asNotChecked(
         `${formatCount(part.count, 'configuration')} of the default check, because ${CAUSES[part.cause]}`,
       );
     case 'skipped-lemma':
-      return notChecked(`the lemma ${part.name}, because you skipped it`);
+      return asNotChecked(`the lemma ${part.name}, because you skipped it`);
     case 'same-under-labels': {
       const calls = formatCount(part.calls, 'call');
       const line = `${calls} gave the same responses with other rounds, values and names: ${part.labels.join(', ')}`;
