@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { toStorageError } from '../../../src/node/ports/disk-error.ts';
 import type { RowChange } from '../../../src/node/ports/interfaces.ts';
 import { StorageError, StorageUnavailable } from '../../../src/node/ports/interfaces.ts';
@@ -179,6 +180,37 @@ describe('the storage on disk', () => {
     );
   });
 
+  test("refuses a damaged table with the folder's name, although the database opens", async () => {
+    const folder = fresh();
+    const storage = await openStorage(place(folder));
+    await storage.load();
+    await write(
+      storage,
+      Array.from({ length: 2000 }, (_, at) => [`k${at}`, `text number ${at}`]),
+    );
+    await storage.close();
+    // The rows move from the journal to LevelDB's log, and from there to a table.
+    for (const _ of [1, 2]) await opened(folder);
+    const db = join(folder, 'db');
+    const tables = readdirSync(db)
+      .filter((name) => name.endsWith('.ldb'))
+      .map((name) => join(db, name));
+    const table = tables.find((file) => statSync(file).size > 16_384)!;
+    writeFileSync(table, readFileSync(table).fill(0, 4096, 8192));
+
+    const damaged = await openStorage(place(folder));
+    onTestFinished(() => damaged.close());
+    const errors = [
+      await damaged.measure(() => 1).catch((error) => error),
+      await damaged.load().catch((error) => error),
+    ];
+    for (const error of errors) {
+      expect(error).toBeInstanceOf(StorageError);
+      expect(error).not.toBeInstanceOf(StorageUnavailable);
+      expect(error.message).toContain(`${db}: `);
+    }
+  });
+
   test("after a random bit flip, either loads the same rows or fails with the folder's name", async () => {
     const folder = fresh();
     const expected = new Map([...(await filled(folder, 40))].sort());
@@ -259,21 +291,28 @@ describe('the storage on disk', () => {
     const folder = fresh();
     const storage = await openStorage(place(folder));
     await storage.load();
-    const text = (at: number) => String(at).repeat(20_000);
-    for (let at = 1000; at < 1100; at++)
+    for (let at = 0; at < 250; at++)
       await write(
         storage,
-        Array.from({ length: 5 }, (_, row) => [`k${row}`, text(at + row)]),
+        Array.from({ length: 5 }, (_, row) => [`k${row}`, createNoise(`${at} ${row}`, 80_000)]),
       );
     await storage.close();
     const size = readdirSync(join(folder, 'db')).reduce(
       (sum, name) => sum + statSync(join(folder, 'db', name)).size,
       0,
     );
-    // 40 MB were written, of which 400 kB are left; LevelDB keeps a log of 4 MB and a few tables.
-    expect(size).toBeLessThan(30_000_000);
+    // 100 MB were written, of which 400 kB are left. If its compaction is slow, LevelDB keeps up to 12 new tables,
+    // a few older tables and two logs, of about 4 MB each.
+    expect(size).toBeLessThan(75_000_000);
   });
 });
+
+/** Returns a text that LevelDB cannot compress. */
+function createNoise(seed: string, length: number): string {
+  return createHash('shake256', { outputLength: 0.75 * length })
+    .update(seed)
+    .digest('base64');
+}
 
 /** Changes bits of one byte of a file. */
 function damage(folder: string, name: string, at: number, bits = 1): void {
