@@ -45,7 +45,7 @@ test('busy nodes that send their digests at different times have slots in common
     const history = new DigestHistory(new Warnings(expect.unreachable));
     for (let applied = 1; applied <= lastSlot; applied++)
       history.record({ applied, machine: withBase('') as never, sessions: {} });
-    return history.createMessage().slots.map(({ slot }) => slot);
+    return history.createMessage(/* storedSlot */ Number.POSITIVE_INFINITY).slots.map(({ slot }) => slot);
   };
   const later = listSentSlots(400);
   expect(listSentSlots(200).filter((slot) => later.includes(slot))).not.toEqual([]);

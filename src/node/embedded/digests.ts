@@ -67,13 +67,17 @@ export class DigestHistory {
     return digest;
   }
 
-  /** Returns the digests since the last message. The latest digest is repeated, for peers that were behind or down. */
-  createMessage(): Digests {
-    const latestFrom = this.unsent.length - LATEST_SLOTS_PER_MESSAGE;
-    const slots = this.unsent.filter(
+  /**
+   * Returns the digests since the last message. The latest digest is repeated, for peers that were behind or down. A digest
+   * waits until its slot is on disk, because `replace` takes the digest as proof that this node has the state.
+   */
+  createMessage(storedSlot: number): Digests {
+    const stored = this.unsent.filter(({ slot }) => slot <= storedSlot);
+    const latestFrom = stored.length - LATEST_SLOTS_PER_MESSAGE;
+    const slots = stored.filter(
       ({ slot }, index) => index >= latestFrom || slot % SAMPLED_SLOT_INTERVAL === 0,
     );
-    this.unsent = slots.slice(-1);
+    this.unsent = [...slots.slice(-1), ...this.unsent.slice(stored.length)];
     return { type: 'digests', slots };
   }
 

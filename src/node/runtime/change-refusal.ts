@@ -16,16 +16,22 @@ export type ChangeRefusal =
   /** The request adds a node under the name of a removed node. */
   | { readonly kind: 'name-reused'; readonly node: NodeId }
   /** A new voter has not joined as a non-voter first. */
-  | { readonly kind: 'voter-not-joined'; readonly node: NodeId };
+  | { readonly kind: 'voter-not-joined'; readonly node: NodeId }
+  /** `node` reaches no majority of the new voters. */
+  | { readonly kind: 'no-running-majority'; readonly node: NodeId; readonly unreachable: readonly NodeId[] };
 
-// A 409 response has no error code, so `synod reconfigure` of every release recognizes a concurrent change by
-// the start of the body. These two texts are therefore part of the HTTP protocol, and must not change.
+// A 409 response has no error code, so `synod reconfigure` recognizes some refusals by the body. These texts are
+// therefore part of the HTTP protocol, and must not change.
 const STALE_REQUEST = 'the nodes have been changed meanwhile';
 const CHANGE_PENDING = 'another change is under way';
+const NAME_REUSED = 'was removed: no name is used again, and no disk under another';
 
 /** Returns whether the body of a 409 response reports a concurrent change, after which a retry can succeed. */
 export const isConcurrentChange = (body: string): boolean =>
   body.startsWith(STALE_REQUEST) || body.startsWith(CHANGE_PENDING);
+
+/** Returns whether the body of a 409 response says that the request names a former member. */
+export const isNameReused = (body: string): boolean => body.endsWith(NAME_REUSED);
 
 /** Returns the body of the 409 response. */
 export function describeChangeRefusal(refusal: ChangeRefusal): string {
@@ -39,8 +45,10 @@ export function describeChangeRefusal(refusal: ChangeRefusal): string {
     case 'several-voters-changed':
       return 'one node at a time';
     case 'name-reused':
-      return `${refusal.node} was removed: no name is used again, and no disk under another`;
+      return `${refusal.node} ${NAME_REUSED}`;
     case 'voter-not-joined':
       return `${refusal.node} cannot vote before it has joined`;
+    case 'no-running-majority':
+      return `the change would stop the cluster, because ${refusal.node} cannot reach ${refusal.unreachable.join(', ')}: first start or replace the nodes that are down`;
   }
 }

@@ -4,8 +4,9 @@ import type { IncomingMessage } from 'node:http';
 import { computeMac, isSameProof } from '../../node/net/handshake.ts';
 import { describeChangeRefusal } from '../../node/runtime/change-refusal.ts';
 import { findChangeRefusal, MembershipChange } from '../../node/runtime/members.ts';
+import { findMajorityRefusal } from '../../node/runtime/running-majority.ts';
 import { readRequestBody } from './permit.ts';
-import type { NodeParts } from './status.ts';
+import { isServing, type NodeParts } from './status.ts';
 
 export const MEMBERS_PATH = '/members';
 
@@ -26,7 +27,7 @@ const MAX_BODY_BYTES = 64 * 1024;
  * 202, `/status` shows whether the change was made.
  */
 export async function handleMembershipChange(
-  { runtime, config }: NodeParts,
+  { runtime, transport, config }: NodeParts,
   request: IncomingMessage,
 ): Promise<[number, string]> {
   const body = await readRequestBody(request, MAX_BODY_BYTES);
@@ -34,7 +35,10 @@ export async function handleMembershipChange(
   // `isSameProof` compares in constant time.
   if (!isSameProof(request.headers.authorization ?? '', expectedHeader)) return [401, 'not with this permit'];
   const requestedChange = MembershipChange.parse(JSON.parse(body));
-  const refusal = findChangeRefusal(runtime.members, requestedChange);
+  const status = { ...runtime.status(), connected: transport.connectedPeers() };
+  // A node that is starting or cut off cannot tell which nodes run.
+  const majorityRefusal = isServing(status) ? findMajorityRefusal(requestedChange.voters, status) : null;
+  const refusal = findChangeRefusal(runtime.members, requestedChange) ?? majorityRefusal;
   if (refusal !== null) return [409, describeChangeRefusal(refusal)];
   runtime.reconfigure(requestedChange);
   return [202, 'asked for'];

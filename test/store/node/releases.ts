@@ -12,6 +12,8 @@ export const RELEASES = {
   embedded: '03144a9',
   protocol5: '1b0eff8',
   protocol6: 'e6a2ce4',
+  /** 0.9.0, the last release whose nodes accept a membership change that stops the cluster. */
+  uncheckedChanges: 'b889eaf',
 } as const;
 
 /** False in a shallow clone or an unpacked archive. */

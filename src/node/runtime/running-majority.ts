@@ -1,0 +1,33 @@
+/**
+ * Voters of which no majority runs decide nothing, not even a change that would undo the mistake. A change to such
+ * voters is refused instead of delayed, because a mistaken change would otherwise be made when the missing node returns.
+ */
+import type { NodeId } from '../ports/interfaces.ts';
+import type { ChangeRefusal } from './change-refusal.ts';
+
+/** A node that has just started gets this long to connect before a change is refused because of that node. */
+export const CONNECT_GRACE_MS = 1000;
+
+/** A node, and the peers to which it is connected. */
+interface Connections {
+  readonly id: NodeId;
+  readonly connected: readonly NodeId[];
+}
+
+/** Returns no nodes if a majority of the voters is ready, and otherwise all voters that are not ready. */
+export function listMissingForMajority(
+  voters: readonly NodeId[],
+  isReady: (voter: NodeId) => boolean,
+): NodeId[] {
+  const missing = voters.filter((voter) => !isReady(voter));
+  return 2 * missing.length < voters.length ? [] : missing;
+}
+
+/** Returns the reason to refuse a change to these voters, or null if the node reaches a majority of them. */
+export function findMajorityRefusal(
+  voters: readonly NodeId[],
+  { id, connected }: Connections,
+): ChangeRefusal | null {
+  const unreachable = listMissingForMajority(voters, (voter) => voter === id || connected.includes(voter));
+  return unreachable.length > 0 ? { kind: 'no-running-majority', node: id, unreachable } : null;
+}
