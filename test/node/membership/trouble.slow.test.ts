@@ -290,6 +290,7 @@ const ROWS: readonly Row[] = [
       const gate = await cluster.startBehind(4);
       const first = cluster.replace(2, 4);
       await expect.poll(cluster.voters).not.toContain('n2');
+      await expectPending(first);
       skipSeconds(300);
       const second = cluster.replace(2, 4);
       await expectPending(first, second);
