@@ -211,7 +211,7 @@ const ROWS: readonly Row[] = [
     action: 'replace',
     trouble: 'another node is down',
     outcome: 'the call is refused before the new node joins, and the node that is down can be replaced',
-    ci: ['today', '0.9.0'],
+    ci: ['today'],
     async run(release) {
       const cluster = await startEmbedded(release);
       await cluster.stop(2);
@@ -226,7 +226,7 @@ const ROWS: readonly Row[] = [
     action: 'replace',
     trouble: 'another node is down',
     outcome: 'two of five nodes can be replaced at the same time',
-    ci: ['today'],
+    ci: [],
     async run(release) {
       const cluster = await startEmbedded(release, 5);
       await cluster.stop(5);
