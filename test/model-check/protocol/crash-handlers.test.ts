@@ -1,7 +1,7 @@
 /** Crash handlers that meet an empty `choose`, that change nothing, or whose actor writes behind or crashes in a group. */
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
-import type { Checkpoint } from '../../../model-check/search/checkpoint.ts';
+import { ChangedSystem, type Checkpoint } from '../../../model-check/search/checkpoint.ts';
 import { type Copy, copyOf, savedRun } from '../saved.ts';
 import type { Any, AnySystem, Options } from '../untyped.ts';
 import { actor, alone, choose, everyStep, expectReplay, system } from './helpers.ts';
@@ -128,3 +128,26 @@ describe('writeBehind and crash groups', () => {
       );
   });
 });
+
+test.each([1, 2])(
+  'a checkpoint is refused if a crash with %i alternatives has gained another',
+  async (count) => {
+    const create = (alternatives: number) =>
+      alone(
+        {
+          state: { n: 0, lost: 0 },
+          steps: { count: (self) => self.n < 100 && self.n++ },
+          crash(self) {
+            if (self.n === 0 && alternatives > 1) self.lost = choose([0, 1, 2].slice(0, alternatives));
+          },
+        },
+        ({ lost }) => lost < count,
+        { crashes: 1 },
+      );
+    let saved!: Copy;
+    const checkpoints = { every: 1000, save: (checkpoint: Checkpoint) => (saved = copyOf(checkpoint)) };
+    await check(create(count), { maxStates: 50, checkpoints });
+    expect((await check(create(count), { resume: savedRun(saved) })).verdict).toBe('holds');
+    await expect(check(create(count + 1), { resume: savedRun(saved) })).rejects.toThrow(ChangedSystem);
+  },
+);
