@@ -51,7 +51,7 @@ export function assertSafeToOverwrite(
 }
 
 /** Reads the start of a file as text. Returns an empty string if the file cannot be read or decompressed. */
-function readHead(path: string): string {
+export function readHead(path: string): string {
   let fd: number | undefined;
   try {
     fd = openSync(path, 'r');
