@@ -3,6 +3,7 @@
  * other error. The search is then repeated on `withExceptionsAsViolations(system)`, which finds the shortest run.
  */
 import type { Envelope, Property, System } from '../system/system.ts';
+import { parseStackFrames } from './stack-frames.ts';
 import { toPlainSystem } from './wrap-system.ts';
 
 /** The name of the property that a run to an exception violates. */
@@ -40,8 +41,8 @@ export function withExceptionsAsViolations<S, M extends Envelope, E>(
       return run();
     } catch (error) {
       if (!(error instanceof Error) || !isHandlerException(error)) throw error;
-      const [, file, line] = error.stack?.match(/\n\s+at .*?([^/\\(]+):(\d+):\d+\)?$/m) ?? [];
-      if (file) positions.set(error.message, ` (${file}, line ${line})`);
+      const [frame] = parseStackFrames(error.stack);
+      if (frame) positions.set(error.message, ` (${frame.place.split(/[/\\]/).at(-1)}, line ${frame.line})`);
       return toResult({ ...state, [EXCEPTION_FIELD]: error.message });
     }
   };

@@ -5,6 +5,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseStackFrames } from '../../model-check/internal.ts';
 import { describeThrownValue, InputError, previewValue } from '../support/input-error.ts';
 
 /** The folder with Synod's code: the root of a checkout, or `dist` in the package. */
@@ -35,9 +36,8 @@ const isOwn = ({ file }: Frame) => OWN_CODE.some((folder) => file.startsWith(fol
 
 /** Returns the frames of a stack trace that lie in files, the innermost first. */
 function listFrames(error: Error): Frame[] {
-  return (error.stack ?? '').split('\n').flatMap((text) => {
-    const [, name, place, line = ''] = /^ +at (?:(?:async )?(.+?) \()?(.+?):(\d+):\d+\)?$/.exec(text) ?? [];
-    if (!place || place.startsWith('node:')) return [];
+  return parseStackFrames(error.stack).flatMap(({ name, place, line }) => {
+    if (place.startsWith('node:')) return [];
     return {
       name: name
         ?.replace(/ \[as .*/, '')

@@ -64,12 +64,24 @@ export function formatOmissions(report: AnyReport, selected: readonly string[]):
     (property) =>
       property.notApplicable && (selected.includes(property.name) || isExpected(property, report)),
   );
-  const lines = [...groupBy(omitted, ({ notApplicable }) => notApplicable)].map(
-    ([reason, group]) => `not checked: ${formatList(group.map(({ name }) => name))} (${reason})`,
-  );
+  const lines = formatByReason(omitted);
   return omitted.some(({ name }) => name === 'learned-is-chosen')
     ? [...lines, ...recommendBounds(report)]
     : lines;
+}
+
+/** An assertion that passes prints no report, so it names only the skipped properties that the test has selected. */
+export function formatSelectedOmissions(report: AnyReport, selected: readonly string[] = []): string[] {
+  const properties: readonly Property[] = report.properties;
+  return formatByReason(
+    properties.filter(({ name, notApplicable }) => notApplicable && selected.includes(name)),
+  );
+}
+
+function formatByReason(omitted: readonly Property[]): string[] {
+  return [...groupBy(omitted, ({ notApplicable }) => notApplicable)].map(
+    ([reason, group]) => `not checked: ${formatList(group.map(({ name }) => name))} (${reason})`,
+  );
 }
 
 /** Only a user who has chosen no bounds gets a whole command, which would discard the bounds of any other user. */

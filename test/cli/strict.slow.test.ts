@@ -88,7 +88,7 @@ describe('assertHolds', () => {
     expect(readFileSync(join(project, 'runs'), 'utf8')).toBe('x');
   });
 
-  test('tests a design in TypeScript under Vitest', async () => {
+  test('tests a design in TypeScript under Vitest, also if its path has parentheses', async () => {
     // Node itself loads none of these imports.
     save('rules.ts', 'export enum Kind { Lock }');
     const imports = "export { Kind } from './rules.js'; import './rules'; import '@/rules'; import 'rules';";
@@ -99,7 +99,7 @@ describe('assertHolds', () => {
       `import { assertHolds } from 'synod';
       import { expect, test } from 'vitest';
       import correct from './${typed('correct.mts', CORRECT)}';
-      import hidden from './${typed('hidden.mts', HIDDEN_STATE)}';
+      import hidden from './${typed('hidden (1).mts', HIDDEN_STATE)}';
       test('locks', { timeout: 600_000 }, async () => {
         await assertHolds(correct, { strict: true });
         await expect(assertHolds(hidden)).rejects.toThrow('after the module is loaded again');

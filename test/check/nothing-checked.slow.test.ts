@@ -1,0 +1,90 @@
+/** Options with which a check would leave out what the user has asked for. */
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { z } from 'zod';
+import {
+  acceptor,
+  assertHolds,
+  assertRaftSample,
+  assertRoles,
+  check,
+  paxos,
+  simulate,
+} from '../../src/index.ts';
+import { report, root } from '../cli/run.ts';
+import { needsTool } from '../needs.ts';
+
+describe('a selection in which no property applies', () => {
+  const system = paxos({ acceptors: 1, learners: 0 });
+  const properties = ['learned-is-chosen'];
+  const FAILED = { verdict: 'incomplete', namedWarnings: [{ name: 'trivial-property' }] };
+
+  test('fails only a strict check', async () => {
+    expect((await check(system, { properties })).verdict).toBe('holds');
+    expect(await check(system, { properties, strict: true })).toMatchObject(FAILED);
+    expect(await check({ ...system, properties: [], coverageGoals: [] }, { strict: true })).toMatchObject(
+      FAILED,
+    );
+    await expect(assertHolds(system, { properties, strict: true })).rejects.toThrow(
+      'no selected property applies',
+    );
+  });
+
+  test('is still searched for a violation', async () => {
+    const never = {
+      name: 'never',
+      kind: 'lemma',
+      statement: '',
+      notApplicable: 'too small',
+      step: () => 'a step',
+    } as const;
+    expect((await check({ ...system, properties: [never] }, { strict: true })).verdict).toBe('violated');
+  });
+
+  test('passes together with a property that applies, and is named', async () => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    await assertHolds(system, { strict: true });
+    expect(write).not.toHaveBeenCalled();
+    await assertHolds(system, { properties: [...properties, 'agreement'], strict: true });
+    expect(write.mock.calls.join()).toContain('not checked: learned-is-chosen');
+  });
+
+  test('fails a strict search or sample of Raft servers', needsTool('python3'), async () => {
+    const server = `python3 -B '${join(root, 'examples/python/raft.py')}'`;
+    const options = '--campaigns 1,0,0 --property match-grows --strict'.split(' ');
+    expect(await report('raft', '--server', server, ...options)).toMatchObject(FAILED);
+    await expect(
+      assertRaftSample(server, { properties: ['match-grows'], walks: 3, strict: true }),
+    ).rejects.toThrow('no selected property applies');
+  });
+});
+
+test.each([
+  [NaN, 2],
+  [2, 2],
+  [-1, 2],
+  [0.5, 2],
+  [0, NaN],
+])('simulate refuses the shard %d of %d', async (index, of) => {
+  await expect(simulate(paxos({}), { walks: 4, shard: { index, of } })).rejects.toThrow(
+    'simulate: shard: expected',
+  );
+});
+
+describe('assertRoles', () => {
+  const forgetful = { ...acceptor, durable: z.object({}) } as never;
+  const checkWith = (bounds: object) =>
+    assertRoles('paxos', { acceptor: forgetful }, { quick: true, bounds });
+
+  test('takes an undefined bound for an absent one', async () => {
+    await expect(checkWith({ crashes: undefined })).rejects.toThrow('is violated by the acceptor');
+    expect((await checkWith({ crashes: 0 })).verdict).toBe('holds');
+  });
+
+  test('refuses the bound recovery', async () => {
+    await expect(checkWith({ recovery: true, learners: 1 })).rejects.toThrow(
+      'recovery is for the built-in roles',
+    );
+  });
+});
