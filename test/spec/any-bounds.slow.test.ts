@@ -54,6 +54,7 @@ function expectTrueOfRaft(bounds: Any, report: Report, sent: Any[]) {
   const hasFullTerm = committed.some(({ index, entry }) => index === bounds.entries && entry.term === 1);
   expect(leavesOut(report, 'one entry')).toBe(bounds.entries > 0 && !hasFullTerm);
   if (leavesOut(report, 'second election')) expect(sent.filter(({ term }) => term > 1)).toEqual([]);
+  if (leavesOut(report, 'snapshots')) expect(ofType(sent, 'snapshot')).toEqual([]);
   if (bounds.queries) expect(leavesOut(report, 'queries')).toBe(ofType(sent, 'result').length === 0);
   for (const members of bounds.memberships?.split('/').slice(1) ?? [])
     expect(leavesOut(report, `{${members}}`)).toBe(
