@@ -14,7 +14,6 @@ import {
 import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { getOrAdd } from '../../../support/collections.ts';
-import { formatList } from '../../../support/words.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { listSenders, waitForQuorum } from './advice.ts';
 import { type Fault, quote, showProposal } from './breach.ts';
@@ -111,14 +110,14 @@ export class ChangeJudge {
     const rival = this.findLowerRival(from, ballot);
     if (!rival || ledger.chosen.get(slot)?.value === value) return undefined;
     const promisers = this.listPromisers(ballot, step);
-    const { acceptors, quorums } = ledger.membersAt(slot);
+    const { quorums } = ledger.membersAt(slot);
     if (ledger.hasMembers(slot) && meetsEvery(quorums.phase2, promisers)) return undefined;
     return {
       property: 'proposes-safely',
       facts: `${showProposal(proposal)} is proposed in slot ${slot}, although ${from} cannot know what the acceptors of that slot choose in a lower ballot, such as ${showBallot(rival)}`,
       slot,
       should: ledger.hasMembers(slot)
-        ? `${waitForQuorum(`promised ballot ${showBallot(ballot)}`, promisers)}; in slot ${slot}, only the promises of ${formatList(acceptors)} count`
+        ? waitForQuorum(`promised ballot ${showBallot(ballot)}`, promisers, slot, ledger)
         : `wait until slot ${ledger.chosenUpTo + 1} is decided, which may change the acceptors of slot ${slot}`,
     };
   }

@@ -35,6 +35,9 @@ const ONE_IN = {
   neverHearsOfChange: 2,
   skipsCatchUp: 4,
   hidesNoChange: 4,
+  revealsChange: 2,
+  meetsBothSets: 4,
+  truncatesOneSet: 2,
   informsIdleLeader: 2,
   keepsLowBallot: 8,
   startsNeedlessBallot: 24,
@@ -61,10 +64,12 @@ function chooseAcceptors(choose: Choices, available: readonly string[], old: rea
   const any = all.slice(0, choose.pick(SET_SIZES));
   // A leader may ignore a change that adds or removes more than one acceptor.
   const neighbour = all.filter((id) => old.includes(id) !== (id === all[0]));
+  const spare = all.filter((id) => !old.includes(id)).slice(0, 1);
+  const replaced = [...choose.shuffle(old).slice(1), ...spare];
   // A quorum of the smaller set is then a minority of the larger set.
   const nested =
     old.length > 1 ? [choose.pick(old)] : [...new Set([...old, ...all])].slice(0, choose.pick([2, 3]));
-  return choose.pick([any, neighbour, nested].filter(({ length }) => length > 0));
+  return choose.pick([any, neighbour, replaced, nested, nested].filter(({ length }) => length > 0));
 }
 
 export class ChangeMoves extends Moves {
@@ -122,10 +127,21 @@ export class ChangeMoves extends Moves {
   private leadFromEarlierChange(choose: Choices): void {
     const { actors, ledger, settings } = this.run;
     const { proposers, window } = settings.cluster;
-    const slot = choose.pickRecent(effectiveChanges(ledger.changes))?.slot ?? 0;
+    const effective = effectiveChanges(ledger.changes);
+    const inForce = effective.filter((each) => each.slot + window <= ledger.chosenUpTo);
+    const slot = choose.pickRecent(choose.pick([effective, inForce]))?.slot;
+    if (slot === undefined) {
+      this.leadFromEnd(choose);
+      return;
+    }
     this.active = choose.pick(proposers);
     const isUnaware = this.listMissedDecisions().some((decision) => slotOf(decision) === slot);
     if (!isUnaware) actors.get(this.active)?.crash();
+    if (choose.oneIn(ONE_IN.meetsBothSets)) {
+      if (choose.oneIn(ONE_IN.truncatesOneSet)) this.truncateOneSet(choose, slot);
+      this.lead(choose, choose.pick(TURNS_PER_SLOT.fromChange), { knowsUpTo: slot, misses: slot + 1 });
+      return;
+    }
     const lag = choose.oneIn(ONE_IN.neverHearsOfChange)
       ? { knowsUpTo: slot - 1 - choose.pick([0, window, choose.below(2 * window)]), misses: slot }
       : { knowsUpTo: slot - 1 + choose.pick([0, 0, choose.count(window)]) };
@@ -142,6 +158,7 @@ export class ChangeMoves extends Moves {
     const { learners, window } = run.settings.cluster;
     const isHidden = this.hideNextChange(choose);
     const held: Delivery[] = [];
+    const hidden: Delivery[] = [];
     run.network.partition([]);
     for (const decision of this.listMissedDecisions())
       if (slotOf(decision) <= knowsUpTo) run.deliver(decision, leader);
@@ -150,8 +167,9 @@ export class ChangeMoves extends Moves {
       if (to === leader)
         return message.type === 'decision' || (message.type === 'truncated' && knowsUpTo < message.last);
       const isRequest = message.type === 'prepare' || message.type === 'accept';
-      if (isRequest) held.push({ message, to });
-      return isRequest || isHidden(message, to);
+      const queue = isRequest ? held : isHidden(message, to) && hidden;
+      if (queue) queue.push({ message, to });
+      return queue !== false;
     };
     if (!choose.oneIn(ONE_IN.skipsCatchUp)) for (const id of learners) run.trigger(id, { type: 'catch-up' });
     run.network.flush(choose);
@@ -165,6 +183,7 @@ export class ChangeMoves extends Moves {
       if (decisions.length > 0) run.deliver(choose.pick(decisions.slice(0, window)), leader);
       else this.advance(choose, held);
       run.network.flush(choose);
+      if (choose.oneIn(ONE_IN.revealsChange)) this.reveal(choose, hidden);
     }
     run.isLost = () => false;
   }
@@ -180,6 +199,31 @@ export class ChangeMoves extends Moves {
     if (choose.oneIn(ONE_IN.hidesNoChange)) return () => false;
     return (message, to) =>
       to === replica && 'slot' in message && changesIn([message]).some(({ after = 0 }) => after === since);
+  }
+
+  /** Once the new acceptors have begun to vote, lets the replica learn its missed change, in any of the three ways. */
+  private reveal(choose: Choices, hidden: Delivery[]): void {
+    const { run } = this;
+    const { learners, proposers, window } = run.settings.cluster;
+    const [first] = hidden;
+    const tallies = first && run.ledger.talliesBySlot.get(slotOf(first.message) + window);
+    if (!tallies?.some(({ voters }) => voters.length > 0)) return;
+    const way = choose.pick(['accepted', 'decision', 'snapshot']);
+    for (const { message, to } of hidden.splice(0)) if (message.type === way) run.deliver(message, to);
+    if (way === 'snapshot' && run.supports('snapshots', proposers))
+      run.trigger(learners[0]!, { type: 'truncate' });
+  }
+
+  /** Lets only the acceptors that a change adds, or only those that it removes, discard their votes. */
+  private truncateOneSet(choose: Choices, slot: number): void {
+    const { run } = this;
+    const { learners, proposers, window } = run.settings.cluster;
+    if (!run.supports('snapshots', proposers)) return;
+    const sets = [slot + window - 1, slot + window].map((each) => run.ledger.membersAt(each).acceptors);
+    const [told = [], others = []] = choose.shuffle(sets);
+    run.network.partition([learners[0]!, ...told.filter((id) => !others.includes(id))]);
+    run.trigger(learners[0]!, { type: 'truncate' });
+    run.network.flush();
   }
 
   /** Delivers one of the held requests. If there is none, the leader gets a command, or else a new ballot. */

@@ -35,12 +35,6 @@ export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
   };
 }
 
-/** Returns the actors that a program has played or has heard from. */
-export function listContacts({ steps, settings: { programs } }: PortRun): string[] {
-  const own = steps.filter(({ actor }) => programs.has(actor));
-  return [...own.map(({ actor }) => actor), ...listReceived(own).map(({ from }) => from)];
-}
-
 /** Returns whether a replica's `ask` would have made its leader skip a slot that the replica lacks. */
 export function hasUnsafeAsk({ steps, settings: { cluster } }: PortRun): boolean {
   return steps.some(({ send, log }) =>

@@ -1,0 +1,57 @@
+/**
+ * Finds the spare acceptors for the walks with changes. A program may know only the acceptors of the first
+ * configuration, so each further name is tried in the plainest changes. Only a failure there counts as a refusal.
+ */
+import { encodeChange } from '../../../../spec/multi-paxos/reconfiguration.ts';
+import { numberedNames } from '../../../../spec/single-decree/configuration.ts';
+import { Choices } from '../../../../spec/verification/random/choices.ts';
+import { chooseCluster, type FirstChange, WRITERS } from './cluster.ts';
+import { pendingCommandOf } from './moves.ts';
+import { type RunOptions, settle } from './numbered-run.ts';
+import type { Players } from './players.ts';
+import { PortRun, Violation } from './run.ts';
+
+/** With one initial acceptor, these spares allow for sets of up to five. */
+const SPARE_COUNT = 4;
+
+export interface Spares {
+  readonly names: readonly string[];
+  /** The first name that a program does not accept, and how that program has failed. */
+  readonly refusal?: { readonly name: string; readonly text: string };
+}
+
+export function findSpares(players: Players, options: RunOptions, { initial, added }: FirstChange): Spares {
+  const names = [...added];
+  const candidates = numberedNames('a', initial.length + SPARE_COUNT).slice(initial.length);
+  for (const name of candidates.filter((each) => !added.includes(each))) {
+    try {
+      // A leader may ignore either the addition or the replacement of an acceptor.
+      for (const kept of [initial, initial.slice(1)])
+        playChange(players, { ...options, spares: [...names, name].sort() }, [...kept, name]);
+    } catch (error) {
+      if (!(error instanceof Violation)) throw error;
+      return { names: names.sort(), refusal: { name, text: error.message } };
+    }
+    names.push(name);
+  }
+  return { names: names.sort() };
+}
+
+/**
+ * Brings a change into force, without any fault.
+ *
+ * @throws Violation only if a program misbehaves
+ */
+function playChange(players: Players, options: RunOptions, acceptors: readonly string[]): void {
+  const cluster = chooseCluster(new Choices([]), options);
+  const actors = settle(cluster, options.assignPrograms(cluster), undefined);
+  const run = new PortRun({ ...actors, properties: [], hasCrashes: false, hasNacks: false }, players);
+  const leader = cluster.proposers[0]!;
+  for (let slot = 1; slot <= 1 + cluster.window; slot++) {
+    run.trigger(leader, { type: 'time-out' });
+    run.network.flush();
+    const value = slot === 1 ? encodeChange(acceptors) : pendingCommandOf(run, WRITERS[0]!);
+    run.trigger(leader, { type: 'request', value });
+    run.network.flush();
+  }
+}
