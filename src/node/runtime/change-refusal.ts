@@ -24,14 +24,10 @@ export type ChangeRefusal =
 // therefore part of the HTTP protocol, and must not change.
 const STALE_REQUEST = 'the nodes have been changed meanwhile';
 const CHANGE_PENDING = 'another change is under way';
-const NAME_REUSED = 'was removed: no name is used again, and no disk under another';
 
 /** Returns whether the body of a 409 response reports a concurrent change, after which a retry can succeed. */
 export const isConcurrentChange = (body: string): boolean =>
   body.startsWith(STALE_REQUEST) || body.startsWith(CHANGE_PENDING);
-
-/** Returns whether the body of a 409 response says that the request names a former member. */
-export const isNameReused = (body: string): boolean => body.endsWith(NAME_REUSED);
 
 /** Returns the body of the 409 response. */
 export function describeChangeRefusal(refusal: ChangeRefusal): string {
@@ -45,7 +41,7 @@ export function describeChangeRefusal(refusal: ChangeRefusal): string {
     case 'several-voters-changed':
       return 'one node at a time';
     case 'name-reused':
-      return `${refusal.node} ${NAME_REUSED}`;
+      return `${refusal.node} was removed: no name is used again, and no disk under another`;
     case 'voter-not-joined':
       return `${refusal.node} cannot vote before it has joined`;
     case 'no-running-majority':

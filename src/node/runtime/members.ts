@@ -52,6 +52,8 @@ export interface Members {
   readonly known: ReadonlyMap<NodeId, Addresses | null>;
   /** The names of all nodes that have ever been members. A name is never used twice. */
   readonly usedNames: ReadonlySet<NodeId>;
+  /** The largest number of voters that the cluster has had. */
+  readonly maxVoterCount: number;
 }
 
 /** The initial nodes, and the number of slots until a change is in force. */
@@ -106,6 +108,7 @@ export function computeMembers(
     nodes: nodesAfterChange(lastChange?.slot ?? 0),
     known: new Map(relevantSlots.flatMap((since) => [...nodesAfterChange(since)])),
     usedNames: new Set([...first, ...changes.flatMap(({ slot }) => [...nodesAfterChange(slot).keys()])]),
+    maxVoterCount: Math.max(first.length, ...changes.map((change) => change.acceptors.length)),
   };
 }
 

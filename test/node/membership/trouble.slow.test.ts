@@ -1,14 +1,17 @@
 /** Crosses each change of the membership with each kind of trouble, with today's nodes and with nodes of 0.9.0. */
+import { createServer } from 'node:http';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { postMembers } from '../../../src/cli/membership-client.ts';
+import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
 import { LevelStorage } from '../../../src/node/storage/level-storage.ts';
 import { readConfig } from '../../../src/store/node/config.ts';
 import { mapValues } from '../../../src/support/collections.ts';
 import { budget } from '../../budget.ts';
 import { folderForAll } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
+import { freePorts } from '../../ports.ts';
 import { buildRelease, hasHistory, RELEASES } from '../../store/node/releases.ts';
 import { startEmbedded, startStore } from './clusters.ts';
 
@@ -124,7 +127,7 @@ const ROWS: readonly Row[] = [
     action: 'remove',
     trouble: 'another node is down',
     outcome: 'the change is refused, and is not made when that node returns',
-    ci: ['today', '0.9.0'],
+    ci: ['0.9.0'],
     async run(release) {
       const store = await startStore(release);
       await store.stop(3);
@@ -165,8 +168,11 @@ const ROWS: readonly Row[] = [
       await store.start(4);
       expect(await store.reconfigure('add n4')).toMatch(SUCCESS);
       await store.stop(4);
+      // Today's nodes know a former member that the file does not list.
+      const { n4: _unlisted, ...nodes } = store.nodes;
+      if (!release) store.configure(1, { nodes });
       for (const _ of [1, 2]) expect(await store.reconfigure('remove n4')).toMatch(SUCCESS);
-      expect(await store.reconfigure('remove n7')).toMatch(/^2 .*n7: expected one of n1, n2$/m);
+      expect(await store.reconfigure('remove n7')).toMatch(/^2 .*n7: expected one of n1, n2; n7 /m);
       await store.write();
       expect((await store.status(1))?.members.voters).toEqual(['n1', 'n2']);
     },
@@ -211,15 +217,80 @@ const ROWS: readonly Row[] = [
     action: 'replace',
     trouble: 'another node is down',
     outcome: 'the call is refused before the new node joins, and the node that is down can be replaced',
-    ci: ['today'],
+    ci: [],
     async run(release) {
       const cluster = await startEmbedded(release);
       await cluster.stop(2);
       await cluster.start(4);
-      expect(await cluster.replace(3, 4)).toContain('would stop the cluster, because n1 cannot reach n2:');
+      expect(await cluster.replace(3, 4)).not.toBe('done');
       expect(cluster.node(1).status().connected).toEqual(['n3']);
       expect(await cluster.replace(2, 4)).toBe('done');
       expect(cluster.voters()).toBe('n1,n3,n4');
+    },
+  },
+  {
+    action: 'replace',
+    trouble: 'the wrong node is named',
+    outcome: 'a refused call does not cancel the right call, and a node is replaced only once',
+    ci: ['today'],
+    async run(release) {
+      const cluster = await startEmbedded(release);
+      await cluster.stop(2);
+      const right = cluster.replace(2, 4);
+      expect(await cluster.replace(3, 4)).toContain('would stop the cluster, because n1 cannot reach n2:');
+      await cluster.start(4);
+      expect(await right).toBe('done');
+      expect(await cluster.replace(2, 5)).toContain('no place is free for n5');
+      expect(cluster.voters()).toBe('n1,n3,n4');
+    },
+  },
+  {
+    action: 'replace',
+    trouble: 'the new node dies',
+    outcome: 'another replacement succeeds meanwhile, and the new node votes when it returns',
+    ci: ['today'],
+    async run(release) {
+      const cluster = await startEmbedded(release, 5);
+      for (const number of [4, 5]) await cluster.stop(number);
+      const calls = [cluster.replace(5, 7)];
+      await cluster.write();
+      const gate = await cluster.startBehind(6);
+      const interrupted = cluster.replace(4, 6);
+      await expect.poll(cluster.voters).not.toContain('n4');
+      await cluster.stop(6);
+      calls.push(cluster.replace(5, 7));
+      await cluster.start(7);
+      expect(await Promise.all(calls)).toEqual(['done', 'done']);
+      gate.open();
+      await cluster.start(6, { listen: gate.listen });
+      expect(await interrupted).toBe('done');
+      expect(cluster.voters()).toBe('n1,n2,n3,n6,n7');
+    },
+  },
+  {
+    action: 'replace',
+    trouble: 'the wrong node is named',
+    outcome: 'a correction on another node wins, and an unrelated replacement succeeds',
+    ci: [],
+    async run(release) {
+      const cluster = await startEmbedded(release, 5);
+      await cluster.stop(5);
+      const [gate, unrelatedGate] = [await cluster.startBehind(6), await cluster.startBehind(7)];
+      const [mistaken, unrelated] = [cluster.replace(3, 6), cluster.replace(4, 7)];
+      for (const number of [6, 7]) await cluster.reaches(number);
+      void cluster.replace(5, 6, /* caller */ 2);
+      await expect.poll(cluster.voters).not.toContain('n5');
+      // Interrupting the correction gives the mistaken call every chance to remove n3.
+      await cluster.stop(2);
+      await cluster.start(2);
+      gate.open();
+      await expect.poll(() => cluster.node(6).status().voters).not.toContain('n5');
+      for (const _ of [1, 2, 3]) await expectPending(mistaken, unrelated);
+      expect(await cluster.replace(5, 6, /* caller */ 2)).toBe('done');
+      expect(await mistaken).not.toBe('done');
+      unrelatedGate.open();
+      expect(await unrelated).toBe('done');
+      expect(cluster.voters()).toBe('n1,n2,n3,n6,n7');
     },
   },
   {
@@ -273,7 +344,7 @@ const ROWS: readonly Row[] = [
       expect(await call).toMatch(/after 60 s; the nodes that cannot be reached are: n4$/);
       await cluster.start(5);
       expect(await cluster.replace(2, 5)).toBe('done');
-      expect(await cluster.replace(2, 4)).toContain('n4 was removed');
+      expect(await cluster.replace(2, 4)).toContain('no place is free for n4');
       expect(cluster.voters()).toBe('n1,n3,n5');
     },
   },
@@ -281,7 +352,7 @@ const ROWS: readonly Row[] = [
     action: 'replace',
     trouble: 'the action is repeated',
     outcome: 'each call waits for a slow copy for ten minutes, and the new node votes only with the state',
-    ci: ['today', '0.9.0'],
+    ci: ['0.9.0'],
     async run(release) {
       const skipSeconds = controlClock();
       const cluster = await startEmbedded(release);
@@ -346,15 +417,19 @@ const ROWS: readonly Row[] = [
 const releases = folderForAll();
 let release: string | undefined;
 
+function getRelease(): string {
+  release ??= dirname(dirname(buildRelease(RELEASES.uncheckedChanges, releases)));
+  return release;
+}
+
 for (const { action, trouble, outcome, ci, run } of ROWS) {
   const name = `${action}, if ${trouble}: ${outcome}`;
   const versions = budget<readonly Version[]>({ ci, night: ['today', '0.9.0'] });
   if (versions.includes('today')) test(name, () => run());
   if (versions.includes('0.9.0')) {
-    test(`with nodes of 0.9.0, ${name}`, skipUnless(hasHistory, 'the git history is missing'), () => {
-      release ??= dirname(dirname(buildRelease(RELEASES.uncheckedChanges, releases)));
-      return run(release);
-    });
+    test(`with nodes of 0.9.0, ${name}`, skipUnless(hasHistory, 'the git history is missing'), () =>
+      run(getRelease()),
+    );
   }
 }
 
@@ -387,6 +462,51 @@ test('remove confirms nothing without the http addresses of a majority, and name
   expect(await store.reconfigure('remove n3', 1)).toMatch(/^3 .* waiting for n2 to store the log/);
   store.configure(1);
   expect(await store.reconfigure('remove n3')).toMatch(SUCCESS);
+});
+
+const isLongSuite = budget({ ci: false, night: true });
+
+/** Returns an HTTP address that fails in the given way. */
+async function createFailingAddress(failure: 'refuses' | 'ignores'): Promise<string> {
+  const [port] = await freePorts(1);
+  if (failure === 'ignores') {
+    const server = createServer(() => {}).listen(port, '127.0.0.1');
+    onTestFinished(() => void server.close());
+  }
+  return `127.0.0.1:${port}`;
+}
+
+test.runIf(isLongSuite).each(['refuses', 'ignores'] as const)(
+  'remove makes the change, but confirms nothing, if the http address of a running node %s requests',
+  async (failure) => {
+    const store = await startStore();
+    const n2 = { ...store.nodes['n2']!, http: await createFailingAddress(failure) };
+    store.configure(1, { nodes: { ...store.nodes, n2 } });
+    expect(await store.reconfigure('remove n3', 40)).toMatch(INCOMPLETE);
+    expect((await store.status(1))?.members.voters).toEqual(['n1', 'n2']);
+  },
+);
+
+test.runIf(isLongSuite && hasHistory)(
+  'remove does not take a node that has just gone silent for a wrong address',
+  async () => {
+    // Only the nodes of a release run in their own processes, which a test can pause.
+    const store = await startStore(getRelease());
+    const statuses = await Promise.all([2, 3].map(store.status));
+    const follower = statuses.find((status) => !status!.leads)!;
+    process.kill(follower.pid, 'SIGSTOP');
+    expect(await store.reconfigure('remove n1')).toMatch(/^1 /);
+    await store.write();
+  },
+);
+
+test.runIf(isLongSuite)('a command asks a silent node that is no member only once', async () => {
+  const store = await startStore();
+  const onRequest = vi.fn();
+  const server = createServer(onRequest).listen(parseHostAndPort(store.nodes['n4']!.http!));
+  onTestFinished(() => void server.close());
+  expect(await store.reconfigure('remove n3')).toMatch(SUCCESS);
+  expect(onRequest).toHaveBeenCalledOnce();
 });
 
 test('replace gives no vote to a new node that has applied the state, but has not stored it', async () => {

@@ -102,12 +102,7 @@ describe('a cluster', () => {
   const change = (cluster: Cluster, by: NodeId, voters: readonly NodeId[], nodes = voters) => {
     const { members } = cluster.node(by).status();
     const request = wanted(members.since, voters, nodes);
-    expect(
-      findChangeRefusal(
-        { ...members, nodes: new Map(Object.entries(members.nodes)), usedNames: new Set(), known: new Map() },
-        request,
-      ),
-    ).toBeNull();
+    expect(findChangeRefusal(cluster.node(by).members, request)).toBeNull();
     cluster.node(by).reconfigure(request);
     const there = () => {
       const { since, inForce } = cluster.node(by).status().members;
