@@ -1,8 +1,8 @@
-/** Finds the mistakes in a design's crashes: idle handlers, an empty `choose`, and a field `isDown` of its own. */
+/** Finds the crash handlers that do nothing, and those that an empty `choose` keeps from running to their end. */
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { forEachAlternative } from '../parts/choices.ts';
-import { createDownTest, isMarkedDown } from '../parts/crashes.ts';
+import { isDown } from '../parts/crashes.ts';
 import { copyJson } from '../parts/drafts.ts';
 import { preview } from '../parts/misuse.ts';
 import type { Any } from '../parts/types.ts';
@@ -58,27 +58,6 @@ export function findDisabledCrashes(subject: Subject): Warning[] {
   });
 }
 
-/** Finds the handlers and actions that set `isDown`. The checker takes that for a crash from which nothing recovers. */
-export function findOwnDownMarks({ actors, crashes = 0, restarts, handlerTrials }: Subject): Warning[] {
-  if (restarts === 'always') return [];
-  const isDown = createDownTest(actors, crashes);
-  const placeByActor = new Map<string, string>();
-  for (const { place, of, states, input, isCrash, run } of handlerTrials) {
-    // The checker would set the field after this crash anyway.
-    if (isCrash && restarts === 'never') continue;
-    attempt(() => {
-      const after = states.map((state) => copyJson(state));
-      run(after, input && copyJson(input), () => {});
-      for (const [index, actor] of of.entries())
-        if (isDown(actor, after[index]) && !isDown(actor, states[index])) placeByActor.set(actor, place);
-    });
-  }
-  return [...placeByActor].map(([actor, place]) => ({
-    name: 'sets-is-down',
-    text: `${place} sets isDown, so ${actor} counts as crashed and never takes another step; give your field another name`,
-  }));
-}
-
 /** Returns a line for the verdict if an empty `choose` has ruled out a crash, or some alternatives of one. */
 export function describeOmittedCrashes(subject: Subject): string[] {
   const names = listChoosingCrashes(subject)
@@ -94,7 +73,7 @@ export function describeOmittedCrashes(subject: Subject): string[] {
 function listChoosingCrashes({ actors, restarts, explored }: Subject) {
   return actors.flatMap(({ name, behaviour }) => {
     const offers = (explored.restartOffersOf?.(name) ?? []).filter(
-      ({ state }) => restarts === 'always' || !isMarkedDown(state),
+      ({ state }) => restarts === 'always' || !isDown(state),
     );
     return behaviour?.crash ? [{ name, crash: behaviour.crash, offers }] : [];
   });

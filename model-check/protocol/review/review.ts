@@ -6,12 +6,7 @@ import type { Review } from '../../system/system.ts';
 import type { Warning } from '../../system/warning.ts';
 import type { ProtocolParts } from '../parts/parts.ts';
 import { describeExploration } from '../parts/scope.ts';
-import {
-  describeOmittedCrashes,
-  findDisabledCrashes,
-  findIdleCrashHandlers,
-  findOwnDownMarks,
-} from './crash-handlers.ts';
+import { describeOmittedCrashes, findDisabledCrashes, findIdleCrashHandlers } from './crash-handlers.ts';
 import { findMisspeltFields } from './field-use.ts';
 import { findDiscardedEffects, findForcedChoices } from './idle-choices.ts';
 import { findIdleParts, findUnusableParts, listIdleRules } from './idle-parts.ts';
@@ -35,7 +30,6 @@ const DIAGNOSES: readonly Diagnosis[] = [
   findObjectAssumptions,
   findDiscardedEffects,
   findDisabledCrashes,
-  findOwnDownMarks,
 ];
 
 /** These diagnoses say that something never happens, which only a complete search can show. */

@@ -40,7 +40,6 @@ export interface Trial {
   readonly reader?: Reader;
   /** The step that fairness is asked about. Only an actor's own steps and actions have one. */
   readonly step?: LocalStep<Any, Any, Any>;
-  readonly isCrash?: boolean;
   run(states: Any[], input: Any, send: Send<Any>, replace?: ArgumentReplacer): unknown;
 }
 
@@ -132,13 +131,7 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
           messages,
         );
     }
-    if (crash)
-      addSamples({
-        place: `the handler "crash" of ${name}`,
-        of,
-        isCrash: true,
-        run: ([self]) => void crash(self),
-      });
+    if (crash) addSamples({ place: `the handler "crash" of ${name}`, of, run: ([self]) => void crash(self) });
   }
   for (const { name, of, run } of actions)
     if (run)

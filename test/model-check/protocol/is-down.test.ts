@@ -28,30 +28,12 @@ function checkLink(behaviour: Partial<AnyBehaviour>, options: Options = {}) {
 
 test.each<[string, Partial<AnyBehaviour>, Options]>([
   ['has no crash handler', {}, {}],
-  ['has no budget for crashes', { crash() {} }, { crashes: 0 }],
   ['always restarts', { crash() {} }, { restarts: 'always' }],
 ])('the field is an ordinary one in an actor that %s', async (_, behaviour, options) => {
   const { verdict, warnings } = await checkLink(behaviour, options);
   expect([verdict, warnings]).toEqual(['violated', undefined]);
 });
 
-test('setting the field in an actor that can stay down fails a strict check', async () => {
-  expect(await checkLink({ crash() {} })).toMatchObject({
-    verdict: 'incomplete',
-    namedWarnings: [{ name: 'sets-is-down' }],
-  });
-});
-
-test.each<[string, boolean, Partial<AnyBehaviour>, Options]>([
-  ['leaves the field alone', false, { crash() {} }, {}],
-  ['sets the field before a restart', true, { crash: (self) => (self.isDown = true) }, {}],
-  [
-    'sets the field, and never restarts',
-    false,
-    { crash: (self) => (self.isDown = true) },
-    { restarts: 'never' },
-  ],
-])('a crash handler that %s gets a warning: %s', async (_, isWarned, behaviour, options) => {
-  const { namedWarnings = [] } = await checkLink(behaviour, { ...options, actions: [] });
-  expect(namedWarnings.some(({ name }) => name === 'sets-is-down')).toBe(isWarned);
+test.each([0, 1])('the field stops an actor with a crash handler, with a budget of %i', async (crashes) => {
+  expect((await checkLink({ crash() {} }, { crashes })).verdict).toBe('holds');
 });
