@@ -56,3 +56,12 @@ test('neither the help nor an input that is named by mistake loses a file', asyn
   expect((await synod('check', '--config', config, '--junit', config)).status).toBe(2);
   expect([read(junit), read(config)]).toEqual([GREEN, '{}']);
 });
+
+test.each(['help check', 'list', 'merge', 'trace check'])(
+  '"%s" has no --junit, and leaves the file alone',
+  async (command) => {
+    const junit = temporaryFile('out.xml', GREEN);
+    await synod(...command.split(' '), '--junit', junit);
+    expect(read(junit)).toBe(GREEN);
+  },
+);
