@@ -58,6 +58,9 @@ export function paxos(
 ): PaxosSystem {
   const configuration = parse(PaxosConfiguration, input);
   const topology = customTopology ?? topologyOf(configuration);
+  for (const role of ['proposer', 'acceptor', 'learner'] as const)
+    if (!roles[role] && topology[`${role}s`].length > 0)
+      throw new TypeError(`paxos: the roles have no ${role}; to replace only some, begin with ...paxosRoles`);
   const facts = createPaxosFacts(topology);
   const actors = [
     ...topology.proposers.map((id) => proposerActor(roles, topology, id)),

@@ -9,6 +9,7 @@ import {
   assertRoles,
   check,
   paxos,
+  paxosRoles,
   simulate,
 } from '../../src/index.ts';
 import { report, root } from '../cli/run.ts';
@@ -87,4 +88,10 @@ describe('assertRoles', () => {
       'recovery is for the built-in roles',
     );
   });
+});
+
+test('paxos names a missing role, unless no actor has that role', () => {
+  const roles = { acceptor, proposer: paxosRoles.proposer } as typeof paxosRoles;
+  expect(() => paxos({ learners: 1 }, roles)).toThrow('the roles have no learner');
+  expect(() => paxos({ learners: 0 }, roles)).not.toThrow();
 });
