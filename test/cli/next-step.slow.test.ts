@@ -70,7 +70,7 @@ test('only a check that stops after its main search says that no checkpoint hold
   expect(first).toMatchObject({ status: 3, stderr: '' });
   expect(await spawnSynod(['check', '--resume', saved, '--max-states', '500'])).toMatchObject({
     status: 3,
-    stderr: expect.stringContaining(`${saved}: the check stopped after its main search`),
+    stderr: expect.stringContaining(`cannot be saved to ${saved}. A new run must repeat`),
   });
   expect(await spawnSynod(['check', '--resume', saved])).toMatchObject({ status: 0, stderr: '' });
 });
