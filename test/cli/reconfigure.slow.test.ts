@@ -40,7 +40,7 @@ describe('reconfiguring a running cluster of three nodes', () => {
     const added = refusal(await synod('reconfigure', 'add', where.newcomer, '--config', file(0)));
     expect(added).toMatch(/^cannot reach n4 \(.*\): start it with --first-start/);
     const unknown = refusal(await synod('reconfigure', 'remove', 'n7', '--config', file(0)));
-    expect(unknown).toBe('n7: expected one of n1, n2, n3; n7 has never been a member');
+    expect(unknown).toBe('n7: expected one of n1, n2, n3; n7 is not a member');
     for (const [text, expected] of [
       ['4', 'expected the name of a node, such as n4'],
       ['n4', 'expected addresses for peers, clients and http, such as n4=10.0.0.4:7101'],

@@ -412,6 +412,25 @@ const ROWS: readonly Row[] = [
       expect(cluster.voters()).toBe('n1,n2,n3,n4,n6');
     },
   },
+  {
+    action: 'replace',
+    trouble: 'the wrong node is named',
+    outcome: 'a correction after the removal rejects, also next to a dead non-voter',
+    ci: ['today'],
+    async run(release) {
+      const cluster = await startEmbedded(release, 5);
+      for (const number of [4, 5]) await cluster.stop(number);
+      await cluster.startBehind(7);
+      void cluster.replace(5, 7);
+      await expect.poll(cluster.voters).not.toContain('n5');
+      await cluster.stop(7);
+      await cluster.startBehind(6);
+      void cluster.replace(5, 6);
+      await cluster.reaches(6);
+      expect(await cluster.replace(4, 6)).toContain('another call replaces n5 by n6');
+      expect(cluster.voters()).toBe('n1,n2,n3,n4');
+    },
+  },
 ];
 
 const releases = folderForAll();
