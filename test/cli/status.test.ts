@@ -38,6 +38,6 @@ test('synod status reports the remaining fault tolerance as nodes stop one by on
   );
   await stop('n2');
   const one = 'not serving: no majority: n2, n3 are unreachable; 2 of 3 nodes are needed';
-  expect(await status()).toEqual({ status: 1, serving: false, tolerated: 0, verdict: one });
-  expect((await health()).status).toBe(503);
+  await expect.poll(status).toEqual({ status: 1, serving: false, tolerated: 0, verdict: one });
+  await expect.poll(async () => (await health()).status).toBe(503);
 });

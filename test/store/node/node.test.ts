@@ -13,6 +13,12 @@ beforeAll(async () => {
   where = await place(3, { password: 'secret' });
   nodes = await Promise.all(where.configs.map((config) => runNode(config, { firstStart: true })));
   await vi.waitUntil(() => nodes.every(({ runtime }) => runtime.status().leader !== null), 20_000);
+  // A majority can elect a leader before the third node is connected.
+  for (const index of nodes.keys()) {
+    const readMetrics = async () => (await fetch(`http://${addressOf(index).http}/metrics`)).text();
+    await vi.waitUntil(async () => /^synod_connected_peers 2$/m.test(await readMetrics()), 20_000);
+  }
+  await vi.waitUntil(async () => (await synod('status', '--config', where.files[0]!)).status === 0, 20_000);
 });
 
 afterAll(async () => {
