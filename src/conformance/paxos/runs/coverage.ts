@@ -1,4 +1,5 @@
 /** What the programs have met in the random walks, so that the verdict claims no more than that. */
+import { membersFrom } from '../../../../spec/multi-paxos/reconfiguration.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { type LargeRuns, PROGRESS_FEATURE } from '../../programs/plan/scope.ts';
 import type { STATEMENTS } from './breach.ts';
@@ -21,9 +22,10 @@ export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
   const features = [...types].flatMap((type) =>
     type === 'crash' ? 'crashes' : (FEATURE_BY_INPUT[type] ?? []),
   );
+  const sets = membersFrom(ledger.membership, ledger.changes, 1, ledger.chosenUpTo);
   return {
     runs: reached.runs + 1,
-    acceptors: [...new Set([...reached.acceptors, cluster.acceptors.length])].sort(),
+    acceptors: [...new Set([...reached.acceptors, ...sets.map(({ acceptors }) => acceptors.length)])].sort(),
     rounds: selectByType(listSent(steps), 'accept').reduce(
       (most, { ballot }) => Math.max(most, ballot.round),
       reached.rounds,

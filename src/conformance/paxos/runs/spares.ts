@@ -10,6 +10,7 @@ import { pendingCommandOf } from './moves.ts';
 import { type RunOptions, settle } from './numbered-run.ts';
 import type { Players } from './players.ts';
 import { PortRun, Violation } from './run.ts';
+import type { RunEvent } from './step.ts';
 
 /** With one initial acceptor, these spares allow for sets of up to five. */
 const SPARE_COUNT = 4;
@@ -38,7 +39,7 @@ export function findSpares(players: Players, options: RunOptions, { initial, add
 }
 
 /**
- * Brings a change into force, without any fault.
+ * Requests a change without any fault, and gives each actor a reason to address the new acceptor.
  *
  * @throws Violation only if a program misbehaves
  */
@@ -46,12 +47,17 @@ function playChange(players: Players, options: RunOptions, acceptors: readonly s
   const cluster = chooseCluster(new Choices([]), options);
   const actors = settle(cluster, options.assignPrograms(cluster), undefined);
   const run = new PortRun({ ...actors, properties: [], hasCrashes: false, hasNacks: false }, players);
-  const leader = cluster.proposers[0]!;
-  for (let slot = 1; slot <= 1 + cluster.window; slot++) {
-    run.trigger(leader, { type: 'time-out' });
+  const { proposers, learners, window } = cluster;
+  const take = (id: string, event: RunEvent) => {
+    run.trigger(id, event);
     run.network.flush();
-    const value = slot === 1 ? encodeChange(acceptors) : pendingCommandOf(run, WRITERS[0]!);
-    run.trigger(leader, { type: 'request', value });
-    run.network.flush();
+  };
+  for (let round = 0; round <= window; round++) {
+    const value = round === 0 ? encodeChange(acceptors) : pendingCommandOf(run, WRITERS[0]!);
+    for (const leader of proposers) {
+      take(leader, { type: 'time-out' });
+      take(leader, { type: 'request', value });
+    }
   }
+  for (const replica of learners) take(replica, { type: 'truncate' });
 }
