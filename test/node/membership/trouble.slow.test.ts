@@ -8,7 +8,7 @@ import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
 import { LevelStorage } from '../../../src/node/storage/level-storage.ts';
 import { readConfig } from '../../../src/store/node/config.ts';
 import { mapValues } from '../../../src/support/collections.ts';
-import { budget } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { folderForAll } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
 import { freePorts } from '../../ports.ts';
@@ -483,8 +483,6 @@ test('remove confirms nothing without the http addresses of a majority, and name
   expect(await store.reconfigure('remove n3')).toMatch(SUCCESS);
 });
 
-const isLongSuite = budget({ ci: false, night: true });
-
 /** Returns an HTTP address that fails in the given way. */
 async function createFailingAddress(failure: 'refuses' | 'ignores'): Promise<string> {
   const [port] = await freePorts(1);
@@ -495,7 +493,7 @@ async function createFailingAddress(failure: 'refuses' | 'ignores'): Promise<str
   return `127.0.0.1:${port}`;
 }
 
-test.runIf(isLongSuite).each(['refuses', 'ignores'] as const)(
+test.each(everyNth(['refuses', 'ignores'] as const, 2))(
   'remove makes the change, but confirms nothing, if the http address of a running node %s requests',
   async (failure) => {
     const store = await startStore();
@@ -506,8 +504,9 @@ test.runIf(isLongSuite).each(['refuses', 'ignores'] as const)(
   },
 );
 
-test.runIf(isLongSuite && hasHistory)(
+test(
   'remove does not take a node that has just gone silent for a wrong address',
+  skipUnless(hasHistory, 'the git history is missing'),
   async () => {
     // Only the nodes of a release run in their own processes, which a test can pause.
     const store = await startStore(getRelease());
@@ -519,7 +518,7 @@ test.runIf(isLongSuite && hasHistory)(
   },
 );
 
-test.runIf(isLongSuite)('a command asks a silent node that is no member only once', async () => {
+test('a command asks a silent node that is no member only once', async () => {
   const store = await startStore();
   const onRequest = vi.fn();
   const server = createServer(onRequest).listen(parseHostAndPort(store.nodes['n4']!.http!));
