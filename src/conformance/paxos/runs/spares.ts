@@ -44,7 +44,8 @@ export function findSpares(players: Players, options: RunOptions, { initial, add
  * @throws Violation only if a program misbehaves
  */
 function playChange(players: Players, options: RunOptions, acceptors: readonly string[]): void {
-  const cluster = chooseCluster(new Choices([]), options);
+  // In some walks, every replica receives votes.
+  const cluster = chooseCluster(new Choices([]), { ...options, learning: 'all' });
   const actors = settle(cluster, options.assignPrograms(cluster), undefined);
   const run = new PortRun({ ...actors, properties: [], hasCrashes: false, hasNacks: false }, players);
   const { proposers, learners, window } = cluster;
