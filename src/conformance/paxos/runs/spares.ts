@@ -27,8 +27,12 @@ export function findSpares(players: Players, options: RunOptions, { initial, add
   for (const name of candidates.filter((each) => !added.includes(each))) {
     try {
       // A leader may ignore either the addition or the replacement of an acceptor.
-      for (const kept of [initial, initial.slice(1)])
-        playChange(players, { ...options, spares: [...names, name].sort() }, [...kept, name]);
+      for (const kept of [initial, initial.slice(1)]) {
+        const withSpare = { ...options, spares: [...names, name].sort() };
+        playChange(players, withSpare, [...kept, name]);
+        // In some walks, every replica receives the votes, instead of only the decisions.
+        playChange(players, { ...withSpare, learning: 'all' }, [...kept, name]);
+      }
     } catch (error) {
       if (!(error instanceof Violation)) throw error;
       return { names: names.sort(), refusal: { name, text: error.message } };
@@ -44,8 +48,7 @@ export function findSpares(players: Players, options: RunOptions, { initial, add
  * @throws Violation only if a program misbehaves
  */
 function playChange(players: Players, options: RunOptions, acceptors: readonly string[]): void {
-  // In some walks, every replica receives votes.
-  const cluster = chooseCluster(new Choices([]), { ...options, learning: 'all' });
+  const cluster = chooseCluster(new Choices([]), options);
   const actors = settle(cluster, options.assignPrograms(cluster), undefined);
   const run = new PortRun({ ...actors, properties: [], hasCrashes: false, hasNacks: false }, players);
   const { proposers, learners, window } = cluster;
