@@ -81,6 +81,38 @@ test.each([
   expect(await findStall(build())).toContain(stall);
 });
 
+describe.each([
+  ['a new acceptor', { reconfigure: 'a2', window: 2, ballots: [1, 2] }],
+  ['a minority of the new acceptors', { reconfigure: 'a1,a2,a3', window: 1, ballots: 2 }],
+  ['a minority of the old acceptors', { acceptors: 3, reconfigure: 'a1', window: 1 }],
+])('if %s has promised a higher ballot', (_, bounds) => {
+  const withHeartbeats = { leaders: 2, replicas: 1, commands: 1, nacks: true, election: 'asynchronous' };
+  const build = (roles?: Any) =>
+    multiPaxos(
+      { ...small, ...withHeartbeats, ...bounds, learning: 'distinguished', recovery: true } as Any,
+      roles,
+    );
+
+  test('the deposed leader may time out', async () => {
+    const { counterexample } = await check(build(), { properties: ['recovers'], maxStates: 20_000 });
+    expect(counterexample?.facts).toBeUndefined();
+  });
+
+  test('a leader that does not resend still stalls', async () => {
+    expect(await findStall(build(withRule(logRoles, 'leader', 'resend')))).toContain('does not apply');
+  });
+
+  test('a leader that steps down without a nack still stalls', async () => {
+    const decided = (...args: [Any, Any, Any]) => {
+      const effect = logRoles.leader.rules['decided']?.(...args);
+      return effect && { ...effect, state: { ...effect.state, phase: 'idle' } };
+    };
+    expect(await findStall(build(withRule(logRoles, 'leader', 'decided', decided)))).toContain(
+      'needs a timer again',
+    );
+  });
+});
+
 test('a cluster with several versions refuses --recovery', async () => {
   const args = ['multi-paxos', '--replicas', '1', '--recovery', '--mutant', 'r1=decision-announced-once'];
   expect(refusal(await synod('check', ...args))).toContain(

@@ -1,5 +1,5 @@
 /** The property `recovers` (../../shared/recovery.ts) of the plain and the full roles of Multi-Paxos. */
-import type { ActorId } from '../../ballot.ts';
+import { type ActorId, compareBallots } from '../../ballot.ts';
 import type { Role } from '../../role.ts';
 import {
   type ConnectedActors,
@@ -63,7 +63,7 @@ export function logRecovery(topology: LogTopology, roles: ServerRoles): LogPrope
     );
   });
   return recoveryProperty(
-    `the timers of one leader and of the replicas, which all fire at least once, bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer${topology.changed ? ', except to start a ballot with the new acceptors' : ''}.`,
+    `the timers of one leader and of the replicas, which all fire at least once, bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer${topology.changed ? ', except to start a ballot with the new acceptors' : ''}${topology.changed && nacks ? ' or after a nack' : ''}.`,
     clauses as NonNullable<LogProperty['clauses']>,
   );
 }
@@ -102,6 +102,10 @@ class Recovery {
     for (let number = 2; number <= window + 2; number++) {
       if (this.hasNewAcceptors()) this.actors.trigger(this.leader, { type: 'time-out' });
       behind = this.request(number);
+      for (let round = 0; round < maxRounds && behind && this.isDeposedLate(); round++) {
+        this.actors.trigger(this.leader, { type: 'time-out' });
+        behind = this.request(number);
+      }
       if (behind)
         return `${behind} applies only ${plural(number - 1, 'new command')} before ${this.leader} needs a timer again`;
     }
@@ -124,6 +128,17 @@ class Recovery {
   private hasNewAcceptors(): boolean {
     const changesAfter = reconfigurationDelayOf(this.topology);
     return changesAfter !== undefined && needsNewBallot({ changesAfter }, this.actors.stateOf(this.leader));
+  }
+
+  /**
+   * If the acceptors can change, more than one quorum is connected. The first command can then succeed although some
+   * acceptor has promised a higher ballot, and that acceptor's nack rightly deposes the leader.
+   */
+  private isDeposedLate(): boolean {
+    const { phase, ballot } = this.actors.stateOf<LeaderState>(this.leader);
+    const isRefusal = (message: LogMessage) =>
+      message.type === 'nack' && compareBallots(message.promised, ballot) > 0;
+    return Boolean(this.topology.changed) && phase === 'idle' && this.actors.sent.some(isRefusal);
   }
 
   /** Requests a command, and returns a replica that has not applied the command afterwards. */
