@@ -1,7 +1,13 @@
 /** Compiles the checker's kernel from AssemblyScript to WebAssembly, for `npm run kernel` and for tests. */
-import { readdirSync, readFileSync } from 'node:fs';
-import asc from 'assemblyscript/asc';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 
+/** The compiler needs a process of its own, because importing it replaces built-ins such as `Array.prototype.sort`. */
+const COMPILER = createRequire(import.meta.url).resolve('assemblyscript/bin/asc.js');
 const SOURCE_FOLDER = new URL('../model-check/kernel/assembly/', import.meta.url);
 const COMPILER_OPTIONS = [
   '-O3',
@@ -36,13 +42,13 @@ export async function compileKernel(source: Readonly<Record<string, string>>): P
       .map((name) => `export * from './${name.replace('.ts', '')}';`)
       .join('\n'),
   };
-  let code: Uint8Array = new Uint8Array();
-  const { error, stderr } = await asc.main(['all.ts', ...COMPILER_OPTIONS, '--outFile', 'kernel.wasm'], {
-    readFile: (name) => files[name] ?? null,
-    writeFile: (_name, contents) => {
-      if (typeof contents !== 'string') code = contents;
-    },
-  });
-  if (error) throw new Error(stderr.toString());
-  return Buffer.from(code).toString('base64');
+  const folder = mkdtempSync(join(tmpdir(), 'synod-kernel-'));
+  try {
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    const args = [COMPILER, 'all.ts', ...COMPILER_OPTIONS, '--outFile', 'kernel.wasm'];
+    await promisify(execFile)(process.execPath, args, { cwd: folder });
+    return readFileSync(join(folder, 'kernel.wasm'), 'base64');
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }

@@ -118,3 +118,7 @@ test.each(everyNth(Object.entries(inLargeSystems), 4))(
     expect(differs(explored(noKernel), () => explored(tuning))).toBe(true);
   },
 );
+
+test('the compiler leaves the built-in sort alone, on which other test files of this process rely', () => {
+  expect([9, 10].sort()).toEqual([10, 9]);
+});
