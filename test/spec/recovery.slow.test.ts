@@ -113,6 +113,25 @@ describe.each([
   });
 });
 
+describe('with a change of the acceptors', () => {
+  const bounds = { ...small, replicas: 1, commands: 1, reconfigure: 'a2', window: 2, recovery: true };
+
+  test('a leader without nacks may count past the round that a new acceptor has promised', async () => {
+    expect((await check(multiPaxos({ ...bounds, leaders: 2, ballots: [1, 3] }))).verdict).toBe('holds');
+  });
+
+  test('an acceptor that raises its promise with each vote stalls', async () => {
+    const vote = (...args: [Any, Any, Any]) => {
+      const effect: Any = logRoles.acceptor.rules['2b']?.(...args);
+      if (!effect) return undefined;
+      const { promised } = effect.state;
+      return { ...effect, state: { ...effect.state, promised: { ...promised, round: promised.round + 1 } } };
+    };
+    const system = multiPaxos({ ...bounds, nacks: true }, withRule(logRoles, 'acceptor', '2b', vote));
+    expect(await findStall(system)).toContain('needs a timer again');
+  });
+});
+
 test('a cluster with several versions refuses --recovery', async () => {
   const args = ['multi-paxos', '--replicas', '1', '--recovery', '--mutant', 'r1=decision-announced-once'];
   expect(refusal(await synod('check', ...args))).toContain(

@@ -1,5 +1,5 @@
 /** The property `recovers` (../../shared/recovery.ts) of the plain and the full roles of Multi-Paxos. */
-import { type ActorId, compareBallots } from '../../ballot.ts';
+import { type ActorId, type Ballot, compareBallots } from '../../ballot.ts';
 import type { Role } from '../../role.ts';
 import {
   type ConnectedActors,
@@ -14,6 +14,7 @@ import type {
   LeaderContext,
   LeaderState,
   LogAcceptorContext,
+  LogAcceptorState,
   ReplicaContext,
   ReplicaState,
 } from '../full/states.ts';
@@ -63,7 +64,7 @@ export function logRecovery(topology: LogTopology, roles: ServerRoles): LogPrope
     );
   });
   return recoveryProperty(
-    `the timers of one leader and of the replicas, which all fire at least once, bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer${topology.changed ? ', except to start a ballot with the new acceptors' : ''}${topology.changed && nacks ? ' or after a nack' : ''}.`,
+    `the timers of one leader and of the replicas, which all fire at least once, bring a new command to every connected replica, with ${topology.changed ? 'all' : 'any quorum of'} acceptors and ${snapshots ? 'all replicas' : "at least the leader's own replica"}. Later commands need no timer${topology.changed ? ', except to start a ballot with the new acceptors, and to exceed the ballots that were promised before the loss' : ''}.`,
     clauses as NonNullable<LogProperty['clauses']>,
   );
 }
@@ -74,6 +75,11 @@ class Recovery {
   private readonly actors: ConnectedActors<LogMessage>;
   private readonly leader: ActorId;
   private readonly replicas: readonly ActorId[];
+  /**
+   * The promises from before the recovery that can still stop a later command. If the acceptors can change, all old
+   * and new acceptors are connected, but the first command needs only one quorum. Otherwise the list is empty.
+   */
+  private readonly earlierPromises: readonly (Ballot | null)[];
 
   constructor(
     topology: LogTopology,
@@ -85,6 +91,9 @@ class Recovery {
     this.actors = actors;
     this.leader = leader;
     this.replicas = replicas;
+    this.earlierPromises = topology.changed
+      ? topology.acceptors.map((id) => actors.stateOf<LogAcceptorState>(id).promised)
+      : [];
   }
 
   findStall(): string | undefined {
@@ -102,7 +111,7 @@ class Recovery {
     for (let number = 2; number <= window + 2; number++) {
       if (this.hasNewAcceptors()) this.actors.trigger(this.leader, { type: 'time-out' });
       behind = this.request(number);
-      for (let round = 0; round < maxRounds && behind && this.isDeposedLate(); round++) {
+      for (let round = 0; round < maxRounds && behind && this.isOutbid(); round++) {
         this.actors.trigger(this.leader, { type: 'time-out' });
         behind = this.request(number);
       }
@@ -130,15 +139,9 @@ class Recovery {
     return changesAfter !== undefined && needsNewBallot({ changesAfter }, this.actors.stateOf(this.leader));
   }
 
-  /**
-   * If the acceptors can change, more than one quorum is connected. The first command can then succeed although some
-   * acceptor has promised a higher ballot, and that acceptor's nack rightly deposes the leader.
-   */
-  private isDeposedLate(): boolean {
-    const { phase, ballot } = this.actors.stateOf<LeaderState>(this.leader);
-    const isRefusal = (message: LogMessage) =>
-      message.type === 'nack' && compareBallots(message.promised, ballot) > 0;
-    return Boolean(this.topology.changed) && phase === 'idle' && this.actors.sent.some(isRefusal);
+  private isOutbid(): boolean {
+    const { ballot } = this.actors.stateOf<LeaderState>(this.leader);
+    return this.earlierPromises.some((promised) => compareBallots(promised, ballot) > 0);
   }
 
   /** Requests a command, and returns a replica that has not applied the command afterwards. */

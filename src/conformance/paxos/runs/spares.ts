@@ -30,7 +30,7 @@ export function findSpares(players: Players, options: RunOptions, { initial, add
       for (const kept of [initial, initial.slice(1)]) {
         const withSpare = { ...options, spares: [...names, name].sort() };
         playChange(players, withSpare, [...kept, name]);
-        // In some walks, every replica receives the votes, instead of only the decisions.
+        // Unless the user's bounds say otherwise, the run above has a distinguished learner. Some walks have none.
         playChange(players, { ...withSpare, learning: 'all' }, [...kept, name]);
       }
     } catch (error) {
