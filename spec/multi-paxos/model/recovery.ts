@@ -76,8 +76,10 @@ class Recovery {
   private readonly leader: ActorId;
   private readonly replicas: readonly ActorId[];
   /**
-   * The promises from before the recovery that can still stop a later command. If the acceptors can change, all old
-   * and new acceptors are connected, but the first command needs only one quorum. Otherwise the list is empty.
+   * The promises that excuse a timeout after the first command. If the acceptors can change, all old and new acceptors
+   * are connected, so the first command can succeed without exceeding each promise. With fixed acceptors, that command
+   * needs every connected acceptor, and the list is empty. A promise made during the recovery excuses nothing, because
+   * no rival is connected.
    */
   private readonly earlierPromises: readonly (Ballot | null)[];
 
@@ -111,7 +113,7 @@ class Recovery {
     for (let number = 2; number <= window + 2; number++) {
       if (this.hasNewAcceptors()) this.actors.trigger(this.leader, { type: 'time-out' });
       behind = this.request(number);
-      for (let round = 0; round < maxRounds && behind && this.isOutbid(); round++) {
+      for (let round = 0; round < maxRounds && behind && this.isBelowEarlierPromise(); round++) {
         this.actors.trigger(this.leader, { type: 'time-out' });
         behind = this.request(number);
       }
@@ -139,7 +141,7 @@ class Recovery {
     return changesAfter !== undefined && needsNewBallot({ changesAfter }, this.actors.stateOf(this.leader));
   }
 
-  private isOutbid(): boolean {
+  private isBelowEarlierPromise(): boolean {
     const { ballot } = this.actors.stateOf<LeaderState>(this.leader);
     return this.earlierPromises.some((promised) => compareBallots(promised, ballot) > 0);
   }
