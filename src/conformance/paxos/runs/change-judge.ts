@@ -15,7 +15,7 @@ import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { getOrAdd } from '../../../support/collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
-import { listSenders, waitForQuorum } from './advice.ts';
+import { describeMembers, listSenders, waitForQuorum } from './advice.ts';
 import { type Fault, quote, showProposal } from './breach.ts';
 import type { Ledger } from './ledger.ts';
 import { listReceived, type MessageOf, type Step, slotOf } from './step.ts';
@@ -66,15 +66,8 @@ export class ChangeJudge {
 
   /** Returns a remark that names the acceptors of a fault's slot. For a read, that is the slot after its index. */
   describeAcceptors(faultySlot: number | undefined, message: AnyMessage | undefined): string {
-    const { ledger } = this;
     const slot = message?.type === 'read-index' ? message.index + 1 : faultySlot;
-    if (slot === undefined) return '';
-    const { acceptors, since } = ledger.membersAt(slot);
-    const origin = since > 0 ? `since the change in slot ${since}` : 'as at the start';
-    const caveat = ledger.hasMembers(slot)
-      ? ''
-      : `, unless the undecided slot ${ledger.chosenUpTo + 1} changes them`;
-    return ` (the acceptors of slot ${slot} are ${acceptors.join(', ')}, ${origin}${caveat})`;
+    return slot === undefined ? '' : ` (${describeMembers(slot, this.ledger)})`;
   }
 
   /**
