@@ -16,6 +16,7 @@ import { warnOfNoRestart } from './no-restart.ts';
 import { blameProgram, findFirstFailure, MAX_REPEATED_STEPS, repeatRun } from './repeat-run.ts';
 import { repeatBackwards } from './repetition.ts';
 import type { ExternalRole } from './role.ts';
+import { REAL_TIMER_ADVICE } from './timer-advice.ts';
 import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
 
 /** The recorded responses save calls, but are freed after about this many, so that long walks need no more memory. */
@@ -102,7 +103,7 @@ export async function walkPrograms(
   // Walks that were stopped early must not hide a violation of the first walks.
   const isConclusive =
     !isHeapFull && (again.stopped.length === 0 || again.counterexample?.property === WELL_BEHAVED_PROPERTY);
-  warnings.push({ name: 'unrepeated-walk', text: finding });
+  warnings.push({ name: 'unrepeated-walk', text: `${finding}. ${REAL_TIMER_ADVICE}` });
   return isConclusive
     ? withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, warnings.filter(isWanted))
     : addWalkWarnings(report, warnings.filter(isWanted));

@@ -14,6 +14,7 @@ import type {
 } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../support/collections.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
+import { REAL_TIMER_ADVICE } from '../programs/timer-advice.ts';
 
 /** Starting a thread and its programs takes seconds of CPU time, which a short check would not get back. */
 export interface WalkThreads {
@@ -46,7 +47,7 @@ const WALKS_BEFORE_ESTIMATE = 30;
 
 const warnOfUnrepeatedWalk = ({ walk, facts }: WorkerViolation): Warning => ({
   name: 'unrepeated-walk',
-  text: `walk ${walk} went wrong once, but not when it was repeated: ${facts}. Either the server is not deterministic, or its processes share a file or a port, and need --workers 1`,
+  text: `walk ${walk} went wrong once, but not when it was repeated: ${facts}. Either the server is not deterministic, or its processes share a file or a port, and need --workers 1. ${REAL_TIMER_ADVICE}`,
 });
 
 export class WalkPool {

@@ -24,6 +24,8 @@ test('an interrupt keeps the violation of a program whose calls cannot be repeat
   );
   expect(report).toMatchObject({
     counterexample: { property: 'agreement' },
-    namedWarnings: [{ name: 'unrepeated-walk' }],
+    namedWarnings: [
+      { name: 'unrepeated-walk', text: expect.stringContaining('timers or retries of its own') },
+    ],
   });
 });

@@ -41,5 +41,6 @@ describe('walks on several threads', needsTool('python3'), () => {
     const mistake = `$(echo >> '${starts}'; test $(wc -l < '${starts}') -le 2 || echo votes-twice)`;
     const { result } = await walk(example('raft', mistake), 2);
     expect(result.namedWarnings?.map(({ name }) => name)).toEqual(['unrepeated-walk']);
+    expect(result.namedWarnings?.[0]?.text).toContain('timers or retries of its own');
   });
 });
