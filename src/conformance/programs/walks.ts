@@ -103,7 +103,8 @@ export async function walkPrograms(
   // Walks that were stopped early must not hide a violation of the first walks.
   const isConclusive =
     !isHeapFull && (again.stopped.length === 0 || again.counterexample?.property === WELL_BEHAVED_PROPERTY);
-  warnings.push({ name: 'unrepeated-walk', text: `${finding}. ${REAL_TIMER_ADVICE}` });
+  const text = `a call went differently when it was repeated in a new process: ${finding}. ${REAL_TIMER_ADVICE}`;
+  warnings.push({ name: 'unrepeated-walk', text });
   return isConclusive
     ? withWalkWarnings({ ...again, walks: report.walks, stopped: report.stopped }, warnings.filter(isWanted))
     : addWalkWarnings(report, warnings.filter(isWanted));
