@@ -72,7 +72,10 @@ export interface IssuedTo extends Proposal {
  * Returns the quorums of a set of acceptors: the configured ones for the initial set, majorities for any
  * other.
  */
-export function quorumsOf({ first, quorums }: LogTopology, members: readonly ActorId[]): QuorumSystem {
+export function quorumsOf(
+  { first, quorums }: Pick<LogTopology, 'first' | 'quorums'>,
+  members: readonly ActorId[],
+): QuorumSystem {
   return members.join() === first.join() ? quorums : majorities(members);
 }
 
