@@ -13,7 +13,7 @@ import type { Ledger } from './ledger.ts';
 import { type Cause, listReceived, type MessageOf, type Step, showMessages, slotOf } from './step.ts';
 
 /**
- * Returns a cause for each accept request whose wrong recipients matter in the run.
+ * Returns a cause for each step that sends a miscounted proposal, unless a replica may have misled the leader.
  * @param ledger must have the whole run, because a change may be chosen only after the request
  */
 export function listMisaddressedProposals(steps: readonly Step[], ledger: Ledger): Cause[] {
@@ -47,7 +47,7 @@ function isMiscounted(proposal: MessageOf<'accept'>, ledger: Ledger): boolean {
   return includesQuorum(phase2, tally.voters) !== ledger.isChosen(tally);
 }
 
-/** A leader must believe the changes that a replica lists, so a false one excuses the leader. */
+/** A leader must believe the changes that a replica lists, so any false one excuses the leader, whichever slots it affects. */
 function hasFalseChange(heard: readonly AnyMessage[], ledger: Ledger): boolean {
   const listed = selectByType(heard, 'truncated').flatMap(({ changes = [] }) => changes);
   const show = (change: Change) =>
