@@ -8,6 +8,11 @@ import { promisify } from 'node:util';
 
 /** The compiler needs a process of its own, because importing it replaces built-ins such as `Array.prototype.sort`. */
 const COMPILER = createRequire(import.meta.url).resolve('assemblyscript/bin/asc.js');
+/**
+ * Optimizing the compiler's own WebAssembly would double the CPU time of one compilation. Without the second flag, the
+ * compiler would start itself again.
+ */
+const NODE_FLAGS = ['--liftoff-only', '--enable-source-maps'];
 const SOURCE_FOLDER = new URL('../model-check/kernel/assembly/', import.meta.url);
 const COMPILER_OPTIONS = [
   '-O3',
@@ -45,7 +50,7 @@ export async function compileKernel(source: Readonly<Record<string, string>>): P
   const folder = mkdtempSync(join(tmpdir(), 'synod-kernel-'));
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    const args = [COMPILER, 'all.ts', ...COMPILER_OPTIONS, '--outFile', 'kernel.wasm'];
+    const args = [...NODE_FLAGS, COMPILER, 'all.ts', ...COMPILER_OPTIONS, '--outFile', 'kernel.wasm'];
     await promisify(execFile)(process.execPath, args, { cwd: folder });
     return readFileSync(join(folder, 'kernel.wasm'), 'base64');
   } finally {
