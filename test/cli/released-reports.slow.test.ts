@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { budget } from '../budget.ts';
 import { fixturePath, releasesSince } from '../fixtures.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
@@ -37,7 +38,9 @@ describe.each(releasesSince('03144a9'))('the release %s', needsTool('python3'), 
   );
 
   test.each(Object.keys(cases.locks))('wrote a lock file that is read and renewed: %s', async (name) => {
-    const check = () => synod('check', ...cases.locks[name], '--lock', `${name}.lock`, '--json');
+    // A lock file does not cover the random walks, which take most of the time of a role's check.
+    const fewWalks = cases.locks[name].includes('--quick') ? budget({ ci: ['--walks', '1'], night: [] }) : [];
+    const check = () => synod('check', ...cases.locks[name], ...fewWalks, '--lock', `${name}.lock`, '--json');
     const first = await check();
     expect(first.status, first.stderr).toBe(0);
     // A lock file is valid for one build of Synod, so this check searches again.

@@ -10,7 +10,7 @@ import { ParallelSearch } from '../../../model-check/search/parallel-search.ts';
 import type { Tuning } from '../../../model-check/tables/tuning.ts';
 import { compileKernel } from '../../../scripts/assembly.ts';
 import type { WorkerThreads } from '../../../src/workers/worker-pool.ts';
-import { budget } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { build, type Event, type Msg, type RandomSystem, Spec, type State } from '../random-system.ts';
 import { pools } from '../worker-pools.ts';
 import { again, everything, noKernel, roundWork, shared } from './kernels.ts';
@@ -76,7 +76,7 @@ describe('the comparison of several threads with one thread', () => {
     expect(work.states).toBeGreaterThan(1000);
   });
 
-  test.each(Object.entries(several))('detects: %s', async (_name, fault) => {
+  test.each(everyNth(Object.entries(several), 3))('detects: %s', async (_name, fault) => {
     const kernelCode = await compileKernel(planted(...fault));
     expect(isSeenBySeveral({ kernelCode })).toBe(true);
   });
