@@ -9,8 +9,8 @@ import { promisify } from 'node:util';
 /** The compiler needs a process of its own, because importing it replaces built-ins such as `Array.prototype.sort`. */
 const COMPILER = createRequire(import.meta.url).resolve('assemblyscript/bin/asc.js');
 /**
- * Optimizing the compiler's own WebAssembly would double the CPU time of one compilation. Without the second flag, the
- * compiler would start itself again.
+ * `--liftoff-only` keeps V8 from optimizing the compiler's own WebAssembly, which would double the CPU time. Without
+ * `--enable-source-maps`, the compiler would start itself again.
  */
 const NODE_FLAGS = ['--liftoff-only', '--enable-source-maps'];
 const SOURCE_FOLDER = new URL('../model-check/kernel/assembly/', import.meta.url);

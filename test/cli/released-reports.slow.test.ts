@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { budget } from '../budget.ts';
-import { fixturePath, releasesSince } from '../fixtures.ts';
+import { fixturePath, RELEASED_COMMITS, releasesSince } from '../fixtures.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
 import { built, folderForAll, reportIn, spawnSynod } from './run.ts';
@@ -38,8 +38,9 @@ describe.each(releasesSince('03144a9'))('the release %s', needsTool('python3'), 
   );
 
   test.each(Object.keys(cases.locks))('wrote a lock file that is read and renewed: %s', async (name) => {
-    // A lock file does not cover the random walks, which take most of the time of a role's check.
-    const fewWalks = cases.locks[name].includes('--quick') ? budget({ ci: ['--walks', '1'], night: [] }) : [];
+    // The old lock is refused whatever the number of walks. The last release tests the reuse without --walks.
+    const isShortened = commit !== RELEASED_COMMITS.at(-1) && cases.locks[name].includes('--quick');
+    const fewWalks = budget({ ci: isShortened ? ['--walks', '1'] : [], night: [] });
     const check = () => synod('check', ...cases.locks[name], ...fewWalks, '--lock', `${name}.lock`, '--json');
     const first = await check();
     expect(first.status, first.stderr).toBe(0);

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { assertRoles } from '../../src/index.ts';
-import { budget, everyNth } from '../budget.ts';
+import { everyNth } from '../budget.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { editsOf, nameOfEdit } from './edits.ts';
 import { harmlessReasonFor } from './harmless.ts';
@@ -24,8 +24,6 @@ const ROLES = [
 ] as const;
 
 const REFUSAL = /^✗ violated|unbounded state growth|expected a first ballot with round 1|when initialized/m;
-/** The walks of the quick check find many edits long before the default check has finished its searches. */
-const CHECKS = budget({ ci: [{ quick: true }, {}], night: [{}] });
 
 const mayPass = (name: string) => PASSING_EDITS.includes(name) || harmlessReasonFor(name) !== undefined;
 const allEdits = editsOf(ROLES.map(([file]) => file));
@@ -46,10 +44,7 @@ describe.each(ROLES)('%s', (file, system, role, exported) => {
         editedModule(file === STATE_MACHINE ? 'spec/multi-paxos/plain/replica.ts' : file, edit),
         exported,
       );
-      const checkAll = async () => {
-        for (const options of CHECKS) await (assertRoles as Any)(system, { [role]: edited }, options);
-      };
-      await expect(checkAll()).rejects.toThrow(REFUSAL);
+      await expect((assertRoles as Any)(system, { [role]: edited })).rejects.toThrow(REFUSAL);
     },
   );
 });

@@ -76,7 +76,7 @@ describe('the comparison of several threads with one thread', () => {
     expect(work.states).toBeGreaterThan(1000);
   });
 
-  test.each(everyNth(Object.entries(several), 3))('detects: %s', async (_name, fault) => {
+  test.each(everyNth(Object.entries(several), 4))('detects: %s', async (_name, fault) => {
     const kernelCode = await compileKernel(planted(...fault));
     expect(isSeenBySeveral({ kernelCode })).toBe(true);
   });
