@@ -38,7 +38,8 @@ describe.each(releasesSince('03144a9'))('the release %s', needsTool('python3'), 
   );
 
   test.each(Object.keys(cases.locks))('wrote a lock file that is read and renewed: %s', async (name) => {
-    // The old lock is refused whatever the number of walks. The last release tests the reuse without --walks.
+    // The walks of --quick take most of the time, and an old lock is stale whatever their number.
+    // The locks of the last release test the reuse without --walks.
     const isShortened = commit !== RELEASED_COMMITS.at(-1) && cases.locks[name].includes('--quick');
     const fewWalks = budget({ ci: isShortened ? ['--walks', '1'] : [], night: [] });
     const check = () => synod('check', ...cases.locks[name], ...fewWalks, '--lock', `${name}.lock`, '--json');

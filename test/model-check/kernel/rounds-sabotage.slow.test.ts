@@ -16,7 +16,7 @@ import { pools } from '../worker-pools.ts';
 import { again, everything, noKernel, roundWork, shared } from './kernels.ts';
 import { differs, type Fault, planted } from './planted.ts';
 
-/** Faults in what several threads do. */
+/** Faults in what several threads do. CI's sample must include one of the last two, which affect property checks. */
 const several: Record<string, Fault> = {
   'nobody owns the last of the segments': [
     '- firstSegment < segmentCount',
