@@ -46,10 +46,12 @@ export class SearchRunner<S, M extends Envelope, E> {
   private readonly nextBatchSize = createAdaptiveBatchSize(MAX_BATCH_STATES);
   /**
    * The number of expanded states at which the current *slice* ends. Batch sizes depend on the clock, but the point at
-   * which the state limit stops a search must not. That limit is therefore checked only at the end of a slice, whose
-   * length depends only on the number of states found. The end of a level also ends a slice.
+   * which the state limit stops a search must not. Nor must the point at which the caller abandons a search, because
+   * the next pass builds on what that search has found. Both are therefore tested only between slices, whose length
+   * depends only on the number of states found. The end of a level also ends a slice.
    */
   private sliceEnd: number;
+  private isBetweenSlices = true;
   private knownViolations = 0;
   private reportedAt = performance.now();
   private savedAt = performance.now();
@@ -73,7 +75,7 @@ export class SearchRunner<S, M extends Envelope, E> {
     // is then the same for any number of threads.
     const violatedSoFar = search.violated.filter(({ depth }) => depth <= search.depth);
     let stopped: StopReason | null = this.shouldStopFor(violatedSoFar) ? { kind: 'violation' } : null;
-    while (stopped === null && !shouldAbandon() && !this.isDone) {
+    while (stopped === null && !(this.isBetweenSlices && shouldAbandon()) && !this.isDone) {
       stopped = this.runBatch();
       this.reportProgressIfDue();
       await pause();
@@ -90,13 +92,13 @@ export class SearchRunner<S, M extends Envelope, E> {
     const { search } = this;
     const count = Math.min(this.nextBatchSize(), this.sliceEnd - search.cursor);
     const endsLevel = search.done ? this.runReachability(count) : search.run(count);
-    const endsSlice = endsLevel || search.cursor >= this.sliceEnd;
-    if (endsSlice) this.sliceEnd = this.findSliceEnd();
+    this.isBetweenSlices = endsLevel || search.cursor >= this.sliceEnd;
+    if (this.isBetweenSlices) this.sliceEnd = this.findSliceEnd();
 
     if (this.isDone) return null;
     if (endsLevel && !search.done && this.shouldStopFor(search.violated)) return { kind: 'violation' };
     if (endsLevel) this.options.onLevel?.(search);
-    const stopped = this.enforceLimits(endsSlice);
+    const stopped = this.enforceLimits();
     this.saveIfDue(/* isStopping */ stopped !== null);
     return stopped;
   }
@@ -125,10 +127,10 @@ export class SearchRunner<S, M extends Envelope, E> {
       : hasDecisiveViolation(search);
   }
 
-  private enforceLimits(endsSlice: boolean): StopReason | null {
+  private enforceLimits(): StopReason | null {
     const { search } = this;
     const { limits, spill } = this.context;
-    const countedStates = endsSlice ? search.sizeWithinConstraints : 0;
+    const countedStates = this.isBetweenSlices ? search.sizeWithinConstraints : 0;
     const bytes = search.bytes + (this.reachability?.bytes ?? 0);
     return limits.reasonToStopSearch(countedStates, bytes) ?? spill?.spillIfNeeded(search) ?? null;
   }
