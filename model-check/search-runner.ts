@@ -45,10 +45,9 @@ export class SearchRunner<S, M extends Envelope, E> {
   private reachability: Reachability<S, M, E> | undefined;
   private readonly nextBatchSize = createAdaptiveBatchSize(MAX_BATCH_STATES);
   /**
-   * The number of expanded states at which the current *slice* ends. Batch sizes depend on the clock, but the point at
-   * which the state limit stops a search must not. Nor must the point at which the caller abandons a search, because
-   * the next pass builds on what that search has found. Both are therefore tested only between slices, whose length
-   * depends only on the number of states found. The end of a level also ends a slice.
+   * The number of expanded states at which the current slice ends (see search/limits.ts), unless its level ends first.
+   * The state limit is tested only between slices. So is `shouldAbandon`, because the next pass builds on what an
+   * abandoned search has found.
    */
   private sliceEnd: number;
   private isBetweenSlices = true;

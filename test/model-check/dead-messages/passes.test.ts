@@ -53,3 +53,21 @@ test('goals are searched if the search goes on after a violation, and dead ends 
   const report = await check(system, { reduce: true, passive: false, enough: () => false });
   expect([report.reached[0]?.reached, report.deadEnds]).toEqual([true, undefined]);
 });
+
+test('the state limit does not stop a search for goals that has reached them all', async () => {
+  const sender: AnyActor = {
+    ...createSender('a', 'b'),
+    internal: () => Array.from({ length: 40 }, (_, note) => ({ type: 'send', note })),
+    transition: (state, { note }) => ({ rule: 'send', state, send: [{ from: 'a', to: ['b'], note }] }),
+  };
+  const listener: AnyActor = { ...createSender('b', 'a'), internal: () => [], transition: ignore };
+  // Only the goal reads the notes, so only its search has many states.
+  const goal = {
+    name: 'two',
+    statement: 'Two notes are sent.',
+    step: ({ after }: Any) => after.sent.length > 1,
+  };
+  const design = { ...system, actors: [sender, listener], properties: [], coverageGoals: [goal] };
+  const report = await check(design, { reduce: true, passive: false, maxStates: 100 });
+  expect([report.stopped, report.reached[0]?.reached]).toEqual([null, true]);
+});
