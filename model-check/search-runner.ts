@@ -45,9 +45,9 @@ export class SearchRunner<S, M extends Envelope, E> {
   private reachability: Reachability<S, M, E> | undefined;
   private readonly nextBatchSize = createAdaptiveBatchSize(MAX_BATCH_STATES);
   /**
-   * The number of expanded states at which the current slice ends (see search/limits.ts), unless its level ends first.
-   * The state limit is tested only between slices. So is `shouldAbandon`, because the next pass builds on what an
-   * abandoned search has found.
+   * The number of expanded states at which the current *slice* ends. Batch sizes depend on the clock, but the point at
+   * which the state limit stops a search must not. That limit is therefore checked only at the end of a slice, whose
+   * length depends only on the number of states found. The end of a level also ends a slice.
    */
   private sliceEnd: number;
   private isBetweenSlices = true;
@@ -67,14 +67,14 @@ export class SearchRunner<S, M extends Envelope, E> {
   }
 
   /** Runs until all searches are finished, a violation or a limit stops them, or the caller abandons them. */
-  async run(shouldAbandon = () => false): Promise<SearchResult<S, M, E>> {
+  async run(shouldAbandon = (_endsSlice: boolean) => false): Promise<SearchResult<S, M, E>> {
     const { search } = this;
     const pause = createThrottledYield();
     // A violation in the next level counts only once the current level is completely expanded. The set of violations
     // is then the same for any number of threads.
     const violatedSoFar = search.violated.filter(({ depth }) => depth <= search.depth);
     let stopped: StopReason | null = this.shouldStopFor(violatedSoFar) ? { kind: 'violation' } : null;
-    while (stopped === null && !(this.isBetweenSlices && shouldAbandon()) && !this.isDone) {
+    while (stopped === null && !shouldAbandon(this.isBetweenSlices) && !this.isDone) {
       stopped = this.runBatch();
       this.reportProgressIfDue();
       await pause();

@@ -26,8 +26,8 @@ const MAX_RESERVE_SECONDS = 10;
  */
 const INTERRUPT_GRACE_MS = 500;
 /**
- * A *slice* is the states that are expanded between two decisions that must not depend on the clock, as the size of
- * a batch does. A slice has at least this many states, unless the state limit is small.
+ * A *slice* is the states that are expanded between two tests of the state limit. A slice has at least this
+ * many states, unless the state limit is small.
  */
 const MIN_SLICE_STATES = 1 << 10;
 /** The most states that a caller expands at once, before it tests the time and memory limits. */

@@ -13,7 +13,9 @@ async function checkWithClock(system: AnySystem, millisecondsPerReading: number)
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += millisecondsPerReading));
   const options = { reduce: true, passive: false, enough: () => false };
   const report = await check(system, options).finally(() => clock.mockRestore());
-  return { ...report, seconds: 0, statesPerSecond: 0 };
+  // The search for goals ends after any batch, so the length of the run to a goal may differ.
+  const reached = report.reached.map(({ name, reached }) => [name, reached]);
+  return { ...report, reached, seconds: 0, statesPerSecond: 0 };
 }
 
 test.each(families)('a slow machine gives the same reports as a fast one, on %s systems', async (family) => {

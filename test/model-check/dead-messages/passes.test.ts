@@ -54,7 +54,7 @@ test('goals are searched if the search goes on after a violation, and dead ends 
   expect([report.reached[0]?.reached, report.deadEnds]).toEqual([true, undefined]);
 });
 
-test('the state limit does not stop a search for goals that has reached them all', async () => {
+test('the search for goals ends at the last goal, before it exceeds the state limit', async () => {
   const sender: AnyActor = {
     ...createSender('a', 'b'),
     internal: () => Array.from({ length: 40 }, (_, note) => ({ type: 'send', note })),
@@ -68,6 +68,6 @@ test('the state limit does not stop a search for goals that has reached them all
     step: ({ after }: Any) => after.sent.length > 1,
   };
   const design = { ...system, actors: [sender, listener], properties: [], coverageGoals: [goal] };
-  const report = await check(design, { reduce: true, passive: false, maxStates: 100 });
+  const report = await check(design, { reduce: true, passive: false, maxStates: 150 });
   expect([report.stopped, report.reached[0]?.reached]).toEqual([null, true]);
 });
