@@ -13,8 +13,8 @@ import type { Ledger } from './ledger.ts';
 import { type Cause, listReceived, type MessageOf, type Step, showMessages, slotOf } from './step.ts';
 
 /**
- * Returns a cause for each step that sends a proposal for which `isMiscounted` holds, unless a replica may have misled
- * the leader.
+ * Returns a cause for each step that sends a proposal whose votes the search and the judge count differently, unless
+ * a replica may have misled the leader.
  * @param ledger must have the whole run, because a change may be chosen only after the request
  */
 export function listMisaddressedProposals(steps: readonly Step[], ledger: Ledger): Cause[] {
