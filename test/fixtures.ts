@@ -15,6 +15,7 @@ export const RELEASED_COMMITS = [
   '7f97aaa',
   '9122589',
   'b889eaf',
+  '6117678',
 ] as const;
 
 /** Returns the commit of a release, and those of all later releases. */

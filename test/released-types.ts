@@ -83,6 +83,7 @@ export type {
   AcceptorContext,
   Answer,
   Cast,
+  Change,
   ClientScript,
   Effect,
   History,

@@ -32,7 +32,7 @@ async function unpack(commit: string): Promise<{ readonly folder: string; readon
   execFileSync('tar', ['-xzf', fixturePath('released', `data-${commit}.tar.gz`), '-C', parent]);
   const folder = join(parent, 'h');
   const files = readdirSync(folder)
-    .filter((name) => name.endsWith('.json'))
+    .filter((name) => /^n\d+\.json$/.test(name))
     .map((name) => join(folder, name));
   const ports = await freePorts(15);
   for (const file of files) {
