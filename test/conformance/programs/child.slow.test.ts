@@ -1,5 +1,7 @@
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { readdirSync } from 'node:fs';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ChildProgram } from '../../../src/conformance/programs/child.ts';
+import { needsLinux } from '../../needs.ts';
 
 describe.each(['named pipes', 'the worker thread'])('through %s', (way) => {
   /** Starts a shell script after one line that it echoes. A process that follows a short-lived one gets no pipes. */
@@ -39,5 +41,43 @@ describe.each(['named pipes', 'the worker thread'])('through %s', (way) => {
 
   test.each([1, 500_000])('a program that does not read a call of %i bytes hangs', (bytes) => {
     expect(start('sleep 100', 0.2).exchange(['x'.repeat(bytes)]).problem?.kind).toBe('hang');
+  });
+});
+
+describe('the thread that serves all programs', () => {
+  function start(command: string) {
+    const child = new ChildProgram(command, 60);
+    return { child, response: child.exchange(['call']).lines[0]?.text };
+  }
+
+  test('gives each program the environment of its own time', async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const value of ['first', 'second']) {
+      vi.stubEnv('WORD', value);
+      const { child, response } = start('read line; echo $WORD');
+      await child.stop();
+      expect(response).toBe(value);
+    }
+  });
+
+  test('goes on serving one program after another has hung', async () => {
+    const { child } = start('cat');
+    const hanging = new ChildProgram('head -n 1; sleep 100', 0.2);
+    expect(hanging.exchange(['first', 'second']).problem?.kind).toBe('hang');
+    await hanging.stop();
+    expect(child.exchange(['again']).lines[0]?.text).toBe('again');
+    await child.stop();
+  });
+
+  test('needs no further thread, and closes the pipes before a stop returns', needsLinux, async () => {
+    const count = (folder: string) => readdirSync(`/proc/self/${folder}`).length;
+    await start('cat').child.stop();
+    const [threads, descriptors] = [count('task'), count('fd')];
+    const children = Array.from({ length: 20 }, () => start('cat').child);
+    // Earlier tests of this process may still be releasing their threads and descriptors.
+    expect(count('task')).toBeLessThan(threads + 10);
+    expect(count('fd')).toBeGreaterThan(descriptors + 60);
+    for (const child of children) await child.stop();
+    expect(count('fd')).toBeLessThan(descriptors + 10);
   });
 });
