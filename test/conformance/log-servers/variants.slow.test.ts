@@ -2,7 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { assertMultiPaxosSample } from '../../../src/index.ts';
 import { fixturePath } from '../../fixtures.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { python, variant } from './servers.ts';
+
+callAsFunctions('test/fixtures/programs/elected.mjs');
 
 const SAFETY = { properties: ['validity', 'agreement', 'stability'] };
 const assertSample = (words: string, options: object) =>

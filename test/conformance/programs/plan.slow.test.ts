@@ -5,9 +5,12 @@ import type { Evidence, Stage } from '../../../src/conformance/programs/plan/sta
 import { refusal, report, synod, temporaryFile } from '../../cli/run.ts';
 import { fixturePath } from '../../fixtures.ts';
 import { needsTool } from '../../needs.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { dictator } from '../log-servers/servers.ts';
 import { commandOf } from '../paxos/port.ts';
 import { example } from '../raft/python.ts';
+
+callAsFunctions('test/conformance/programs/represents.mjs');
 
 const python = needsTool('python3');
 const represents = (mistake: string) => `node test/conformance/programs/represents.mjs ${mistake}`;

@@ -3,8 +3,11 @@ import { expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { synod, temporaryFile } from '../../cli/run.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { checked, ours } from './external.ts';
 import { found, mistaken, reportOn } from './represents.ts';
+
+callAsFunctions('test/conformance/programs/represents.mjs');
 
 const small = { acceptors: 1 };
 

@@ -6,9 +6,12 @@ import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import type { BuiltInRoleName } from '../../../src/conformance/programs/protocol.ts';
 import { budget, everyNth } from '../../budget.ts';
 import { report as reportOfCheck, synod, temporaryFolder } from '../../cli/run.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { ours } from './external.ts';
 import { plays } from './log.ts';
 import { found, mistaken, reportOn } from './represents.ts';
+
+callAsFunctions('test/conformance/programs/represents.mjs');
 
 test('repeats the calls of a correct program under other labels, and reports that', async () => {
   const report = await reportOn('acceptor', mistaken('none'));

@@ -4,7 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { assertRaftSample } from '../../../src/index.ts';
 import { refusal, root, synod, temporaryFolder } from '../../cli/run.ts';
 import { needsPosix } from '../../needs.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { checkServer, runCheck, walkServer } from './python.ts';
+
+callAsFunctions('test/conformance/raft/servers/server.mjs');
 
 const server = (variables = '') =>
   `${variables} node '${join(root, 'test/conformance/raft/servers/server.mjs')}'`;
