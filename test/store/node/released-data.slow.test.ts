@@ -2,8 +2,8 @@
 
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createClient, RESP_TYPES } from '@redis/client';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type NodeConfig, readConfig } from '../../../src/store/node/config.ts';
@@ -26,22 +26,27 @@ interface Expected {
   readonly written?: number;
 }
 
-/** Unpacks a data set, and gives its nodes free ports. Returns the paths of their configurations. */
-async function unpack(commit: string): Promise<{ readonly folder: string; readonly files: string[] }> {
+/**
+ * Unpacks a data set, and gives its nodes free ports. Returns the paths of their configurations.
+ *
+ * @param prefix `new-` selects the configurations of an empty cluster, which a data set has if its members have changed
+ */
+async function unpack(
+  commit: string,
+  prefix = '',
+): Promise<{ readonly folder: string; readonly files: string[] }> {
   const parent = temporaryFolder();
   execFileSync('tar', ['-xzf', fixturePath('released', `data-${commit}.tar.gz`), '-C', parent]);
   const folder = join(parent, 'h');
-  const files = readdirSync(folder)
-    .filter((name) => /^n\d+\.json$/.test(name))
-    .map((name) => join(folder, name));
+  const ids = readdirSync(folder).flatMap((name) => /^n\d+(?=\.json$)/.exec(name) ?? []);
+  const files = ids.map(
+    (id) => [`${prefix}${id}.json`, `${id}.json`].map((name) => join(folder, name)).find(existsSync)!,
+  );
   const ports = await freePorts(15);
   for (const file of files) {
     const config = JSON.parse(readFileSync(file, 'utf8'));
     // A node that was added later is missing from the earlier files, and the log has its old address.
-    for (const id of new Set([
-      ...Object.keys(config.nodes),
-      ...files.map((each) => basename(each, '.json')),
-    ])) {
+    for (const id of new Set([...Object.keys(config.nodes), ...ids])) {
       const address = (offset: number) => `127.0.0.1:${ports[3 * Number(id.slice(1)) + offset]}`;
       config.nodes[id] = { peer: address(0), client: address(1), http: address(2) };
     }
@@ -116,9 +121,9 @@ describe('data written by a released version', () => {
   });
 
   test.each(releasesSince('53038f0'))('is fully restored from the backup of %s', async (commit) => {
-    const { folder, files } = await unpack(commit);
+    const { folder, files } = await unpack(commit, 'new-');
     const configs = files.map((file) => readConfig(file));
-    for (const { data } of configs) rmSync(data, { recursive: true });
+    for (const { data } of configs) rmSync(data, { recursive: true, force: true });
     await startNodes(configs, true);
     const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
     expect(restored.status, restored.stdout).toBe(0);
