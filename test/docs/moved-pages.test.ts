@@ -29,6 +29,25 @@ test('each moved page is gone, and leads to a page and a heading that exist', ()
   expect(findDeadLinks('README.md', links.join('\n'))).toEqual([]);
 });
 
+test('a link to a heading that has moved from port-protocol.md to port-check.md still has a target', () => {
+  const page = readFileSync(join(root, 'docs/port-protocol.md'), 'utf8');
+  const ids = [...page.matchAll(/<a id="(.+?)">/g)].map(([, id]) => id);
+  expect(ids).toEqual([
+    'what-is-checked',
+    'rounds-values-and-names',
+    'options',
+    'what-the-verdict-means',
+    'duties-of-the-roles',
+    'progress',
+    'what-can-still-pass',
+    'concurrency-and-crashes',
+    'numbers-and-text',
+    'stalls-and-missing-guards',
+    'changes-of-the-acceptors',
+    'limits-of-the-checker',
+  ]);
+});
+
 test('the site redirects the former address of a page', () => {
   const site = temporaryFolder();
   writeRedirects(site);

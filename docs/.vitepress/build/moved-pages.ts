@@ -19,7 +19,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   'docs/reductions.md': 'model-check/reductions.md',
   'docs/store-design.md': 'src/store/README.md',
   'docs/reading/since-2001.md': 'examples/protocols/since-2001/README.md',
-  'docs/lock-file.md': 'docs/port-protocol.md#options',
+  'docs/lock-file.md': 'docs/port-check.md#options',
   'docs/random-walks.md': 'docs/long-runs.md#random-walks',
   'docs/locks.md': 'docs/node.md#locks-and-leases',
   'docs/raft.md': 'spec/verification/README.md#the-built-in-raft-server',

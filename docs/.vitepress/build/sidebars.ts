@@ -42,6 +42,7 @@ const check: Section = {
     'is-my-code-paxos',
     'your-own-implementation',
     'port-protocol',
+    'port-check',
     'multi-paxos-server',
   ),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft'),
