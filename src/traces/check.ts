@@ -56,6 +56,7 @@ export class TraceChecker {
   private refusal: Refusal | undefined;
   /** The message whose absence caused the refusal. A later line may still record that it was sent. */
   private missingMessage: { readonly from: string; readonly key: string } | undefined;
+  private hasDelivery = false;
   /** The number of finalized hidden steps (`steps`), and descriptions of the first few (`first`). */
   private readonly bridged: TraceReport['bridged'] = { steps: 0, first: [] };
 
@@ -75,6 +76,7 @@ export class TraceChecker {
   feed(line: NumberedLine): void {
     this.lineCount = line.number;
     this.contradictionChecker.feed(line);
+    this.hasDelivery ||= line.content.event === 'received';
 
     // `bounds.bridge` is the maximum number of hidden steps between two lines of an actor.
     const isBridging = this.bounds.bridge > 0;
@@ -96,6 +98,11 @@ export class TraceChecker {
   /** Whether the trace has had no line after its header. */
   get isEmpty(): boolean {
     return this.lineCount === 1;
+  }
+
+  /** Whether no line and no hidden step delivers a message. The hidden steps are known only after `finish`. */
+  get isVacuous(): boolean {
+    return !this.hasDelivery;
   }
 
   /** Whether a line has been refused, or the recorded votes and learned values contradict safety, so far. */
@@ -260,6 +267,7 @@ export class TraceChecker {
     const { participants, finalizedRun, bridged } = this;
     if ('hidden' in step) {
       bridged.steps += 1;
+      this.hasDelivery ||= step.hidden.type === 'receive';
       const ordinal = finalizedRun.explainedLineCounts.get(actor) as number;
       const nextLine = this.windowLines.find(
         (line) => line.content.actor === actor && line.ordinal === ordinal,

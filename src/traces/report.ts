@@ -9,9 +9,11 @@ export const TraceReport = z.strictObject({
   /**
    * The verdict is `holds` if a run of the specification explains every line, and `violated` if no run does
    * or if the lines contradict a requirement. It is `incomplete` if a bound or an early stop left the
-   * question open.
+   * question open, or if the trace is `vacuous`.
    */
   verdict: z.enum(['holds', 'violated', 'incomplete']),
+  /** Present if every line is explained, but no actor has received a message from another actor. */
+  vacuous: z.literal(true).optional(),
   /** The number of lines read, including the header if the format has one. */
   lines: count,
   /**

@@ -44,6 +44,41 @@ describe('synod history check', () => {
     expect(existsSync(page)).toBe(false);
   });
 
+  const jepsen = (...endings: string[]) =>
+    endings
+      .flatMap((ending, process) =>
+        ['invoke', ending].map((type) => `{:type :${type} :f :write :value 1 :process ${process}}\n`),
+      )
+      .join('');
+
+  test.each([
+    ['has timed out', jepsen('info', 'info')],
+    ['has failed', jepsen('fail', 'fail')],
+    ['has failed or timed out', jepsen('fail', 'info')],
+    [
+      'is pending, with a TTL and no time',
+      jsonLines([invoke('ann', { op: 'set', key: 'x', value: '1', ttl: 5 })]),
+    ],
+  ])('is incomplete if every operation %s', async (_name, text) => {
+    expect(await synod('history', 'check', temporaryFile('history', text))).toMatchObject({
+      status: 3,
+      stdout: expect.stringMatching(
+        / incomplete: no operation has succeeded, so there is no reply to check\n$/,
+      ),
+      stderr: '',
+    });
+  });
+
+  test('holds as soon as one operation has succeeded', async () => {
+    const check = async (text: string) =>
+      HistoryReport.parse(
+        JSON.parse((await synod('history', 'check', temporaryFile('history', text), '--json')).stdout),
+      );
+    expect(await check(jepsen('fail', 'info'))).toMatchObject({ verdict: 'incomplete', vacuous: true });
+    const answered = await check(jepsen('fail', 'info', 'ok'));
+    expect([answered.verdict, answered.vacuous]).toEqual(['holds', undefined]);
+  });
+
   const transaction = (steps: string) =>
     ['invoke', 'ok'].map((type) => `{:type :${type} :f :txn :value [${steps}] :process 0}\n`).join('');
 
@@ -212,11 +247,13 @@ describe('invalid input to synod history check', () => {
         ),
     );
     const statuses = new Map<number | null, number>();
+    // A history without a reply would be incomplete.
+    const answered = jsonLines([invoke('cyd', { op: 'get', key: 'y' }), answer('cyd', null)]);
     const check = async (before: readonly string[], line: string) => {
-      const file = temporaryFile('history.jsonl', [...before, line].join('\n'));
+      const file = temporaryFile('history.jsonl', [...before, line, answered].join('\n'));
       const told = await synod('history', 'check', file);
       statuses.set(told.status, (statuses.get(told.status) ?? 0) + 1);
-      if (told.status === 2) expect(refusal(told)).toMatch(/history\.jsonl: (line \d+: |is empty: )/);
+      if (told.status === 2) expect(refusal(told)).toMatch(/history\.jsonl: line \d+: /);
       else expect(told).toMatchObject({ stderr: '' });
     };
     const numRuns = budget({ ci: 8, night: 200 });

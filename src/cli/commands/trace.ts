@@ -136,6 +136,8 @@ interface LineChecker<Line> {
   feed(line: Line): void;
   /** Whether no line has been fed yet. */
   readonly isEmpty: boolean;
+  /** Whether the actors of the finished trace have not interacted, so that no rule about a message was tested. */
+  readonly isVacuous: boolean;
   /** Whether the checker has already found a problem in the lines so far. */
   readonly foundWrong: boolean;
   /** Returns the report. `stopped` is the reason why the trace was not read to its end, if it was not. */
@@ -166,7 +168,10 @@ async function checkLines<Line extends { readonly number: number }>(
       if (error instanceof InputError && checker.foundWrong) return checker.finish(error.message);
       throw error;
     }
-    return checker.finish();
+    const report = checker.finish();
+    if (report.verdict !== 'holds' || !checker.isVacuous) return report;
+    const { assumptions: _, ...fields } = report;
+    return { ...fields, verdict: 'incomplete', vacuous: true };
   });
 }
 
@@ -217,7 +222,7 @@ function formatUnexplainedLine({
   ];
 }
 
-function formatVerdict({ verdict, refusal, stopped, contradictions }: TraceReport): string {
+function formatVerdict({ verdict, vacuous, refusal, stopped, contradictions }: TraceReport): string {
   if (verdict === 'holds') return pc.green('✓ a run of the specification explains every line');
   if (verdict === 'violated')
     return pc.red(
@@ -225,6 +230,8 @@ function formatVerdict({ verdict, refusal, stopped, contradictions }: TraceRepor
         ? `✗ violated: ${contradictions.map(({ property }) => property).join(', ')}`
         : '✗ violated: no run of the specification explains these lines',
     );
+  if (vacuous)
+    return pc.yellow('? incomplete: no actor receives a message from another, so there is nothing to check');
 
   // `bound` names the limit that ended the search for an explanation of the refused line. Without `stopped`
   // or `refusal`, the only remaining cause is that the checker had to forget slots.

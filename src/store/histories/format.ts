@@ -95,6 +95,8 @@ export interface Operation {
 /** The result of a check. */
 export const HistoryReport = z.strictObject({
   verdict: z.enum(['holds', 'violated', 'incomplete']),
+  /** Present if the verdict is `incomplete` because no operation has succeeded. */
+  vacuous: z.literal(true).optional(),
   /** The number of operations checked, which excludes the failed operations. */
   operations: z.int().min(0),
   /** The number of checked operations that have no reply. */

@@ -5,7 +5,7 @@ import type { TraceReport } from '../report.ts';
 import type { NumberedLine } from '../run.ts';
 import { findRootCause, withVerdict } from '../verdict.ts';
 import { describeRefusal, showMessage } from './describe.ts';
-import type { FactLine, Message } from './facts.ts';
+import type { Fact, FactLine, Message } from './facts.ts';
 import { assumeSent, describeMissingTermSource, listAssumptions } from './gaps.ts';
 import { IgnoredTermMonitor } from './ignored-terms.ts';
 import type { Log } from './log.ts';
@@ -33,6 +33,12 @@ interface BlockedServer {
 const isSending = ({ content }: NumberedLine<FactLine>, text: string): boolean =>
   content.facts.some((fact) => fact.type === 'send' && fact.text === text);
 
+/** A candidate of etcd's library receives its own vote, and the only server of a cluster leads without any message. */
+function isEvidence(fact: Fact): boolean {
+  if (fact.type === 'receive') return fact.message.from !== fact.message.to;
+  return fact.type === 'state' && fact.state.role === 'leader';
+}
+
 /**
  * Checks, line by line, whether Raft allows a trace (see docs/traces.md). Unlike the Paxos trace checker it
  * needs no search, since each line names a server and reports its state. The rules in rules.ts either apply
@@ -54,6 +60,7 @@ export class RaftTraceChecker {
   private readonly blocked = new Map<string, BlockedServer>();
   private lineCount = 0;
   private explainedCount = 0;
+  private hasEvidence = false;
   private readonly refusals = new Refusals();
   private readonly recorded: RecordedServers;
   /** The latest line that has shown more of each server's state to be on disk, and the message in that line. */
@@ -90,6 +97,7 @@ export class RaftTraceChecker {
     this.safety.observe(line);
     this.ignoredTerms.observe(line);
     const { actor, facts } = line.content;
+    this.hasEvidence ||= facts.some(isEvidence);
     const isFirstLine = !this.recorded.has(actor);
     this.recorded.observe(line);
     if (isFirstLine) this.refusals.noteFirstLineOf(actor);
@@ -142,6 +150,11 @@ export class RaftTraceChecker {
   /** Whether no line has been fed. */
   get isEmpty(): boolean {
     return this.lineCount === 0;
+  }
+
+  /** Whether no server has heard from another server or has become the leader. */
+  get isVacuous(): boolean {
+    return !this.hasEvidence;
   }
 
   /** Whether a line has been refused, or a property is contradicted. */

@@ -71,7 +71,11 @@ describe('a Raft trace file', () => {
 
   test("may mix etcd's trace events with other log lines", async () => {
     const path = join(folder, 'etcd.jsonl');
-    const lines: unknown[] = founded.lines;
+    const trace = new EtcdTrace();
+    trace.found('1', '2', '3');
+    trace.event('1', 'BecomeCandidate', { role: 'Candidate', term: 2, vote: '1' });
+    trace.message('MsgVote', '1', '2', { index: 3, logTerm: 1 });
+    const lines: unknown[] = trace.lines;
     writeFileSync(path, textOf(lines.toSpliced(3, 0, { level: 'info', msg: 'became follower' })));
     expect(await synod('trace', 'check', path)).toMatchObject({
       status: 0,
@@ -81,7 +85,8 @@ describe('a Raft trace file', () => {
 
   test('may have a byte-order mark, empty lines and Windows line endings', async () => {
     const path = join(folder, 'windows.jsonl');
-    writeFileSync(path, `\uFEFF${textOf([header, line]).replaceAll('\n', '\r\n\r\n')}`);
+    const lines = [header, ...randomRun(chance(3, 0), 20)];
+    writeFileSync(path, `\uFEFF${textOf(lines).replaceAll('\n', '\r\n\r\n')}`);
     expect(await synod('trace', 'check', path)).toMatchObject({ status: 0 });
   });
 });

@@ -133,6 +133,9 @@ describe('the format', () => {
       proposers: ['p1'],
       learners: ['l1'],
     };
-    expect(await check(paxos, { event: 'crashed', actor: 'a1' }, paxos)).toMatchObject({ status: 0 });
+    const timesOut = { event: 'timed-out', actor: 'p1', value: 'v1' };
+    const message = { type: 'prepare', from: 'p1', ballot: { round: 1, proposer: 'p1' } };
+    const receives = { event: 'received', actor: 'a1', message };
+    expect(await check(paxos, timesOut, paxos, receives)).toMatchObject({ status: 0 });
   });
 });
