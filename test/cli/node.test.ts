@@ -62,6 +62,7 @@ test('synod node does not start without data, unless it is the first start', asy
   expect(stderr).toMatch(
     /has no data of a node\. .*--first-start\. A node that has lost its data has lost its votes/,
   );
+  expect(JSON.parse(stderr)).toMatchObject({ level: 60, node: 'n1', msg: 'the node cannot start' });
   expect(status).toBe(2);
 });
 

@@ -8,10 +8,9 @@ import { pino } from 'pino';
 import { AddressError } from '../../node/net/listen.ts';
 import { StorageError, StorageUnavailable } from '../../node/ports/interfaces.ts';
 import { isWorldReadable } from '../../node/storage/permissions.ts';
-import { printError } from '../../report/terminal.ts';
 import { readConfig } from '../../store/node/config.ts';
-import { runNode } from '../../store/server.ts';
-import { InputError } from '../../support/input-error.ts';
+import { type RunningNode, runNode } from '../../store/server.ts';
+import { describeThrownValue, InputError } from '../../support/input-error.ts';
 import { assertNotNodeData } from '../files.ts';
 
 /** The secret fields of a configuration. The logger redacts them, in case a configuration is ever logged. */
@@ -50,12 +49,16 @@ export async function runNodeCommand({
   // resets the signal to its default action.
   process.on('SIGHUP', () => {});
 
-  const node = await runNode(config, { firstStart, log, trace }).catch((error: Error) => {
-    // An unavailable address or disk leads to exit status 1, and untrustworthy data to exit status 2.
-    if (error instanceof AddressError || error instanceof StorageUnavailable) printError(error.message);
-    else throw error instanceof StorageError ? new InputError(error.message) : error;
-  });
-  if (!node) return 1;
+  let node: RunningNode;
+  try {
+    node = await runNode(config, { firstStart, log, trace });
+  } catch (error) {
+    // `writeLogLine` may drop a line, and this one is the only explanation of the exit status.
+    pino(logOptions, process.stderr).fatal({ error: describeThrownValue(error) }, 'the node cannot start');
+    if (error instanceof AddressError || error instanceof StorageUnavailable) return 1;
+    if (error instanceof StorageError || error instanceof InputError) return 2;
+    throw error;
+  }
 
   const { peers, clients } = config.tls;
   // The files that hold secrets or data: the configuration, the TLS private keys, and the first of the

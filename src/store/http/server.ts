@@ -3,7 +3,7 @@
  * `/store` require the cluster's key.
  */
 
-import { createServer, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { getConnectionLimits } from '../../node/net/descriptors.ts';
 import { listen } from '../../node/net/listen.ts';
@@ -33,30 +33,34 @@ export function healthResponse({
   return refusals.some(({ kind }) => kind === 'catching-up') ? [503, reasons] : [200, `ok\n${reasons}`];
 }
 
+/** No route has parameters, but a monitor may add some to get past a cache. */
+const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1)[0]!;
+
 /** Starts the HTTP server. Rejects if the server cannot listen on the address. */
 export async function serveHttp(address: Address, parts: NodeParts, warn?: Log) {
   const registry = createMetricsRegistry(parts);
   // A permit is an Authorization header that proves knowledge of the cluster's key.
   const permits = new PermitVerifier(parts.config);
   const server = createServer((request, response) => {
-    const { method, url } = request;
+    const { method } = request;
+    const path = pathOf(request);
     const send = (status: number, text: string, type = 'text/plain') =>
       response.writeHead(status, { 'content-type': type }).end(text);
     const failWith = (status: number) => (error: Error) =>
       response.headersSent ? response.destroy() : send(status, `${describeThrownValue(error)}\n`);
 
-    if (url === STORE_PATH) handleBackupOrRestore(parts, permits, request, response).catch(failWith(400));
-    else if (method === 'POST' && url === MEMBERS_PATH)
+    if (path === STORE_PATH) handleBackupOrRestore(parts, permits, request, response).catch(failWith(400));
+    else if (method === 'POST' && path === MEMBERS_PATH)
       handleMembershipChange(parts, request).then(
         ([status, text]) => send(status, `${text}\n`),
         failWith(400),
       );
     else if (method !== 'GET' && method !== 'HEAD')
       response.writeHead(405, { allow: 'GET, HEAD' }).end('only GET and HEAD\n');
-    else if (url === '/health') send(...healthResponse(collectNodeStatus(parts)));
-    else if (url === '/status')
+    else if (path === '/health') send(...healthResponse(collectNodeStatus(parts)));
+    else if (path === '/status')
       send(200, `${JSON.stringify(collectNodeStatus(parts))}\n`, 'application/json');
-    else if (url === '/metrics')
+    else if (path === '/metrics')
       registry.metrics().then((text) => send(200, text, registry.contentType), failWith(500));
     else send(404, '/health, /status or /metrics\n');
   });
@@ -88,7 +92,7 @@ function limitConnections(server: Server, maxConnections: number): void {
   server.on('request', (request, response) => {
     const { socket } = request;
     // Only a backup or a restore takes long. Any other request is answered at once, unless its client stalls.
-    if (request.url === STORE_PATH) idle.delete(socket);
+    if (pathOf(request) === STORE_PATH) idle.delete(socket);
     response.on('close', () => {
       idle.delete(socket);
       if (open.has(socket)) idle.add(socket);

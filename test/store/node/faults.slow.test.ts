@@ -119,7 +119,9 @@ test(
     processes.start(full);
     // Status 1, not 2: a service manager should keep restarting the node, since the disk may get room again.
     expect(await processes.ended(full)).toBe(1);
-    expect(processes.toldBy(full)).toMatch(/^synod: [^\n]*n2[^\n]*no space left on device/im);
+    expect(processes.toldBy(full)).toMatch(
+      /"error":"[^"]*n2[^"]*no space left on device[^\n]*the node cannot start/i,
+    );
     rmSync(filler);
     processes.start(full);
     await world.settle();
@@ -150,7 +152,7 @@ test('a node with a damaged journal refuses to start and names its folder, while
   const told = processes
     .toldBy(at)
     .split('\n')
-    .filter((line) => line.startsWith(`synod: ${data}`));
+    .filter((line) => line.includes(`"error":"${data}`));
   expect(told).toHaveLength(2);
   await goesOn(world);
   rmSync(data, { recursive: true });

@@ -155,7 +155,11 @@ describe('listening on an address', () => {
     });
     const [status] = await once(child, 'close');
     other.close();
-    expect(log.trimEnd().split('\n').at(-1)).toBe(`synod: ${host}: port ${port} is already in use`);
+    const lines = log
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    expect(lines.at(-1)).toMatchObject({ level: 60, error: `${host}: port ${port} is already in use` });
     expect(status).toBe(1);
   });
 });
