@@ -18,6 +18,17 @@ test.each([
   expect(assessAvailability(voters, voters.slice(0, up), serving).verdict).toBe(verdict);
 });
 
+test.each([
+  [3, ['n1 n3'], 0],
+  [5, ['n1 n2'], 1],
+  [5, ['n2 n5', 'n3 n5', 'n4 n5'], 1],
+  [5, ['n2 n3', 'n2 n4', 'n2 n5', 'n3 n4', 'n3 n5', 'n4 n5'], 0],
+])('%i running voters without the links %j tolerate %i failures', (size, links, tolerated) => {
+  const voters = Array.from({ length: size }, (_, at) => `n${at + 1}`);
+  const missing = links.map((link) => link.split(' ') as [string, string]);
+  expect(assessAvailability(voters, voters, true, missing).tolerated).toBe(tolerated);
+});
+
 test('synod status reports the remaining fault tolerance as nodes stop one by one', async () => {
   const { where, configOf, start, stop, agree } = await nodes(3);
   const status = async () => {
@@ -26,10 +37,14 @@ test('synod status reports the remaining fault tolerance as nodes stop one by on
     return { status, serving, tolerated, verdict };
   };
   const health = () => fetch(`http://${configOf('n1').nodes['n1']?.http}/health`);
+  const statusOf = async (path: string) =>
+    (await fetch(`http://${configOf('n1').nodes['n1']?.http}${path}`)).status;
   for (const id of ['n1', 'n2', 'n3']) await start(id, true);
   await agree('n1', 'n2', 'n3');
   const all = { status: 0, serving: true, tolerated: 1, verdict: 'serving, one more failure is tolerated' };
   await vi.waitFor(async () => expect(await status()).toEqual(all), 20_000);
+  const paths = ['/health?x=1', '/status?', '/metrics?a=b?c', '/healthy?x=1', '/?/health'];
+  expect(await Promise.all(paths.map(statusOf))).toEqual([200, 200, 200, 404, 404]);
   await stop('n3');
   const two = 'serving, no further failure is tolerated: n3 is unreachable';
   await vi.waitFor(

@@ -17,8 +17,13 @@ export type ChangeRefusal =
   | { readonly kind: 'name-reused'; readonly node: NodeId }
   /** A new voter has not joined as a non-voter first. */
   | { readonly kind: 'voter-not-joined'; readonly node: NodeId }
-  /** `node` reaches no majority of the new voters. */
-  | { readonly kind: 'no-running-majority'; readonly node: NodeId; readonly unreachable: readonly NodeId[] };
+  /** `node` reaches no majority of the new voters. `running` has the unreachable voters that are known to run. */
+  | {
+      readonly kind: 'no-running-majority';
+      readonly node: NodeId;
+      readonly unreachable: readonly NodeId[];
+      readonly running: readonly NodeId[];
+    };
 
 // A 409 response has no error code, so `synod reconfigure` recognizes some refusals by the body. These texts are
 // therefore part of the HTTP protocol, and must not change.
@@ -45,6 +50,12 @@ export function describeChangeRefusal(refusal: ChangeRefusal): string {
     case 'voter-not-joined':
       return `${refusal.node} cannot vote before it has joined`;
     case 'no-running-majority':
-      return `the change would stop the cluster, because ${refusal.node} cannot reach ${refusal.unreachable.join(', ')}: first start or replace the nodes that are down`;
+      return `the change would stop the cluster, because ${refusal.node} cannot reach ${refusal.unreachable.join(', ')}: ${adviseOnUnreachable(refusal.node, refusal.running)}`;
   }
+}
+
+function adviseOnUnreachable(node: NodeId, running: readonly NodeId[]): string {
+  const [peer] = running;
+  if (peer === undefined) return 'first start or replace the nodes that are down, or correct their addresses';
+  return `${peer} runs, but the link between ${node} and ${peer} does not work in both directions, so first check the peer address that each has for the other, and the network`;
 }

@@ -8,7 +8,7 @@ import type { ChangeRefusal } from './change-refusal.ts';
 /** A node that has just started gets this long to connect before a change is refused because of that node. */
 export const CONNECT_GRACE_MS = 1000;
 
-/** A node, and the peers to which it is connected. */
+/** A node, and the peers to which it is connected in both directions. */
 interface Connections {
   readonly id: NodeId;
   readonly connected: readonly NodeId[];
@@ -23,11 +23,17 @@ export function listMissingForMajority(
   return 2 * missing.length < voters.length ? [] : missing;
 }
 
-/** Returns the reason to refuse a change to these voters, or null if the node reaches a majority of them. */
+/**
+ * Returns the reason to refuse a change to these voters, or null if the node reaches a majority of them.
+ *
+ * @param knownToRun the nodes that it would not help to start
+ */
 export function findMajorityRefusal(
   voters: readonly NodeId[],
   { id, connected }: Connections,
+  knownToRun: readonly NodeId[] = [],
 ): ChangeRefusal | null {
   const unreachable = listMissingForMajority(voters, (voter) => voter === id || connected.includes(voter));
-  return unreachable.length > 0 ? { kind: 'no-running-majority', node: id, unreachable } : null;
+  const running = unreachable.filter((voter) => knownToRun.includes(voter));
+  return unreachable.length > 0 ? { kind: 'no-running-majority', node: id, unreachable, running } : null;
 }

@@ -37,7 +37,9 @@ export async function handleMembershipChange(
   const requestedChange = MembershipChange.parse(JSON.parse(body));
   const status = { ...runtime.status(), connected: transport.connectedPeers() };
   // A node that is starting or cut off cannot tell which nodes run.
-  const majorityRefusal = isServing(status) ? findMajorityRefusal(requestedChange.voters, status) : null;
+  const majorityRefusal = isServing(status)
+    ? findMajorityRefusal(requestedChange.voters, status, transport.runningPeers())
+    : null;
   const refusal = findChangeRefusal(runtime.members, requestedChange) ?? majorityRefusal;
   if (refusal !== null) return [409, describeChangeRefusal(refusal)];
   runtime.reconfigure(requestedChange);

@@ -135,6 +135,7 @@ export async function startEmbedded(release?: string, size = 3) {
   await write();
   return {
     node,
+    addressOf,
     start,
     write,
     voters: () => node(1).status().voters.join(),

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LevelStorage } from '../../../src/node/storage/level-storage.ts';
+import { freePorts } from '../../ports.ts';
 import { startEmbedded } from './clusters.ts';
 import { type Row, releaseForAll, testRows } from './rows.ts';
 
@@ -268,4 +269,18 @@ test('replace gives no vote to a new node that has applied the state, but has no
   spy.mockRestore();
   for (const resume of heldWrites) resume();
   expect(await call).toBe('done');
+});
+
+test('replace refuses to leave two voters whose link works in one direction', async () => {
+  const cluster = await startEmbedded();
+  await cluster.stop(3);
+  const [unused] = await freePorts(1);
+  const { addressOf } = cluster;
+  await cluster.start(3, { peers: { n1: `127.0.0.1:${unused}`, n2: addressOf(2), n3: addressOf(3) } });
+  await expect.poll(() => cluster.node(3).status().connected).toEqual(['n2']);
+  // The refusal names the link once n1 has dialed n3 again.
+  await expect
+    .poll(() => cluster.replace(2, 4))
+    .toContain('n3 runs, but the link between n1 and n3 does not work');
+  expect(cluster.voters()).toBe('n1,n2,n3');
 });

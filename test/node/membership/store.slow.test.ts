@@ -6,6 +6,7 @@ import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
 import { readConfig } from '../../../src/store/node/config.ts';
 import { mapValues } from '../../../src/support/collections.ts';
 import { everyNth } from '../../budget.ts';
+import { synod } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
 import { freePorts } from '../../ports.ts';
 import { hasHistory } from '../../store/node/releases.ts';
@@ -209,9 +210,31 @@ test('remove confirms nothing without the http addresses of a majority, and name
       /^3 … n3 is removed, but .* give n2 an http address/,
     );
   store.configure(1, { nodes: mapValues(store.nodes, (addresses) => ({ ...addresses, http: n1.http })) });
-  expect(await store.reconfigure('remove n3', 1)).toMatch(/^3 .* waiting for n2 to store the log/);
+  expect(await store.reconfigure('remove n3')).toMatch(/^3 .* give n2 an http address/);
   store.configure(1);
   expect(await store.reconfigure('remove n3')).toMatch(SUCCESS);
+});
+
+test('remove refuses to leave two voters whose link works in one direction, and status names that link', async () => {
+  const store = await startStore();
+  await store.stop(3);
+  const [unused] = await freePorts(1);
+  await store.start(3, {
+    nodes: { ...store.nodes, n2: { ...store.nodes['n2']!, peer: `127.0.0.1:${unused}` } },
+  });
+  await expect
+    .poll(() => synod('status', '--config', store.configure(1)))
+    .toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining(
+        '! serving, no further failure is tolerated: the link between n2 and n3 does not work',
+      ),
+    });
+  expect(await store.reconfigure('remove n1')).toMatch(
+    /^1 .* n. runs, but the link between (n2 and n3|n3 and n2) does not work in both directions/,
+  );
+  expect(await store.reconfigure('remove n3')).toMatch(SUCCESS);
+  await store.write();
 });
 
 /** Returns an HTTP address that fails in the given way. */
