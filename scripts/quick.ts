@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JsonTestResults } from 'vitest/reporters';
+import { withForwardSlashes } from '../src/support/paths.ts';
 import { describeGaps, isCode, TestSelector } from './select-tests.ts';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
@@ -91,7 +92,7 @@ function listPassedTests(): Set<string> {
   const passed = testResults.filter((file) =>
     file.assertionResults.some(({ status }) => status === 'passed'),
   );
-  return new Set(passed.map(({ name }) => relative(root, name)));
+  return new Set(passed.map(({ name }) => withForwardSlashes(relative(root, name))));
 }
 
 if (results.every(Boolean)) {

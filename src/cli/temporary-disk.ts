@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Disk, Extent } from '../../model-check/internal.ts';
 import { getOrAdd } from '../support/collections.ts';
 import { InputError } from '../support/input-error.ts';
+import { TMPDIR_VARIABLE } from '../support/paths.ts';
 
 /** The search leaves this much disk space free for other programs. */
 const RESERVED_BYTES = 2 ** 29;
@@ -46,9 +47,9 @@ export class TemporaryDisk implements Disk {
     try {
       const freeMiB = Math.floor(this.measureFreeBytes() / 2 ** 20);
       const neededMiB = Math.ceil((neededBytes + RESERVED_BYTES) / 2 ** 20);
-      return `${this.folder} has ${freeMiB} MiB free, and at least ${neededMiB} MiB are needed (set TMPDIR)`;
+      return `${this.folder} has ${freeMiB} MiB free, and at least ${neededMiB} MiB are needed (set ${TMPDIR_VARIABLE})`;
     } catch (error) {
-      return `cannot create a file in ${this.folder}: ${(error as NodeJS.ErrnoException).code} (set TMPDIR)`;
+      return `cannot create a file in ${this.folder}: ${(error as NodeJS.ErrnoException).code} (set ${TMPDIR_VARIABLE})`;
     }
   }
 
@@ -112,7 +113,7 @@ export class TemporaryDisk implements Disk {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       throw new InputError(
-        `cannot store states in ${this.folder}: ${code} (set TMPDIR to a folder with free space)`,
+        `cannot store states in ${this.folder}: ${code} (set ${TMPDIR_VARIABLE} to a folder with free space)`,
       );
     }
   }

@@ -2,6 +2,9 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { collectLicences } from '../../scripts/bundle.ts';
+import { imitateBackslashes } from '../windows.ts';
+import { built, root } from './run.ts';
 
 /** Returns the code of a file of the bundle, together with the files that it imports. */
 function readLoadedCode(file: string, loaded = new Set<string>()): string {
@@ -26,4 +29,12 @@ test.each([
 test("an external program's thread does not load the checker", () => {
   expect(readLoadedCode('cli/child-worker.js').length).toBeLessThan(50_000);
   expect(readLoadedCode('cli/suite-worker.js').length).toBeGreaterThan(500_000);
+});
+
+test('the bundle has the licences of its libraries, also if paths have backslashes', () => {
+  const licenceOfZod = /^zod [\d.]+\n\nMIT License/m;
+  expect(readFileSync(join(built, 'dist/cli/LICENSES.txt'), 'utf8')).toMatch(licenceOfZod);
+  const file = join(root, 'node_modules/zod/index.js').replaceAll('/', '\\');
+  imitateBackslashes();
+  expect(collectLicences([file])).toMatch(licenceOfZod);
 });

@@ -1,9 +1,11 @@
 /** What builds the site: code that is taken from the sources, and links that serve the checkout and the site alike. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import MarkdownIt from 'markdown-it';
+import type { MarkdownRenderer } from 'vitepress';
 import { describe, expect, test } from 'vitest';
 import { galleryText } from '../../docs/.vitepress/build/gallery.ts';
-import { slug } from '../../docs/.vitepress/build/markdown.ts';
+import { extend, slug } from '../../docs/.vitepress/build/markdown.ts';
 import { linkOnSite } from '../../docs/.vitepress/build/paths.ts';
 import { sourceFiles } from '../../docs/.vitepress/build/sources.ts';
 import { type Experiment, experiments } from '../../docs/.vitepress/site/experiments.ts';
@@ -17,6 +19,7 @@ import { raftMutants } from '../../spec/raft/mutants/index.ts';
 import { formatCheckCommand } from '../../src/runs/check-spec.ts';
 import { findSystem, systems } from '../../src/systems/registry.ts';
 import { root } from '../cli/run.ts';
+import { imitateBackslashes } from '../windows.ts';
 import { documents } from './documents.ts';
 
 describe('a source excerpt', () => {
@@ -49,6 +52,14 @@ describe('links', () => {
       expect(link(same)).toBe(same);
     }
     expect(() => link('nowhere.md')).toThrow('docs/long-runs.md: the link nowhere.md leads nowhere');
+  });
+
+  test('of a page in a folder are resolved if paths have backslashes', () => {
+    const markdown = new MarkdownIt();
+    extend(markdown as unknown as MarkdownRenderer);
+    const path = join(root, 'docs/api.md');
+    imitateBackslashes();
+    expect(markdown.render('[Install](install.md)', { path })).toContain('href="/install.md"');
   });
 
   test('to headings use the same anchors as GitHub', () => {

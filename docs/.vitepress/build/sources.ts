@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { groupBy } from '../../../src/support/collections.ts';
+import { withForwardSlashes } from '../../../src/support/paths.ts';
 import { type AnnotatedFile, type Source, sourceDataPath } from '../site/source.ts';
 import { annotate, formatForPhones } from './annotations.ts';
 import { listMistakes } from './mistakes.ts';
@@ -50,7 +51,7 @@ const IMAGE = /\.(svg|png|jpe?g|gif)$/;
 function filesIn(folder: string): string[] {
   // Vite's temporary files come and go while the site is built.
   return readdirSync(`${root}${folder}`, { recursive: true })
-    .map((name) => `${folder}/${String(name).replaceAll('\\', '/')}`)
+    .map((name) => `${folder}/${withForwardSlashes(String(name))}`)
     .filter((path) => statSync(`${root}${path}`, { throwIfNoEntry: false })?.isFile());
 }
 

@@ -6,8 +6,9 @@ import { readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { extname, join, relative, sep } from 'node:path';
+import { extname, join, relative } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { withForwardSlashes } from '../../support/paths.ts';
 
 /** The package ships each file of the site compressed, with this suffix. */
 const COMPRESSED_SUFFIX = /\.gz$/;
@@ -61,7 +62,7 @@ function mapUrlPathsToFiles(folder: string): ReadonlyMap<string, string> {
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const file = join(entry.parentPath, entry.name);
-    const path = `/${relative(folder, file).replaceAll(sep, '/')}`.replace(COMPRESSED_SUFFIX, '');
+    const path = `/${withForwardSlashes(relative(folder, file))}`.replace(COMPRESSED_SUFFIX, '');
     for (const urlPath of [path, path.replace(/\.html$/, ''), path.replace(/\/index\.html$/, '/')])
       paths.set(urlPath, file);
   }
