@@ -45,7 +45,13 @@ async function fireEarly(timer: Timer): Promise<void> {
   await callback.apply(timer, args);
 }
 
-/** Uses no timer, because a test may have installed fake timers, which never fire. */
+/**
+ * Uses no timer, because a test may have installed fake timers, which never fire. Closing a port is not enough: on
+ * Windows, a port that is closed by a listener of `close` is closed in the same turn. A message needs a new turn.
+ */
 function waitForNextTurn(): Promise<void> {
-  return new Promise((resolve) => new MessageChannel().port1.once('close', resolve).close());
+  const { port1, port2 } = new MessageChannel();
+  port1.once('message', () => port1.close());
+  port2.postMessage(null);
+  return new Promise((resolve) => port1.once('close', resolve));
 }

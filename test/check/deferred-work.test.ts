@@ -1,6 +1,7 @@
 /** A design in a test file has no fresh realm, so its deferred work must be found in the test's own process. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, test, vi } from 'vitest';
+import { MessagePort } from 'node:worker_threads';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { assertHolds, protocol } from '../../src/index.ts';
 
 type Defer = (work: () => void) => unknown;
@@ -53,6 +54,22 @@ describe.each<[string, Defer]>([
   test('may read the state', async () => {
     expect((await checkJob(defer, ({ runs }) => runs)).verdict).toBe('holds');
   });
+});
+
+test('a chain of 30 callbacks is followed even if closing a port takes no turn, as on Windows', async () => {
+  const { close } = MessagePort.prototype;
+  const spy = vi.spyOn(MessagePort.prototype, 'close').mockImplementation(function (this: MessagePort) {
+    close.call(this);
+    process.nextTick(() => this.emit('close', new Event('close')));
+  });
+  onTestFinished(() => spy.mockRestore());
+  const afterTurns = (turns: number, work: () => void): unknown =>
+    turns === 0 ? work() : setImmediate(afterTurns, turns - 1, work);
+  const check = checkJob(
+    (work) => afterTurns(30, work),
+    (self) => self.runs++,
+  );
+  await expect(check).rejects.toThrow('changes a state after it has returned');
 });
 
 test('a cancelled timer does not fire', async () => {
