@@ -5,6 +5,7 @@
 import type { TestOptions } from 'vitest';
 import { has } from './programs.ts';
 import { hasShared } from './shared.ts';
+import { isWindows } from './windows.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -24,4 +25,4 @@ export function needsTool(tool: string, isInstalled = has(tool)): Need {
 
 export const needsShared: Need = skipUnless(hasShared, 'SYNOD_SHARED does not name the public data');
 export const needsLinux: Need = skipUnless(process.platform === 'linux', 'this system is not Linux');
-export const needsPosix: Need = skipUnless(process.platform !== 'win32', 'this system is Windows');
+export const needsPosix: Need = skipUnless(!isWindows, 'this system is Windows');

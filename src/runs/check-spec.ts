@@ -1,4 +1,4 @@
-import { shellQuote } from '../support/shell-quote.ts';
+import { quoteForPosix } from '../support/shell-quote.ts';
 
 /**
  * Describes a check. It comes from a page of the documentation site, or from a link to the explorer, the page
@@ -21,7 +21,7 @@ export interface CheckSpec {
 
 /**
  * Returns the `synod check` command line that runs a check. It ignores `goal`. Every argument is quoted for
- * the shell, because it may come from a link that somebody else has made.
+ * a POSIX shell, as in the rest of the manual. An argument may come from a link that somebody else has made.
  */
 export function formatCheckCommand({
   system,
@@ -31,18 +31,18 @@ export function formatCheckCommand({
 }: CheckSpec): string {
   const flags = Object.entries(configuration).map(([name, value]) => {
     // Convert the setting's name from camelCase to kebab-case.
-    const flag = shellQuote(`--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`);
+    const flag = quoteForPosix(`--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`);
     if (value === true) return flag;
     // The only setting that is an object is a quorum system. Its flag takes a file, which the shell's
     // `<(...)` provides.
-    if (isNonArrayObject(value)) return `${flag} <(echo ${shellQuote(JSON.stringify(value))})`;
-    return `${flag} ${shellQuote(String(value))}`;
+    if (isNonArrayObject(value)) return `${flag} <(echo ${quoteForPosix(JSON.stringify(value))})`;
+    return `${flag} ${quoteForPosix(String(value))}`;
   });
   return [
-    `synod check ${shellQuote(system)}`,
+    `synod check ${quoteForPosix(system)}`,
     ...flags,
-    ...(mutant === undefined ? [] : [`--mutant ${shellQuote(mutant)}`]),
-    ...properties.map((name) => `--property ${shellQuote(name)}`),
+    ...(mutant === undefined ? [] : [`--mutant ${quoteForPosix(mutant)}`]),
+    ...properties.map((name) => `--property ${quoteForPosix(name)}`),
   ].join(' ');
 }
 

@@ -7,6 +7,6 @@ const configuration = { acceptors: 1, proposers: 2 };
 const report = await check(mutated(configuration, mutant), { configuration, mutant: mutant.name });
 
 const input = JSON.stringify(report);
-const { stdout } = spawnSync('npx', ['synod', 'replay', '-', '--json'], { input, encoding: 'utf8' });
+const { stdout } = spawnSync('npx synod replay - --json', { shell: true, input, encoding: 'utf8' });
 const { replayed, violated } = JSON.parse(stdout);
 console.log(`${violated} is violated again after ${replayed} steps`);

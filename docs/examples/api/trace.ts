@@ -10,6 +10,6 @@ const lines = [
 ];
 
 const input = lines.map((line) => JSON.stringify(line)).join('\n');
-const { stdout } = spawnSync('npx', ['synod', 'trace', 'check', '-', '--json'], { input, encoding: 'utf8' });
+const { stdout } = spawnSync('npx synod trace check - --json', { shell: true, input, encoding: 'utf8' });
 const { verdict, refusal } = JSON.parse(stdout);
 console.log(`${verdict} in line ${refusal.line}: ${refusal.because}`);

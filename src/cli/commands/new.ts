@@ -39,37 +39,48 @@ export async function runNew(path: string): Promise<number> {
     : TYPE_SYNTAX_PATTERNS.reduce((text, pattern) => text.replace(pattern, ''), example);
   writeOutputFile(path, source);
 
+  const steps = await suggestSteps(path);
+  const notes = steps.flatMap(({ note }) => note ?? []);
   print(
     `${path}: a lock server with two clients, and a bug. Find it:`,
     '',
-    ...(await suggestCommands(path)).map((command) => `  ${command}`),
+    ...steps.map(({ command }) => `  ${command}`),
+    ...(notes.length > 0 ? ['', ...notes] : []),
   );
   return 0;
+}
+
+/** A command that is valid in every shell. Its note is printed apart, because cmd.exe and zsh take `#` for a word. */
+interface Step {
+  readonly command: string;
+  readonly note?: string;
 }
 
 /**
  * Returns the shell commands that check the new file. Tries to import the file, to find out whether the
  * user's project or this version of Node needs any setup first.
  */
-async function suggestCommands(path: string): Promise<string[]> {
-  const checkCommand = `npx synod check ${shellQuote(path)} --strict`;
+async function suggestSteps(path: string): Promise<Step[]> {
+  const check = `synod check ${shellQuote(path)} --strict`;
   const url = pathToFileURL(resolve(path)).href;
   provideOwnPackage(url);
   try {
     await import(url);
-    return [checkCommand];
+    return [{ command: `npx ${check}` }];
   } catch (error) {
     // `npm init` creates a CommonJS package, in which only .mts and .mjs files are ES modules.
-    const moduleSetup = /\.m.s$/i.test(path)
-      ? []
-      : [`npm pkg set type=module    # or rename the file to .m${extname(path).slice(1)}`];
+    const note = `Instead of setting the type, you can rename the file to .m${extname(path).slice(1)}.`;
+    const moduleSetup = /\.m.s$/i.test(path) ? [] : [{ command: 'npm pkg set type=module', note }];
     // Node reports an unknown file extension if it cannot load TypeScript by itself.
     if ((error as NodeJS.ErrnoException).code !== 'ERR_UNKNOWN_FILE_EXTENSION')
-      return [...moduleSetup, checkCommand];
+      return [...moduleSetup, { command: `npx ${check}` }];
     return [
       ...moduleSetup,
-      `npm install --save-dev tsx@4    # Node ${process.versions.node} needs it for TypeScript`,
-      `NODE_OPTIONS=--import=tsx ${checkCommand}`,
+      {
+        command: 'npm install --save-dev tsx@4',
+        note: `Node ${process.versions.node} needs tsx for TypeScript.`,
+      },
+      { command: `npx --node-options=--import=tsx ${check}` },
     ];
   }
 }
