@@ -3,6 +3,7 @@
  * never run, so a second thread listens too, and interrupts the main thread through the inspector.
  */
 import { writeSync } from 'node:fs';
+import { constants } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { killAllPrograms } from '../conformance/programs/child.ts';
 import { renderWithoutColors } from '../report/terminal.ts';
@@ -75,6 +76,9 @@ export function startLoopWatchdog(noticed: AbortSignal, { checkpoint, resume }: 
     const text = `synod: ${place} is still running, and may be in an endless loop; ${signal} ends the check without a verdict`;
     writeSync(process.stderr.fd, `\n${renderWithoutColors(text)}\n`);
     killAllPrograms();
+    // On Windows, a process that raises a signal ends with status 1, which would mean "violated".
+    if (process.platform === 'win32')
+      process.removeAllListeners('exit').exit(128 + constants.signals[signal]);
     process.removeAllListeners(signal);
     // If this thread raised the signal, Node would print that it waits for a debugger.
     thread.postMessage(signal);

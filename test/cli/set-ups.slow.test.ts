@@ -4,7 +4,10 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runNode } from '../../src/store/server.ts';
+import { needsPosix } from '../needs.ts';
 import { place } from '../store/node/machine.ts';
+import { imitateWindowsPlatform } from '../windows.ts';
+import { hasImitatedTaskkillRun, runAsOnWindows } from './as-on-windows.ts';
 import { command, refusal, root, start, synod, temporaryFolder } from './run.ts';
 
 test.each([
@@ -12,10 +15,45 @@ test.each([
   ['synod lab replay', ['lab', 'replay', '.', 'found.json']],
   ['--engine spark', ['check', 'paxos', '--engine', 'spark']],
 ])('%s says on Windows that it needs a POSIX system', async (feature, args) => {
-  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
-  onTestFinished(() => platform.mockRestore());
+  imitateWindowsPlatform();
   expect(refusal(await synod(...args))).toMatch(`${feature} needs a POSIX system`);
 });
+
+test(
+  'on Windows, which reuses ids, the id of a program that has ended is not killed',
+  needsPosix,
+  async () => {
+    const folder = temporaryFolder();
+    const { stderr } = await runAsOnWindows(['check', 'paxos', '--acceptor', 'exit 7'], folder);
+    expect(stderr).toContain('exit status 7');
+    expect(hasImitatedTaskkillRun(folder)).toBe(false);
+  },
+);
+
+test(
+  'on Windows, Ctrl-C in a handler that loops does not give the status of a violation',
+  needsPosix,
+  async () => {
+    const folder = temporaryFolder();
+    writeFileSync(
+      join(folder, 'loops.mjs'),
+      `function spin() {
+      process.kill(process.pid, 'SIGINT');
+      for (;;);
+    }
+    export default {
+      name: 'loops',
+      covers: [],
+      actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'spin' }], transition: spin }],
+      properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
+    };`,
+    );
+    const { status, stderr } = await runAsOnWindows(['check', 'loops.mjs'], folder);
+    expect(stderr).toContain('spin is still running');
+    expect(stderr).not.toContain('process.exit');
+    expect(status).toBe(130);
+  },
+);
 
 test('a node continues its trace where a file that is open for appending cannot be truncated, as on Windows', async () => {
   const { openSync, ftruncateSync } = fs;

@@ -62,7 +62,7 @@ export function startProgram(role: Pick<ExternalRole, 'name' | 'options' | 'star
 }
 
 /** Matches the ways in which shells, Node, Python, Go and Java say that a file or a command does not exist. */
-const NOT_FOUND = /not found|no such file|cannot find|unable to access/i;
+const NOT_FOUND = /not found|not recognized|no such file|cannot find|unable to access/i;
 
 /** Returns the last word of a command that is no file, and that the program's standard error reports as missing. */
 function findMissingFile(command: string, stderrLines: readonly string[]): string | undefined {
@@ -84,4 +84,5 @@ function explainUnstartedFile(command: string, stderrLines: readonly string[]): 
     : `the shell does not look for ${file} in the current folder; ${advice}, or write ./${file}`;
 }
 
-const splitWords = (text: string): string[] => text.match(/[^\s'":]+/g) ?? [];
+/** A colon ends a word, unless the colon follows the letter of a drive. */
+const splitWords = (text: string): string[] => text.match(/(?:[A-Za-z]:(?=[\\/]))?[^\s'":]+/g) ?? [];

@@ -14,7 +14,7 @@ const STACK_TRACE = /((?:\n[ \t]+at .*){5})(?:\n[ \t]+at .*)+|(\ngoroutine \d+ \
 
 /** Returns the description of a failure, followed by the end of standard error if the program has written any. */
 export function withQuotedStderr(failure: string, stderr = ''): string {
-  const text = stderr.replace(STACK_TRACE, '$1$2').trim();
+  const text = stderr.replaceAll('\r\n', '\n').replace(STACK_TRACE, '$1$2').trim();
   const end = text.slice(-MAX_QUOTE_CHARS);
   // A quote that is cut starts with a whole line, if it has one.
   const quote = end === text ? text : end.slice(end.indexOf('\n') + 1);
