@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { InputError } from '../../src/support/input-error.ts';
+import { isWindows } from '../windows.ts';
 import { reportIn, spawnSynod, synod, temporaryFolder } from './run.ts';
 import { modules, refused, type Words } from './words.ts';
 
@@ -201,7 +202,8 @@ describe('writing the --diagram file', () => {
     const ended = await synod('check', '--mutant', 'default-value', '--diagram', path, '--json');
     expect(ended.status).toBe(2);
     expect(reportIn(ended)).toMatchObject({ verdict: 'violated' });
-    expect(ended.stderr).toMatch(/^synod: .*ENAMETOOLONG.*\n$/);
+    // Windows reports a name that is too long as an invalid name.
+    expect(ended.stderr).toMatch(new RegExp(`^synod: .*${isWindows ? 'ENOENT' : 'ENAMETOOLONG'}.*\n$`));
     expect(readdirSync(folder)).toEqual([]);
   });
 

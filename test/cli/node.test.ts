@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { place } from '../store/node/machine.ts';
-import { folderForAll, synod } from './run.ts';
+import { folderForAll, synod, temporaryFile } from './run.ts';
 
 const folder = folderForAll();
 
@@ -86,7 +86,7 @@ describe('synod cluster refuses', () => {
   });
 
   test('a folder that cannot be created', async () => {
-    const { status, stderr } = await synod('cluster', '--folder', '/dev/null/cluster');
+    const { status, stderr } = await synod('cluster', '--folder', join(temporaryFile('file', ''), 'cluster'));
     expect(stderr).toMatch(/^synod: --folder: cannot create the folder ".*": ENO\w+\n$/);
     expect(status).toBe(2);
   });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { renderJunitXml, type TestCase } from '../../src/report/junit.ts';
 import { needsTool } from '../needs.ts';
+import { PYTHON } from '../programs.ts';
 import { refusal, synod, temporaryFile, temporaryFolder } from './run.ts';
 
 const count = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].length;
@@ -71,7 +72,7 @@ describe('--junit', () => {
 /** Texts that need escaping in XML: markup, control characters, a lone surrogate and line breaks. */
 const awkward = ['<a & "b">', 'tab\t, bell\u0007, \ud800 alone', 'é 😀 ]]>', 'line\nbreak'];
 
-describe('JUnit output read by an XML parser', needsTool('python3'), () => {
+describe('JUnit output read by an XML parser', needsTool(PYTHON), () => {
   test('preserves every text, with control characters as JSON escapes', () => {
     const cases: TestCase[] = awkward.map((text) => ({
       className: text,
@@ -81,7 +82,7 @@ describe('JUnit output read by an XML parser', needsTool('python3'), () => {
     const script = `import sys, json, xml.etree.ElementTree as E
 t = E.parse(sys.stdin.buffer).getroot()
 print(json.dumps([[c.get("name"), c[0].get("message"), c[0].text] for c in t.iter("testcase")]))`;
-    const { stdout, stderr } = spawnSync('python3', ['-c', script], {
+    const { stdout, stderr } = spawnSync(PYTHON, ['-c', script], {
       input: renderJunitXml('a & b', 1, cases),
       encoding: 'utf8',
     });

@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { folderForAll, root, start, synodOnPath } from '../cli/run.ts';
 
 /** A folder that looks like the checkout, so that what a command writes does not end up there. */
-export function lookAlike(): string {
-  const folder = folderForAll();
+export function lookAlike(folder = folderForAll()): string {
   for (const name of readdirSync(root)) {
     if (name !== '.git') symlinkSync(join(root, name), join(folder, name));
   }

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { root } from '../cli/run.ts';
+import { root, temporaryFolder } from '../cli/run.ts';
+import { needsPosix } from '../needs.ts';
 import { lookAlike, runInShell } from './console.ts';
 import { matches, normalised, shownIn } from './documents.ts';
 
@@ -92,9 +93,8 @@ describe('the documentation checker', () => {
     }
   });
 
-  const folder = lookAlike();
-
-  test('runs a command outside the checkout, and returns both of its outputs', async () => {
+  test('runs a command outside the checkout, and returns both of its outputs', needsPosix, async () => {
+    const folder = lookAlike(temporaryFolder());
     const command = 'synod check consensus --values 3 --nonsense; echo "$?" > status; cat status';
     expect((await runInShell(command, folder)).lines).toEqual(["synod: unknown option '--nonsense'", '2']);
     expect(() => readFileSync(join(root, 'status'))).toThrow(/ENOENT/);

@@ -2,12 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { withForwardSlashes } from '../../src/support/paths.ts';
 import { root } from '../cli/run.ts';
 import { documents } from './documents.ts';
 
 const listPaths = (...folders: string[]) =>
   folders.flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((name) => `${folder}/${name}`),
+    readdirSync(join(root, folder), { recursive: true }).map((name) =>
+      withForwardSlashes(`${folder}/${name}`),
+    ),
   );
 
 const sources = listPaths('spec', 'model-check', 'src', 'scripts');

@@ -6,6 +6,7 @@ import { leader, step } from '../../spec/index.ts';
 import { Call, ProgramResponse } from '../../src/conformance/programs/protocol.ts';
 import { root } from '../cli/run.ts';
 import { needsTool } from '../needs.ts';
+import { PYTHON } from '../programs.ts';
 
 /** The exchanges that a page shows: a call, then its answer, and so on. */
 function exchangesIn(name: string): string[][] {
@@ -24,10 +25,10 @@ test.each([
   for (const line of shown.flat().filter((_, at) => at % 2 === 1)) ProgramResponse.parse(JSON.parse(line));
 });
 
-test('the Python acceptor gives the documented responses', needsTool('python3'), () => {
+test('the Python acceptor gives the documented responses', needsTool(PYTHON), () => {
   const lines = exchanges.slice(0, 2).flat();
   const calls = lines.filter((_, at) => at % 2 === 0);
-  const { stdout } = spawnSync('python3', [join(root, 'examples/python/acceptor.py')], {
+  const { stdout } = spawnSync(PYTHON, [join(root, 'examples/python/acceptor.py')], {
     input: `${calls.join('\n')}\n`,
     encoding: 'utf8',
   });

@@ -5,15 +5,16 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root, temporaryFile } from '../cli/run.ts';
 import { needsTool } from '../needs.ts';
+import { PYTHON } from '../programs.ts';
 
 const PARSER = `
 import ast, pathlib, sys
 for path in sys.argv[1:]:
     ast.parse(pathlib.Path(path).read_bytes(), path, feature_version=(3, 9))
 `;
-const parse = (files: string[]) => spawnSync('python3', ['-c', PARSER, ...files], { encoding: 'utf8' });
+const parse = (files: string[]) => spawnSync(PYTHON, ['-c', PARSER, ...files], { encoding: 'utf8' });
 
-describe('the grammar of Python 3.9', needsTool('python3'), () => {
+describe('the grammar of Python 3.9', needsTool(PYTHON), () => {
   test('accepts every example', () => {
     const files = ['examples', 'docs/examples']
       .map((folder) => join(root, folder))

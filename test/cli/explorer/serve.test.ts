@@ -7,6 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { type StaticServer, serveFolder } from '../../../src/cli/explorer/serve.ts';
 import { siteFolder } from '../../../src/cli/explorer/site.ts';
+import { needsPosix } from '../../needs.ts';
 import { temporaryFolder } from '../run.ts';
 
 const FILES = {
@@ -53,7 +54,6 @@ describe('the static file server', () => {
   let served: StaticServer;
   beforeEach(async () => {
     folder = folderWith({ ...FILES, '404.html': 'no such page' });
-    symlinkSync(join(folder, '../secret.html'), join(folder, 'link.html'));
     served = await serveFolder(folder);
     onTestFinished(async () => await served.close());
   });
@@ -80,7 +80,6 @@ describe('the static file server', () => {
     '/assets/../../secret.html',
     '/assets/..%5c..%5csecret.html',
     '//secret.html',
-    '/link.html',
     '/etc/passwd',
     '/%00',
     '/%',
@@ -93,6 +92,14 @@ describe('the static file server', () => {
       type: 'text/html; charset=utf-8',
       text: 'no such page',
     });
+  });
+
+  // Windows lets an ordinary user create no link to a file.
+  test('does not serve a symbolic link', needsPosix, async () => {
+    symlinkSync(join(folder, '../secret.html'), join(folder, 'link.html'));
+    const other = await serveFolder(folder);
+    onTestFinished(async () => await other.close());
+    expect(await ask(other.url, '/link.html')).toMatchObject({ status: 404, text: 'no such page' });
   });
 
   test('listens on the loopback address, refuses POST and accepts HEAD', async () => {
