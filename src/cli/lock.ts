@@ -39,10 +39,10 @@ export const checkWithLock = (path: string | undefined, check: LockableCheck): P
   checkPartsWithLock(path, (runPart) => runPart(check));
 
 /** Works like `checkWithLock` for a check that has several parts. The file has one lock for each part. */
-export async function checkPartsWithLock(
+export async function checkPartsWithLock<Result extends CheckResult>(
   path: string | undefined,
-  runParts: (runPart: (check: LockableCheck) => Promise<CheckResult>) => Promise<CheckResult>,
-): Promise<CheckResult> {
+  runParts: (runPart: (check: LockableCheck) => Promise<CheckResult>) => Promise<Result>,
+): Promise<Result> {
   if (path === undefined) return await runParts(({ check }) => check());
 
   const content = readLock(path);

@@ -17,21 +17,38 @@ export function formatScope(report: AnyReport, verbose: boolean): string[] {
   const bullets = [...covers, ...accepted].map((line) => `  - ${line}`);
   if (!scope) return bullets;
 
-  const orElse = (lines: readonly string[], text: string) => (lines.length > 0 ? lines : [text]);
-  const stateful = listStatefulActors(report);
-  const linesByHeading = {
-    'searched:': orElse(scope.searched, 'no configuration to its end'),
-    'sampled:': orElse(scope.sampled, 'nothing'),
-    'not checked:': orElse(scope.notChecked, 'all other runs'),
-    'assumed:': [
-      ...(stateful ? [`the behaviour of ${stateful} is a function of the reported state`] : []),
-      ...scope.assumed,
-    ],
-  };
-  const summary = Object.entries(linesByHeading).flatMap(([heading, lines]) =>
-    lines.map((line, index) => `  ${(index === 0 ? heading : '').padEnd(HEADING_COLUMNS)}${line}`),
-  );
+  const summary = [
+    ...formatSection('searched:', orElse(scope.searched, 'no configuration to its end')),
+    ...formatSection('sampled:', orElse(scope.sampled, 'nothing')),
+    ...formatLimits(report),
+  ];
   if (!verbose) return summary;
   const isFinished = 'walked' in report || report.verdict === 'holds' || report.failedByWarnings;
   return [...summary, isFinished ? '  In detail:' : '  In detail, covered only in part:', ...bullets];
 }
+
+/** Formats what the table of a port's roles leaves to say. */
+export function formatPortScope(report: AnyReport, sampled: readonly string[]): string[] {
+  return [
+    ...formatSection('sampled:', sampled),
+    ...formatLimits(report),
+    '  --verbose lists each search and sample.',
+  ];
+}
+
+/** Every form of the scope has these lines in full, because the verdict would claim too much without them. */
+function formatLimits(report: AnyReport): string[] {
+  const { notChecked = [], assumed = [] } = report.scope ?? {};
+  const stateful = listStatefulActors(report);
+  const ofState = stateful ? [`the behaviour of ${stateful} is a function of the reported state`] : [];
+  return [
+    ...formatSection('not checked:', orElse(notChecked, 'all other runs')),
+    ...formatSection('assumed:', [...ofState, ...assumed]),
+  ];
+}
+
+const orElse = (lines: readonly string[], text: string): readonly string[] =>
+  lines.length > 0 ? lines : [text];
+
+const formatSection = (heading: string, lines: readonly string[]): string[] =>
+  lines.map((line, index) => `  ${(index === 0 ? heading : '').padEnd(HEADING_COLUMNS)}${line}`);

@@ -2,6 +2,7 @@
 import { addWarnings, listWarnings, type Report, type Warning } from '../../../model-check/internal.ts';
 import { groupBy, sumOf } from '../../support/collections.ts';
 import type { CheckLimits } from '../programs/limits.ts';
+import { type Extent, measureExtent } from '../programs/plan/scope.ts';
 import type { ConformanceResult } from '../programs/plan/stage.ts';
 import type { BuiltInRoleName } from '../programs/protocol.ts';
 import { describeConformanceStop } from '../programs/stop-reason.ts';
@@ -16,6 +17,19 @@ export interface RoleResult extends Result {
   readonly internalProperties: readonly string[];
 }
 
+/** The short form of a port's searches and samples, which the terminal shows unless it is verbose. */
+export interface PortOverview {
+  /** The extent of each role that was checked, in the order of the report's `roles`. */
+  readonly extents: readonly Extent[];
+  /** The lines of the report's `scope.sampled` that the extents cannot stand for. */
+  readonly sampled: readonly string[];
+}
+
+export interface PortResult extends Result {
+  /** Absent if the verdict is `violated`. */
+  readonly overview?: PortOverview;
+}
+
 type Scope = NonNullable<Report['scope']>;
 type Property = Report['properties'][number];
 
@@ -28,7 +42,7 @@ export function mergeReports(
   results: readonly RoleResult[],
   together: Result | undefined,
   limits: CheckLimits,
-): Result {
+): PortResult {
   const all = [...results, ...(together ? [together] : [])];
   const violated = all.find(({ report }) => report.verdict === 'violated');
   const blamed = together && together === violated ? findBlamedRole(together.report) : undefined;
@@ -62,14 +76,18 @@ export function mergeReports(
       : failedByWarnings && { failedByWarnings }),
     ...addFigures(results),
     properties: mergeProperties(results, /* isFinished */ !isCut && !unfinished),
-    covers: mergeLines(results, ({ covers }) => covers),
+    covers: mergeLines(results, ({ report }) => report.covers),
     scope: mergeScopes(results, together),
     foreign: results.flatMap((each) => each.report.foreign ?? []),
     // Each role's gaps in coverage are among its warnings.
     reached: [],
     rules: [],
   };
-  return { system: base.system, report: addWarnings(report, listRoleWarnings(results, together, report)) };
+  return {
+    system: base.system,
+    report: addWarnings(report, listRoleWarnings(results, together, report)),
+    overview: createOverview(results, together),
+  };
 }
 
 function findBlamedRole({ guiltyAnswers, foreign = [] }: Report): string | undefined {
@@ -116,9 +134,12 @@ function mergeProperties(results: readonly RoleResult[], isFinished: boolean): P
 }
 
 /** Lists each line once, after the roles that it applies to unless it applies to all of them. */
-function mergeLines(results: readonly RoleResult[], select: (report: Report) => readonly string[]): string[] {
-  const lines = results.flatMap(({ role, report }) =>
-    [...new Set(select(report))].map((text) => ({ role, text })),
+function mergeLines(
+  results: readonly RoleResult[],
+  select: (result: RoleResult) => readonly string[],
+): string[] {
+  const lines = results.flatMap((result) =>
+    [...new Set(select(result))].map((text) => ({ role: result.role, text })),
   );
   const merged = [...groupBy(lines, ({ text }) => text)].map(([text, same]) => {
     const isCommon = same.length === results.length && results.length > 1;
@@ -129,18 +150,25 @@ function mergeLines(results: readonly RoleResult[], select: (report: Report) => 
     .map(({ prefix, text }) => prefix + text);
 }
 
+const hasHeld = (result: Result | undefined): boolean => result?.report.verdict === 'holds';
+
+const describeWalksTogether = (together: Result | undefined): string[] =>
+  hasHeld(together) ? ['further random walks with all these roles together'] : [];
+
 function mergeScopes(results: readonly RoleResult[], together: Result | undefined): Scope {
-  const merge = (heading: keyof Scope) => mergeLines(results, ({ scope }) => scope?.[heading] ?? []);
-  const hasRunTogether = together?.report.verdict === 'holds';
+  const merge = (heading: keyof Scope) => mergeLines(results, ({ report }) => report.scope?.[heading] ?? []);
   return {
     searched: merge('searched'),
-    sampled: [
-      ...merge('sampled'),
-      ...(hasRunTogether ? ['further random walks with all these roles together'] : []),
-    ],
-    notChecked: [...merge('notChecked'), ...(hasRunTogether ? [] : ['the roles together'])],
+    sampled: [...merge('sampled'), ...describeWalksTogether(together)],
+    notChecked: [...merge('notChecked'), ...(hasHeld(together) ? [] : ['the roles together'])],
     assumed: merge('assumed'),
   };
+}
+
+function createOverview(results: readonly RoleResult[], together: Result | undefined): PortOverview {
+  const measure = ({ scope = [] }: RoleResult) => measureExtent(scope);
+  const remarks = mergeLines(results, (result) => measure(result).sampleRemarks);
+  return { extents: results.map(measure), sampled: [...remarks, ...describeWalksTogether(together)] };
 }
 
 function listRoleWarnings(

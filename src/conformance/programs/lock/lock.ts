@@ -18,6 +18,7 @@ export interface Lock {
   /** The inputs of the check: its bounds and its selected properties. */
   readonly question: unknown;
   readonly report: Report;
+  readonly scope: ConformanceResult['scope'];
   /**
    * `report.covers` has lines of text that say what the verdict covers. This is the number of its leading
    * lines, which describe the system and its programs. These lines are generated anew when the report is
@@ -49,12 +50,13 @@ export interface Confirmation extends Pick<ConformanceResult, 'system'> {
 
 /** Returns the result that a lock has stored, with the commands and figures of the current programs. */
 export function restoreResult(
-  { report, systemLines }: Lock,
+  { report, scope, systemLines }: Lock,
   { system, foreign }: Confirmation,
 ): Omit<ConformanceResult, 'roles'> {
   const covers = [...system.covers, ...report.covers.slice(systemLines)];
   return {
     report: { ...report, covers, foreign, lock: { unchanged: true, changed: [] } },
+    scope,
     system,
   };
 }
@@ -63,7 +65,7 @@ export function restoreResult(
 export function createLock(
   checker: string,
   checkInputs: unknown,
-  { report, system, roles }: ConformanceResult,
+  { report, scope, system, roles }: ConformanceResult,
 ): Lock | undefined {
   if (report.verdict !== 'holds' || report.stopped !== null) return undefined;
   // A report's `lock` field says how that check used a lock file, so it is not stored.
@@ -73,6 +75,7 @@ export function createLock(
     checker,
     question: checkInputs,
     report: storedReport,
+    scope,
     systemLines: system.covers.length,
     tables,
   };

@@ -217,11 +217,34 @@ export function summarizeScope(scope: readonly ScopePart[]): Summary {
   return summary;
 }
 
+/** How far the check of one role has got. */
+export interface Extent {
+  readonly finishedSearches: readonly SearchScope[];
+  readonly walks: number;
+  /** The size of the largest cluster in a walk, or 0 without walks. */
+  readonly maxAcceptors: number;
+  /** The phrases on samples that these figures cannot stand for. */
+  readonly sampleRemarks: readonly string[];
+}
+
+/** These parts only say how much was sampled. Any other part may qualify the verdict. */
+const SAMPLE_SIZES: readonly ScopePart['kind'][] = ['large-runs', 'server-runs', 'same-under-labels'];
+
+export function measureExtent(scope: readonly ScopePart[]): Extent {
+  const samples = [...selectKind(scope, 'large-runs'), ...selectKind(scope, 'server-runs')];
+  return {
+    finishedSearches: selectKind(scope, 'search').filter(({ isFinished }) => isFinished),
+    walks: sumOf(samples, ({ runs }) => runs),
+    maxAcceptors: Math.max(0, ...samples.flatMap(({ acceptors }) => acceptors)),
+    sampleRemarks: summarizeScope(scope.filter(({ kind }) => !SAMPLE_SIZES.includes(kind))).sampled,
+  };
+}
+
 const SINGULAR_NOUNS: Readonly<Record<string, string>> = { entries: 'entry' };
 const formatSize = ([plural, count]: readonly [string, number]) =>
   formatCount(count, SINGULAR_NOUNS[plural] ?? plural.slice(0, -1), plural);
 
-function formatBounds({ sizes = {}, features = [] }: SearchScope): string {
+export function formatBounds({ sizes = {}, features = [] }: SearchScope): string {
   const counts = Object.entries(sizes).filter(([, count]) => count > 0);
   return formatList([...counts.map(formatSize), ...features]);
 }
