@@ -25,7 +25,7 @@ const LIKELY: Readonly<Record<string, number>> = {
 };
 
 /** The seeds from 1 to `count`. */
-export const firstSeeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
+const firstSeeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 
 /** The failures in some seeds, and the effects of their faults. */
 export async function cleanSeeds(seeds: readonly number[]) {

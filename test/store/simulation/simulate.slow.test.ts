@@ -1,16 +1,25 @@
 /** More seeds than the fast test has, and the mutants of the node. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runtimeMutants } from '../../../src/store/simulation/mutants.ts';
 import { generatePlan } from '../../../src/store/simulation/plan.ts';
 import { shrinkPlan } from '../../../src/store/simulation/shrink.ts';
 import { simulatePlan } from '../../../src/store/simulation/simulate.ts';
 import { budget, everyNth } from '../../budget.ts';
-import { catchingSeed, cleanSeeds, firstSeeds } from './seeds.ts';
+import { root, synod } from '../../cli/run.ts';
+import { catchingSeed, cleanSeeds } from './seeds.ts';
 
-const SEEDS = budget({ ci: 25, night: 100 });
+const COMMAND = /CI runs `synod (simulate .*?)`/.exec(
+  readFileSync(join(root, 'docs/verified.md'), 'utf8'),
+)![1]!;
 
-test(`the simulation finds no violation in seeds 1 to ${SEEDS}`, async () => {
-  expect((await cleanSeeds(firstSeeds(SEEDS))).wrong).toEqual([]);
+test(`synod ${COMMAND}, the command of the manual, finds no violation`, async () => {
+  const { status, stdout } = await synod(
+    ...COMMAND.split(' '),
+    ...budget({ ci: [], night: ['--seeds', '100'] }),
+  );
+  expect(status, stdout).toBe(0);
 });
 
 // The history of seed 183 has 41 operations with an unknown outcome.
