@@ -12,18 +12,15 @@ import { lookAlike, runInShell } from './console.ts';
 const readme = readFileSync(join(root, 'README.md'), 'utf8');
 const clone = lookAlike();
 
-test.each(['README.md', 'model-check/README.md'])(
-  'the snippet of %s prints what its comment says',
-  async (page) => {
-    const text = readFileSync(join(root, page), 'utf8');
-    const [, command, file, code, printed] =
-      /and run `([^`]* (\w+\.ts))`:\n\n```ts\n(.*?\/\/ (.*?))\n```/s.exec(text)!;
-    writeFileSync(join(clone, file!), code!);
-    expect(await runInShell(command!, clone)).toEqual({ status: 0, lines: [printed] });
-  },
-);
+test('the snippet of model-check/README.md prints what its comment says', async () => {
+  const text = readFileSync(join(root, 'model-check/README.md'), 'utf8');
+  const [, command, file, code, printed] =
+    /and run `([^`]* (\w+\.ts))`:\n\n```ts\n(.*?\/\/ (.*?))\n```/s.exec(text)!;
+  writeFileSync(join(clone, file!), code!);
+  expect(await runInShell(command!, clone)).toEqual({ status: 0, lines: [printed] });
+});
 
-const bounds = /^\$ .* check paxos (.*)/m.exec(readme)![1]!;
+const bounds = /^\$ .* check paxos (--ballots .*)/m.exec(readme)![1]!;
 
 test('the help, the reports and the annotated specification recommend the same check', () => {
   expect(RECOMMENDED_PAXOS_BOUNDS).toBe(bounds);

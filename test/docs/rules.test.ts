@@ -40,9 +40,9 @@ test.each([
   expect(() => renderRule(PAGE, 'spec/acceptor.ts', 'phase1b', [mutant])).toThrow(message);
 });
 
-test("the README's first screen links to the specification, the three roles and the simple checker", () => {
-  const [opening] = readGeneratedFile('README.md').split('```');
+test("the README's first screen links to the specification, the three roles and the one-file checker", () => {
+  const [opening] = readGeneratedFile('README.md').split('\n## ');
   const files = [PAGE, 'spec/acceptor.ts', 'spec/proposer.ts', 'spec/learner.ts'];
-  for (const target of [...files, `${PAGE}#the-three-invariants`, 'model-check/README.md#the-simple-checker'])
+  for (const target of [...files, `${PAGE}#the-three-invariants`, 'examples/check.ts'])
     expect(opening).toContain(`](${target})`);
 });
