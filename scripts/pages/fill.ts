@@ -8,6 +8,7 @@ import { GALLERY_FOLDERS } from '../gallery-entry.ts';
 import { readGeneratedFile } from '../generated.ts';
 import { fence, linkFrom } from '../markdown.ts';
 import { countSteps, renderExperiment, renderOnBoard } from './checks.ts';
+import { renderContents } from './contents.ts';
 import { excerpt } from './excerpt.ts';
 import { formatPart, listParts, type Part, replaceParts } from './parts.ts';
 import { embedPicture } from './pictures.ts';
@@ -52,6 +53,7 @@ async function renderPart(path: string, { kind, argument }: Part): Promise<strin
       if (first === 'theorem') return renderTheoremPart(others.join(' '));
       if (argument === 'commands') return renderCliPage();
       if (argument === 'mutants') return renderGalleryIndex();
-      throw new Error(`${path}: list ${argument}: expected commands, mutants or theorem`);
+      if (argument === 'pages') return renderContents(path);
+      throw new Error(`${path}: list ${argument}: expected commands, mutants, pages or theorem`);
   }
 }

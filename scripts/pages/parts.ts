@@ -6,7 +6,7 @@
  *     source spec/acceptor.ts phase1b   declarations of a source file
  *     rule FILE NAME MUTANT...          a declaration with its comment as prose, and the mistakes that it prevents
  *     steps first-come open             the length of the run in which an experiment violates a property
- *     list commands                     the reference of the commands; `list mutants` is the gallery
+ *     list commands                     the reference of the commands; also `list mutants` and `list pages`
  */
 export interface Part {
   readonly kind: 'still' | 'picture' | 'source' | 'rule' | 'steps' | 'list';

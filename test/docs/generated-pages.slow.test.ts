@@ -19,6 +19,7 @@ test.each([
   ['docs/reading/log.md', /const phase1b/],
   ['docs/reading/specification.md', /const phase2a/],
   ['docs/cli.md', /--max-states/],
+  ['docs/README.md', /- \[Glossary\].*/],
   ['spec/raft/mutants/README.md', /`votes-twice`/],
 ])('%s is repaired after an edit of %s', async (path, generatedText) => {
   const page = readGeneratedFile(path);

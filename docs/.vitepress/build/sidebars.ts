@@ -1,4 +1,7 @@
-/** The sections of the manual. Each has its own sidebar, whose labels are the titles of its pages. */
+/**
+ * The sections of the manual. Each has its own sidebar, whose labels are the titles of its pages. `npm run pages`
+ * writes the same list into docs/README.md.
+ */
 import { readFileSync } from 'node:fs';
 import { pageOf, root } from './paths.ts';
 import { listAnnotatedFiles } from './sources.ts';
@@ -82,6 +85,16 @@ const background: Section = {
   ],
 };
 
+const SECTIONS = [start, specification, learn, check, store, reference, background];
+
+/** Returns the headings of all sidebars in order, each with its pages in the checkout. */
+export function listContents(): { heading: string; pages: { file: string; title: string }[] }[] {
+  return SECTIONS.flatMap((section) => Object.entries(section)).map(([heading, files]) => ({
+    heading,
+    pages: files.filter((file) => file !== API_INDEX).map((file) => ({ file, title: readTitle(file) })),
+  }));
+}
+
 function readTitle(file: string): string {
   if (file === API_INDEX) return 'API by module';
   const title = /^# (.+)$/m.exec(readFileSync(`${root}${file}`, 'utf8'))?.[1];
@@ -92,7 +105,7 @@ function readTitle(file: string): string {
 /** Returns the sidebar of each page. VitePress uses the first sidebar with whose key the page's path starts. */
 export function createSidebars(): Record<string, SidebarGroup[]> {
   const sidebars: Record<string, SidebarGroup[]> = {};
-  for (const section of [start, specification, learn, check, store, reference, background]) {
+  for (const section of SECTIONS) {
     const groups = Object.entries(section).map(([text, files]) => ({
       text,
       items: files.map((file) => ({
