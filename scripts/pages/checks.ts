@@ -57,7 +57,7 @@ export async function renderOnBoard(name: string): Promise<string> {
   return [fence('sh', formatCheckCommand(check)), verdict, items.join('\n')].join('\n\n');
 }
 
-export async function renderCheck(check: CheckSpec): Promise<string> {
+async function renderCheck(check: CheckSpec): Promise<string> {
   const command = formatCheckCommand(check);
   const { finding, caveats, run } = await recordOnce(check);
   if (finding.verdict === 'incomplete') throw new Error(`${command}: expected a complete check`);

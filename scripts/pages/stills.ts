@@ -5,10 +5,9 @@ import { logScenes, SLOTS } from '../../docs/.vitepress/site/figures/log.ts';
 import { sideBySide } from '../../docs/.vitepress/site/figures/raft.ts';
 import { PEOPLE } from '../../docs/.vitepress/site/frame.ts';
 import { OPENING_CHECK } from '../../docs/.vitepress/site/presets.ts';
-import { rules } from '../../docs/.vitepress/site/rules.ts';
 import type { Log } from '../../spec/raft/log.ts';
+import { formatCheckCommand } from '../../src/runs/check-spec.ts';
 import { fence, renderTable } from '../markdown.ts';
-import { renderCheck, renderExperiment } from './checks.ts';
 import { embedPicture } from './pictures.ts';
 
 function renderDuel(boWaits: boolean): string {
@@ -93,14 +92,15 @@ export async function renderStill(page: string, tag: string): Promise<string> {
       picture('sandbox'),
     ],
     '<FastPaxosQuorums />': () => [renderFastQuorums()],
-    '<RuleEditor />': () => [fence('js', rules.trim())],
+    '<RuleEditor />': () => [
+      'The editor is on [the site](install.md#open-the-site). In a clone, [edit the acceptor and check it](../README.md#check-the-rules).',
+    ],
     '<CheckAny />': () => [
-      'The form is on the site, which [`synod explore`](install.md#open-the-site) opens. Its first example is this check:',
-      renderCheck(OPENING_CHECK),
+      'The form is on the site, which [`synod explore`](install.md#open-the-site) opens. In a terminal, this command runs its first example:',
+      fence('sh', formatCheckCommand(OPENING_CHECK)),
     ],
     '<RunExplorer />': () => [
-      'The explorer is on the site, which [`synod explore`](install.md#open-the-site) opens. It shows runs such as this one:',
-      renderExperiment('paxos'),
+      'The explorer is on the site, which [`synod explore`](install.md#open-the-site) opens. It shows runs such as [the one in the first lesson](reading/index.md#how-to-read-a-check).',
     ],
     '<SourceViewer />': () => [
       'The site shows source files on this page. In the repository, start with [the specification](reading/specification.md).',
