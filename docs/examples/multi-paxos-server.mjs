@@ -109,7 +109,8 @@ function respond({ type, self, event }) {
   else if (event.name === 'heartbeat') server.heartbeat();
   const leads = server.term?.leads ?? false;
   const timers = [leads ? 'heartbeat' : 'election'];
-  return { send: server.outbox.splice(0), decided: [...server.applied.entries()], timers, leads };
+  const votes = Object.entries(server.disk.votes).map(([slot, vote]) => [+slot, vote.ballot, vote.command]);
+  return { send: server.outbox.splice(0), decided: [...server.applied.entries()], votes, timers, leads };
 }
 
 /** Adds the timer `power-cut`, after which one more write succeeds, and the next one crashes the server. */

@@ -29,27 +29,39 @@ const Options = z
     properties: z.array(z.enum(LOG_SERVER_PROPERTIES.map(({ name }) => name))).min(1),
     timeLimit: z.number().positive(),
     strict: z.boolean(),
+    skipLemmas: z.array(z.string()),
   })
   .partial();
 
 export async function assertMultiPaxosSample(command: unknown, options: unknown): Promise<SimulationReport> {
   const place = (path: readonly PropertyKey[]) => ['assertMultiPaxosSample', ...path].join(': ');
   const commands = [parseInput(z.string().trim().min(1), command, () => place(['command']))];
-  const { servers, crashes, ...walkOptions } = parseInput(Options, options, place);
+  const { servers, crashes, skipLemmas, ...walkOptions } = parseInput(Options, options, place);
+  const skippedLemmas = resolveSkippedLemmas(
+    skipLemmas,
+    LOG_SERVER_PROPERTIES,
+    walkOptions.properties,
+    place(['skipLemmas']),
+  );
   const result = await sampleLogServers(
-    { commands, callOptions: DEFAULT_CALL_LIMITS, crashes },
+    { commands, callOptions: DEFAULT_CALL_LIMITS, crashes, skippedLemmas },
     { ...withoutUndefined(walkOptions), acceptSampled: true },
     servers,
   );
   return assertAccepted(result, walkOptions.properties);
 }
 
-const RaftOptions = Options.pick({ walks: true, seed: true, timeLimit: true, strict: true }).extend({
+const RaftOptions = Options.pick({
+  walks: true,
+  seed: true,
+  timeLimit: true,
+  strict: true,
+  skipLemmas: true,
+}).extend({
   properties: z
     .array(z.enum(RAFT_PROPERTIES.map(({ name }) => name)))
     .min(1)
     .optional(),
-  skipLemmas: z.array(z.string()).optional(),
 });
 
 export async function assertRaftSample(command: unknown, options: unknown): Promise<SimulationReport> {

@@ -105,7 +105,8 @@ export class ServerAdapter implements LineTransport {
     const before = call.type === 'init' || call.type === 'reset' ? UNSEARCHED : (call.state ?? this.current);
     const own = response.state ?? null;
     const inputs = own === null ? hashInputs(before, call) : '';
-    this.current = { ...observe(before, call.event, response), own, inputs };
+    // The history of the votes would multiply the states, so only the walks check the lemmas.
+    this.current = { ...observe(before, call.event, { ...response, votes: null }), own, inputs };
     const send = call.type === 'step' ? [...before.unsent, ...(response.send ?? [])] : undefined;
     return JSON.stringify({ id: call.id, state: this.current, send });
   }

@@ -1,13 +1,16 @@
 /** The check behind `synod check multi-paxos --server`. */
 import { z } from 'zod';
-import type { Warning } from '../../../model-check/internal.ts';
-import { formatCount } from '../../support/words.ts';
+import type { SimulationReport, Warning } from '../../../model-check/internal.ts';
+import { InputError } from '../../support/input-error.ts';
+import { formatCount, formatList } from '../../support/words.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { withRemarks } from '../programs/plan/scope.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
+import { isLemma, LEMMAS } from './lemmas.ts';
 import {
   DECIDES,
+  HAS_VOTES,
   IS_RECOVERING,
   LOG_LENGTHS,
   NEEDS_TIMEOUT,
@@ -28,11 +31,14 @@ const FEW_RECOVER = 'a server crashes only while a majority of other servers is 
 const FOLLOWER_TIMES_OUT =
   'a follower starts an election if it hears no leader, or ignores its leader because of a rival ballot, and a leader does so if it has started its own timer election';
 
+const NO_VOTES =
+  'the lemmas about votes, which find more bugs; they need the field votes in the responses of every server';
+
 export const ClusterSize = z.literal([3, 4, 5], { error: 'expected 3, 4 or 5' });
 
 export const NoCrashes = z.literal(0, { error: 'expected 0, since the walks choose the number of crashes' });
 
-export const LOG_SERVER_PROPERTIES = [WELL_BEHAVED, ...SAFETY_PROPERTIES, RECOVERS];
+export const LOG_SERVER_PROPERTIES = [WELL_BEHAVED, ...SAFETY_PROPERTIES, ...LEMMAS, RECOVERS];
 
 /** Takes the planned walks and searches, or only those with the given number of servers. */
 export async function sampleLogServers(
@@ -58,6 +64,7 @@ export async function sampleLogServers(
         crashable: programs.crashes === 0 ? [] : roles,
         scope: [
           describeWalks(result),
+          ...(programs.skippedLemmas ?? []).map((name) => ({ kind: 'skipped-lemma' as const, name })),
           { kind: 'remark', heading: 'notChecked', text: 'reads and changes of membership' },
           { kind: 'remark', heading: 'notChecked', text: 'commands at a server that reports leads: false' },
         ],
@@ -71,13 +78,34 @@ export async function sampleLogServers(
       },
     ],
   };
-  return summarizeGoals(await sampleServers(kind, options));
+  return summarizeGoals(summarizeLemmas(await sampleServers(kind, options), options.properties));
+}
+
+const countWalks = ({ reached }: SimulationReport, goal: string): number =>
+  reached.find(({ name }) => name === goal)?.walks ?? 0;
+
+/**
+ * Says whether the walks have checked the lemmas. Without votes, the report does not list them as properties.
+ *
+ * @throws InputError if a lemma is selected, but finished walks have found no votes
+ */
+function summarizeLemmas({ report, system }: SampleResult, selected: readonly string[] = []): SampleResult {
+  const lemmas = report.properties.map(({ name }) => name).filter(isLemma);
+  if (lemmas.length === 0) return { report, system };
+  if (countWalks(report, HAS_VOTES.name) > 0) {
+    const checked = report.counterexample ? [] : [`the walks check the votes against ${formatList(lemmas)}`];
+    return { system, report: withRemarks(report, 'sampled', checked) };
+  }
+  const withoutLemmas = { ...report, properties: report.properties.filter(({ name }) => !isLemma(name)) };
+  if (report.counterexample || report.walked === 0) return { system, report: withoutLemmas };
+  if (selected.some(isLemma) && report.stopped.length === 0)
+    throw new InputError(`the lemma ${lemmas[0]} cannot be checked, because not every server reports votes`);
+  return { system, report: withRemarks(withoutLemmas, 'notChecked', [NO_VOTES]) };
 }
 
 /** Replaces the goals that only count walks by lines on what was sampled and assumed. */
 function summarizeGoals({ report, system }: SampleResult): SampleResult {
-  const countWalks = (goal: string) => report.reached.find(({ name }) => name === goal)?.walks ?? 0;
-  const counts = LOG_LENGTHS.map((slots) => countWalks(nameLengthGoal(slots)));
+  const counts = LOG_LENGTHS.map((slots) => countWalks(report, nameLengthGoal(slots)));
   const parts = LOG_LENGTHS.flatMap((slots, index) => {
     const walks = counts[index]!;
     if (walks > 0) return `at least ${slots} slots in ${formatCount(walks, 'walk')}`;
@@ -85,8 +113,8 @@ function summarizeGoals({ report, system }: SampleResult): SampleResult {
   });
   const reached = report.reached.filter(({ name }) => name === DECIDES.name);
   const sampled = report.walked > 0 ? [`a server decides ${parts.join(', ')}`] : [];
-  const assumed = countWalks(IS_RECOVERING) > 0 ? [FEW_RECOVER] : [];
-  const helpedWalks = countWalks(NEEDS_TIMEOUT.name);
+  const assumed = countWalks(report, IS_RECOVERING) > 0 ? [FEW_RECOVER] : [];
+  const helpedWalks = countWalks(report, NEEDS_TIMEOUT.name);
   if (helpedWalks > 0)
     assumed.push(`${FOLLOWER_TIMES_OUT}; the recovery of ${formatCount(helpedWalks, 'walk')} needed that`);
   return {

@@ -18,7 +18,7 @@ import { describeChangedResponse, showRoleInput } from '../programs/show.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 import { majorityOf, type ServerRun } from './group.ts';
 import type { LiveServer } from './live-server.ts';
-import { GOALS, type SafetyProperty } from './properties.ts';
+import { GOALS, HAS_VOTES, type SafetyProperty } from './properties.ts';
 import { type ObservedServer, type ServerEvent, toProtocolEvent } from './protocol.ts';
 import { describeServerStep, listEvents } from './system.ts';
 
@@ -201,8 +201,9 @@ export class LiveRun implements ServerRun {
     this.firedRules.add(nameRule(event, step.sent));
     const firstSend = this.sends.length;
     for (const message of step.sent) for (const to of message.to) this.addSend(message, to, step, firstSend);
-    if (after.decided !== before.decided || after.revised !== before.revised || after.recovering)
-      this.judge();
+    const hasNews =
+      after.decided !== before.decided || after.revised !== before.revised || after.votes !== before.votes;
+    if (hasNews || after.recovering) this.judge();
     return step;
   }
 
@@ -216,15 +217,26 @@ export class LiveRun implements ServerRun {
     if (this.inTransit) getOrAdd(this.inTransit, to, () => []).push(send);
   }
 
-  /** Only a decision or a recovery can violate a property or reach a goal. */
+  /** Only a decision, a vote or a recovery can violate a property or reach a goal. */
   private judge(): void {
     const states = [...this.states.values()];
     for (const goal of GOALS)
       if (!this.reachedGoals.has(goal) && states.some(goal.isReached)) this.reachedGoals.add(goal);
+    if (!this.reachedGoals.has(HAS_VOTES) && this.doAllReportVotes()) this.reachedGoals.add(HAS_VOTES);
     for (const { check, ...property } of this.cluster.properties) {
+      if (property.kind === 'lemma' && !this.reachedGoals.has(HAS_VOTES)) continue;
       const facts = check(this.names, states);
       if (facts !== undefined) this.violated.push({ ...property, facts });
     }
+  }
+
+  /** A server may leave out the field `votes` until it has voted, so one server speaks for all that its program plays. */
+  private doAllReportVotes(): boolean {
+    const servers = [...this.cluster.servers];
+    const reporting = servers.filter(([name]) => this.stateOf(name).votes);
+    return servers.every(([, { options }]) =>
+      reporting.some(([, other]) => other.options.command === options.command),
+    );
   }
 
   private catchFailure<T>(actor: string, event: RunEvent | undefined, call: () => T): T | undefined {

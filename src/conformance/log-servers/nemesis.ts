@@ -4,8 +4,10 @@
  */
 import type { RandomStream } from '../../../model-check/internal.ts';
 import { groupBy } from '../../support/collections.ts';
-import { countDecisions, listServers, type ServerRun, sortByLastReceipt } from './group.ts';
+import { countDecisions, listServers, type Send, type ServerRun, sortByLastReceipt } from './group.ts';
+import { drawGuesses, type Guesses } from './guesses.ts';
 import type { ServerEvent } from './protocol.ts';
+import { shapeOf, type Traits } from './traits.ts';
 
 export type Sends = ServerRun['sends'];
 
@@ -34,6 +36,9 @@ const RATES = {
 /** A timeout may last this many ticks. */
 const MAX_SILENT_TICKS = 20;
 const MAX_OLD_MESSAGES = 6;
+export const ROUND_TRIP_HOPS = 2;
+/** Ends an exchange that would go on forever. */
+export const MAX_HOPS = 8;
 
 /** Draws the probabilities of a walk, and returns a function that makes a choice. */
 export function drawRates<Name extends string>(
@@ -46,24 +51,28 @@ export function drawRates<Name extends string>(
   return (name) => random.nextChance(rates.get(name) as number);
 }
 
-/** Tells kinds of messages apart by their keys and words, without the numbers of ballots, slots and commands. */
-const shapeOf = ({ message }: Sends[number]): string =>
-  JSON.stringify(message, (_, value) => (Array.isArray(value) ? value.slice(0, 1) : value)).replace(
-    /"[a-es]\d+"|\d+/g,
-    '',
-  );
-
 export class Nemesis {
   readonly run: ServerRun;
   readonly random: RandomStream;
   readonly maxSteps: number;
+  readonly traits: Traits;
+  /** The server that has the turn in a race. */
+  proposer: string | undefined;
   private readonly happens: (name: keyof typeof RATES) => boolean;
+  private drawnGuesses: Guesses | undefined;
 
-  constructor(run: ServerRun, random: RandomStream, maxSteps: number) {
+  constructor(run: ServerRun, random: RandomStream, maxSteps: number, traits: Traits) {
     this.run = run;
     this.random = random;
     this.maxSteps = maxSteps;
+    this.traits = traits;
     this.happens = drawRates(random, RATES);
+  }
+
+  /** A walk that needs no guess draws none, so that a new guess does not change that walk. */
+  get guesses(): Guesses {
+    this.drawnGuesses ??= drawGuesses(this.random);
+    return this.drawnGuesses;
   }
 
   get isOver(): boolean {
@@ -87,7 +96,7 @@ export class Nemesis {
     const { run } = this;
     const sendCount = run.sends.length;
     const event = this.random.pick(run.listOwnEvents(server).filter((each) => each.type === type));
-    if (event && !this.isOver) run.take(server, event);
+    if (event && !this.isOver && run.take(server, event) && type !== 'crash') this.endWait(server, sendCount);
     return run.sends.slice(sendCount);
   }
 
@@ -115,12 +124,48 @@ export class Nemesis {
   deliver(send: Sends[number]): void {
     if (this.isOver) return;
     const { timers, leads } = this.run.stateOf(send.to);
-    this.run.deliver(send);
+    const sendCount = this.run.sends.length;
+    if (this.run.deliver(send)) this.endWait(send.to, sendCount);
     if (this.happens('duplicates')) this.run.deliver(send);
     // A new leader's heartbeat would only repeat its proposals.
     if (this.run.stateOf(send.to).leads === leads && this.happens('firesNewTimer'))
       this.fireNewTimers(send.to, timers);
-    if (!this.run.stateOf(send.to).leads && this.happens('firesTimer')) this.fire(send.to, 'timer');
+    const isSpared =
+      this.run.stateOf(send.to).leads ?? (send.to === this.proposer && this.guesses.timerRestartsBallot);
+    if (!isSpared && this.happens('firesTimer')) this.fire(send.to, 'timer');
+  }
+
+  /**
+   * Delivers messages to some servers, then the responses, and so on. Returns the messages of the next hop.
+   *
+   * @param recipients the leader comes first
+   * @param maxDecided the relay ends as soon as a server has decided more slots
+   */
+  relay(sends: Sends, recipients: readonly string[], hops: number, maxDecided = Infinity): Sends {
+    const { run, random } = this;
+    const isDecided = () => maxDecided < Infinity && this.decidedCount > maxDecided;
+    if (hops === 0 || sends.length === 0 || isDecided()) return sends;
+    const sendCount = run.sends.length;
+    const { announcesToAll } = this.guesses;
+    const firstShuffled = announcesToAll ? 1 : 0;
+    for (const recipient of [
+      ...recipients.slice(0, firstShuffled),
+      ...random.shuffle(recipients.slice(firstShuffled)),
+    ])
+      for (const send of sends)
+        if (send.to === recipient && !(announcesToAll && isDecided())) this.deliver(send);
+    return this.relay(run.sends.slice(sendCount), recipients, hops - 1, maxDecided);
+  }
+
+  /** Returns the move whose messages a move sends: the move itself, or for a prompt timer, the server's move before. */
+  findCause(move: Send['sentBy']): Send['sentBy'] | undefined {
+    const { moves } = this.run;
+    const isPrompt = ({ event }: Send['sentBy']) =>
+      event.type === 'timer' && this.traits.promptTimers.includes(event.name);
+    if (!isPrompt(move)) return move;
+    return moves
+      .slice(0, moves.indexOf(move))
+      .findLast((each) => each.actor === move.actor && !isPrompt(each));
   }
 
   /** Gives a server late messages and duplicates. They are drawn by shape, or heartbeats would crowd out the rest. */
@@ -143,6 +188,14 @@ export class Nemesis {
       if (this.happens('hearsOldMessages')) this.deliverOld(server);
       if (this.happens('restarts')) this.fire(server, 'crash');
     }
+  }
+
+  /** Fires a server's prompt timers, unless something has been sent since there were `sendCount` sends. */
+  private endWait(server: string, sendCount: number): void {
+    const { promptTimers } = this.traits;
+    if (promptTimers.length === 0 || !this.guesses.silenceIsWaiting) return;
+    for (const name of promptTimers)
+      if (this.run.sends.length === sendCount && !this.isOver) this.run.take(server, { type: 'timer', name });
   }
 
   private fireNewTimers(server: string, earlier: readonly string[]): void {

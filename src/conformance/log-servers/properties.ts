@@ -1,13 +1,13 @@
-/** The safety properties of Multi-Paxos servers. Messages are opaque, so the properties read only the decisions. */
+/** The requirements of Multi-Paxos servers. Messages are opaque, so the requirements read only the decisions. */
 import { isSameJson } from '../../../model-check/internal.ts';
 import { previewValue } from '../../support/input-error.ts';
 import type { ObservedServer } from './protocol.ts';
 
-export type ServerView = Pick<ObservedServer, 'decided' | 'revised' | 'commandCount'>;
+export type ServerView = Pick<ObservedServer, 'decided' | 'revised' | 'votes' | 'commandCount'>;
 
 export interface SafetyProperty {
   readonly name: string;
-  readonly kind: 'requirement';
+  readonly kind: 'requirement' | 'lemma';
   readonly statement: string;
   /** Describes the violation, if there is one. Both lists are in the order of the servers. */
   check(servers: readonly string[], views: readonly ServerView[]): string | undefined;
@@ -40,10 +40,18 @@ export const NEEDS_TIMEOUT = {
   isReached: () => false,
 };
 
+/** No single state shows this goal either. The lemmas are checked only in a run that has reached it. */
+export const HAS_VOTES = {
+  name: 'has-votes',
+  statement: 'Every program reports votes.',
+  isReached: () => false,
+};
+
 /** The goals after the first only count walks, on any number of threads. No server has to reach them. */
 export const GOALS = [
   DECIDES,
   NEEDS_TIMEOUT,
+  HAS_VOTES,
   ...LOG_LENGTHS.map((slots) => ({
     name: nameLengthGoal(slots),
     statement: `A server decides ${slots} slots.`,

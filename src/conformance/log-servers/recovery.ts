@@ -14,6 +14,7 @@ import type { LiveRun } from './live-run.ts';
 import { listCommands, NEEDS_TIMEOUT } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';
 import { listTimedOut, probeSilentFollowers } from './timeouts.ts';
+import type { Traits } from './traits.ts';
 
 export const RECOVERS = {
   name: RECOVERS_PROPERTY,
@@ -41,16 +42,12 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   /** Why the rounds of some walk were cut short, so that the walks do not count as finished. */
   stopReason: StopReason | null = null;
   private readonly limits: CheckLimits;
-  private readonly mayLeaderTimeOut: boolean;
+  private readonly traits: Traits;
   private onStall: 'fail' | 'warn' | 'ignore';
 
   /** A stall is a warning by default, since the wrapper's timers may be its cause. */
-  constructor(
-    selectedProperties: readonly string[] | undefined,
-    limits: CheckLimits,
-    mayLeaderTimeOut = false,
-  ) {
-    this.mayLeaderTimeOut = mayLeaderTimeOut;
+  constructor(selectedProperties: readonly string[] | undefined, limits: CheckLimits, traits: Traits) {
+    this.traits = traits;
     this.limits = limits;
     if (!selectedProperties) this.onStall = 'warn';
     else this.onStall = selectedProperties.includes(RECOVERS.name) ? 'fail' : 'ignore';
@@ -71,9 +68,14 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const countsTicks = !order.some((server) => run.stateOf(server).timers.includes('election'));
     const rounds = countsTicks ? MAX_TICK_ROUNDS : MAX_ROUNDS;
     const maxRounds = this.onStall === 'ignore' ? MAX_UNJUDGED_ROUNDS : rounds;
+    // Otherwise a timeout would start a new ballot before the answers to the current one have left. The order varies,
+    // because two proposers that retry at once could preempt each other forever in a fixed order.
+    const promptTimers = this.traits.hasOnlyPromptTimers ? [] : this.traits.promptTimers;
+    const endWaits = (isDone: () => boolean) =>
+      new Group(run, random.shuffle(members)).firePromptTimers(promptTimers, isDone);
     const findStall = (listCandidates?: () => string[]) => {
       const maxLength = run.length + maxSteps;
-      return takeRounds(run, members, listCandidates, (round) => {
+      return takeRounds(run, members, endWaits, listCandidates, (round) => {
         this.stopReason ??= this.limits.getStopReason();
         return !this.stopReason && round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength);
       });
@@ -88,7 +90,12 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     if (run.isOver) return undefined;
     // A deposed leader need not be told so, because the followers that ignore that leader time out.
     const listCandidates = () =>
-      listTimedOut(run, members, [...stalledMoves, ...run.moves.slice(countsFrom)], this.mayLeaderTimeOut);
+      listTimedOut(
+        run,
+        members,
+        [...stalledMoves, ...run.moves.slice(countsFrom)],
+        this.traits.mayLeaderTimeOut,
+      );
     if (listCandidates().length > 0 && !findStall(listCandidates)) {
       run.reachedGoals.add(NEEDS_TIMEOUT);
       return undefined;
@@ -104,10 +111,14 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
   }
 }
 
-/** @param listCandidates returns the servers whose timer `election` may fire although another server leads */
+/**
+ * @param endWaits fires the timers that messages wait for
+ * @param listCandidates returns the servers whose timer `election` may fire although another server leads
+ */
 function takeRounds(
   run: LiveRun,
   members: readonly string[],
+  endWaits: (isDone: () => boolean) => void,
   listCandidates: (() => string[]) | undefined,
   mayBegin: (round: number) => boolean,
 ): FailedEnding | undefined {
@@ -116,6 +127,8 @@ function takeRounds(
   const isRecovering = (server: string) => run.stateOf(server).recovering;
   const isBehind = (server: string) =>
     isRecovering(server) || !listCommands(run.stateOf(server).decided).some((each) => newCommands.has(each));
+  const act = (server: string, type: ServerEvent['type']) =>
+    group.act(server, type, () => endWaits(() => !members.some(isBehind)));
   const roundStarts: number[] = [];
   // A message from before the end of the faults could do the work of a missing timer.
   run.undelivered.clear();
@@ -124,17 +137,17 @@ function takeRounds(
     if (listCandidates && round % ROUNDS_PER_ELECTION === 0) {
       const candidates = listCandidates();
       const candidate = candidates[(round / ROUNDS_PER_ELECTION) % candidates.length];
-      if (candidate !== undefined) group.act(candidate, 'election');
+      if (candidate !== undefined) act(candidate, 'election');
     }
     for (const server of members) {
-      group.act(server, 'start');
-      if (!group.hasLeader) group.act(server, 'election');
+      act(server, 'start');
+      if (!group.hasLeader) act(server, 'election');
       if (round < SHOWN_ROUNDS || round % 5 === 0 || newCommands.size === 0) {
         for (const event of run.listOwnEvents(server))
           if (event.type === 'command') newCommands.add(event.command);
-        group.act(server, 'command');
+        act(server, 'command');
       }
-      if (members.some(isBehind)) group.act(server, 'timer');
+      if (members.some(isBehind)) act(server, 'timer');
       if (run.isOver || !members.some(isBehind)) return undefined;
     }
   }

@@ -24,6 +24,7 @@ import { type ServerPrograms, withRunningServers } from '../raft/programs.ts';
 import { createUnboundedScenario } from '../raft/scenarios.ts';
 import { followSteps } from '../servers/walks.ts';
 import { type SearchedServer, ServerAdapter } from './adapter.ts';
+import { isLemma } from './lemmas.ts';
 import { ADAPTED_PROTOCOL } from './protocol.ts';
 import { RECOVERS } from './recovery.ts';
 import { createServerSystem } from './system.ts';
@@ -66,6 +67,7 @@ const MAX_EXTRA_TIMERS = 12;
 /** Timers multiply the states, so a search with extra timers has no crashes, and cuts the limits to this share. */
 const EXTRA_TIMERS_SHARE = 0.6;
 
+const isSearched = (property: string): boolean => property !== RECOVERS.name && !isLemma(property);
 const countTimers = ({ timers, commands, extraTimers = 0 }: SearchBounds, server: number): number =>
   timers + (commands[server] ? extraTimers : 0);
 const decides = ({ reached }: DraftReport): boolean => reached.every((goal) => goal.reached);
@@ -76,7 +78,7 @@ export function searchLogServers(
   options: SimulationOptions,
   scale: number,
 ): Promise<Evidence> {
-  if (options.properties?.every((name) => name === RECOVERS.name)) return Promise.resolve({});
+  if (options.properties?.some(isSearched) === false) return Promise.resolve({});
   const { commands, callOptions } = programs;
   const adapted: ServerPrograms = {
     commands,
@@ -189,7 +191,7 @@ async function explore(
     ...withoutUndefined({
       timeLimit,
       signal,
-      properties: properties?.filter((name) => name !== RECOVERS.name),
+      properties: properties?.filter(isSearched),
     }),
     reduce: true,
     onProgress: ({ states }: Progress) => roles[0]?.options.status?.update(formatCount(states, 'state')),
@@ -215,7 +217,7 @@ async function explore(
 /** Takes the run as a walk through new processes, which trusts no state, and shortens it. */
 async function confirm(
   counterexample: Counterexample,
-  { commands, callOptions, crashes }: LogServerPrograms,
+  { commands, callOptions, crashes, skippedLemmas }: LogServerPrograms,
   options: SimulationOptions,
 ): Promise<Evidence | undefined> {
   const { report: sample, system } = await followSteps(
@@ -223,7 +225,7 @@ async function confirm(
     (_, hooks) =>
       walkCluster(
         SEARCHED_SERVERS,
-        { commands, callOptions, crashes },
+        { commands, callOptions, crashes, skippedLemmas },
         { ...options, walks: 1, episodes: true },
         hooks,
       ),

@@ -110,8 +110,16 @@ function listEffects({ before: { state: before }, after: { state: after } }: Ser
   const decisions = Object.entries(after.decided)
     .filter(([slot]) => !(slot in before.decided))
     .map(([slot, value]) => `${previewValue(value)} in slot ${slot}`);
+  const votes = Object.entries(after.votes ?? {}).flatMap(([slot, inSlot]) =>
+    inSlot
+      .slice(before.votes?.[slot]?.length)
+      .map(
+        ({ ballot, value }) => `${previewValue(value)} in slot ${slot} and ballot ${previewValue(ballot)}`,
+      ),
+  );
   return [
     ...(!before.leads === !after.leads ? [] : [after.leads ? 'now leads' : 'no longer leads']),
+    ...(votes.length > 0 ? [`votes for ${votes.join(', ')}`] : []),
     ...(decisions.length > 0 ? [`decides ${decisions.join(', ')}`] : []),
   ];
 }

@@ -1,0 +1,131 @@
+/** Takes phase 1 of the ballots of a race, and stops before the proposals are delivered. */
+import { Group, type Send } from './group.ts';
+import { MAX_HOPS, type Nemesis, ROUND_TRIP_HOPS, type Sends } from './nemesis.ts';
+import { shapeOf } from './traits.ts';
+
+/** A candidate may have to learn from a refusal how high its ballot must be. */
+const MAX_ATTEMPTS = 3;
+
+export interface Campaign {
+  readonly candidate: string;
+  /** The servers that get the messages of phase 1. */
+  readonly group: readonly string[];
+  /** Whether the candidate has proposed before, and may still believe that it leads. */
+  readonly hasLed: boolean;
+  /** Gives the candidate old messages as soon as it has asked for promises, and returns what it then sends. */
+  readonly echo?: (() => Sends) | undefined;
+}
+
+export class Elections {
+  private readonly nemesis: Nemesis;
+  /** The first messages of all elections. */
+  private readonly bids: Send[] = [];
+
+  constructor(nemesis: Nemesis) {
+    this.nemesis = nemesis;
+  }
+
+  /** Lets a candidate ask for promises, and returns its requests. */
+  bid(candidate: string): Sends {
+    const { nemesis } = this;
+    let bids = nemesis.timeOut(candidate);
+    if (bids.length === 0 && nemesis.run.stateOf(candidate).leads === null) bids = nemesis.submit(candidate);
+    this.bids.push(...bids);
+    return bids;
+  }
+
+  /** Takes phase 1, gives the winner a command, and returns the winner and the messages of phase 2. */
+  startBallot(campaign: Campaign): [leader: string, proposals: Sends] {
+    const { candidate } = campaign;
+    const reportsLeads = this.nemesis.run.stateOf(candidate).leads !== null;
+    return reportsLeads ? this.awaitLeader(campaign) : [candidate, this.awaitProposals(campaign)];
+  }
+
+  private awaitLeader({ candidate, group, hasLed, echo }: Campaign): [string, Sends] {
+    const { nemesis } = this;
+    const { run } = nemesis;
+    const leads = () => run.stateOf(candidate).leads;
+    const ask = (sends: Sends) => [
+      ...(echo && sends.length > 0 ? echo() : []),
+      ...nemesis.relay(sends, group, ROUND_TRIP_HOPS),
+    ];
+    if (leads() && hasLed && !this.hasElection(candidate)) this.depose(candidate);
+    let sends = ask(nemesis.fire(candidate, 'start'));
+    const timesOut = this.hasElection(candidate) || !leads();
+    for (let attempt = 0; timesOut && attempt < MAX_ATTEMPTS; attempt++) {
+      sends = ask(this.bid(candidate));
+      // An election may have a second round trip, such as a pre-vote.
+      if (leads() === false) sends = ask(sends);
+      if (leads() !== false) break;
+    }
+    if (leads() === false && !this.hasElection(candidate) && !nemesis.isOver) {
+      run.undelivered.clear();
+      const winner = new Group(run, group).elect(candidate);
+      return [winner, nemesis.submit(winner)];
+    }
+    return [candidate, [...sends, ...nemesis.submit(candidate)]];
+  }
+
+  /** Gives a candidate that does not report `leads` commands and timeouts, until it proposes in a new ballot. */
+  private awaitProposals({ candidate, group, hasLed, echo }: Campaign): Sends {
+    const { nemesis } = this;
+    const { run, guesses } = nemesis;
+    const firstMove = run.moves.length;
+    const { commandCount } = run.stateOf(candidate);
+    const hasAnswer = () =>
+      run.moves
+        .slice(firstMove)
+        .some(({ send }) => send?.to === candidate && send.message.from !== candidate);
+    const shape = guesses.proposalsKeepShape ? nemesis.traits.proposalShape : undefined;
+    const isProposal = (send: Send) =>
+      shape ? shapeOf(send) === shape : send.message.from === candidate && hasAnswer();
+    if (guesses.startsWithBallot) for (const follower of group.slice(1)) nemesis.fire(follower, 'start');
+
+    for (const trigger of this.listTriggers(candidate)) {
+      let sends = trigger();
+      for (let hop = 0; hop < MAX_HOPS && sends.length > 0; hop++) {
+        if (!sends.some(isProposal)) {
+          if (hop === 0) this.bids.push(...sends);
+          sends = [...(echo && hop === 0 ? echo() : []), ...nemesis.relay(sends, group, 1)];
+        } else if (hasLed && !hasAnswer()) sends = this.refuse(sends, candidate, group);
+        // What looks like a proposal may be the empty heartbeat of a new leader.
+        else if (run.stateOf(candidate).commandCount === commandCount)
+          return [...sends, ...nemesis.fire(candidate, 'command')];
+        else return sends;
+      }
+    }
+    return [];
+  }
+
+  /** Lists the events that may start a ballot, in the order in which they are tried. */
+  private listTriggers(candidate: string): (() => Sends)[] {
+    const { nemesis } = this;
+    const timeOut = () => nemesis.timeOut(candidate);
+    const command = () => nemesis.fire(candidate, 'command');
+    const timesOutFirst = this.hasElection(candidate) === nemesis.guesses.startsAsUsual;
+    const attempt = timesOutFirst ? [timeOut, command] : [command, timeOut];
+    return [
+      () => nemesis.fire(candidate, 'start'),
+      ...Array.from({ length: MAX_ATTEMPTS }, () => attempt).flat(),
+    ];
+  }
+
+  /** A former leader goes on with its earlier ballot, so its group hears of the rival first, and refuses the proposals. */
+  private refuse(proposals: Sends, leader: string, group: readonly string[]): Sends {
+    const { nemesis } = this;
+    const rivalBids = this.bids.filter(({ message }) => message.from !== leader);
+    nemesis.relay(rivalBids.slice(-nemesis.run.actors.length), group, 1);
+    return nemesis.relay(proposals, group, ROUND_TRIP_HOPS);
+  }
+
+  /** Makes a former leader step down. A heartbeat would do that too, but would also spread its proposals. */
+  private depose(leader: string): void {
+    const { nemesis } = this;
+    nemesis.relay(this.bids.filter(({ to }) => to === leader).slice(-1), [leader], 1);
+    if (nemesis.run.stateOf(leader).leads) nemesis.fire(leader, 'crash');
+  }
+
+  private hasElection(server: string): boolean {
+    return this.nemesis.run.stateOf(server).timers.includes('election');
+  }
+}

@@ -1,0 +1,97 @@
+/** Learns how a server works from a few runs without faults, before the walks begin. */
+import { countDecisions, Group, listServers, majorityOf, type Send, type ServerRun } from './group.ts';
+import type { LiveRun } from './live-run.ts';
+import { FAULT_TIMER } from './protocol.ts';
+import { stopsElectionTimer } from './timeouts.ts';
+
+export interface Traits {
+  /** The timers that have to fire within a ballot, such as one for a write that the answers wait for. */
+  readonly promptTimers: readonly string[];
+  /** Whether the prompt timers are the only timers, as with ticks. No other timer can then overtake them. */
+  readonly hasOnlyPromptTimers: boolean;
+  /** The shape of the requests of phase 2. It is unknown if it varies, as that of encoded bytes does. */
+  readonly proposalShape: string | undefined;
+  /** Whether a leader that lists the timer `election` has started that timer itself. */
+  readonly mayLeaderTimeOut: boolean;
+}
+
+const MAX_ROUNDS = 20;
+
+/** Tells kinds of messages apart by their keys and words, without the numbers of ballots, slots and commands. */
+export function shapeOf({ message: { from, to, ...content } }: Send): string {
+  const keepFirstItem = (_key: string, value: unknown) => (Array.isArray(value) ? value.slice(0, 1) : value);
+  return JSON.stringify({ from, ...content }, keepFirstItem).replace(/"[a-es]\d+"|\d+/g, '');
+}
+
+/** @param startRun returns a new run, which ends the use of the one before */
+export function findTraits(startRun: () => LiveRun): Traits {
+  const first = startRun();
+  const mayLeaderTimeOut = stopsElectionTimer(first);
+  const unknown = {
+    promptTimers: [],
+    hasOnlyPromptTimers: false,
+    proposalShape: undefined,
+    mayLeaderTimeOut,
+  };
+  // The walks report a program that fails, and each further run with a hanging program would wait for it again.
+  if (first.isOver) return unknown;
+  const servers = listServers(first);
+  let run = proposeAlone(startRun(), servers[0]!, []);
+  const timers = [...new Set(run.moves.flatMap(({ after }) => after.timers))].filter(
+    (name) => name !== FAULT_TIMER,
+  );
+  const others = timers.filter((name) => name !== 'election');
+  const candidates = [...others.map((name) => [name]), ...(others.length > 1 ? [others] : [])];
+  let promptTimers: readonly string[] | undefined = [];
+  while (countDecisions(run, servers[0]!) === 0) {
+    promptTimers = candidates.shift();
+    if (!promptTimers || run.isOver) return unknown;
+    run = proposeAlone(startRun(), servers[0]!, promptTimers);
+  }
+  const shape = findProposalShape(run, servers[0]!);
+  const otherShape = findProposalShape(
+    proposeAlone(startRun(), servers.at(-1)!, promptTimers),
+    servers.at(-1)!,
+  );
+  return {
+    promptTimers,
+    hasOnlyPromptTimers: promptTimers.length === timers.length,
+    proposalShape: shape === otherShape ? shape : undefined,
+    mayLeaderTimeOut,
+  };
+}
+
+/** Gives one server commands and timers until it decides. Its peers are a bare majority, and fire only prompt timers. */
+function proposeAlone(run: LiveRun, proposer: string, promptTimers: readonly string[]): LiveRun {
+  const peers = listServers(run).filter((server) => server !== proposer);
+  // A peer may start with a ballot of its own, which is lost.
+  for (const peer of peers) run.take(peer, { type: 'start' });
+  run.undelivered.clear();
+  const hasDecided = () => countDecisions(run, proposer) > 0;
+  const group = new Group(run, [proposer, ...peers.slice(0, majorityOf(run) - 1)]);
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    for (const type of ['start', 'election', 'command', 'timer'] as const) {
+      if (hasDecided()) return run;
+      if (type !== 'election' || !run.stateOf(proposer).leads)
+        group.act(proposer, type, () => group.firePromptTimers(promptTimers, hasDecided));
+    }
+  }
+  return run;
+}
+
+/** Returns the shape of the last request that a peer has answered before the proposer's first decision. */
+function findProposalShape(run: LiveRun, proposer: string): string | undefined {
+  const { moves, sends }: ServerRun = run;
+  const findLastReceipt = (server: string, lastMove: number) =>
+    moves.slice(0, lastMove + 1).findLast(({ send }) => send?.to === server && send.message.from !== server)
+      ?.send;
+  const decision = run.moves.findIndex(
+    ({ actor, after }) => actor === proposer && Object.keys(after.decided).length > 0,
+  );
+  const vote = findLastReceipt(proposer, decision)?.sentBy;
+  const proposal = vote && findLastReceipt(vote.actor, moves.indexOf(vote));
+  const shape = proposal && shapeOf(proposal);
+  // The first request of a ballot has the same shape if all messages have the same fields, and numbers for their types.
+  const firstRequest = sends.find(({ message, to }) => message.from === proposer && to !== proposer);
+  return firstRequest && shapeOf(firstRequest) === shape ? undefined : shape;
+}
