@@ -1,6 +1,7 @@
 /**
  * A whole model checker for the three roles. It visits every reachable state, breadth first, and prints a shortest
- * run that violates an invariant. Each proposer starts one ballot, and no actor crashes.
+ * run that violates an invariant. The proposers p1 and p2 each start one ballot, and three acceptors send their votes
+ * to the learner l1. No actor crashes, and none sends a nack. To run the checker: npx ts-node examples/check.ts
  */
 import { type AcceptorState, acceptor } from '../spec/acceptor.ts';
 import { type ActorId, compareBallots } from '../spec/ballot.ts';
@@ -25,6 +26,8 @@ interface World {
   readonly sent: readonly Message[];
 }
 
+type Event = Receive | ProposerEvent;
+
 const initial: World = {
   proposers: Object.fromEntries(requests.map(([id]) => [id, proposer.initial])),
   acceptors: Object.fromEntries(acceptors.map((id) => [id, acceptor.initial])),
@@ -33,13 +36,13 @@ const initial: World = {
 };
 
 /** Lists all that can happen next: a proposer starts its ballot, or an actor receives a message. */
-function* listSteps(world: World): Generator<[ActorId, ProposerEvent, World]> {
+function* listSteps(world: World): Generator<[ActorId, Event, World]> {
   const listDeliveries = (id: ActorId): Receive[] =>
     world.sent.filter(({ to }) => to.includes(id)).map((message) => ({ type: 'receive', message }));
 
   for (const [id, value] of requests) {
     const before = world.proposers[id] ?? proposer.initial;
-    const starts: ProposerEvent[] = before.ballot ? [] : [{ type: 'start', value }];
+    const starts: Event[] = before.ballot ? [] : [{ type: 'start', value }];
     for (const event of [...starts, ...listDeliveries(id)]) {
       const { state, send } = transition(proposer, { id, acceptors, quorums }, before, event);
       yield [id, event, addMessages({ ...world, proposers: { ...world.proposers, [id]: state } }, send)];
@@ -81,7 +84,7 @@ function findViolation(world: World): string | undefined {
   return undefined;
 }
 
-const describeStep = (id: ActorId, event: ProposerEvent): string =>
+const describeStep = (id: ActorId, event: Event): string =>
   event.type === 'start'
     ? `${id} starts a ballot for ${event.value}`
     : `${id} receives ${showMessage(event.message)} from ${event.message.from}`;
@@ -100,4 +103,5 @@ for (const { world, run } of found.values()) {
     if (!found.has(key)) found.set(key, { world: next, run: [...run, describeStep(id, event)] });
   }
 }
-console.log(`The three invariants hold in all ${found.size.toLocaleString('en')} states.`);
+const count = found.size.toLocaleString('en');
+console.log(`The three invariants hold in all ${count} states of two ballots, without crashes.`);

@@ -27,7 +27,7 @@ test('the example counts as many states as synod check paxos --learners 1', asyn
   const { distinctStates } = await report('paxos', '--learners', '1');
   expect(await runExample(root)).toMatchObject({
     status: 0,
-    stdout: `The three invariants hold in all ${distinctStates.toLocaleString('en')} states.\n`,
+    stdout: `The three invariants hold in all ${distinctStates.toLocaleString('en')} states of two ballots, without crashes.\n`,
   });
 });
 
