@@ -41,6 +41,11 @@ jobs:
           cache: false
       - run: GOBIN=/usr/local/bin go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
         if: matrix.part == 'package'
+      # This part tests several versions of Node, which it takes from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.part == 'package'
+        with:
+          init-shell: none
       - run: bash .ci/run ${{ matrix.part }}
   # The commands of the README, and the first step of every installation.
   other-systems:
