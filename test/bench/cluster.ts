@@ -202,9 +202,11 @@ const sync = syncTime();
 const measured = options.failover ? [] : await throughput();
 const gaps = KILLS === 0 ? [] : await withSynod(failovers);
 const machine = `${cpus()[0]?.model ?? 'unknown'}, ${availableParallelism()} threads, Node ${process.version}`;
+const today = new Date().toISOString().slice(0, 10);
+const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
 const throughputSection = [
   '### Throughput',
-  `Each store had three nodes, all on one machine (${machine}), on which a synced write took ${sync.toFixed(2)} ms in the median. The two stores were measured alternately, so other work on the machine affected both.`,
+  `The run of ${today} measured Synod ${version} and etcd ${Etcd.findVersion() ?? '(not installed)'} alternately. Each store had three nodes, all on one machine (${machine}), on which a synced write took ${sync.toFixed(2)} ms in the median.`,
   `Each client writes values of 100 bytes to the leader, one after the other, in ${ROUNDS} rounds of ${SECONDS} s. All writes are synced. The clients are written in JavaScript, and use the Redis protocol for Synod and the JSON gateway for etcd. The last two columns give the latency of a write.`,
   rowsOf(measured).join('\n'),
 ];

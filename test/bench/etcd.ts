@@ -15,9 +15,15 @@ export class Etcd {
   private readonly ports: readonly number[];
   private leader = 0;
 
+  /** Returns undefined if etcd is not installed. */
+  static findVersion(): string | undefined {
+    const { stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
+    return /^etcd Version: (\S+)/.exec(stdout ?? '')?.[1];
+  }
+
   /** Starts it and waits for a leader; null if etcd is not installed. */
   static async start(): Promise<Etcd | null> {
-    if (spawnSync('etcd', ['--version']).status !== 0) return null;
+    if (!Etcd.findVersion()) return null;
     const etcd = new Etcd(await freePorts(6));
     await etcd.elected().catch(async (error) => {
       await etcd.stop();
