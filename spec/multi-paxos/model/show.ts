@@ -6,6 +6,7 @@ import { show } from '../../single-decree/show.ts';
 import { SlotProposal, showSlotProposal } from '../entry.ts';
 import { Reported } from '../full/states.ts';
 import { LogMessage } from '../message.ts';
+import type { Change } from '../reconfiguration.ts';
 import { READ } from './journal.ts';
 
 /** Formats a message as a short label: `promise 2.p1, accepted (1.p2, c1:1:x) in slot 1`. */
@@ -32,16 +33,25 @@ export function showLogMessage(message: LogMessage): string {
     case 'confirmed':
       return `${message.type} ${showBallot(message.ballot)} for ${showRead(message.client, message.number)}`;
     case 'truncated':
-      return `truncated up to slot ${message.last}`;
+      return `truncated up to slot ${message.last}${showChanges(message.changes)}`;
     case 'heartbeat':
       return `heartbeat ${showBallot(message.ballot)}`;
     case 'ask':
       return `catch-up request for the slots after ${message.after}`;
     case 'snapshot':
-      return `snapshot up to slot ${message.last}`;
+      return `snapshot up to slot ${message.last}${showChanges(message.changes)}`;
     case 'read-index':
       return `${showRead(message.client, message.number)}${showQuery(message.query)} with read index ${message.index}`;
   }
+}
+
+/** Formats the changes that a message lists as a suffix. `encodeChange` would hide a name that is listed twice. */
+function showChanges(changes: readonly Change[] = []): string {
+  const texts = changes.map(({ slot, acceptors, after, about }) => {
+    const details = `${after ? ` after ${after}` : ''}${about ? `: ${about}` : ''}`;
+    return `acceptors=${acceptors.join(',')}${details} in slot ${slot}`;
+  });
+  return texts.length === 0 ? '' : ` (changes: ${texts.join(' and ')})`;
 }
 
 /** Names a read by its client and its sequence number: `c2's read #1`. */

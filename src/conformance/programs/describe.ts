@@ -3,7 +3,7 @@ import { canonical, describeStepByDefault } from '../../../model-check/internal.
 import { type ExternalState, eventToInput, type OpaqueStep, type OpaqueSystem } from './local-state.ts';
 import { usesBuiltInMessages } from './protocol.ts';
 import type { ExternalRole } from './role.ts';
-import { describeRoleEvent, showAnyMessage } from './show.ts';
+import { describeRoleEvent, showAddressedMessage, showAnyMessage } from './show.ts';
 
 /**
  * Returns the lines in which a report says what is covered for a program: its actors, whether they can crash,
@@ -53,8 +53,9 @@ export function describeProgramStep(
   if (result.kind === 'unexplored') return cause;
   if (result.kind === 'finding') return `${cause}, and gives no valid response`;
   const alreadySent = new Set(before.sent.map(canonical));
+  const show = externalRole.hasChanges ? showAddressedMessage : showAnyMessage;
   const sends = result.response.send.map(
-    (message) => `${showAnyMessage(message)}${alreadySent.has(canonical(message)) ? ' again' : ''}`,
+    (message) => `${show(message)}${alreadySent.has(canonical(message)) ? ' again' : ''}`,
   );
-  return `${cause}, and sends ${sends.join(', ') || 'nothing'}`;
+  return `${cause}, and sends ${sends.join(externalRole.hasChanges ? '; ' : ', ') || 'nothing'}`;
 }

@@ -136,6 +136,13 @@ export class ExternalRole {
     return [...this.selves.keys()];
   }
 
+  /** Whether the program is told that the acceptors can change. */
+  get hasChanges(): boolean {
+    return [...this.selves.values()].some(
+      (self) => 'changesAfter' in self && self.changesAfter !== undefined,
+    );
+  }
+
   /** The total number of lines sent to the program, including handshakes, replayed paths and repetitions. */
   get sentLineCount(): number {
     return this.client.sentLineCount;

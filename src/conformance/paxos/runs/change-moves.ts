@@ -24,7 +24,7 @@ const TURNS_PER_SLOT = { fromEnd: [3, 6, 12], fromChange: [3, 3, 6] };
 /** While requests are under way, the leader gets a decision in one of so many turns. Each move has one of these numbers. */
 const ONE_IN_DECISIONS = [2, 3, 8];
 /** A leader without nacks overtakes the others one round at a time. */
-const MAX_TIMEOUTS_TO_OVERTAKE = 12;
+export const MAX_TIMEOUTS_TO_OVERTAKE = 12;
 /** A run takes one number from each list. The event then happens in one of so many cases, or never for 0. */
 const ONE_IN_OF_RUN = { requestsChange: [2, 3, 6], firesTimer: [0, 0, 20, 6] };
 /** Each of these things happens in one of so many cases. */

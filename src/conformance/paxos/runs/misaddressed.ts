@@ -32,7 +32,7 @@ export function listMisaddressedProposals(steps: readonly Step[], ledger: Ledger
     return {
       step,
       slot,
-      did: `sends ${showMessages([proposal])} to ${proposal.to.join(', ')}`,
+      did: `sends ${showMessages([proposal], /* hasChanges */ true)}`,
       should: `send the accept request to exactly the acceptors of its slot${condition} (${describeMembers(slot, ledger)})`,
     };
   });

@@ -6,7 +6,7 @@ import type { ClientEvent } from '../../../../spec/multi-paxos/full/states.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { truncateText } from '../../../support/brief.ts';
 import type { AnyEvent, AnyMessage } from '../../programs/local-state.ts';
-import { describeRoleEvent, showAnyMessage } from '../../programs/show.ts';
+import { describeRoleEvent, showAddressedMessage, showAnyMessage } from '../../programs/show.ts';
 
 /** A crash with `lost` also undoes the actor's last write. */
 export type RunEvent = AnyEvent | ClientEvent | { readonly type: 'crash'; readonly lost?: true };
@@ -76,8 +76,11 @@ export const startsBallot = ({ event }: Step): boolean => event.type === 'start'
 /** One step may send a whole log. */
 const MAX_SHOWN_CHARS = 600;
 
-export const showMessages = (messages: readonly AnyMessage[]): string =>
-  truncateText(messages.map(showAnyMessage).join('; '), MAX_SHOWN_CHARS) || 'nothing';
+/** @param hasChanges whether the acceptors can change, so that the recipients of a request matter */
+export function showMessages(messages: readonly AnyMessage[], hasChanges = false): string {
+  const texts = messages.map(hasChanges ? showAddressedMessage : showAnyMessage);
+  return truncateText(texts.join('; '), MAX_SHOWN_CHARS) || 'nothing';
+}
 
 /** Describes an event as a phrase that follows the name of the actor. */
 export function describeEvent(event: RunEvent): string {
