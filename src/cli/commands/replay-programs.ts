@@ -12,6 +12,7 @@ import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
 import { ClusterSize, LOG_SERVER_PROPERTIES } from '../../conformance/log-servers/check.ts';
 import { replayLogServers } from '../../conformance/log-servers/walks.ts';
 import { replayLargeRun } from '../../conformance/paxos/large-runs.ts';
+import { findMaxInteger } from '../../conformance/paxos/max-integer.ts';
 import { createScenario } from '../../conformance/paxos/plan.ts';
 import { toCluster } from '../../conformance/paxos/runs/cluster.ts';
 import { PROGRESS_PROPERTY } from '../../conformance/paxos/runs/exchange.ts';
@@ -61,7 +62,7 @@ const LargeRunReport = z.object({
 const PlayedRoles = z.object({ foreign: z.array(z.object({ role: z.string() })).optional() });
 
 /** Gives the programs that the options name the steps of a report. */
-export function replayReport(
+export async function replayReport(
   report: Pick<Report, 'system' | 'configuration'> & { readonly counterexample: Counterexample },
   run: RunOptions,
   locate: PlaceFormatter,
@@ -119,8 +120,11 @@ export function replayReport(
   }
 
   // A report does not say under which labels the search has found its run.
+  const maxInteger = await withStartedRoles(setup, commands, callOptions, async (roles) =>
+    findMaxInteger(roles),
+  );
   const relabelled = setup
-    .relabelledSetups('proposer' in commands || 'leader' in commands)
+    .relabelledSetups('proposer' in commands || 'leader' in commands, maxInteger)
     .filter((each) =>
       counterexample.steps.every(({ actor }) => each.system.actors.some(({ name }) => name === actor)),
     );

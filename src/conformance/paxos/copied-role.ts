@@ -13,7 +13,9 @@ import { FEATURE_BY_INPUT } from './runs/features.ts';
  * Wires a `Role` as the manual says, with nacks, and with the elections and snapshots of the full roles. Each step is
  * validated by the role's own schemas, as in `transition`.
  */
-export function toFunctions(role: Role<Identity, object, unknown, unknown>): AnyRoleFunctions {
+export function toFunctions(
+  role: Role<Identity, object, unknown, unknown> & Pick<AnyRoleFunctions, 'maxInteger'>,
+): AnyRoleFunctions {
   function validate(schema: 'state' | 'event' | 'message', value: unknown): unknown {
     try {
       return parse(role[schema], value);
@@ -27,6 +29,7 @@ export function toFunctions(role: Role<Identity, object, unknown, unknown>): Any
     return isDeepStrictEqual(parsed, state) ? state : parsed;
   }
   return {
+    maxInteger: role.maxInteger,
     initial: () => validateState(role.initial),
     step(self, state, event) {
       const election = self.role === 'leader' && self.peers ? { peers: self.peers, backOff: 0 } : undefined;

@@ -30,8 +30,10 @@ function listNumbers(message: AnyMessage): number[] {
 /** Returns the largest number in the messages of a run, if a program could rule out that number with `maxInteger`. */
 export function findHugeNumber({ steps }: Counterexample): number | undefined {
   const messages = steps.flatMap(({ message, sent }) => [...(message ? [message] : []), ...sent]);
-  const largest = (messages as AnyMessage[]).flatMap(listNumbers).reduce((a, b) => Math.max(a, b), 0);
-  return largest > LOWEST_MAX_INTEGER ? largest : undefined;
+  const largest = (messages as unknown as AnyMessage[])
+    .flatMap(listNumbers)
+    .reduce((a, b) => Math.max(a, b), 0);
+  return largest >= LOWEST_MAX_INTEGER ? largest : undefined;
 }
 
 /** Extends the facts of a violation that does not occur with small numbers. */
