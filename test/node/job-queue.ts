@@ -34,7 +34,7 @@ export async function startJobQueue(firstRelease: string, settings = {}) {
   function startProcess(index: number, release: string, ...flags: string[]) {
     const cwd = projects[index] as string;
     rmSync(join(cwd, 'node_modules/synod'), { force: true });
-    symlinkSync(release, join(cwd, 'node_modules/synod'));
+    symlinkSync(release, join(cwd, 'node_modules/synod'), 'junction');
     const env = { QUEUE_KEY: 'a key of the tests' };
     const child = spawn(process.execPath, ['cluster.mjs', `n${index + 1}`, ...flags], { cwd, env });
     onTestFinished(() => void child.kill('SIGKILL'));

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { openStorage } from '../../../src/node/storage/open.ts';
 import { Chance } from '../../../src/store/simulation/chance.ts';
@@ -23,7 +23,7 @@ function killed(writes: number, later: number): Promise<number> {
   const root = fileURLToPath(new URL('../../../', import.meta.url));
   const args = [
     '--import',
-    `${root}register.mjs`,
+    pathToFileURL(`${root}register.mjs`).href,
     `${root}test/store/fixtures/writer.ts`,
     folder,
     `${CAPACITY}`,
