@@ -1,15 +1,20 @@
 /** Takes phase 1 of the ballots of a race, and stops before the proposals are delivered. */
-import { Group, type Send } from './group.ts';
+import { Group, listServers, type Send } from './group.ts';
 import { MAX_HOPS, type Nemesis, ROUND_TRIP_HOPS, type Sends } from './nemesis.ts';
+import { nameCommand } from './properties.ts';
 import { shapeOf } from './traits.ts';
 
 /** A candidate may have to learn from a refusal how high its ballot must be. */
 const MAX_ATTEMPTS = 3;
 
+type Trigger = 'start' | 'timeout' | 'command';
+
 export interface Campaign {
   readonly candidate: string;
-  /** The servers that get the messages of phase 1. */
+  /** The servers that are connected to the candidate. */
   readonly group: readonly string[];
+  /** The servers that get its requests for promises. */
+  readonly asked: readonly string[];
   /** Whether the candidate has proposed before, and may still believe that it leads. */
   readonly hasLed: boolean;
   /** Gives the candidate old messages as soon as it has asked for promises, and returns what it then sends. */
@@ -41,13 +46,13 @@ export class Elections {
     return reportsLeads ? this.awaitLeader(campaign) : [candidate, this.awaitProposals(campaign)];
   }
 
-  private awaitLeader({ candidate, group, hasLed, echo }: Campaign): [string, Sends] {
+  private awaitLeader({ candidate, group, asked, hasLed, echo }: Campaign): [string, Sends] {
     const { nemesis } = this;
     const { run } = nemesis;
     const leads = () => run.stateOf(candidate).leads;
     const ask = (sends: Sends) => [
       ...(echo && sends.length > 0 ? echo() : []),
-      ...nemesis.relay(sends, group, ROUND_TRIP_HOPS),
+      ...nemesis.relay(sends, asked, ROUND_TRIP_HOPS),
     ];
     if (leads() && hasLed && !this.hasElection(candidate)) this.depose(candidate);
     let sends = ask(nemesis.fire(candidate, 'start'));
@@ -67,47 +72,55 @@ export class Elections {
   }
 
   /** Gives a candidate that does not report `leads` commands and timeouts, until it proposes in a new ballot. */
-  private awaitProposals({ candidate, group, hasLed, echo }: Campaign): Sends {
+  private awaitProposals({ candidate, group, asked, hasLed, echo }: Campaign): Sends {
     const { nemesis } = this;
     const { run, guesses } = nemesis;
-    const firstMove = run.moves.length;
     const { commandCount } = run.stateOf(candidate);
-    const hasAnswer = () =>
-      run.moves
-        .slice(firstMove)
-        .some(({ send }) => send?.to === candidate && send.message.from !== candidate);
+    const isAnsweredSince = (move: number) =>
+      run.moves.slice(move).some(({ send }) => send?.to === candidate && send.message.from !== candidate);
+    const firstMove = run.moves.length;
+    let firstMoveOfAttempt = firstMove;
     const shape = guesses.proposalsKeepShape ? nemesis.traits.proposalShape : undefined;
     const isProposal = (send: Send) =>
-      shape ? shapeOf(send) === shape : send.message.from === candidate && hasAnswer();
+      shape
+        ? shapeOf(send) === shape
+        : send.message.from === candidate && isAnsweredSince(firstMoveOfAttempt);
     if (guesses.startsWithBallot) for (const follower of group.slice(1)) nemesis.fire(follower, 'start');
 
     for (const trigger of this.listTriggers(candidate)) {
-      let sends = trigger();
+      if (trigger === 'timeout' && guesses.timeoutRetries) firstMoveOfAttempt = run.moves.length;
+      let sends = trigger === 'timeout' ? nemesis.timeOut(candidate) : nemesis.fire(candidate, trigger);
       for (let hop = 0; hop < MAX_HOPS && sends.length > 0; hop++) {
         if (!sends.some(isProposal)) {
           if (hop === 0) this.bids.push(...sends);
-          sends = [...(echo && hop === 0 ? echo() : []), ...nemesis.relay(sends, group, 1)];
-        } else if (hasLed && !hasAnswer()) sends = this.refuse(sends, candidate, group);
-        // What looks like a proposal may be the empty heartbeat of a new leader.
-        else if (run.stateOf(candidate).commandCount === commandCount)
-          return [...sends, ...nemesis.fire(candidate, 'command')];
-        else return sends;
+          sends = [...(echo && hop === 0 ? echo() : []), ...nemesis.relay(sends, asked, 1)];
+        } else if (hasLed && !isAnsweredSince(firstMove)) sends = this.refuse(sends, candidate, group);
+        else return this.withCommand(sends, candidate, commandCount);
       }
     }
     return [];
   }
 
-  /** Lists the events that may start a ballot, in the order in which they are tried. */
-  private listTriggers(candidate: string): (() => Sends)[] {
+  /**
+   * Gives a new leader a command if its first messages may be only empty heartbeats.
+   *
+   * @param countBefore the number of commands that the leader had been given before its election
+   */
+  private withCommand(proposals: Sends, leader: string, countBefore: number): Sends {
     const { nemesis } = this;
-    const timeOut = () => nemesis.timeOut(candidate);
-    const command = () => nemesis.fire(candidate, 'command');
-    const timesOutFirst = this.hasElection(candidate) === nemesis.guesses.startsAsUsual;
-    const attempt = timesOutFirst ? [timeOut, command] : [command, timeOut];
-    return [
-      () => nemesis.fire(candidate, 'start'),
-      ...Array.from({ length: MAX_ATTEMPTS }, () => attempt).flat(),
-    ];
+    const { run, guesses } = nemesis;
+    const command = `"${nameCommand(listServers(run).indexOf(leader), countBefore + 1)}"`;
+    const isProposed = proposals.some(({ message }) => JSON.stringify(message).includes(command));
+    const hasCommand =
+      run.stateOf(leader).commandCount > countBefore && (isProposed || !guesses.dropsEarlyCommands);
+    return hasCommand ? proposals : [...proposals, ...nemesis.fire(leader, 'command')];
+  }
+
+  /** Lists the events that may start a ballot, in the order in which they are tried. */
+  private listTriggers(candidate: string): Trigger[] {
+    const timesOutFirst = this.hasElection(candidate) === this.nemesis.guesses.startsAsUsual;
+    const attempt: Trigger[] = timesOutFirst ? ['timeout', 'command'] : ['command', 'timeout'];
+    return ['start', ...Array.from({ length: MAX_ATTEMPTS }, () => attempt).flat()];
   }
 
   /** A former leader goes on with its earlier ballot, so its group hears of the rival first, and refuses the proposals. */

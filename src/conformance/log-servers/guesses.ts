@@ -12,6 +12,10 @@ const GUESSES = [
   'silenceIsWaiting',
   /** A timer `election` starts a ballot, and without one a command does. Otherwise the other event is tried first. */
   'startsAsUsual',
+  /** A timeout starts a new attempt. Otherwise it may end phase 1, as the deadline of a remote call does. */
+  'timeoutRetries',
+  /** A candidate drops a command, so the winner needs another one, unless its proposals visibly have the first. */
+  'dropsEarlyCommands',
   /** The messages of a follower's start are a ballot of its own, which has to be lost. */
   'startsWithBallot',
   /** A timer of a proposer that does not report `leads` would start another ballot. */
