@@ -1,7 +1,6 @@
 /** Takes phase 1 of the ballots of a race, and stops before the proposals are delivered. */
-import { Group, listServers, type Send } from './group.ts';
+import { Group, type Send } from './group.ts';
 import { MAX_HOPS, type Nemesis, ROUND_TRIP_HOPS, type Sends } from './nemesis.ts';
-import { nameCommand } from './properties.ts';
 import { shapeOf } from './traits.ts';
 
 /** A candidate may have to learn from a refusal how high its ballot must be. */
@@ -75,7 +74,7 @@ export class Elections {
   private awaitProposals({ candidate, group, asked, hasLed, echo }: Campaign): Sends {
     const { nemesis } = this;
     const { run, guesses } = nemesis;
-    const { commandCount } = run.stateOf(candidate);
+    let hasCommand = false;
     const isAnsweredSince = (move: number) =>
       run.moves.slice(move).some(({ send }) => send?.to === candidate && send.message.from !== candidate);
     const firstMove = run.moves.length;
@@ -90,30 +89,17 @@ export class Elections {
     for (const trigger of this.listTriggers(candidate)) {
       if (trigger === 'timeout' && guesses.timeoutRetries) firstMoveOfAttempt = run.moves.length;
       let sends = trigger === 'timeout' ? nemesis.timeOut(candidate) : nemesis.fire(candidate, trigger);
+      hasCommand ||= trigger === 'command' && (sends.length > 0 || !guesses.dropsEarlyCommands);
       for (let hop = 0; hop < MAX_HOPS && sends.length > 0; hop++) {
         if (!sends.some(isProposal)) {
           if (hop === 0) this.bids.push(...sends);
           sends = [...(echo && hop === 0 ? echo() : []), ...nemesis.relay(sends, asked, 1)];
         } else if (hasLed && !isAnsweredSince(firstMove)) sends = this.refuse(sends, candidate, group);
-        else return this.withCommand(sends, candidate, commandCount);
+        // What looks like a proposal may be the empty heartbeat of a new leader.
+        else return hasCommand ? sends : [...sends, ...nemesis.fire(candidate, 'command')];
       }
     }
     return [];
-  }
-
-  /**
-   * Gives a new leader a command if its first messages may be only empty heartbeats.
-   *
-   * @param countBefore the number of commands that the leader had been given before its election
-   */
-  private withCommand(proposals: Sends, leader: string, countBefore: number): Sends {
-    const { nemesis } = this;
-    const { run, guesses } = nemesis;
-    const command = `"${nameCommand(listServers(run).indexOf(leader), countBefore + 1)}"`;
-    const isProposed = proposals.some(({ message }) => JSON.stringify(message).includes(command));
-    const hasCommand =
-      run.stateOf(leader).commandCount > countBefore && (isProposed || !guesses.dropsEarlyCommands);
-    return hasCommand ? proposals : [...proposals, ...nemesis.fire(leader, 'command')];
   }
 
   /** Lists the events that may start a ballot, in the order in which they are tried. */

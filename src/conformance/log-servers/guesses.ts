@@ -3,7 +3,7 @@
  * server and misleads with others. A walk therefore draws the guesses that it follows: a wrong guess costs some walks,
  * but never all. Whatever a walk guesses, its run is a legal one.
  */
-import type { RandomStream } from '../../../model-check/internal.ts';
+import { RandomStream } from '../../../model-check/internal.ts';
 
 const GUESSES = [
   /** Phase 2 begins with a message of the shape in `Traits`. Otherwise it begins after the first round trip. */
@@ -14,7 +14,7 @@ const GUESSES = [
   'startsAsUsual',
   /** A timeout starts a new attempt. Otherwise it may end phase 1, as the deadline of a remote call does. */
   'timeoutRetries',
-  /** A candidate drops a command, so the winner needs another one, unless its proposals visibly have the first. */
+  /** A candidate that sends nothing for a command has dropped it, and needs another command once it leads. */
   'dropsEarlyCommands',
   /** The messages of a follower's start are a ballot of its own, which has to be lost. */
   'startsWithBallot',
@@ -38,9 +38,11 @@ export type Guesses = Readonly<Record<(typeof GUESSES)[number], boolean>>;
  * The possible probabilities that a walk follows each guess. A race may need several guesses to be right, or several to
  * be left out, and one fixed probability would make both cases rare.
  */
-const TRUST = [1, 1, 1, 0.8, 0.8, 0.5, 0.5, 0.1];
+const TRUST = [0.1, 0.5, 0.8, 1, 1, 1];
 
-export function drawGuesses(random: RandomStream): Guesses {
+export function drawGuesses(ofWalk: RandomStream): Guesses {
+  // With a stream of their own, a longer list of guesses does not shift the walk's later choices.
+  const random = new RandomStream(ofWalk.nextIntBelow(2 ** 32), 0);
   const trust = random.pick(TRUST)!;
   return Object.fromEntries(GUESSES.map((name) => [name, random.nextChance(trust)])) as Guesses;
 }

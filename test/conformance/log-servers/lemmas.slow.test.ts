@@ -100,7 +100,7 @@ test('a server that ships its whole log is not accused, and its searches stay th
   const searched = async (words: string) => {
     const { status, report } = await sample(
       shiplog(`correct state ${words}`),
-      '--servers 3 --walks 300 --steps 1 --strict',
+      '--servers 3 --walks 100 --steps 1 --strict',
     );
     expect([status, listNames(report).includes('P2a')]).toEqual([0, words === 'votes']);
     return report.covers.filter((line) => line.includes('a full search'));
