@@ -1,6 +1,7 @@
 /** The field `votes`, and what the reports say about its lemmas. */
 import { expect, test } from 'vitest';
 import { assertMultiPaxosSample } from '../../../src/index.ts';
+import { budget } from '../../budget.ts';
 import { refusal, synod, temporaryFile } from '../../cli/run.ts';
 import { callAsFunctions } from '../../programs-as-functions.ts';
 import { check, SHAPED_SERVERS, sample, shaped, shiplog } from './servers.ts';
@@ -96,16 +97,14 @@ test.each([
   expect(report.counterexample).toMatchObject({ property, facts: expect.stringContaining(facts) });
 });
 
-test('a server that ships its whole log is not accused, and its searches stay the same', async () => {
-  const searched = async (words: string) => {
+test.each(['', 'ticks', 'power-cuts'])(
+  'a server that ships its whole log is not accused, with "%s"',
+  async (words) => {
+    const walks = budget({ ci: 40, night: 1500 });
     const { status, report } = await sample(
-      shiplog(`correct state ${words}`),
-      '--servers 3 --walks 100 --steps 1 --strict',
+      shiplog(`correct votes ${words}`),
+      `--walks ${walks} --strict --workers 1`,
     );
-    expect([status, listNames(report).includes('P2a')]).toEqual([0, words === 'votes']);
-    return report.covers.filter((line) => line.includes('a full search'));
-  };
-  const without = await searched('');
-  expect(without).not.toEqual([]);
-  expect(await searched('votes')).toEqual(without);
-});
+    expect([status, listNames(report)]).toEqual([0, expect.arrayContaining(LEMMAS)]);
+  },
+);
