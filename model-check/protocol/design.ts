@@ -88,6 +88,7 @@ export function design<P extends Parameters>(declaration: {
     expectThat(Array.isArray(built?.actors), 'design: the result of system', built, 'the result of system()');
     return setOrigin(built, { site, parameters });
   };
+  const firstBuild: Selection | undefined = Reflect.get(globalThis, FIRST_BUILD);
   const variant = getOwn(variants, firstBuild?.mutant ?? '');
   if (variant || firstBuild?.parameters) {
     try {
@@ -107,15 +108,19 @@ export interface Selection {
   readonly parameters?: Parameters | undefined;
 }
 
-let firstBuild: Selection | undefined;
+/**
+ * The command and a user's module may load different copies of this package, which share only the global object. On
+ * Windows, one installation is loaded twice if a path is spelled in two ways.
+ */
+const FIRST_BUILD = Symbol.for('synod.firstBuild');
 
 /** Has each design that is created while `load` runs build the selected system before its default system. */
 export async function withFirstBuild<T>(selection: Selection, load: () => Promise<T>): Promise<T> {
-  firstBuild = selection;
+  Reflect.set(globalThis, FIRST_BUILD, selection);
   try {
     return await load();
   } finally {
-    firstBuild = undefined;
+    Reflect.deleteProperty(globalThis, FIRST_BUILD);
   }
 }
 

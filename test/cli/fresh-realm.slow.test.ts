@@ -3,7 +3,7 @@
  * cache, which exposes them.
  */
 
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { built, spawnSynod, start, temporaryFile } from './run.ts';
@@ -169,11 +169,7 @@ describe('a module that imports synod', () => {
     expect([status, stdout]).toEqual([0, expect.stringContaining('[reads-clock]')]);
   });
 
-  test.each([
-    ['--param', 'limit=1'],
-    ['--mutant', 'low'],
-  ])('is refused if a cache hides %s from the system', async (...options) => {
-    const source = `import { design, protocol } from 'synod';
+  const CACHES_LIMIT = `import { design, protocol } from 'synod';
       const { actor, always, system } = protocol();
       let cachedLimit;
       export default design({ parameters: { limit: 5 }, variants: { low: { parameters: { limit: 1 } } },
@@ -182,7 +178,19 @@ describe('a module that imports synod', () => {
           const a = actor('a', { state: { x: 0 }, steps: { count(self) { if (self.x < 3) self.x++; } } });
           return system('memo', { actors: [a], properties: [always('small', [a], ({ x }) => x <= limit)] });
         } });`;
-    const { status, stderr } = await checkSource(source, ...options);
+
+  test.each([
+    ['--param', 'limit=1'],
+    ['--mutant', 'low'],
+  ])('is refused if a cache hides %s from the system', async (...options) => {
+    const { status, stderr } = await checkSource(CACHES_LIMIT, ...options);
+    expect([status, stderr]).toEqual([2, expect.stringContaining('after the module is loaded again')]);
+  });
+
+  test('is refused for such a cache if it imports another copy of synod than the command', async () => {
+    const file = temporaryFile('memo.mjs', CACHES_LIMIT);
+    cpSync(built, join(dirname(file), 'node_modules/synod'), { recursive: true });
+    const { status, stderr } = await spawnSynod(['check', file, '--param', 'limit=1']);
     expect([status, stderr]).toEqual([2, expect.stringContaining('after the module is loaded again')]);
   });
 
