@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ChildProgram } from '../../../src/conformance/programs/child.ts';
+import { start, temporaryFile } from '../../cli/run.ts';
 import { needsLinux } from '../../needs.ts';
 
 describe.each(['named pipes', 'the worker thread'])('through %s', (way) => {
@@ -80,4 +81,36 @@ describe('the thread that serves all programs', () => {
     for (const child of children) await child.stop();
     expect(count('fd')).toBeLessThan(descriptors + 10);
   });
+});
+
+/** Runs a module that has `ChildProgram`, with few descriptors. */
+function runWithProgram(source: string) {
+  const child = new URL('../../../src/conformance/programs/child.ts', import.meta.url);
+  const file = temporaryFile(
+    'main.mjs',
+    `import fs from 'node:fs'; import { ChildProgram } from '${child}';
+    const first = new ChildProgram('cat', 60); first.exchange(['call']); ${source}`,
+  );
+  return start(['sh', '-c', 'ulimit -n 100; exec "$0" --import ./register.mjs "$1"', process.execPath, file])
+    .ended;
+}
+
+test('a program that cannot start for lack of descriptors is reported, and can be stopped', async () => {
+  const { stdout } = await runWithProgram(`
+    try { for (;;) fs.openSync('/dev/null'); } catch {}
+    const second = new ChildProgram('cat', 1);
+    const { problem } = second.exchange(['call']);
+    await second.stop();
+    fs.writeSync(1, problem.text + first.exchange(['!']).lines[0].text);`);
+  expect(stdout).toMatch(/^cannot be started: .*EMFILE!$/);
+});
+
+test('the thread ends when no program is left, and the next program gets a new one', needsLinux, async () => {
+  const { stdout } = await runWithProgram(`
+    const countThreads = () => fs.readdirSync('/proc/self/task').length;
+    const before = countThreads();
+    await first.stop();
+    while (countThreads() >= before) await new Promise((resolve) => setTimeout(resolve, 50));
+    console.log(new ChildProgram('cat', 60).exchange(['again']).lines[0].text);`);
+  expect(stdout).toBe('again\n');
 });
