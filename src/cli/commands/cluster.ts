@@ -206,7 +206,8 @@ function formatInstructions(running: readonly LocalNode[], size: number, folder:
         `  ${id}  clients ${clientAddress}  http://${httpAddress}/metrics`,
     ),
     '',
-    `redis-cli -h ${host} -p ${port} set greeting hello     any node takes any command`,
+    'Any node takes any command:',
+    `redis-cli -h ${host} -p ${port} set greeting hello`,
     `synod status --config ${shellQuote(firstNode.configFile)}`,
     'Ctrl-C stops them; the same command starts them again with their data.',
   ];
