@@ -2,6 +2,9 @@
 import { shrink } from '../../../../model-check/internal.ts';
 import type { Step } from './step.ts';
 
+/** Gives one phase of the shortening its own budget of calls, and returns a function that says when to stop. */
+export type StartBudget = () => () => Promise<boolean>;
+
 interface FailedRun {
   readonly steps: readonly Step[];
 }
@@ -15,7 +18,7 @@ interface FailedRun {
 export async function withFewerSteps<Run extends FailedRun>(
   failed: Run,
   retry: (steps: readonly Step[]) => Promise<Run | undefined>,
-  shouldStop: () => Promise<boolean>,
+  startBudget: StartBudget,
 ): Promise<Run> {
   let best = failed;
   for (const mayLeaveOut of [({ event }: Step) => event.type !== 'receive', () => true]) {
@@ -31,7 +34,7 @@ export async function withFewerSteps<Run extends FailedRun>(
         const candidate = await retry(steps ?? []);
         return candidate && withMoves(candidate);
       },
-      shouldStop,
+      startBudget(),
     );
     best = shortest.run;
   }
