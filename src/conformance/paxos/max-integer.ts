@@ -39,6 +39,6 @@ export function findHugeNumber({ steps }: Counterexample): number | undefined {
 /** Extends the facts of a violation that does not occur with small numbers. */
 export function withAdviceOnNumber(facts: string, hugeNumber: number): string {
   const { failure, stderrLines } = splitQuotedStderr(facts);
-  const advice = `This run has the number ${formatInteger(hugeNumber)}, and smaller numbers cause no failure. If the program is not meant to hold that number, declare its limit in the response to hello, as in "maxInteger":2147483647, or in the field maxInteger of a role in TypeScript`;
+  const advice = `This run has the number ${formatInteger(hugeNumber)}, and the failure vanishes with small numbers. If the program is not meant to hold that number, declare its limit in the response to hello, as in "maxInteger":2147483647, or in the field maxInteger of a role in TypeScript`;
   return withQuotedStderr(`${failure}. ${advice}`, stderrLines.join('\n'));
 }
