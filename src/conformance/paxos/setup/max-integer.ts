@@ -2,12 +2,12 @@
  * The check gives programs huge rounds and command numbers, to find overflows. A program that is not meant to hold such
  * numbers declares its limit as `maxInteger`, and then gets smaller ones.
  */
-import type { Counterexample } from '../../../model-check/internal.ts';
-import { decodeCommand } from '../../../spec/multi-paxos/state-machine.ts';
-import { formatInteger } from '../../support/words.ts';
-import type { AnyMessage } from '../programs/local-state.ts';
-import { type HelloResponse, LOWEST_MAX_INTEGER } from '../programs/protocol.ts';
-import { splitQuotedStderr, withQuotedStderr } from '../programs/stderr.ts';
+import type { Counterexample } from '../../../../model-check/internal.ts';
+import { decodeCommand } from '../../../../spec/multi-paxos/state-machine.ts';
+import { formatInteger } from '../../../support/words.ts';
+import type { AnyMessage } from '../../programs/local-state.ts';
+import { type HelloResponse, LOWEST_MAX_INTEGER } from '../../programs/protocol.ts';
+import { splitQuotedStderr, withQuotedStderr } from '../../programs/stderr.ts';
 
 /** A program with integer ballots multiplies each round by the number of proposers, or by 10. */
 const ROUND_HEADROOM = 16;
