@@ -139,7 +139,7 @@ describe('--skip-lemma', () => {
 
   test.each([
     [ACCEPTOR, 'a requirement cannot be skipped'],
-    ['multi-paxos --server', 'this check has no lemmas'],
+    ['multi-paxos --server', 'a requirement cannot be skipped'],
   ])('refuses a requirement in %s', async (words, message) => {
     expect(refusal(await check(words, 'true', '--skip-lemma', 'agreement'))).toContain(message);
   });
