@@ -7,11 +7,11 @@ import { type AcceptorState, acceptor } from '../spec/acceptor.ts';
 import { type ActorId, compareBallots } from '../spec/ballot.ts';
 import { type LearnerState, learner } from '../spec/learner.ts';
 import type { Accepted, Message, Receive } from '../spec/message.ts';
+import { agreement, learnedIsChosen, validity } from '../spec/model/invariants.ts';
+import { showMessage } from '../spec/model/show.ts';
 import { type ProposerEvent, type ProposerState, proposer } from '../spec/proposer.ts';
 import { includesQuorum, majorities } from '../spec/quorum.ts';
 import { transition } from '../spec/role.ts';
-import { agreement, learnedIsChosen, validity } from '../spec/single-decree/invariants.ts';
-import { showMessage } from '../spec/single-decree/show.ts';
 
 const requests = Object.entries({ p1: 'Ann', p2: 'Bo' });
 const acceptors = ['a1', 'a2', 'a3'];

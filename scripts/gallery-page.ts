@@ -1,8 +1,8 @@
 /** Generates the tables of a gallery's page from the results of `npm run gallery`. */
 
+import { plural } from '../spec/model/configuration.ts';
 import { logMutantTopics } from '../spec/multi-paxos/mutants/index.ts';
 import { gallerySections } from '../spec/mutants/index.ts';
-import { plural } from '../spec/single-decree/configuration.ts';
 import { toFlagName } from '../src/cli/options.ts';
 import { formatInteger } from '../src/support/words.ts';
 import type { NamedMutant, NamedSystem } from '../src/systems/registry.ts';

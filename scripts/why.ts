@@ -5,12 +5,12 @@
  */
 import { endless, eventually } from '../model-check/index.ts';
 import { type Mutant, mutants, PaxosConfiguration, paxos, paxosRoles, topologyOf } from '../spec/index.ts';
-import { demonstration, withMutantQuorums } from '../spec/mutants/index.ts';
 import {
   chosenAndLearnedPredicate,
   isDue,
   withPatientProposers,
-} from '../spec/single-decree/distinguished-proposer.ts';
+} from '../spec/model/distinguished-proposer.ts';
+import { demonstration, withMutantQuorums } from '../spec/mutants/index.ts';
 import { raiseRounds } from '../spec/verification/bounded/duel.ts';
 import { formatEffort, formatViolation, type StatementVerdict } from '../src/suite/statement.ts';
 import {

@@ -12,9 +12,9 @@ import {
   type Proposal,
   paxos,
 } from '../../spec/index.ts';
-import { topologyOf } from '../../spec/single-decree/configuration.ts';
-import { createPaxosFacts, type PaxosFact, type RoleState } from '../../spec/single-decree/facts.ts';
-import type { PaxosEvent, PaxosProperty } from '../../spec/single-decree/properties.ts';
+import { topologyOf } from '../../spec/model/configuration.ts';
+import { createPaxosFacts, type PaxosFact, type RoleState } from '../../spec/model/facts.ts';
+import type { PaxosEvent, PaxosProperty } from '../../spec/model/properties.ts';
 
 type Promised = AcceptorState['promised'];
 type Votes = { readonly acceptor: string; readonly votes: readonly Proposal[] };

@@ -4,9 +4,9 @@
  */
 import { z } from 'zod';
 import type { Fact, Local } from '../../model-check/index.ts';
+import { numberedNames } from '../model/configuration.ts';
 import { majorities, QuorumSystem, quorumProblem, votesOfQuorum } from '../quorum.ts';
 import { clause, predicate } from '../shared/clause.ts';
-import { numberedNames } from '../single-decree/configuration.ts';
 
 /**
  * The configuration of `voting` and `lamport-paxos`. As in Lamport's modules, their ballots are plain numbers

@@ -1,9 +1,9 @@
 import type { AcceptorRule } from '../acceptor.ts';
 import { compareBallots } from '../ballot.ts';
+import type { Topology } from '../model/configuration.ts';
+import type { Roles } from '../model/system.ts';
 import { nextRound, type ProposerRule } from '../proposer.ts';
 import { withRewrittenMessages } from '../shared/mutant.ts';
-import type { Topology } from '../single-decree/configuration.ts';
-import type { Roles } from '../single-decree/system.ts';
 import { type Mutant, withAcceptor, withProposer } from './mutant.ts';
 
 /** A phase 1b that also responds to a prepare request whose ballot equals the promise. */

@@ -2,10 +2,10 @@
 import type { System } from '../../model-check/index.ts';
 import { showBallot } from '../ballot.ts';
 import type { Message } from '../message.ts';
+import { numberedNames, PaxosConfiguration, topologyOf } from '../model/configuration.ts';
+import { type PaxosSystem, paxos, paxosRoles } from '../model/system.ts';
 import { parse } from '../parse.ts';
 import { asMutant, restrictDeliveries } from '../shared/mutant.ts';
-import { numberedNames, PaxosConfiguration, topologyOf } from '../single-decree/configuration.ts';
-import { type PaxosSystem, paxos, paxosRoles } from '../single-decree/system.ts';
 import { ballotMutants } from './ballots.ts';
 import { quorumCountingMutants } from './counting.ts';
 import { learningMutants } from './learning.ts';

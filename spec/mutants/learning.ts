@@ -1,11 +1,11 @@
 import type { ActorId } from '../ballot.ts';
 import { type LearnerRule, learns, votesWith } from '../learner.ts';
+import type { Topology } from '../model/configuration.ts';
+import { createPaxosFacts } from '../model/facts.ts';
+import type { PaxosProperty } from '../model/properties.ts';
 import type { Proposal } from '../proposal.ts';
 import { includesQuorum, votesOfQuorum } from '../quorum.ts';
 import { clause } from '../shared/clause.ts';
-import type { Topology } from '../single-decree/configuration.ts';
-import { createPaxosFacts } from '../single-decree/facts.ts';
-import type { PaxosProperty } from '../single-decree/properties.ts';
 import { type Mutant, withLearner, withProposer } from './mutant.ts';
 
 /** Learns a value once a quorum has voted for it, even if the votes were cast in different ballots. */

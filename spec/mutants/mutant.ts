@@ -1,12 +1,12 @@
 import type { z } from 'zod';
 import type { ActorId } from '../ballot.ts';
+import type { PaxosConfiguration, Topology } from '../model/configuration.ts';
+import type { PaxosProperty } from '../model/properties.ts';
+import type { Roles } from '../model/system.ts';
 import { highest, type Value } from '../proposal.ts';
 import { type ProposerRule, type ProposerState, promisesWith } from '../proposer.ts';
 import { includesQuorum, type QuorumSystem } from '../quorum.ts';
 import { createRuleReplacer, type MutantOf } from '../shared/mutant.ts';
-import type { PaxosConfiguration, Topology } from '../single-decree/configuration.ts';
-import type { PaxosProperty } from '../single-decree/properties.ts';
-import type { Roles } from '../single-decree/system.ts';
 
 /** A configuration in which omitted fields have their defaults. */
 export type Bounds = z.input<typeof PaxosConfiguration>;

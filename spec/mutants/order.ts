@@ -1,7 +1,7 @@
 /**
  * Orders configurations by size, so that the gallery can show that no smaller configuration exposes a mutant.
  */
-import { PaxosConfiguration, topologyOf } from '../single-decree/configuration.ts';
+import { PaxosConfiguration, topologyOf } from '../model/configuration.ts';
 import type { Bounds } from './mutant.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { LearnerRule } from '../learner.ts';
+import { paxosRoles } from '../model/system.ts';
 import { withStateOverride } from '../shared/mutant.ts';
-import { paxosRoles } from '../single-decree/system.ts';
 import { type Mutant, withLearner, withProposer } from './mutant.ts';
 
 /** Abandons the refused ballot, but forgets the higher round that the nack reported. */

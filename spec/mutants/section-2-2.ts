@@ -1,8 +1,8 @@
 import type { AcceptorRule } from '../acceptor.ts';
 import { compareBallots } from '../ballot.ts';
+import type { Roles } from '../model/system.ts';
 import { highest, type Proposal } from '../proposal.ts';
 import { withRewrittenMessages } from '../shared/mutant.ts';
-import type { Roles } from '../single-decree/system.ts';
 import { type Mutant, withAcceptor, withPhase2a } from './mutant.ts';
 
 /**

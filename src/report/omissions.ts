@@ -1,6 +1,6 @@
 /** Names the properties that the user has asked for, but that the check has skipped. */
 import { isDeepStrictEqual } from 'node:util';
-import { PaxosConfiguration } from '../../spec/single-decree/configuration.ts';
+import { PaxosConfiguration } from '../../spec/model/configuration.ts';
 import { groupBy } from '../support/collections.ts';
 import { formatList } from '../support/words.ts';
 import { RECOMMENDED_PAXOS_BOUNDS } from './recommended.ts';

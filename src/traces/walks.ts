@@ -11,8 +11,8 @@ import {
   PaxosConfiguration,
   topologyOf,
 } from '../../spec/index.ts';
+import { announcesTo } from '../../spec/model/configuration.ts';
 import { recipientsOfDecisionsFrom as logAnnouncesTo } from '../../spec/multi-paxos/model/contexts.ts';
-import { announcesTo } from '../../spec/single-decree/configuration.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import {
   learnersOf,

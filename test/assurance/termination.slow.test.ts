@@ -6,7 +6,7 @@ import {
   chosenAndLearnedPredicate,
   isDue,
   withPatientProposers,
-} from '../../spec/single-decree/distinguished-proposer.ts';
+} from '../../spec/model/distinguished-proposer.ts';
 import { raiseRounds } from '../../spec/verification/bounded/duel.ts';
 import { allSlotsAppliedPredicate } from '../../spec/verification/bounded/termination.ts';
 import { budget } from '../budget.ts';

@@ -10,11 +10,11 @@ import { withoutHeading } from '../../docs/.vitepress/site/source.ts';
 import { parseSource } from '../../scripts/pages/excerpt.ts';
 import { fullLogProtocol, plainLogProtocol } from '../../scripts/proof/multi-paxos.ts';
 import { paxosProtocol } from '../../scripts/proof/paxos.ts';
+import { paxosRoles } from '../../spec/model/system.ts';
 import { logRoles } from '../../spec/multi-paxos/model/multi-paxos.ts';
 import { plainRoles } from '../../spec/multi-paxos/model/plain-multi-paxos.ts';
 import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
-import { paxosRoles } from '../../spec/single-decree/system.ts';
 
 const mistakes = listMistakes();
 const files = listAnnotatedFiles().map(({ path: file }) => ({ file, ...annotate(file, mistakes) }));

@@ -5,10 +5,10 @@ import { rules, suggestions } from '../../docs/.vitepress/site/rules.ts';
 import { check } from '../../model-check/index.ts';
 import type { AcceptorRule } from '../../spec/acceptor.ts';
 import { acceptor, paxos } from '../../spec/index.ts';
+import { topologyOf } from '../../spec/model/configuration.ts';
+import { paxosRoles } from '../../spec/model/system.ts';
 import { mutants } from '../../spec/mutants/index.ts';
 import { withAcceptor } from '../../spec/mutants/mutant.ts';
-import { topologyOf } from '../../spec/single-decree/configuration.ts';
-import { paxosRoles } from '../../spec/single-decree/system.ts';
 import { editorMutants, inexpressibleMutants } from './editor-mutants.ts';
 
 describe('the unedited rules', () => {

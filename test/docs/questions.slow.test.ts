@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { Seat } from '../../docs/.vitepress/site/figures/seat.ts';
 import { check } from '../../model-check/index.ts';
 import { compareBallots } from '../../spec/ballot.ts';
+import { paxos, paxosRoles } from '../../spec/model/system.ts';
 import { withAcceptor } from '../../spec/mutants/mutant.ts';
-import { paxos, paxosRoles } from '../../spec/single-decree/system.ts';
 import { budget } from '../budget.ts';
 
 test.each([

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
-import type { paxos } from '../../spec/single-decree/system.ts';
+import type { paxos } from '../../spec/model/system.ts';
 import { report, root, start, temporaryFolder } from '../cli/run.ts';
 
 const runExample = (checkout: string) =>
@@ -45,7 +45,7 @@ test.each([
 ])('the example prints a shortest run that violates %s', async (property, file, code, replacement) => {
   const copy = copyWithEdit(file, code, replacement);
   const edited: { paxos: typeof paxos } = await import(
-    pathToFileURL(join(copy, 'spec/single-decree/system.ts')).href
+    pathToFileURL(join(copy, 'spec/model/system.ts')).href
   );
   const { counterexample } = await check(edited.paxos({ learners: 1 }), { properties: [property] });
 

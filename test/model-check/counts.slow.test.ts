@@ -5,9 +5,9 @@ import { AbstractConfiguration } from '../../spec/abstract/bounds.ts';
 import { ConsensusConfiguration, consensus } from '../../spec/abstract/consensus.ts';
 import { lamportPaxos } from '../../spec/abstract/lamport-paxos.ts';
 import { voting } from '../../spec/abstract/voting.ts';
+import { PaxosConfiguration } from '../../spec/model/configuration.ts';
+import { paxos } from '../../spec/model/system.ts';
 import { raft } from '../../spec/raft/model/system.ts';
-import { PaxosConfiguration } from '../../spec/single-decree/configuration.ts';
-import { paxos } from '../../spec/single-decree/system.ts';
 import { budget } from '../budget.ts';
 import { byEngine, byOracle } from './compare.ts';
 

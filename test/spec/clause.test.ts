@@ -1,8 +1,8 @@
 /** Clauses know the types of their facts. */
 import { expect, test } from 'vitest';
+import { topologyOf } from '../../spec/model/configuration.ts';
+import { createPaxosFacts } from '../../spec/model/facts.ts';
 import { clause } from '../../spec/shared/clause.ts';
-import { topologyOf } from '../../spec/single-decree/configuration.ts';
-import { createPaxosFacts } from '../../spec/single-decree/facts.ts';
 
 const { chosen, inputs } = createPaxosFacts(topologyOf({}));
 const validity = (proposals: { value: string }[], values: string[]) =>

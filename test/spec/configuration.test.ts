@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
 import { AbstractConfiguration } from '../../spec/abstract/bounds.ts';
 import { compareBallots } from '../../spec/ballot.ts';
+import { castOf, PaxosConfiguration, topologyOf } from '../../spec/model/configuration.ts';
+import { Grid, quorumSystemOf, Weights } from '../../spec/model/quorum-forms.ts';
 import { logCastOf, MultiPaxosConfiguration } from '../../spec/multi-paxos/model/configuration.ts';
 import { disjointPair, includesQuorum, majorities, subsets } from '../../spec/quorum.ts';
-import { castOf, PaxosConfiguration, topologyOf } from '../../spec/single-decree/configuration.ts';
-import { Grid, quorumSystemOf, Weights } from '../../spec/single-decree/quorum-forms.ts';
 
 const parse = (input: unknown) => PaxosConfiguration.parse(input);
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { PaxosConfiguration, paxos, topologyOf } from '../../spec/index.ts';
-import { describePaxosCoverage } from '../../spec/single-decree/coverage.ts';
+import { describePaxosCoverage } from '../../spec/model/coverage.ts';
 
 test('the coverage record of Paxos has the lines of the system, in the published order', () => {
   const configuration = PaxosConfiguration.parse({ crashes: 1 });

@@ -12,6 +12,8 @@ import { AcceptorState } from '../../spec/acceptor.ts';
 import { Ballot } from '../../spec/ballot.ts';
 import { LearnerState } from '../../spec/learner.ts';
 import { Message, Receive } from '../../spec/message.ts';
+import { PaxosConfiguration } from '../../spec/model/configuration.ts';
+import { paxos } from '../../spec/model/system.ts';
 import {
   ClientEvent,
   ClientState,
@@ -26,8 +28,6 @@ import { findMutant, mutated } from '../../spec/mutants/index.ts';
 import { Proposal } from '../../spec/proposal.ts';
 import { ProposerEvent, ProposerState } from '../../spec/proposer.ts';
 import { QuorumSystem } from '../../spec/quorum.ts';
-import { PaxosConfiguration } from '../../spec/single-decree/configuration.ts';
-import { paxos } from '../../spec/single-decree/system.ts';
 import { budget } from '../budget.ts';
 import * as effect from './formats-in-effect.ts';
 

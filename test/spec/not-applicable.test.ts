@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { paxos } from '../../spec/model/system.ts';
 import { multiPaxos } from '../../spec/multi-paxos/model/multi-paxos.ts';
-import { paxos } from '../../spec/single-decree/system.ts';
 
 test.each([
   ['refusal-heeded', paxos({}), paxos({ nacks: true })],

@@ -1,13 +1,13 @@
 /** Finds the declarations of the specification that each mutant breaks, by comparing its roles with the correct ones. */
 import type ts from 'typescript';
 import { parseSource } from '../../../scripts/pages/excerpt.ts';
+import { PaxosConfiguration, topologyOf } from '../../../spec/model/configuration.ts';
+import { paxosRoles } from '../../../spec/model/system.ts';
 import { logTopologyOf, MultiPaxosConfiguration } from '../../../spec/multi-paxos/model/configuration.ts';
 import { logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
 import type { MutantOf } from '../../../spec/shared/mutant.ts';
-import { PaxosConfiguration, topologyOf } from '../../../spec/single-decree/configuration.ts';
-import { paxosRoles } from '../../../spec/single-decree/system.ts';
 import { findObject, findOrigin, findProperty, findRole } from './declarations.ts';
 
 interface Declaration {

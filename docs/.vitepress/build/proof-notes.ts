@@ -53,7 +53,7 @@ const NOTES: readonly (ProofNote & { readonly files: readonly string[] })[] = [
       'The client is checked within bounds, and tested. The proof assumes that a client numbers its requests in ascending order.',
   },
   {
-    files: inSpec('single-decree/invariants', 'single-decree/properties'),
+    files: inSpec('model/invariants', 'model/properties'),
     status: 'Checked within bounds',
     detailHtml: `The model checker evaluates these properties. ${PAXOS} states the three invariants as formulas, and proves them for any number of servers.`,
   },

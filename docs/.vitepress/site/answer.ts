@@ -6,8 +6,8 @@ import {
   type Property,
   type Report,
 } from '../../../model-check/index.ts';
+import { topologyOf } from '../../../spec/model/configuration.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
-import { topologyOf } from '../../../spec/single-decree/configuration.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { type Caveats, collectCaveats } from './caveats.ts';

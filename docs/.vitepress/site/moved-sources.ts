@@ -19,6 +19,7 @@ const MOVES: readonly (readonly [RegExp, string])[] = [
   [/^src\/systems\/suite\b/, 'src/suite'],
   [/^src\/cli\/lab\/go\b/, 'src/lab-adapter'],
   [/^src\/(?=node-protocol|stored-machine)/, 'src/node/ports/'],
+  [/^spec\/single-decree\b/, 'spec/model'],
   [/^docs\/examples\/api\/roles\.ts$/, 'examples/paxos.ts'],
   [/^docs\/examples\/replicate\.ts$/, 'examples/server/server.ts'],
 ];

@@ -1,7 +1,7 @@
 import type { ActorId } from '../../ballot.ts';
+import { plural } from '../../model/configuration.ts';
 import type { Proposal } from '../../proposal.ts';
 import { quorumSymmetries } from '../../shared/symmetry.ts';
-import { plural } from '../../single-decree/configuration.ts';
 import { createBallotsExhaustedPredicate } from '../model/ballots.ts';
 import type { LogTopology, MultiPaxosConfiguration } from '../model/configuration.ts';
 import { describeTurns } from '../model/coverage.ts';

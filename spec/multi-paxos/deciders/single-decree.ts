@@ -4,13 +4,13 @@
  * roles of section 2, and each process plays its role in every instance.
  */
 
+import { plural } from '../../model/configuration.ts';
+import { describePaxosStep } from '../../model/describe.ts';
+import type { PaxosStep } from '../../model/properties.ts';
+import { paxosRoles, type Roles } from '../../model/system.ts';
 import { nextRound, type ProposerState } from '../../proposer.ts';
 import { type Identity, type Role, restart, step } from '../../role.ts';
 import { quorumSymmetries } from '../../shared/symmetry.ts';
-import { plural } from '../../single-decree/configuration.ts';
-import { describePaxosStep } from '../../single-decree/describe.ts';
-import type { PaxosStep } from '../../single-decree/properties.ts';
-import { paxosRoles, type Roles } from '../../single-decree/system.ts';
 import type { Slot } from '../entry.ts';
 import { createBallotsFact, isHighestBallotLost } from '../model/ballots.ts';
 import type { LogTopology } from '../model/configuration.ts';

@@ -3,8 +3,8 @@
  * is not vacuous. A goal that a configuration is too small to reach is marked as not applicable.
  */
 import { compareBallots } from '../../ballot.ts';
+import { newlySent, sent } from '../../model/facts.ts';
 import { notApplicableUnless, predicate } from '../../shared/clause.ts';
-import { newlySent, sent } from '../../single-decree/facts.ts';
 import { NO_OP } from '../entry.ts';
 import { decodeCommand } from '../state-machine.ts';
 import { clientGoals } from './client-properties.ts';

@@ -4,9 +4,9 @@
  * description must not assume that a step had the usual input or output; `?` stands for a missing detail.
  */
 import { showBallot } from '../../ballot.ts';
+import { describeRestart } from '../../model/describe.ts';
+import { newlySent } from '../../model/facts.ts';
 import { showValue } from '../../proposal.ts';
-import { describeRestart } from '../../single-decree/describe.ts';
-import { newlySent } from '../../single-decree/facts.ts';
 import { NO_OP, showSlotProposal } from '../entry.ts';
 import type { LogMessage } from '../message.ts';
 import { decodeCommand } from '../state-machine.ts';

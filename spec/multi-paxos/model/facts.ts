@@ -4,8 +4,6 @@
  */
 import type { Clause, CoverageGoal, Fact, Local, LocalStep, Property } from '../../../model-check/index.ts';
 import { type ActorId, type Ballot, compareBallots, showBallot } from '../../ballot.ts';
-import type { Proposal } from '../../proposal.ts';
-import { majorities, type QuorumSystem } from '../../quorum.ts';
 import {
   type AcceptorAtBallot,
   belongsToBallot,
@@ -14,7 +12,9 @@ import {
   memoizeByArguments,
   sent,
   summarizeAcceptorAtBallot,
-} from '../../single-decree/facts.ts';
+} from '../../model/facts.ts';
+import type { Proposal } from '../../proposal.ts';
+import { majorities, type QuorumSystem } from '../../quorum.ts';
 import { compareSlotProposals, type Decided, type Slot, type SlotProposal } from '../entry.ts';
 import type {
   ClientEvent,

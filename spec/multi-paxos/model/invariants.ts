@@ -1,6 +1,7 @@
 /** The invariants of the log. Each function describes a violation, or returns undefined if its invariant holds. */
+
+import { showProposal } from '../../model/show.ts';
 import type { Proposal, Value } from '../../proposal.ts';
-import { showProposal } from '../../single-decree/show.ts';
 import { NO_OP, type Slot, showSlotProposal } from '../entry.ts';
 import { decodeCommand } from '../state-machine.ts';
 import type { ReplicaView } from './facts.ts';

@@ -5,10 +5,10 @@
 
 import type { Clause } from '../../../model-check/index.ts';
 import { compareBallots, showBallot } from '../../ballot.ts';
+import { newlySent, sent } from '../../model/facts.ts';
 import type { Proposal } from '../../proposal.ts';
 import { includesQuorum } from '../../quorum.ts';
 import { clause, notApplicableUnless } from '../../shared/clause.ts';
-import { newlySent, sent } from '../../single-decree/facts.ts';
 import type { Slot } from '../entry.ts';
 import { nextLeaderRound } from '../full/leader.ts';
 import type { LeaderState } from '../full/states.ts';

@@ -3,9 +3,9 @@
  * broken rule usually violates a lemma some steps before it violates a requirement.
  */
 import { type Ballot, compareBallots, showBallot } from '../../ballot.ts';
+import { type AcceptorAtBallot, newlySent, sent } from '../../model/facts.ts';
+import { agrees, createBallotDecreaseCheck } from '../../model/properties.ts';
 import { clause } from '../../shared/clause.ts';
-import { type AcceptorAtBallot, newlySent, sent } from '../../single-decree/facts.ts';
-import { agrees, createBallotDecreaseCheck } from '../../single-decree/properties.ts';
 import { type Slot, showSlotProposal } from '../entry.ts';
 import type { LogTopology } from './configuration.ts';
 import { type IssuedTo, type LogClause, type LogFacts, type LogProperty, quorumsOf } from './facts.ts';

@@ -3,8 +3,8 @@
  * `check...` function returns a description of the violation in a step, or undefined.
  */
 
+import { sent } from '../../model/facts.ts';
 import { includesQuorum } from '../../quorum.ts';
-import { sent } from '../../single-decree/facts.ts';
 import { type SlotProposal, showSlotProposal } from '../entry.ts';
 import type { ReplicaState } from '../full/states.ts';
 import type { LogTopology } from './configuration.ts';

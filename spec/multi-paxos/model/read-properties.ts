@@ -5,7 +5,7 @@
  */
 
 import { compareBallots, showBallot } from '../../ballot.ts';
-import { newlySent, sent } from '../../single-decree/facts.ts';
+import { newlySent, sent } from '../../model/facts.ts';
 import type { LogTopology } from './configuration.ts';
 import type { LogProperty, LogStep } from './facts.ts';
 import { READ } from './journal.ts';

@@ -1,5 +1,6 @@
 /** The property `recovers` (../../shared/recovery.ts) of the plain and the full roles of Multi-Paxos. */
 import { type ActorId, type Ballot, compareBallots } from '../../ballot.ts';
+import { plural } from '../../model/configuration.ts';
 import type { Role } from '../../role.ts';
 import {
   type ConnectedActors,
@@ -8,7 +9,6 @@ import {
   recoveryClause,
   recoveryProperty,
 } from '../../shared/recovery.ts';
-import { plural } from '../../single-decree/configuration.ts';
 import { needsNewBallot } from '../full/leader.ts';
 import type {
   LeaderContext,

@@ -3,9 +3,9 @@
  * `check...` function returns a description of the violation, or undefined.
  */
 
+import { newlySent, sent } from '../../model/facts.ts';
 import type { Proposal } from '../../proposal.ts';
 import { clause } from '../../shared/clause.ts';
-import { newlySent, sent } from '../../single-decree/facts.ts';
 import { isDecided } from '../state-machine.ts';
 import type { LogTopology } from './configuration.ts';
 import { recipientsOfDecisionsFrom } from './contexts.ts';

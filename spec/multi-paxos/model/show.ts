@@ -1,8 +1,8 @@
 /** Formats the messages and values of Multi-Paxos for reports and diagrams. */
 import { z } from 'zod';
 import { showBallot } from '../../ballot.ts';
+import { show } from '../../model/show.ts';
 import { showValue } from '../../proposal.ts';
-import { show } from '../../single-decree/show.ts';
 import { SlotProposal, showSlotProposal } from '../entry.ts';
 import { Reported } from '../full/states.ts';
 import { LogMessage } from '../message.ts';

@@ -1,6 +1,7 @@
 /** Finds what the bounds of the log keep even correct roles from doing, and the options that remove each obstacle. */
+
+import { plural } from '../../model/configuration.ts';
 import type { Unreached } from '../../shared/unreached.ts';
-import { plural } from '../../single-decree/configuration.ts';
 import type { LogTopology } from './configuration.ts';
 
 const WRITING_CLIENT = '--clients wr';

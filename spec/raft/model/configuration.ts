@@ -1,7 +1,7 @@
 /** The bounds and options of a Raft check, and their expansion into the servers of a system. */
 import { z } from 'zod';
+import { countSchema, numberedNames, plural } from '../../model/configuration.ts';
 import { parse } from '../../parse.ts';
-import { countSchema, numberedNames, plural } from '../../single-decree/configuration.ts';
 
 const EXTENSIONS = ['memberships', 'snapshots', 'preVote', 'queries'] as const;
 export type ExtensionName = (typeof EXTENSIONS)[number];

@@ -3,9 +3,9 @@
  * additions for the extensions are in extension-coverage.ts.
  */
 import type { CoverageGoal } from '../../../model-check/index.ts';
+import { plural } from '../../model/configuration.ts';
+import { describeCrashCoverage, keepIdleReasons, NETWORK_COVERAGE } from '../../model/coverage.ts';
 import { notApplicableUnless, predicate } from '../../shared/clause.ts';
-import { plural } from '../../single-decree/configuration.ts';
-import { describeCrashCoverage, keepIdleReasons, NETWORK_COVERAGE } from '../../single-decree/coverage.ts';
 import type { RaftMessage } from '../message.ts';
 import type { ServerEvent, ServerState } from '../states.ts';
 import type { RaftTopology } from './configuration.ts';

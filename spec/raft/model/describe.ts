@@ -1,5 +1,5 @@
 /** Describes Raft's steps, messages and logs in words, for counterexamples. */
-import { newlySent } from '../../single-decree/facts.ts';
+import { newlySent } from '../../model/facts.ts';
 import { Log, showEntry, showLog } from '../log.ts';
 import { RaftMessage } from '../message.ts';
 import { describeExtensionStep } from './extension-describe.ts';

@@ -1,9 +1,9 @@
 /** What each extension adds to a check: its bounds in words, its rules, and its coverage goals. */
 import type { CoverageGoal } from '../../../model-check/index.ts';
+import { plural } from '../../model/configuration.ts';
+import { keepIdleReasons } from '../../model/coverage.ts';
+import { newlySent } from '../../model/facts.ts';
 import { notApplicableUnless } from '../../shared/clause.ts';
-import { plural } from '../../single-decree/configuration.ts';
-import { keepIdleReasons } from '../../single-decree/coverage.ts';
-import { newlySent } from '../../single-decree/facts.ts';
 import type { RaftMessage } from '../message.ts';
 import type { ServerEvent, ServerState } from '../states.ts';
 import type { ExtensionName, RaftTopology } from './configuration.ts';

@@ -1,8 +1,8 @@
 /** One property for each extension of Raft, in addition to the properties of Figure 3 of the paper. */
 import type { Observer } from '../../../model-check/index.ts';
 import type { ActorId } from '../../ballot.ts';
+import { newlySent, sent } from '../../model/facts.ts';
 import { clause, viewOf } from '../../shared/clause.ts';
-import { newlySent, sent } from '../../single-decree/facts.ts';
 import { isSameEntry, type Log, showEntry } from '../log.ts';
 import type { RaftMessage } from '../message.ts';
 import { isMajorityOf, type ServerEvent, type ServerState } from '../states.ts';

@@ -4,8 +4,8 @@
  */
 import type { Fact, Local, LocalStep, Property } from '../../../model-check/index.ts';
 import type { ActorId } from '../../ballot.ts';
+import { sent, sentValues } from '../../model/facts.ts';
 import { clause, notApplicableUnless, viewsOf } from '../../shared/clause.ts';
-import { sent, sentValues } from '../../single-decree/facts.ts';
 import { type Entry, isSameEntry, showEntry } from '../log.ts';
 import type { RaftMessage } from '../message.ts';
 import type { ServerEvent, ServerState } from '../states.ts';

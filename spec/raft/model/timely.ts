@@ -8,7 +8,7 @@
  */
 import type { JointStep } from '../../../model-check/index.ts';
 import type { ActorId } from '../../ballot.ts';
-import { sent } from '../../single-decree/facts.ts';
+import { sent } from '../../model/facts.ts';
 import { isUpToDate } from '../election.ts';
 import { lastOf } from '../log.ts';
 import type { RaftMessage } from '../message.ts';

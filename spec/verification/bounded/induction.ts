@@ -8,22 +8,22 @@ import type { Actor, JointStep, Local, Property, System } from '../../../model-c
 import type { AcceptorState } from '../../acceptor.ts';
 import { type ActorId, type Ballot, compareBallots } from '../../ballot.ts';
 import type { Message, PromiseMessage } from '../../message.ts';
-import { highest, type Proposal } from '../../proposal.ts';
-import type { Start } from '../../proposer.ts';
-import { powerSet } from '../../quorum.ts';
-import { actorOf, step } from '../../role.ts';
-import { clause, viewOf } from '../../shared/clause.ts';
-import type { Topology } from '../../single-decree/configuration.ts';
+import type { Topology } from '../../model/configuration.ts';
 import {
   type AcceptorAtBallot,
   createPaxosFacts,
   isSameProposal,
   type RoleState,
   sent,
-} from '../../single-decree/facts.ts';
-import { createPaxosProperties } from '../../single-decree/properties.ts';
-import { showProposal } from '../../single-decree/show.ts';
-import { paxosRoles, type Roles } from '../../single-decree/system.ts';
+} from '../../model/facts.ts';
+import { createPaxosProperties } from '../../model/properties.ts';
+import { showProposal } from '../../model/show.ts';
+import { paxosRoles, type Roles } from '../../model/system.ts';
+import { highest, type Proposal } from '../../proposal.ts';
+import type { Start } from '../../proposer.ts';
+import { powerSet } from '../../quorum.ts';
+import { actorOf, step } from '../../role.ts';
+import { clause, viewOf } from '../../shared/clause.ts';
 
 /** The event in which a leader proposes, given the promises of a quorum. */
 interface Propose {

@@ -9,9 +9,9 @@ import type { lamportPaxos } from '../../abstract/lamport-paxos.ts';
 import type { voting } from '../../abstract/voting.ts';
 import type { AcceptorState } from '../../acceptor.ts';
 import { type Ballot, compareBallots } from '../../ballot.ts';
+import type { Topology } from '../../model/configuration.ts';
+import { type PaxosFact, sent } from '../../model/facts.ts';
 import { viewOf } from '../../shared/clause.ts';
-import type { Topology } from '../../single-decree/configuration.ts';
-import { type PaxosFact, sent } from '../../single-decree/facts.ts';
 
 type FactOf<T> = T extends System<infer S, infer M, infer _> ? Fact<S, M> : never;
 

@@ -1,5 +1,5 @@
 /** Variants of the proof of Raft that must fail. control.ts explains their purpose. */
-import { numberedNames } from '../../single-decree/configuration.ts';
+import { numberedNames } from '../../model/configuration.ts';
 import {
   type Control,
   changeAction,

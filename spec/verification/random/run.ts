@@ -8,6 +8,8 @@ import {
 } from '../../leases/lease-clock/rules.ts';
 import { execute as executeLockCommand } from '../../leases/locks/machine.ts';
 import type { Message } from '../../message.ts';
+import { quorumSystemOf } from '../../model/quorum-forms.ts';
+import { paxosRoles, type Roles } from '../../model/system.ts';
 import { electionTimeoutFactor } from '../../multi-paxos/full/election.ts';
 import { type ReplicaRole, replicaOf } from '../../multi-paxos/full/replica.ts';
 import { keyValue } from '../../multi-paxos/key-value.ts';
@@ -20,8 +22,6 @@ import { majorities, type QuorumSystem } from '../../quorum.ts';
 import type { RaftMessage } from '../../raft/message.ts';
 import { server } from '../../raft/server.ts';
 import { fire, type Identity, type Role, restart, step } from '../../role.ts';
-import { quorumSystemOf } from '../../single-decree/quorum-forms.ts';
-import { paxosRoles, type Roles } from '../../single-decree/system.ts';
 import { Choices, type Move, type Scenario } from './choices.ts';
 import type { Electorate } from './definitions.ts';
 import { describeDifference, type RecordedStep } from './text.ts';

@@ -9,7 +9,7 @@ import { closeSync, existsSync, openSync, readSync, writeFileSync } from 'node:f
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { numberedNames } from '../../../spec/single-decree/configuration.ts';
+import { numberedNames } from '../../../spec/model/configuration.ts';
 import { parseHostAndPort } from '../../node/ports/interfaces.ts';
 import { print, printError } from '../../report/terminal.ts';
 import { readConfig } from '../../store/node/config.ts';

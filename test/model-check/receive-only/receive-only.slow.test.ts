@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
-import { PaxosConfiguration } from '../../../spec/single-decree/configuration.ts';
-import { paxos } from '../../../spec/single-decree/system.ts';
+import { PaxosConfiguration } from '../../../spec/model/configuration.ts';
+import { paxos } from '../../../spec/model/system.ts';
 import { budget } from '../../budget.ts';
 import { compareApart } from './receive-only-system.ts';
 

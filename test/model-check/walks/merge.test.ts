@@ -4,9 +4,9 @@ import { describe, expect, test, vi } from 'vitest';
 import { MergeError, mergeSimulations } from '../../../model-check/walks/merge.ts';
 import { simulate } from '../../../model-check/walks/simulate.ts';
 import { type SimulationReport, selectPropertyToShow } from '../../../model-check/walks/simulation-report.ts';
+import { PaxosConfiguration } from '../../../spec/model/configuration.ts';
+import { paxos } from '../../../spec/model/system.ts';
 import { demonstration, findMutant, type Mutant } from '../../../spec/mutants/index.ts';
-import { PaxosConfiguration } from '../../../spec/single-decree/configuration.ts';
-import { paxos } from '../../../spec/single-decree/system.ts';
 import { budget } from '../../budget.ts';
 import { build, Spec } from '../random-system.ts';
 

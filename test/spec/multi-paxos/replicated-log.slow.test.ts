@@ -4,6 +4,8 @@ import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
 import { check } from '../../../model-check/index.ts';
 import { restart, step } from '../../../spec/index.ts';
+import { topologyOf } from '../../../spec/model/configuration.ts';
+import { paxosRoles, type Roles } from '../../../spec/model/system.ts';
 import { multiPaxosDecider } from '../../../spec/multi-paxos/deciders/multi-paxos.ts';
 import {
   asMultiPaxos,
@@ -19,8 +21,6 @@ import {
 import { logTopologyOf } from '../../../spec/multi-paxos/model/configuration.ts';
 import { type LogRoles, logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
-import { topologyOf } from '../../../spec/single-decree/configuration.ts';
-import { paxosRoles, type Roles } from '../../../spec/single-decree/system.ts';
 import { budget } from '../../budget.ts';
 import { byEngine, byOracle } from '../../model-check/compare.ts';
 

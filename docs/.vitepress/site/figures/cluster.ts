@@ -1,12 +1,12 @@
 /** Multi-Paxos for the figures. Server sN runs leader pN, acceptor aN and replica rN. */
 
+import { numberedNames } from '../../../../spec/model/configuration.ts';
+import { findChosenProposals, sent } from '../../../../spec/model/facts.ts';
 import { logAcceptor } from '../../../../spec/multi-paxos/full/acceptor.ts';
 import { leader } from '../../../../spec/multi-paxos/full/leader.ts';
 import { replicaOf } from '../../../../spec/multi-paxos/full/replica.ts';
 import type { LogMessage } from '../../../../spec/multi-paxos/message.ts';
 import { majorities } from '../../../../spec/quorum.ts';
-import { numberedNames } from '../../../../spec/single-decree/configuration.ts';
-import { findChosenProposals, sent } from '../../../../spec/single-decree/facts.ts';
 import { Network } from './network.ts';
 
 /** The log itself is the list of bookings. */

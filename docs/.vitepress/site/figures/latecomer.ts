@@ -1,5 +1,5 @@
 /** The reader is the third proposer. Ann's try got two votes of five, and Bo's the other three. */
-import { sent } from '../../../../spec/single-decree/facts.ts';
+import { sent } from '../../../../spec/model/facts.ts';
 import { type Bar, PEOPLE } from '../frame.ts';
 import { servers } from '../words.ts';
 import type { VoteRow } from './picture.ts';

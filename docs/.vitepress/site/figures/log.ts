@@ -1,7 +1,7 @@
 /** Phase 1 once for the whole log; then the leader crashes and leaves a hole. */
 
+import { sent } from '../../../../spec/model/facts.ts';
 import { NO_OP } from '../../../../spec/multi-paxos/entry.ts';
-import { sent } from '../../../../spec/single-decree/facts.ts';
 import type { Bar } from '../frame.ts';
 import { servers } from '../words.ts';
 import { Cluster, learnedIn, type Server, voteIn } from './cluster.ts';

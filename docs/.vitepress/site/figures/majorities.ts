@@ -1,7 +1,7 @@
 /** Does a latecomer who asks one set of servers find the votes of another? */
 
+import { sent } from '../../../../spec/model/facts.ts';
 import { subsets } from '../../../../spec/quorum.ts';
-import { sent } from '../../../../spec/single-decree/facts.ts';
 import type { Bar } from '../frame.ts';
 import { servers } from '../words.ts';
 import { Seat } from './seat.ts';

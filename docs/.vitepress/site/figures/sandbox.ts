@@ -1,8 +1,8 @@
 /** The reader is the network. The picture is a function of the moves, so they can be undone, or replayed under other rules. */
 import { showBallot } from '../../../../spec/ballot.ts';
 import type { Message } from '../../../../spec/message.ts';
+import { paxosRoles } from '../../../../spec/model/system.ts';
 import { restart } from '../../../../spec/role.ts';
-import { paxosRoles } from '../../../../spec/single-decree/system.ts';
 import { type Desk, PEOPLE } from '../frame.ts';
 import { type Letter, lettersOf, type RuleName } from './picture.ts';
 import { Seat } from './seat.ts';

@@ -1,10 +1,10 @@
 /** Single-decree Paxos as the sale of the last seat. Each customer has a desk: a proposer and a learner. */
 import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
 import type { Message } from '../../../../spec/message.ts';
+import { topologyOf } from '../../../../spec/model/configuration.ts';
+import { belongsToBallot, findChosenProposals, sent } from '../../../../spec/model/facts.ts';
+import { paxosRoles } from '../../../../spec/model/system.ts';
 import { findMutant } from '../../../../spec/mutants/index.ts';
-import { topologyOf } from '../../../../spec/single-decree/configuration.ts';
-import { belongsToBallot, findChosenProposals, sent } from '../../../../spec/single-decree/facts.ts';
-import { paxosRoles } from '../../../../spec/single-decree/system.ts';
 import { type Bar, type Desk, PEOPLE } from '../frame.ts';
 import { listed } from '../words.ts';
 import { Network } from './network.ts';

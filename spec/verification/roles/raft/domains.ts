@@ -3,9 +3,9 @@
  * bounds. To keep its search small, each domain is large in only a few dimensions.
  */
 
+import { plural } from '../../../model/configuration.ts';
 import { server } from '../../../raft/server.ts';
 import type { ServerRole } from '../../../raft/states.ts';
-import { plural } from '../../../single-decree/configuration.ts';
 import type { Domain } from './environment.ts';
 import { type OpenServer, openServer } from './open-server.ts';
 

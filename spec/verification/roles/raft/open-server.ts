@@ -3,9 +3,9 @@
  * (environment.ts), together with the lemmas that each of its steps must satisfy.
  */
 
+import { numberedNames } from '../../../model/configuration.ts';
 import type { RaftMessage } from '../../../raft/message.ts';
 import type { ServerEvent, ServerRole, ServerState } from '../../../raft/states.ts';
-import { numberedNames } from '../../../single-decree/configuration.ts';
 import { createRoleTransition, type OpenActor } from '../open-actor.ts';
 import type { Cluster, OpenEvent } from './definitions.ts';
 import { electionLemmas, preVoteLemmas } from './election-lemmas.ts';

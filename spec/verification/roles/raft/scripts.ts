@@ -3,9 +3,9 @@
  * search: changes in clusters of many servers, and long logs.
  */
 
+import { numberedNames } from '../../../model/configuration.ts';
 import { server } from '../../../raft/server.ts';
 import type { ServerRole } from '../../../raft/states.ts';
-import { numberedNames } from '../../../single-decree/configuration.ts';
 import type { LemmaCheckResult } from '../open-actor.ts';
 import { checkScriptedRuns, ScriptedRun } from '../scripted-run.ts';
 import { playChanges } from './change-script.ts';

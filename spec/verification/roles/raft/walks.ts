@@ -3,9 +3,9 @@
  * extensions at once. The walks are a sample, not a proof. Their seed is fixed, so their result is reproducible.
  */
 import type { ActorId } from '../../../ballot.ts';
+import { numberedNames } from '../../../model/configuration.ts';
 import { server } from '../../../raft/server.ts';
 import type { ServerRole } from '../../../raft/states.ts';
-import { numberedNames } from '../../../single-decree/configuration.ts';
 import { findViolation, type LemmaCheckResult, summarizeViolation, takeStep } from '../open-actor.ts';
 import { type Chooser, type Domain, type EventSource, eventSources, range } from './environment.ts';
 import type { OpenServerState, ServerStep } from './history.ts';

@@ -2,8 +2,9 @@
  * Finds the spare acceptors for the walks with changes. A program may know only the acceptors of the first
  * configuration, so each further name is tried in the plainest changes. Only a failure there counts as a refusal.
  */
+
+import { numberedNames } from '../../../../spec/model/configuration.ts';
 import { encodeChange } from '../../../../spec/multi-paxos/reconfiguration.ts';
-import { numberedNames } from '../../../../spec/single-decree/configuration.ts';
 import { Choices } from '../../../../spec/verification/random/choices.ts';
 import { chooseCluster, type FirstChange, WRITERS } from './cluster.ts';
 import { pendingCommandOf } from './moves.ts';
