@@ -20,6 +20,7 @@ const MOVES: readonly (readonly [RegExp, string])[] = [
   [/^src\/cli\/lab\/go\b/, 'src/lab-adapter'],
   [/^src\/(?=node-protocol|stored-machine)/, 'src/node/ports/'],
   [/^spec\/single-decree\b/, 'spec/model'],
+  [/^src\/conformance\/paxos\/faults\b/, 'src/conformance/paxos/causes'],
   [/^docs\/examples\/api\/roles\.ts$/, 'examples/paxos.ts'],
   [/^docs\/examples\/replicate\.ts$/, 'examples/server/server.ts'],
 ];

@@ -7,7 +7,7 @@ import {
   mutants,
   restrictToDemonstration,
 } from '../../../../spec/mutants/index.ts';
-import type { ComparedVersions } from '../../../../src/conformance/paxos/faults/wrong-responses.ts';
+import type { ComparedVersions } from '../../../../src/conformance/paxos/causes/wrong-responses.ts';
 import type { VectorLine } from '../../../../src/conformance/paxos/vectors/format.ts';
 import { computeResponse, type PaxosActor } from '../../../../src/conformance/paxos/vectors/machine.ts';
 import type { PaxosInput } from '../../../../src/conformance/programs/local-state.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findMutant, type Mutant } from '../../../../spec/mutants/index.ts';
-import { withWrongResponses } from '../../../../src/conformance/paxos/faults/versions.ts';
-import { findWrongResponses } from '../../../../src/conformance/paxos/faults/wrong-responses.ts';
+import { withWrongResponses } from '../../../../src/conformance/paxos/causes/versions.ts';
+import { findWrongResponses } from '../../../../src/conformance/paxos/causes/wrong-responses.ts';
 import { VectorLine } from '../../../../src/conformance/paxos/vectors/format.ts';
 import { reportIn, synod, temporaryFile } from '../../../cli/run.ts';
 import { demonstrated, failsAt } from './gallery.ts';

@@ -5,17 +5,17 @@
 import { describe, expect, test } from 'vitest';
 import { canonical, check, exploreByReferenceUnvalidated } from '../../../../model-check/internal.ts';
 import type { PaxosSystem } from '../../../../spec/index.ts';
-import { describeWrongResponses } from '../../../../src/conformance/paxos/faults/describe.ts';
+import { describeWrongResponses } from '../../../../src/conformance/paxos/causes/describe.ts';
 import {
   type DifferingResponse,
   findDifferingResponses,
-} from '../../../../src/conformance/paxos/faults/differing.ts';
-import { createMixedSystem } from '../../../../src/conformance/paxos/faults/mixed.ts';
+} from '../../../../src/conformance/paxos/causes/differing.ts';
+import { createMixedSystem } from '../../../../src/conformance/paxos/causes/mixed.ts';
 import {
   type ComparedVersions,
   findWrongResponses,
   type WrongResponses,
-} from '../../../../src/conformance/paxos/faults/wrong-responses.ts';
+} from '../../../../src/conformance/paxos/causes/wrong-responses.ts';
 import { VectorLine } from '../../../../src/conformance/paxos/vectors/format.ts';
 import { everyNth } from '../../../budget.ts';
 import { caught, demonstrated, failsAt } from './gallery.ts';
