@@ -21,6 +21,7 @@ const MOVES: readonly (readonly [RegExp, string])[] = [
   [/^src\/(?=node-protocol|stored-machine)/, 'src/node/ports/'],
   [/^spec\/single-decree\b/, 'spec/model'],
   [/^src\/conformance\/paxos\/faults\b/, 'src/conformance/paxos/causes'],
+  [/^src\/conformance\/paxos\/runs\b/, 'src/conformance/paxos/walks'],
   [/^docs\/examples\/api\/roles\.ts$/, 'examples/paxos.ts'],
   [/^docs\/examples\/replicate\.ts$/, 'examples/server/server.ts'],
 ];

@@ -13,12 +13,12 @@ import { ClusterSize, LOG_SERVER_PROPERTIES } from '../../conformance/log-server
 import { replayLogServers } from '../../conformance/log-servers/walks.ts';
 import { replayLargeRun } from '../../conformance/paxos/large-runs.ts';
 import { createScenario } from '../../conformance/paxos/plan.ts';
-import { toCluster } from '../../conformance/paxos/runs/cluster.ts';
-import { PROGRESS_PROPERTY } from '../../conformance/paxos/runs/exchange.ts';
-import { toCounterexample } from '../../conformance/paxos/runs/report.ts';
 import { findMaxInteger } from '../../conformance/paxos/setup/max-integer.ts';
 import { withAnyValue } from '../../conformance/paxos/setup/setup.ts';
 import { withStartedRoles } from '../../conformance/paxos/startup.ts';
+import { toCluster } from '../../conformance/paxos/walks/cluster.ts';
+import { PROGRESS_PROPERTY } from '../../conformance/paxos/walks/exchange.ts';
+import { toCounterexample } from '../../conformance/paxos/walks/report.ts';
 import { DEFAULT_CALL_LIMITS } from '../../conformance/programs/limits.ts';
 import { withNestedChanges } from '../../conformance/programs/nested-changes.ts';
 import { Self } from '../../conformance/programs/protocol.ts';

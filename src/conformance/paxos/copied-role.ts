@@ -7,7 +7,7 @@ import { fire, type Identity, type Role, restart } from '../../../spec/role.ts';
 import { describeThrownValue } from '../../support/input-error.ts';
 import type { AnyEvent } from '../programs/local-state.ts';
 import { type AnyRoleFunctions, BadResult } from './in-process.ts';
-import { FEATURE_BY_INPUT } from './runs/features.ts';
+import { FEATURE_BY_INPUT } from './walks/features.ts';
 
 /**
  * Wires a `Role` as the manual says, with nacks, and with the elections and snapshots of the full roles. Each step is

@@ -4,11 +4,11 @@
  */
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { Feature, HelloResponse, PROTOCOL_VERSION } from '../programs/protocol.ts';
-import type { ProbedProgram } from './runs/features.ts';
-import { NumberedRun } from './runs/numbered-run.ts';
-import type { Players } from './runs/players.ts';
-import { type Recorder, startRecorder } from './runs/recorders.ts';
 import type { LogVector } from './vectors/log-format.ts';
+import type { ProbedProgram } from './walks/features.ts';
+import { NumberedRun } from './walks/numbered-run.ts';
+import type { Players } from './walks/players.ts';
+import { type Recorder, startRecorder } from './walks/recorders.ts';
 
 interface Sample {
   readonly runs: number;

@@ -1,8 +1,8 @@
 /** What a report says about the mistakes of an independent port. */
 import { expect, test } from 'vitest';
 import { majorities } from '../../../spec/index.ts';
-import { describeCause } from '../../../src/conformance/paxos/runs/cause.ts';
-import type { Step } from '../../../src/conformance/paxos/runs/step.ts';
+import { describeCause } from '../../../src/conformance/paxos/walks/cause.ts';
+import type { Step } from '../../../src/conformance/paxos/walks/step.ts';
 import { report, synod } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { commandOf } from './port.ts';

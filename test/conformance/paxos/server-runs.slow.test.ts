@@ -1,11 +1,11 @@
 /** Synod's own roles pass the runs of servers. Without processes, there is time for many more runs than a check takes. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { FixedBounds } from '../../../src/conformance/paxos/runs/cluster.ts';
-import { exchange } from '../../../src/conformance/paxos/runs/exchange.ts';
-import { isRepeatable, NumberedRun } from '../../../src/conformance/paxos/runs/numbered-run.ts';
-import { LONG_OUTAGE, playOutage } from '../../../src/conformance/paxos/runs/outage.ts';
-import type { Players } from '../../../src/conformance/paxos/runs/players.ts';
-import { Processes } from '../../../src/conformance/paxos/runs/processes.ts';
+import type { FixedBounds } from '../../../src/conformance/paxos/walks/cluster.ts';
+import { exchange } from '../../../src/conformance/paxos/walks/exchange.ts';
+import { isRepeatable, NumberedRun } from '../../../src/conformance/paxos/walks/numbered-run.ts';
+import { LONG_OUTAGE, playOutage } from '../../../src/conformance/paxos/walks/outage.ts';
+import type { Players } from '../../../src/conformance/paxos/walks/players.ts';
+import { Processes } from '../../../src/conformance/paxos/walks/processes.ts';
 import { createCheckLimits, DEFAULT_CALL_LIMITS } from '../../../src/conformance/programs/limits.ts';
 import { budget } from '../../budget.ts';
 import { createPlayers, PLAIN_ROLES, withPrograms } from './exported-roles.ts';

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { effectiveChanges } from '../../../spec/multi-paxos/reconfiguration.ts';
 import { Choices } from '../../../spec/verification/random/choices.ts';
-import { chooseCluster } from '../../../src/conformance/paxos/runs/cluster.ts';
-import { replaySteps, settle } from '../../../src/conformance/paxos/runs/numbered-run.ts';
-import { toCounterexample } from '../../../src/conformance/paxos/runs/report.ts';
-import { PortRun, Violation } from '../../../src/conformance/paxos/runs/run.ts';
-import type { RunEvent, Step } from '../../../src/conformance/paxos/runs/step.ts';
+import { chooseCluster } from '../../../src/conformance/paxos/walks/cluster.ts';
+import { replaySteps, settle } from '../../../src/conformance/paxos/walks/numbered-run.ts';
+import { toCounterexample } from '../../../src/conformance/paxos/walks/report.ts';
+import { PortRun, Violation } from '../../../src/conformance/paxos/walks/run.ts';
+import type { RunEvent, Step } from '../../../src/conformance/paxos/walks/step.ts';
 import { createPlayers } from './exported-roles.ts';
 
 const players = createPlayers({});

@@ -3,10 +3,10 @@ import type { Report } from '../../../../model-check/index.ts';
 import type { Message, PaxosSystem } from '../../../../spec/index.ts';
 import type { PaxosInput } from '../../programs/local-state.ts';
 import { showAnyMessage } from '../../programs/show.ts';
-import { describeEvent, describeHistory, type RunEvent } from '../runs/step.ts';
 import { computeResponse, type MealyMachine, type PaxosActor } from '../vectors/machine.ts';
 import { computeExpectedSteps } from '../vectors/suite.ts';
 import { toVectorLine } from '../vectors/write.ts';
+import { describeEvent, describeHistory, type RunEvent } from '../walks/step.ts';
 import type { DifferingResponse } from './differing.ts';
 import type { WrongResponses } from './wrong-responses.ts';
 
