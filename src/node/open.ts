@@ -1,9 +1,9 @@
 /** Connects a runtime to a real disk, clock and network, and closes them again. */
 import { join } from 'node:path';
 import { InputError } from '../support/input-error.ts';
+import { type Clock, type Log, NodeId, StorageError } from './contracts/interfaces.ts';
 import { PeerRecords } from './net/peers.ts';
 import { openTransport, type TcpTransport, type TransportOptions } from './net/transport.ts';
-import { type Clock, type Log, NodeId, StorageError } from './ports/interfaces.ts';
 import { type Logs, withoutRepeatedLines } from './runtime/logs.ts';
 import { DEFAULT_CHANGES_AFTER, type Settings } from './runtime/settings.ts';
 import type { LevelStorage } from './storage/level-storage.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import type { RowChange } from '../../src/node/ports/interfaces.ts';
+import type { RowChange } from '../../src/node/contracts/interfaces.ts';
 import { openStorage } from '../../src/node/storage/open.ts';
 import { budget } from '../budget.ts';
 import { temporaryFolder } from '../cli/run.ts';

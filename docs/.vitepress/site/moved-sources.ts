@@ -18,10 +18,11 @@ const MOVES: readonly (readonly [RegExp, string])[] = [
   [/^src\/systems\/store\b/, 'src/store/machine'],
   [/^src\/systems\/suite\b/, 'src/suite'],
   [/^src\/cli\/lab\/go\b/, 'src/lab-adapter'],
-  [/^src\/(?=node-protocol|stored-machine)/, 'src/node/ports/'],
+  [/^src\/(?=node-protocol|stored-machine)/, 'src/node/contracts/'],
   [/^spec\/single-decree\b/, 'spec/model'],
   [/^src\/conformance\/paxos\/faults\b/, 'src/conformance/paxos/causes'],
   [/^src\/conformance\/paxos\/runs\b/, 'src/conformance/paxos/walks'],
+  [/^src\/node\/ports\b/, 'src/node/contracts'],
   [/^docs\/examples\/api\/roles\.ts$/, 'examples/paxos.ts'],
   [/^docs\/examples\/replicate\.ts$/, 'examples/server/server.ts'],
 ];

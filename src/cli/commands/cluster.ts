@@ -10,7 +10,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { numberedNames } from '../../../spec/model/configuration.ts';
-import { parseHostAndPort } from '../../node/ports/interfaces.ts';
+import { parseHostAndPort } from '../../node/contracts/interfaces.ts';
 import { print, printError } from '../../report/terminal.ts';
 import { readConfig } from '../../store/node/config.ts';
 import { InputError } from '../../support/input-error.ts';

@@ -5,8 +5,8 @@
 import { writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { pino } from 'pino';
+import { StorageError, StorageUnavailable } from '../../node/contracts/interfaces.ts';
 import { AddressError } from '../../node/net/listen.ts';
-import { StorageError, StorageUnavailable } from '../../node/ports/interfaces.ts';
 import { isWorldReadable } from '../../node/storage/permissions.ts';
 import { readConfig } from '../../store/node/config.ts';
 import { type RunningNode, runNode } from '../../store/server.ts';

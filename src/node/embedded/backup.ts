@@ -1,7 +1,7 @@
 /** Saves the state of a user's machine as a JSON file, which can be the initial state of a new cluster. */
 import { setTimeout as sleep, setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { InputError } from '../../support/input-error.ts';
-import { StorageError } from '../ports/interfaces.ts';
+import { StorageError } from '../contracts/interfaces.ts';
 import { StepInterrupted } from '../runtime/user-machine.ts';
 import { readIdentity } from '../storage/identity.ts';
 import { openStorage } from '../storage/open.ts';

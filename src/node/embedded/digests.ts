@@ -5,7 +5,7 @@
 import { createHash, type Hash, hash } from 'node:crypto';
 import { z } from 'zod';
 import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 import type { MachineReply } from './machine-calls.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Warnings } from './warnings.ts';
@@ -30,7 +30,7 @@ export type Digests = z.infer<typeof Digests>;
 /** An outvoted node sends this after its digests. Earlier releases ignore the notice, but would refuse a new field. */
 export const OUTVOTED_NOTICE: Digests = { type: 'digests', slots: [] };
 
-declare module '../ports/interfaces.ts' {
+declare module '../contracts/interfaces.ts' {
   interface ServiceMessages {
     digests: Digests;
   }

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { tryParseJson } from '../../support/json.ts';
-import { toStorageError } from '../ports/disk-error.ts';
+import { toStorageError } from '../contracts/disk-error.ts';
 import { INITIAL_STATE_FILE } from '../storage/open.ts';
 import { replaceFile } from '../storage/replace-file.ts';
 

@@ -5,8 +5,8 @@
 import { hash } from 'node:crypto';
 import type { StateMachine } from '../../../spec/multi-paxos/state-machine.ts';
 import { describeThrownValue } from '../../support/input-error.ts';
-import { UnsupportedVersion } from '../ports/node-protocol.ts';
-import type { StoredMachine } from '../ports/stored-machine.ts';
+import { UnsupportedVersion } from '../contracts/node-protocol.ts';
+import type { StoredMachine } from '../contracts/stored-machine.ts';
 import { StepInterrupted, type UserMachine } from '../runtime/user-machine.ts';
 import { callApply, callQuery, type MachineReply } from './machine-calls.ts';
 import { diffRows, type SavedState, withBase, withCommand, withRows } from './saved-state.ts';

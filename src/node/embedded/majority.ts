@@ -3,7 +3,7 @@
  * state from such a node. It stays outvoted while those voters are down, because they will then need a snapshot.
  */
 import { getOrAdd } from '../../support/collections.ts';
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 
 const MAX_OPEN_SLOTS = 8192;
 

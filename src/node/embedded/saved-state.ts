@@ -2,7 +2,7 @@
  * The form in which the state of a user's machine is stored and sent: a *base*, which is an earlier state as JSON,
  * and the commands since then. A command therefore writes one row, however large the state is.
  */
-import type { RowChange } from '../ports/interfaces.ts';
+import type { RowChange } from '../contracts/interfaces.ts';
 
 export interface SavedState {
   /** The JSON text in pieces. Without pieces, the base is the machine's initial state. */

@@ -11,10 +11,10 @@
  */
 import { createHmac, createSecretKey, type KeyObject, randomBytes, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
-import { NodeId } from '../ports/interfaces.ts';
+import { NodeId } from '../contracts/interfaces.ts';
 import type { FolderId } from './peers.ts';
 
-export { FIRST_PROTOCOL, PROTOCOL } from '../ports/node-protocol.ts';
+export { FIRST_PROTOCOL, PROTOCOL } from '../contracts/node-protocol.ts';
 
 /**
  * The first protocol version in which a nonce starts with the id of the sender's data folder, and in which a

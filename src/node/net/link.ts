@@ -1,6 +1,6 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { NodeId, PeerMessage } from '../ports/interfaces.ts';
+import type { NodeId, PeerMessage } from '../contracts/interfaces.ts';
 import {
   type Address,
   getProtocolRefusal,

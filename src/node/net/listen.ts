@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Log } from '../ports/interfaces.ts';
+import type { Log } from '../contracts/interfaces.ts';
 import type { Address } from './connection.ts';
 
 /** Thrown if a server cannot listen on its address. Restarting the node later may succeed. */

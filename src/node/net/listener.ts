@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
-import type { Log } from '../ports/interfaces.ts';
+import type { Log } from '../contracts/interfaces.ts';
 import type { Renewable } from './certificates.ts';
 import type { Address } from './connection.ts';
 import { listen } from './listen.ts';

@@ -8,11 +8,11 @@
  */
 import { z } from 'zod';
 import { LogMessage, LogSnapshot } from '../../../spec/multi-paxos/message.ts';
-import type { PeerMessage } from '../ports/interfaces.ts';
-import { getPayloadStrings } from '../ports/payload.ts';
-import { Probe } from '../ports/probe.ts';
-import { Pulse } from '../ports/pulse.ts';
-import { SnapshotFetch, SnapshotOffer, SnapshotPiece } from '../ports/snapshot-messages.ts';
+import type { PeerMessage } from '../contracts/interfaces.ts';
+import { getPayloadStrings } from '../contracts/payload.ts';
+import { Probe } from '../contracts/probe.ts';
+import { Pulse } from '../contracts/pulse.ts';
+import { SnapshotFetch, SnapshotOffer, SnapshotPiece } from '../contracts/snapshot-messages.ts';
 import { FIRST_PROTOCOL } from './handshake.ts';
 import { isLatin1, packEscapes, unpackEscapes } from './texts.ts';
 

@@ -12,8 +12,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { toStorageError } from '../ports/disk-error.ts';
-import { NodeId, StorageError } from '../ports/interfaces.ts';
+import { toStorageError } from '../contracts/disk-error.ts';
+import { NodeId, StorageError } from '../contracts/interfaces.ts';
 import { replaceFile } from '../storage/replace-file.ts';
 
 /**

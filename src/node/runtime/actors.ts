@@ -8,7 +8,7 @@
 import type { ActorId } from '../../../spec/ballot.ts';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { majorities } from '../../../spec/quorum.ts';
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 
 /** The first letter of an actor's id: `a` for the acceptor, `p` for the leader, `r` for the replica. */
 type RolePrefix = 'a' | 'p' | 'r';

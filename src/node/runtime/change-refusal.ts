@@ -1,5 +1,5 @@
 /** The reasons for which a node refuses a membership change, and their texts in HTTP responses. */
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 
 export type ChangeRefusal =
   /** The request was based on an earlier membership than the current one. */

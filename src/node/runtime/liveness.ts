@@ -1,7 +1,7 @@
 import { compareBallots } from '../../../spec/ballot.ts';
 import { entriesAfter } from '../../../spec/multi-paxos/entry.ts';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 import { nodeOf } from './actors.ts';
 import type { FlowControl } from './flow-control.ts';
 import type { Membership } from './membership.ts';

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import type { Log } from '../ports/interfaces.ts';
+import type { Log } from '../contracts/interfaces.ts';
 
 /** An identical line about one subject is logged at most once in this interval. */
 const REPEAT_INTERVAL_MS = 60_000;

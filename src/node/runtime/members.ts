@@ -18,7 +18,7 @@ import {
 } from '../../../spec/multi-paxos/reconfiguration.ts';
 import { majorities } from '../../../spec/quorum.ts';
 import { tryParseJson } from '../../support/json.ts';
-import { Addresses, NodeId } from '../ports/interfaces.ts';
+import { Addresses, NodeId } from '../contracts/interfaces.ts';
 import { actorOf, nodeOf } from './actors.ts';
 import type { ChangeRefusal } from './change-refusal.ts';
 

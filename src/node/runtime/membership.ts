@@ -1,6 +1,6 @@
 import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
 import { cachedChangesIn, effectiveChanges } from '../../../spec/multi-paxos/reconfiguration.ts';
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 import { type ClusterActors, clusterActors } from './actors.ts';
 import { computeMembers, type Members } from './members.ts';
 import type { Settings } from './settings.ts';

@@ -10,7 +10,7 @@
  */
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { pushAll } from '../../support/collections.ts';
-import type { NodeId, Random } from '../ports/interfaces.ts';
+import type { NodeId, Random } from '../contracts/interfaces.ts';
 import { type ClusterActors, nodeOf, recipientNodes } from './actors.ts';
 import { ThriftyQuorum } from './thrifty-quorum.ts';
 

@@ -1,7 +1,7 @@
 /** Records the steps of a node as a trace for `synod trace check` (docs/traces.md). */
 import { TRACE_FORMAT, type TraceHeader, type TraceLine } from '../../systems/trace-format.ts';
 import { type RoleEvent, toTraceLine } from '../../systems/trace-record.ts';
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 import type { DurableState } from '../storage/rows.ts';
 import { actorOf, clusterActors } from './actors.ts';
 import type { Transition } from './observe.ts';

@@ -1,6 +1,6 @@
 import { MAX_DECISIONS_PER_RESPONSE } from '../../../spec/multi-paxos/full/catch-up.ts';
 import type { LogMessage, LogReceive } from '../../../spec/multi-paxos/message.ts';
-import type { Clock } from '../ports/interfaces.ts';
+import type { Clock } from '../contracts/interfaces.ts';
 import type { MessageRouter } from './message-router.ts';
 import type { HostedReplica } from './roles.ts';
 import { StepInterrupted, type UserMachine } from './user-machine.ts';

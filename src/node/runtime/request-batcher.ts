@@ -3,7 +3,7 @@ import type { ClientContext, ClientState } from '../../../spec/multi-paxos/full/
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
 import { fire, restart } from '../../../spec/role.ts';
 import { MAX_JSON_CHARS_PER_BYTE } from '../../support/json.ts';
-import type { Clock } from '../ports/interfaces.ts';
+import type { Clock } from '../contracts/interfaces.ts';
 import { type ClusterActors, clientOf } from './actors.ts';
 import type { Liveness } from './liveness.ts';
 import type { RoleTransitionListener } from './observe.ts';

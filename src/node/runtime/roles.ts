@@ -16,8 +16,8 @@ import type {
 } from '../../../spec/multi-paxos/full/states.ts';
 import type { LogMessage, LogReceive } from '../../../spec/multi-paxos/message.ts';
 import type { LogRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
-import type { NodeId } from '../ports/interfaces.ts';
-import type { StoredMachine } from '../ports/stored-machine.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
+import type { StoredMachine } from '../contracts/stored-machine.ts';
 import type { DurableState } from '../storage/rows.ts';
 import { actorOf, type ClusterActors, clusterActors, isReadingClient } from './actors.ts';
 import { HostedRole } from './hosted-role.ts';

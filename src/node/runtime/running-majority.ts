@@ -2,7 +2,7 @@
  * Voters of which no majority runs decide nothing, not even a change that would undo the mistake. A change to such
  * voters is refused instead of delayed, because a mistaken change would otherwise be made when the missing node returns.
  */
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 import type { ChangeRefusal } from './change-refusal.ts';
 
 /** A node that has just started gets this long to connect before a change is refused because of that node. */

@@ -8,9 +8,9 @@
  * sees the lag too, or the log stands still.
  */
 
-import type { Clock, NodeId, Transport } from '../ports/interfaces.ts';
-import { PROBE_PROTOCOL } from '../ports/node-protocol.ts';
-import type { Probe } from '../ports/probe.ts';
+import type { Clock, NodeId, Transport } from '../contracts/interfaces.ts';
+import { PROBE_PROTOCOL } from '../contracts/node-protocol.ts';
+import type { Probe } from '../contracts/probe.ts';
 import type { FlowControl, Lag } from './flow-control.ts';
 import type { Settings } from './settings.ts';
 

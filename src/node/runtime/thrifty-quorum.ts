@@ -1,5 +1,5 @@
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
-import type { NodeId } from '../ports/interfaces.ts';
+import type { NodeId } from '../contracts/interfaces.ts';
 import { actorOf, nodeOf } from './actors.ts';
 
 type Proposal = Extract<LogMessage, { type: 'accept' }>;

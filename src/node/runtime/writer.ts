@@ -1,6 +1,6 @@
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
-import type { Clock, Storage } from '../ports/interfaces.ts';
-import type { StoredMachine } from '../ports/stored-machine.ts';
+import type { Clock, Storage } from '../contracts/interfaces.ts';
+import type { StoredMachine } from '../contracts/stored-machine.ts';
 import { type DurableState, diffDurableState } from '../storage/rows.ts';
 import type { TraceRecorder } from './recorder.ts';
 import type { HostedRoles } from './roles.ts';

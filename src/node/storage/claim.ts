@@ -5,7 +5,7 @@
 import { existsSync, lstatSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { syncFolder } from '../../support/sync-folder.ts';
-import { StorageError } from '../ports/interfaces.ts';
+import { StorageError } from '../contracts/interfaces.ts';
 
 /**
  * A file that exists until a new folder has its identity.json, so that an interrupted first start can be

@@ -3,8 +3,8 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { z } from 'zod';
-import { toStorageError } from '../ports/disk-error.ts';
-import { StorageError } from '../ports/interfaces.ts';
+import { toStorageError } from '../contracts/disk-error.ts';
+import { StorageError } from '../contracts/interfaces.ts';
 import { lockFolder } from './folder-lock.ts';
 import { Identity } from './identity.ts';
 

@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import { closeSync, constants, fstatSync, openSync, realpathSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { StorageUnavailable } from '../ports/interfaces.ts';
+import { StorageUnavailable } from '../contracts/interfaces.ts';
 
 /** The flag of macOS and the BSDs that takes a `flock` while it opens a file. Node.js does not name it. */
 const O_EXLOCK = 0x20;

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { StorageError } from '../ports/interfaces.ts';
+import { StorageError } from '../contracts/interfaces.ts';
 
 const CHECK_INTERVAL_MS = 100;
 

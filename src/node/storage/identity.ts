@@ -5,8 +5,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { toStorageError } from '../ports/disk-error.ts';
-import { NodeId, type OtherClusterExplainer, StorageError } from '../ports/interfaces.ts';
+import { toStorageError } from '../contracts/disk-error.ts';
+import { NodeId, type OtherClusterExplainer, StorageError } from '../contracts/interfaces.ts';
 import { replaceFile } from './replace-file.ts';
 
 /**

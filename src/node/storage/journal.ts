@@ -25,7 +25,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { syncFolder } from '../../support/sync-folder.ts';
-import { type RowChange, StorageError } from '../ports/interfaces.ts';
+import { type RowChange, StorageError } from '../contracts/interfaces.ts';
 
 const BLOCK_BYTES = 4096;
 const FILE_NAMES = ['journal-0', 'journal-1'] as const;

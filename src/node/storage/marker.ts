@@ -5,7 +5,7 @@
  * never too high.
  */
 import { closeSync, existsSync, openSync, readFileSync, writeSync } from 'node:fs';
-import { StorageError } from '../ports/interfaces.ts';
+import { StorageError } from '../contracts/interfaces.ts';
 
 export class LastWriteMarker {
   /** The write number in the file when it was opened, or 0 if the file was missing or empty. */

@@ -1,7 +1,7 @@
 /** A file that exists while a node of a user's machine is outvoted (../embedded/majority.ts). */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { toStorageError } from '../ports/disk-error.ts';
+import { toStorageError } from '../contracts/disk-error.ts';
 import { replaceFile } from './replace-file.ts';
 
 export const OUTVOTED_FILE = 'differs-from-majority';

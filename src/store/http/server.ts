@@ -5,10 +5,10 @@
 
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Log } from '../../node/contracts/interfaces.ts';
 import { getConnectionLimits } from '../../node/net/descriptors.ts';
 import { listen } from '../../node/net/listen.ts';
 import type { Address } from '../../node/net/transport.ts';
-import type { Log } from '../../node/ports/interfaces.ts';
 import { describeThrownValue } from '../../support/input-error.ts';
 import { describeRefusal } from '../node/refusals.ts';
 import { handleMembershipChange, MEMBERS_PATH } from './members.ts';

@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { UnsupportedVersion } from '../../node/ports/node-protocol.ts';
+import { UnsupportedVersion } from '../../node/contracts/node-protocol.ts';
 import { previewValue } from '../../support/input-error.ts';
 import { tryParseJson } from '../../support/json.ts';
 import { commands, StoreCommand } from './commands.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { StateMachine } from '../../../spec/multi-paxos/state-machine.ts';
-import type { StoredMachine } from '../../node/ports/stored-machine.ts';
+import type { StoredMachine } from '../../node/contracts/stored-machine.ts';
 import { MAX_JSON_CHARS_PER_BYTE } from '../../support/json.ts';
 import { executeCommand, executeCommands, MAX_REPLY_BYTES, type StoreCommand } from './commands.ts';
 import { decodeCommands, encodeRepliesUnescaped } from './encoding.ts';

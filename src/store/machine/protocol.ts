@@ -1,4 +1,4 @@
-/** The versions of the protocol between nodes (../../node/ports/node-protocol.ts) that changed the state of the store. */
+/** The versions of the protocol between nodes (../../node/contracts/node-protocol.ts) that changed the state of the store. */
 
 /** The version that added leases and watches to the state. */
 export const LEASE_PROTOCOL = 3;

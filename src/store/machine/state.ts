@@ -9,7 +9,7 @@
  */
 import type { Lease } from '../../../spec/leases/expiry.ts';
 import { INITIAL_LEASE_CLOCK, LeaseClock, leaseClockRules } from '../../../spec/leases/lease-clock/rules.ts';
-import { checkProtocol, FIRST_PROTOCOL, UnsupportedVersion } from '../../node/ports/node-protocol.ts';
+import { checkProtocol, FIRST_PROTOCOL, UnsupportedVersion } from '../../node/contracts/node-protocol.ts';
 import {
   diffMaps,
   entriesOf,

@@ -9,8 +9,8 @@
  * version.
  */
 
-import type { NodeId } from '../../node/ports/interfaces.ts';
-import { COMMAND_PROTOCOL, FIRST_PROTOCOL } from '../../node/ports/node-protocol.ts';
+import type { NodeId } from '../../node/contracts/interfaces.ts';
+import { COMMAND_PROTOCOL, FIRST_PROTOCOL } from '../../node/contracts/node-protocol.ts';
 import type { Membership } from '../../node/runtime/membership.ts';
 import { getRequiredProtocol, type StoreCommand } from '../machine/commands.ts';
 import { recordedProtocolOf, requiredProtocolOf, type StoreState } from '../machine/state.ts';

@@ -1,6 +1,6 @@
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { z } from 'zod';
-import { Addresses, NodeId } from '../../node/ports/interfaces.ts';
+import { Addresses, NodeId } from '../../node/contracts/interfaces.ts';
 import { Settings } from '../../node/runtime/settings.ts';
 import { mapValues } from '../../support/collections.ts';
 import { describeValueType, previewValue, zodToInputError } from '../../support/input-error.ts';

@@ -1,7 +1,7 @@
 /** What the store adds to the messages and the rows of a node. */
 import { z } from 'zod';
+import type { RowChange } from '../../node/contracts/interfaces.ts';
 import { createMessageDecoder, type MessageDecoder } from '../../node/net/messages.ts';
-import type { RowChange } from '../../node/ports/interfaces.ts';
 import type { BatchFormat } from '../../node/runtime/request.ts';
 import { MACHINE_PREFIX } from '../../node/storage/rows.ts';
 import { isQuery, type StoreCommand } from '../machine/commands.ts';

@@ -27,7 +27,7 @@ export type LeaseReport = z.infer<typeof LeaseReport>;
 
 export type LeaseMessage = LeaseQuery | LeaseReport;
 
-declare module '../../node/ports/interfaces.ts' {
+declare module '../../node/contracts/interfaces.ts' {
   interface ServiceMessages {
     lease: LeaseMessage;
   }

@@ -12,7 +12,7 @@ import {
   type LeaseClock,
   leaseClockRules as rules,
 } from '../../../spec/leases/lease-clock/rules.ts';
-import type { Clock } from '../../node/ports/interfaces.ts';
+import type { Clock } from '../../node/contracts/interfaces.ts';
 import { diffMaps, type StringMap } from '../machine/map.ts';
 import { leaseClockOf, leasesOf, parseLease, type StoreState } from '../machine/state.ts';
 import { Scheduler } from './scheduler.ts';

@@ -1,5 +1,5 @@
 /** The reasons why a node that has a leader and a majority still refuses some commands, for operators. */
-import { FIRST_PROTOCOL } from '../../node/ports/node-protocol.ts';
+import { FIRST_PROTOCOL } from '../../node/contracts/node-protocol.ts';
 import type { OutdatedMember } from './cluster-version.ts';
 import { computeHeapForStore, describeHeap } from './memory-limits.ts';
 

@@ -11,7 +11,7 @@
  */
 
 import { leaseClockRules } from '../../../spec/leases/lease-clock/rules.ts';
-import type { Clock, NodeId, Transport } from '../../node/ports/interfaces.ts';
+import type { Clock, NodeId, Transport } from '../../node/contracts/interfaces.ts';
 import type { Settings } from '../../node/runtime/settings.ts';
 import { isQuery, type StoreCommand } from '../machine/commands.ts';
 import type { StoreReply } from '../machine/reply.ts';

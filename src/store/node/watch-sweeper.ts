@@ -4,7 +4,7 @@
  * worst a transaction fails, and its client tries again.
  */
 import { randomUUID } from 'node:crypto';
-import type { Clock, NodeId } from '../../node/ports/interfaces.ts';
+import type { Clock, NodeId } from '../../node/contracts/interfaces.ts';
 import { getOrAdd } from '../../support/collections.ts';
 import type { StoreCommand } from '../machine/commands.ts';
 import { estimateStringBytes } from '../machine/sizes.ts';

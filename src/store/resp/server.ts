@@ -5,11 +5,11 @@
  */
 
 import type { Socket } from 'node:net';
+import type { Log } from '../../node/contracts/interfaces.ts';
 import type { Renewable } from '../../node/net/certificates.ts';
 import { getConnectionLimits } from '../../node/net/descriptors.ts';
 import { Listener } from '../../node/net/listener.ts';
 import type { Address, TlsCredentials } from '../../node/net/transport.ts';
-import type { Log } from '../../node/ports/interfaces.ts';
 import { Connection, type ServerHooks } from './connection.ts';
 import { encodeError } from './errors.ts';
 import { MemoryBudget } from './memory.ts';

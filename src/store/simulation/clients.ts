@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/ports/interfaces.ts';
+import type { NodeId } from '../../node/contracts/interfaces.ts';
 import type { HistoryLine } from '../histories/format.ts';
 import { toHistoryCommand, toHistoryReply } from '../histories/store.ts';
 import type { RequestResult } from '../node/request-failure.ts';

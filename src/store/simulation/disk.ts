@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type RowChange, StorageError } from '../../node/ports/interfaces.ts';
+import { type RowChange, StorageError } from '../../node/contracts/interfaces.ts';
 import { pushAll } from '../../support/collections.ts';
 
 /** Returns a checksum of 16 hexadecimal digits. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/ports/interfaces.ts';
+import type { NodeId } from '../../node/contracts/interfaces.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import type { Host } from './host.ts';
 import type { Network } from './network.ts';

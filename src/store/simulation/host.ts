@@ -3,8 +3,8 @@ import {
   type NodeId,
   type PeerMessage,
   StorageError,
-} from '../../node/ports/interfaces.ts';
-import { PROTOCOL } from '../../node/ports/node-protocol.ts';
+} from '../../node/contracts/interfaces.ts';
+import { PROTOCOL } from '../../node/contracts/node-protocol.ts';
 import type { NodeOptions, Runtime } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';

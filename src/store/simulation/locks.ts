@@ -3,7 +3,7 @@
  * believe at the same time that they hold the lock. Their clocks show simulated time, without drift.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { NodeId } from '../../node/ports/interfaces.ts';
+import type { NodeId } from '../../node/contracts/interfaces.ts';
 import type { StoreCommand } from '../machine/commands.ts';
 import type { RequestResult } from '../node/request-failure.ts';
 import type { Scheduler } from '../node/scheduler.ts';

@@ -4,7 +4,7 @@
  * Changing the order of the random draws in this file changes the plan of every seed.
  */
 
-import type { NodeId } from '../../node/ports/interfaces.ts';
+import type { NodeId } from '../../node/contracts/interfaces.ts';
 import type { StoreCommand } from '../machine/commands.ts';
 import { Chance } from './chance.ts';
 import { MAX_CLOCK_DRIFT } from './locks.ts';

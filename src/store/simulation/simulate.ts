@@ -14,7 +14,7 @@
 
 import { createHash } from 'node:crypto';
 import { changesIn } from '../../../spec/multi-paxos/reconfiguration.ts';
-import type { NodeId } from '../../node/ports/interfaces.ts';
+import type { NodeId } from '../../node/contracts/interfaces.ts';
 import type { Transition } from '../../node/runtime/observe.ts';
 import { Settings } from '../../node/runtime/settings.ts';
 import { checkHistory } from '../histories/check.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
-import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
+import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 import { freePorts } from '../../ports.ts';
 
 /** A node behind a closed gate hears no heartbeats, and would otherwise keep deposing the leader. */

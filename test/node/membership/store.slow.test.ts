@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { postMembers } from '../../../src/cli/membership-client.ts';
-import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
+import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 import { readConfig } from '../../../src/store/node/config.ts';
 import { mapValues } from '../../../src/support/collections.ts';
 import { everyNth } from '../../budget.ts';

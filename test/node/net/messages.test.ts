@@ -1,10 +1,10 @@
 /** Messages between nodes as bytes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { PeerMessage } from '../../../src/node/contracts/interfaces.ts';
 import { FIRST_PROTOCOL, PROTOCOL } from '../../../src/node/net/handshake.ts';
 import { encodeMessages } from '../../../src/node/net/messages.ts';
 import { packEscapes, unpackEscapes } from '../../../src/node/net/texts.ts';
-import type { PeerMessage } from '../../../src/node/ports/interfaces.ts';
 import { decodeMessages } from '../../../src/store/node/formats.ts';
 
 const ballot = { round: 1, proposer: 'p1' };

@@ -2,11 +2,11 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import type { PeerMessage } from '../../../src/node/contracts/interfaces.ts';
 import { encodeUnsupportedProtocol, parseUnsupportedProtocol } from '../../../src/node/net/handshake.ts';
 import { Link } from '../../../src/node/net/link.ts';
 import { PeerRecords } from '../../../src/node/net/peers.ts';
 import { openTransport, type TransportOptions } from '../../../src/node/net/transport.ts';
-import type { PeerMessage } from '../../../src/node/ports/interfaces.ts';
 import { freePorts } from '../../ports.ts';
 
 const MESSAGE: LogMessage = { type: 'truncated', from: 'r2', to: ['a1'], last: 1 };

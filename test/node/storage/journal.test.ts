@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { RowChange } from '../../../src/node/ports/interfaces.ts';
+import type { RowChange } from '../../../src/node/contracts/interfaces.ts';
 import { Journal } from '../../../src/node/storage/journal.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'synod-journal-'));

@@ -1,8 +1,8 @@
 /** Which commands a cluster of mixed versions executes, and what it says about the commands that it refuses. */
 import { describe, expect, test } from 'vitest';
 import { describeRefusalsAndUpgrades } from '../../../src/cli/commands/status.ts';
-import type { NodeId } from '../../../src/node/ports/interfaces.ts';
-import { COMMAND_PROTOCOL, PROTOCOL, UnsupportedVersion } from '../../../src/node/ports/node-protocol.ts';
+import type { NodeId } from '../../../src/node/contracts/interfaces.ts';
+import { COMMAND_PROTOCOL, PROTOCOL, UnsupportedVersion } from '../../../src/node/contracts/node-protocol.ts';
 import { healthResponse } from '../../../src/store/http/server.ts';
 import type { NodeStatus } from '../../../src/store/http/status.ts';
 import { getRequiredProtocol, type StoreCommand } from '../../../src/store/machine/commands.ts';

@@ -1,8 +1,8 @@
 /** A cluster in this process, on a virtual clock, with disks and a network in memory. */
 
 import { expect, onTestFinished } from 'vitest';
-import type { NodeId, PeerMessage } from '../../../src/node/ports/interfaces.ts';
-import { PROTOCOL } from '../../../src/node/ports/node-protocol.ts';
+import type { NodeId, PeerMessage } from '../../../src/node/contracts/interfaces.ts';
+import { PROTOCOL } from '../../../src/node/contracts/node-protocol.ts';
 import type { Transition } from '../../../src/node/runtime/observe.ts';
 import { TraceRecorder, traceHeader } from '../../../src/node/runtime/recorder.ts';
 import type { NodeRoles } from '../../../src/node/runtime/roles.ts';

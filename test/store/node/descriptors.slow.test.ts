@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
+import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 import { command, start } from '../../cli/run.ts';
 import { needsPosix } from '../../needs.ts';
 import { connectTo } from './heavy-load.ts';

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
+import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 import { NodeConfig } from '../../../src/store/node/config.ts';
 import { synod } from '../../cli/run.ts';
 

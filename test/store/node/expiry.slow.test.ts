@@ -1,6 +1,6 @@
 /** Expiry in a cluster on a virtual clock: what PTTL promises, how much faults delay a key's end, and batching. */
 import { describe, expect, test } from 'vitest';
-import type { NodeId } from '../../../src/node/ports/interfaces.ts';
+import type { NodeId } from '../../../src/node/contracts/interfaces.ts';
 import { Settings } from '../../../src/node/runtime/settings.ts';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { hashKey } from '../../../src/store/machine/map.ts';

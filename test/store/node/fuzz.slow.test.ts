@@ -6,6 +6,7 @@ import { connect, type Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { type PeerMessage, parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 import { encodeFrame, FrameReader } from '../../../src/node/net/frames.ts';
 import {
   computeKeyProof,
@@ -17,7 +18,6 @@ import {
   Welcome,
 } from '../../../src/node/net/handshake.ts';
 import { encodeMessages } from '../../../src/node/net/messages.ts';
-import { type PeerMessage, parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
 import type { NodeStatus } from '../../../src/store/http/status.ts';
 import { decodeMessages } from '../../../src/store/node/formats.ts';
 import { type RunningNode, runNode } from '../../../src/store/server.ts';

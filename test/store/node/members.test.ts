@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { encodeChange } from '../../../spec/multi-paxos/reconfiguration.ts';
-import type { Addresses, NodeId } from '../../../src/node/ports/interfaces.ts';
+import type { Addresses, NodeId } from '../../../src/node/contracts/interfaces.ts';
 import {
   type ChangeRefusal,
   describeChangeRefusal,

@@ -1,7 +1,7 @@
 /** The ways between nodes that are processes of their own: each through a proxy, where what is sent can be held up. */
 import { writeFileSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { parseHostAndPort } from '../../../src/node/ports/interfaces.ts';
+import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 import type { Place } from './machine.ts';
 
 /** What one node sends to another goes over connections that it has made: this one way. */

@@ -1,6 +1,6 @@
 /** Every command of the server's table, alone, in a pipeline and in a transaction, in every condition of a node. */
 import { describe, expect, test } from 'vitest';
-import { COMMAND_PROTOCOL } from '../../../src/node/ports/node-protocol.ts';
+import { COMMAND_PROTOCOL } from '../../../src/node/contracts/node-protocol.ts';
 import type { Settings } from '../../../src/node/runtime/settings.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
 import { Cluster, get, set } from '../node/cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FIRST_PROTOCOL } from '../../../src/node/ports/node-protocol.ts';
+import { FIRST_PROTOCOL } from '../../../src/node/contracts/node-protocol.ts';
 import type { RequestFailure } from '../../../src/store/node/request-failure.ts';
 import {
   encodeError,

@@ -1,6 +1,6 @@
 /** Simulations are deterministic, and find no violation in the correct node. */
 import { describe, expect, test } from 'vitest';
-import { StorageError } from '../../../src/node/ports/interfaces.ts';
+import { StorageError } from '../../../src/node/contracts/interfaces.ts';
 import { Scheduler } from '../../../src/store/node/scheduler.ts';
 import { Disk } from '../../../src/store/simulation/disk.ts';
 import { generatePlan } from '../../../src/store/simulation/plan.ts';

@@ -1,11 +1,11 @@
-import type { NodeId } from '../../ports/interfaces.ts';
+import type { NodeId } from '../../contracts/interfaces.ts';
 import type {
   Snapshot,
   SnapshotFetch,
   SnapshotMachine,
   SnapshotOffer,
   SnapshotPiece,
-} from '../../ports/snapshot-messages.ts';
+} from '../../contracts/snapshot-messages.ts';
 
 /** A snapshot that is being received from a peer. */
 interface IncomingTransfer {

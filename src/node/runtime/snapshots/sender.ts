@@ -1,12 +1,12 @@
 /** The sending side of a snapshot transfer. */
-import type { NodeId, RowChange } from '../../ports/interfaces.ts';
+import type { NodeId, RowChange } from '../../contracts/interfaces.ts';
 import type {
   Snapshot,
   SnapshotFetch,
   SnapshotMachine,
   SnapshotOffer,
   SnapshotPiece,
-} from '../../ports/snapshot-messages.ts';
+} from '../../contracts/snapshot-messages.ts';
 
 /** The fixed cost of processing a row, expressed as the number of bytes that take as long to process. */
 const ROW_OVERHEAD_BYTES = 100;

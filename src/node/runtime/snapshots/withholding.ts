@@ -3,7 +3,7 @@
  * this node ignores the peer until the peer has been asking for a good while without progress. The sender decides,
  * because a receiver of an earlier release takes any snapshot.
  */
-import type { Clock, NodeId } from '../../ports/interfaces.ts';
+import type { Clock, NodeId } from '../../contracts/interfaces.ts';
 
 /** The durations are multiples of the interval between a peer's requests. The wait is 15 s by default. */
 const WAIT_INTERVALS = 60;
