@@ -65,6 +65,7 @@ test('a former path of a source leads to a file of the site, and a current path 
     'spec/log/locks/roles.ts',
     'spec/verification/proofs/mappings.ts',
     'docs/examples/replicate.ts',
+    'spec/single-decree/invariants.ts',
   ];
   expect(formerPaths.map(findCurrentPath).filter((path) => !files.includes(path))).toEqual([]);
   expect(files.map(findCurrentPath)).toEqual(files);
