@@ -26,14 +26,19 @@ function statusOf(id: string, voters = NAMES, since = 0, fields: object = {}): o
   };
 }
 
-/** @param respond returns a node's response to `/status`, or undefined to drop the request */
-async function startNodes(respond: (id: string) => unknown) {
+/**
+ * @param respond returns a node's response to `/status`, or undefined to drop the request
+ * @param withOtherKey the nodes that refuse the key of the commands
+ */
+async function startNodes(respond: (id: string) => unknown, withOtherKey: readonly string[] = []) {
   const ports = await freePorts(NAMES.length);
   const changes: unknown[] = [];
   const nodes: Record<string, object> = {};
   for (const [index, id] of NAMES.entries()) {
     const server = createServer(async (request, response) => {
-      if (request.method === 'POST') changes.push(JSON.parse(await text(request)));
+      const change = request.method === 'POST' && JSON.parse(await text(request));
+      if (change && withOtherKey.includes(id)) response.statusCode = 401;
+      else if (change.voters) changes.push(change);
       const body = request.method === 'POST' ? 'asked for' : respond(id);
       if (body === undefined) response.destroy();
       else response.end(JSON.stringify(body));
@@ -90,6 +95,20 @@ test.each([
   expect(await run('reconfigure remove n3')).toMatchObject({ status: 0 });
   expect(changes).toMatchObject([{ voters: ['n1', 'n2'], after: 0 }]);
 });
+
+test.each([
+  [['n3'], true],
+  [NAMES, false],
+])(
+  'if %j refuse the key, a node of a cluster with the same name is noticed: %s',
+  async (refusing, isNoticed) => {
+    const { run } = await startNodes((id) => {
+      if (id === 'n3') return statusOf(id, NAMES, 50);
+      return statusOf(id, NAMES, 0, { connected: [id === 'n1' ? 'n2' : 'n1'] });
+    }, refusing);
+    expect((await run('status')).stdout.includes('has a different "key"')).toBe(isNoticed);
+  },
+);
 
 test('a command that meets only strangers says so when it times out', async () => {
   const { run } = await startNodes((id) => statusOf(id, NAMES, 0, { cluster: 'theirs' }));

@@ -1,7 +1,7 @@
 /** Adds and removes nodes of the store with `synod reconfigure`, while something goes wrong. */
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { postMembers } from '../../../src/cli/membership-client.ts';
+import { postMembers } from '../../../src/cli/survey.ts';
 import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 import { readConfig } from '../../../src/store/node/config.ts';
 import { mapValues } from '../../../src/support/collections.ts';
