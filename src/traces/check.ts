@@ -1,3 +1,4 @@
+import type { ActorId } from '../../spec/ballot.ts';
 import { formatCount } from '../support/words.ts';
 import { DEFAULT_BOUNDS, type TraceBounds } from './bounds.ts';
 import { BridgeSearch } from './bridge.ts';
@@ -76,7 +77,7 @@ export class TraceChecker {
   feed(line: NumberedLine): void {
     this.lineCount = line.number;
     this.contradictionChecker.feed(line);
-    this.hasDelivery ||= line.content.event === 'received';
+    if (line.content.event === 'received') this.noteDelivery(line.content.message.from, line.content.actor);
 
     // `bounds.bridge` is the maximum number of hidden steps between two lines of an actor.
     const isBridging = this.bounds.bridge > 0;
@@ -261,13 +262,22 @@ export class TraceChecker {
     this.windowLines = this.windowLines.filter((line) => !finalizedLines.has(line));
   }
 
+  /** In a cluster of several nodes, a message between the roles of one node does not show that the cluster came up. */
+  private noteDelivery(from: ActorId, to: ActorId): void {
+    if (this.hasDelivery) return;
+    const { byName, header } = this.participants;
+    const hasSeveralNodes = Object.keys(header.nodes ?? {}).length > 1;
+    const [sender, recipient] = [byName.get(from), byName.get(to)];
+    this.hasDelivery = !hasSeveralNodes || (sender !== undefined && sender.node !== recipient?.node);
+  }
+
   /** Appends a step to the finalized run. A hidden step is also counted and described for the report. */
   private finalizeStep(step: TraceRunStep): void {
     const { actor } = step;
     const { participants, finalizedRun, bridged } = this;
     if ('hidden' in step) {
       bridged.steps += 1;
-      this.hasDelivery ||= step.hidden.type === 'receive';
+      if (step.hidden.type === 'receive') this.noteDelivery(Object(step.hidden['message']).from, actor);
       const ordinal = finalizedRun.explainedLineCounts.get(actor) as number;
       const nextLine = this.windowLines.find(
         (line) => line.content.actor === actor && line.ordinal === ordinal,

@@ -11,6 +11,8 @@ const prepare = { type: 'prepare', from: 'p1', ballot };
 const promise = { type: 'promise', from: 'a1', ballot, accepted: null };
 const timesOut = { event: 'timed-out', actor: 'p1', value: 'v1', sent: [prepare] };
 
+const receives = { event: 'received', actor: 'a1', message: prepare };
+
 const raft = (...servers: string[]) => ({ format, system: 'raft', servers });
 const step = (actor: string, role: string, fields: object = {}) => ({
   event: 'message' in fields ? 'received' : 'stepped',
@@ -38,6 +40,10 @@ function check(lines: readonly unknown[], ...options: string[]) {
 test.each([
   ['only a crash', [paxos, { event: 'crashed', actor: 'a1' }]],
   ['only a timeout', [paxos, timesOut]],
+  [
+    'a delivery within one of two nodes',
+    [{ ...paxos, nodes: { n1: ['a1', 'p1'], n2: ['l1'] } }, timesOut, receives],
+  ],
   ['a Raft candidate that nobody hears', [raft('s1', 's2'), campaigns]],
   ['a candidate of etcd that receives only its own vote', recordEtcdCampaign()],
 ])('a trace with %s is incomplete', async (_name, lines) => {
@@ -50,7 +56,12 @@ test.each([
 });
 
 test.each([
-  ['a delivery', [paxos, timesOut, { event: 'received', actor: 'a1', message: prepare }], []],
+  ['a delivery', [paxos, timesOut, receives], []],
+  [
+    'a delivery within the only node',
+    [{ ...paxos, nodes: { n1: ['a1', 'p1', 'l1'] } }, timesOut, receives],
+    [],
+  ],
   [
     'a hidden delivery',
     [paxos, timesOut, { event: 'sent', actor: 'a1', sent: [promise] }],

@@ -231,7 +231,9 @@ function formatVerdict({ verdict, vacuous, refusal, stopped, contradictions }: T
         : '✗ violated: no run of the specification explains these lines',
     );
   if (vacuous)
-    return pc.yellow('? incomplete: no actor receives a message from another, so there is nothing to check');
+    return pc.yellow(
+      '? incomplete: no actor receives a message from another node, so there is nothing to check',
+    );
 
   // `bound` names the limit that ended the search for an explanation of the refused line. Without `stopped`
   // or `refusal`, the only remaining cause is that the checker had to forget slots.
