@@ -22,7 +22,7 @@ describe('an acceptor whose rounds have 32 bits', () => {
     const { verdict, scope, covers } = await check(`limit=${INT32}`);
     expect(verdict).toBe('holds');
     expect(scope?.assumed).toEqual([
-      'no round, slot or other number exceeds 2,147,483,647, the declared maxInteger',
+      'no round exceeds 134,217,727, and no other number exceeds 2,147,483,647, the declared maxInteger',
     ]);
     expect(covers.join()).toContain('rounds above 2^24');
   });
@@ -106,6 +106,19 @@ test('a replica still gets the command numbers that fit its declared limit', asy
   await expect(
     assertRoles('multi-paxos', withCapacity('replica', INT32, 2 ** 32 - 1), SMALL_CHECK),
   ).rejects.toThrow('This run has the number 2,147,483,648,');
+});
+
+test('a replica whose log is full is not told to declare a limit', async () => {
+  const role = FULL_ROLES.replica;
+  function step(...args: Parameters<typeof role.step>) {
+    if (Object(args[2]).message?.slot > 24) throw new RangeError('the log is full');
+    return role.step(...args);
+  }
+  const failure = await assertRoles('multi-paxos', { replica: { ...role, step } } as Any, SMALL_CHECK).catch(
+    String,
+  );
+  expect(failure).toContain('the log is full');
+  expect(failure).not.toMatch(ADVICE);
 });
 
 test('a copied role can declare its limit', async () => {

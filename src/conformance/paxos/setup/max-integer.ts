@@ -9,15 +9,11 @@ import type { AnyMessage } from '../../programs/local-state.ts';
 import { type HelloResponse, LOWEST_MAX_INTEGER } from '../../programs/protocol.ts';
 import { splitQuotedStderr, withQuotedStderr } from '../../programs/stderr.ts';
 
-/** A program with integer ballots multiplies each round by the number of proposers, or by 10. */
-const ROUND_HEADROOM = 16;
+const MAX_INT32 = 2 ** 31 - 1;
 
 /** Returns the lowest limit of some programs, because each of them sees the numbers that the others get. */
 export const findMaxInteger = (programs: readonly { readonly hello: HelloResponse }[]): number =>
   Math.min(...programs.map(({ hello }) => hello.maxInteger ?? Infinity));
-
-/** Returns the highest round that the check may make up for programs with this limit. */
-export const toMaxRound = (maxInteger: number): number => Math.floor(maxInteger / ROUND_HEADROOM);
 
 function listNumbers(message: AnyMessage): number[] {
   return [
@@ -39,6 +35,7 @@ export function findHugeNumber({ steps }: Counterexample): number | undefined {
 /** Extends the facts of a violation that does not occur with small numbers. */
 export function withAdviceOnNumber(facts: string, hugeNumber: number): string {
   const { failure, stderrLines } = splitQuotedStderr(facts);
-  const advice = `This run has the number ${formatInteger(hugeNumber)}, and the failure vanishes with small numbers. If the program is not meant to hold that number, declare its limit in the response to hello, as in "maxInteger":2147483647, or in the field maxInteger of a role in TypeScript`;
+  const example = hugeNumber > MAX_INT32 ? MAX_INT32 : LOWEST_MAX_INTEGER;
+  const advice = `This run has the number ${formatInteger(hugeNumber)}, and the failure vanishes with small numbers. If the program is not meant to hold that number, declare its limit in the response to hello, as in "maxInteger":${example}, or in the field maxInteger of a role in TypeScript`;
   return withQuotedStderr(`${failure}. ${advice}`, stderrLines.join('\n'));
 }

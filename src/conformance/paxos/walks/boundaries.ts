@@ -3,7 +3,7 @@ import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import type { BuiltInRoleName } from '../../programs/protocol.ts';
-import { toMaxRound } from '../setup/max-integer.ts';
+import { toMaxRound } from '../../programs/protocol.ts';
 import { toAwkward } from './awkward.ts';
 import { WRITERS } from './cluster.ts';
 import { pendingCommandOf, type StagedRun } from './moves.ts';
@@ -106,7 +106,9 @@ function retryUnusualCommands(run: PortRun, [leader = '']: readonly string[]): v
   const first = `${client}:9:x`;
   decide(first);
   // The client goes on counting, so all numbers of the same length in bits must fit.
-  const numbers = LARGE_COMMAND_NUMBERS.filter((number) => 2 * number - 1 <= maxInteger);
+  const fitting = LARGE_COMMAND_NUMBERS.filter((number) => 2 * number - 1 <= maxInteger);
+  // The run keeps its length, or a failure in a late slot would be blamed on the large numbers.
+  const numbers = LARGE_COMMAND_NUMBERS.map((_, index) => fitting[index] ?? fitting.at(-1)! + index);
   for (const number of numbers) retryAcrossRestart(`${client}:${number}:y`);
   decide(pendingCommandOf(run, WRITERS[1]!));
   decide(first);
