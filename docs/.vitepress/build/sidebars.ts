@@ -87,11 +87,16 @@ const background: Section = {
 
 const SECTIONS = [start, specification, learn, check, store, reference, background];
 
-/** Returns the headings of all sidebars in order, each with its pages in the checkout. */
+/** The table of contents is part of the package, which has no such files. */
+const UNPACKED_PAGES = [API_INDEX, 'CONTRIBUTING.md'];
+
+/** Returns the headings of all sidebars in order, each with its pages in the package. */
 export function listContents(): { heading: string; pages: { file: string; title: string }[] }[] {
   return SECTIONS.flatMap((section) => Object.entries(section)).map(([heading, files]) => ({
     heading,
-    pages: files.filter((file) => file !== API_INDEX).map((file) => ({ file, title: readTitle(file) })),
+    pages: files
+      .filter((file) => !UNPACKED_PAGES.includes(file))
+      .map((file) => ({ file, title: readTitle(file) })),
   }));
 }
 
