@@ -29,8 +29,13 @@ function statusOf(id: string, voters = NAMES, since = 0, fields: object = {}): o
 /**
  * @param respond returns a node's response to `/status`, or undefined to drop the request
  * @param withOtherKey the nodes that refuse the key of the commands
+ * @param listed the nodes in the configuration file
  */
-async function startNodes(respond: (id: string) => unknown, withOtherKey: readonly string[] = []) {
+async function startNodes(
+  respond: (id: string) => unknown,
+  withOtherKey: readonly string[] = [],
+  listed = NAMES,
+) {
   const ports = await freePorts(NAMES.length);
   const changes: unknown[] = [];
   const nodes: Record<string, object> = {};
@@ -52,9 +57,9 @@ async function startNodes(respond: (id: string) => unknown, withOtherKey: readon
     node: 'n1',
     data: 'n1',
     key: 'k'.repeat(16),
-    nodes,
+    nodes: Object.fromEntries(listed.map((id) => [id, nodes[id]])),
   });
-  return { changes, run: (command: string) => synod(...command.split(' '), '--config', file) };
+  return { changes, nodes, run: (command: string) => synod(...command.split(' '), '--config', file) };
 }
 
 test('a link counts only if both of its nodes report it', async () => {
@@ -98,6 +103,7 @@ test.each([
 
 test.each([
   [['n3'], true],
+  [['n1', 'n2'], false],
   [NAMES, false],
 ])(
   'if %j refuse the key, a node of a cluster with the same name is noticed: %s',
@@ -109,6 +115,21 @@ test.each([
     expect((await run('status')).stdout.includes('has a different "key"')).toBe(isNoticed);
   },
 );
+
+test('the key of a member that only the log lists is tested too', async () => {
+  const { run, nodes } = await startNodes(
+    (id): object => {
+      if (id === 'n3') return statusOf(id, ['n3'], 50);
+      const members = { voters: NAMES, nodes, since: 10, from: 10, inForce: true };
+      return statusOf(id, NAMES, 10, { members, connected: [id === 'n1' ? 'n2' : 'n1'] });
+    },
+    ['n3'],
+    ['n1', 'n2'],
+  );
+  const { stdout } = await run('status');
+  expect(stdout).toContain('has a different "key"');
+  expect(stdout).toContain('serving, no further failure is tolerated');
+});
 
 test('a command that meets only strangers says so when it times out', async () => {
   const { run } = await startNodes((id) => statusOf(id, NAMES, 0, { cluster: 'theirs' }));
