@@ -6,7 +6,7 @@ import { ContradictionChecker } from './contradictions.ts';
 import { describeAllowedSteps, describeHiddenStep, describeLine, describeRefusalReason } from './describe.ts';
 import { toRoleEvent } from './explainer.ts';
 import { Network, toMessageKey } from './network.ts';
-import type { Participants } from './participants.ts';
+import type { AnyMessage, Participants } from './participants.ts';
 import type { TraceReport } from './report.ts';
 import {
   createInitialRunState,
@@ -77,7 +77,7 @@ export class TraceChecker {
   feed(line: NumberedLine): void {
     this.lineCount = line.number;
     this.contradictionChecker.feed(line);
-    if (line.content.event === 'received') this.noteDelivery(line.content.message.from, line.content.actor);
+    if (line.content.event === 'received') this.noteDelivery(line.content.message, line.content.actor);
 
     // `bounds.bridge` is the maximum number of hidden steps between two lines of an actor.
     const isBridging = this.bounds.bridge > 0;
@@ -262,13 +262,17 @@ export class TraceChecker {
     this.windowLines = this.windowLines.filter((line) => !finalizedLines.has(line));
   }
 
-  /** In a cluster of several nodes, a message between the roles of one node does not show that the cluster came up. */
-  private noteDelivery(from: ActorId, to: ActorId): void {
+  /**
+   * In a cluster of several nodes, a message between the roles of one node does not show that the cluster came up.
+   * The exception is a proposal, which needs the promises of a quorum.
+   */
+  private noteDelivery({ type, from }: Pick<AnyMessage, 'type' | 'from'>, to: ActorId): void {
     if (this.hasDelivery) return;
     const { byName, header } = this.participants;
     const hasSeveralNodes = Object.keys(header.nodes ?? {}).length > 1;
     const [sender, recipient] = [byName.get(from), byName.get(to)];
-    this.hasDelivery = !hasSeveralNodes || (sender !== undefined && sender.node !== recipient?.node);
+    const crossesNodes = sender !== undefined && sender.node !== recipient?.node;
+    this.hasDelivery = !hasSeveralNodes || crossesNodes || type === 'accept';
   }
 
   /** Appends a step to the finalized run. A hidden step is also counted and described for the report. */
@@ -277,7 +281,7 @@ export class TraceChecker {
     const { participants, finalizedRun, bridged } = this;
     if ('hidden' in step) {
       bridged.steps += 1;
-      if (step.hidden.type === 'receive') this.noteDelivery(Object(step.hidden['message']).from, actor);
+      if (step.hidden.type === 'receive') this.noteDelivery(step.hidden['message'] as AnyMessage, actor);
       const ordinal = finalizedRun.explainedLineCounts.get(actor) as number;
       const nextLine = this.windowLines.find(
         (line) => line.content.actor === actor && line.ordinal === ordinal,

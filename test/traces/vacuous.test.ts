@@ -63,6 +63,17 @@ test.each([
     [],
   ],
   [
+    'a proposal within a node that is a quorum by itself',
+    [
+      { ...paxos, nodes: { n1: ['a1', 'p1'], n2: ['l1'] } },
+      timesOut,
+      receives,
+      { event: 'received', actor: 'p1', message: promise },
+      { ...receives, message: { type: 'accept', from: 'p1', ballot, value: 'v1' } },
+    ],
+    [],
+  ],
+  [
     'a hidden delivery',
     [paxos, timesOut, { event: 'sent', actor: 'a1', sent: [promise] }],
     ['--bridge', '1'],
