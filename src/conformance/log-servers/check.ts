@@ -92,7 +92,7 @@ const countWalks = ({ reached }: SimulationReport, goal: string): number =>
 function summarizeLemmas({ report, system }: SampleResult, selected: readonly string[] = []): SampleResult {
   const lemmas = report.properties.map(({ name }) => name).filter(isLemma);
   if (lemmas.length === 0) return { report, system };
-  if (countWalks(report, HAS_VOTES.name) > 0) {
+  if (countWalks(report, HAS_VOTES.name) > 0 || isLemma(report.counterexample?.property ?? '')) {
     const checked = report.counterexample ? [] : [`the walks check the votes against ${formatList(lemmas)}`];
     return { system, report: withRemarks(report, 'sampled', checked) };
   }

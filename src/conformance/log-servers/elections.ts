@@ -78,6 +78,7 @@ export class Elections {
     const isAnsweredSince = (move: number) =>
       run.moves.slice(move).some(({ send }) => send?.to === candidate && send.message.from !== candidate);
     const firstMove = run.moves.length;
+    // Without a known shape, whatever the candidate sends after an answer to its latest attempt counts as a proposal.
     let firstMoveOfAttempt = firstMove;
     const shape = guesses.proposalsKeepShape ? nemesis.traits.proposalShape : undefined;
     const isProposal = (send: Send) =>
@@ -92,11 +93,16 @@ export class Elections {
       hasCommand ||= trigger === 'command' && (sends.length > 0 || !guesses.dropsEarlyCommands);
       for (let hop = 0; hop < MAX_HOPS && sends.length > 0; hop++) {
         if (!sends.some(isProposal)) {
+          // Phase 1 goes on.
           if (hop === 0) this.bids.push(...sends);
           sends = [...(echo && hop === 0 ? echo() : []), ...nemesis.relay(sends, asked, 1)];
-        } else if (hasLed && !isAnsweredSince(firstMove)) sends = this.refuse(sends, candidate, group);
-        // What looks like a proposal may be the empty heartbeat of a new leader.
-        else return hasCommand ? sends : [...sends, ...nemesis.fire(candidate, 'command')];
+        } else if (hasLed && !isAnsweredSince(firstMove)) {
+          // Nobody has promised anything in this campaign, so the proposal is from the candidate's earlier ballot.
+          sends = this.refuse(sends, candidate, group);
+        } else {
+          // What looks like a proposal may be the empty heartbeat of a new leader.
+          return hasCommand ? sends : [...sends, ...nemesis.fire(candidate, 'command')];
+        }
       }
     }
     return [];
@@ -104,8 +110,8 @@ export class Elections {
 
   /** Lists the events that may start a ballot, in the order in which they are tried. */
   private listTriggers(candidate: string): Trigger[] {
-    const timesOutFirst = this.hasElection(candidate) === this.nemesis.guesses.startsAsUsual;
-    const attempt: Trigger[] = timesOutFirst ? ['timeout', 'command'] : ['command', 'timeout'];
+    const usual: Trigger[] = this.hasElection(candidate) ? ['timeout', 'command'] : ['command', 'timeout'];
+    const attempt = this.nemesis.guesses.startsAsUsual ? usual : usual.toReversed();
     return ['start', ...Array.from({ length: MAX_ATTEMPTS }, () => attempt).flat()];
   }
 

@@ -222,9 +222,11 @@ export class LiveRun implements ServerRun {
     const states = [...this.states.values()];
     for (const goal of GOALS)
       if (!this.reachedGoals.has(goal) && states.some(goal.isReached)) this.reachedGoals.add(goal);
-    if (!this.reachedGoals.has(HAS_VOTES) && this.doAllReportVotes()) this.reachedGoals.add(HAS_VOTES);
+    const reportsVotes = this.reachedGoals.has(HAS_VOTES) || this.doAllReportVotes();
+    if (reportsVotes && states.some(({ votes }) => Object.keys(votes ?? {}).length > 0))
+      this.reachedGoals.add(HAS_VOTES);
     for (const { check, ...property } of this.cluster.properties) {
-      if (property.kind === 'lemma' && !this.reachedGoals.has(HAS_VOTES)) continue;
+      if (property.kind === 'lemma' && !reportsVotes) continue;
       const facts = check(this.names, states);
       if (facts !== undefined) this.violated.push({ ...property, facts });
     }

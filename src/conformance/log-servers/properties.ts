@@ -40,10 +40,10 @@ export const NEEDS_TIMEOUT = {
   isReached: () => false,
 };
 
-/** No single state shows this goal either. The lemmas are checked only in a run that has reached it. */
+/** No single state shows this goal either. The lemmas count as checked only if a run has reached it. */
 export const HAS_VOTES = {
   name: 'has-votes',
-  statement: 'Every program reports votes.',
+  statement: 'Every program has the field votes, and some server has voted.',
   isReached: () => false,
 };
 

@@ -41,7 +41,8 @@ export function findTraits(startRun: () => LiveRun): Traits {
     (name) => name !== FAULT_TIMER,
   );
   const others = timers.filter((name) => name !== 'election');
-  const candidates = [...others.map((name) => [name]), ...(others.length > 1 ? [others] : [])];
+  const pairs = others.flatMap((name, index) => others.slice(index + 1).map((other) => [name, other]));
+  const candidates = [...others.map((name) => [name]), ...pairs, ...(others.length > 2 ? [others] : [])];
   let promptTimers: readonly string[] | undefined = [];
   while (countDecisions(run, servers[0]!) === 0) {
     promptTimers = candidates.shift();

@@ -97,6 +97,13 @@ test.each([
   expect(report.counterexample).toMatchObject({ property, facts: expect.stringContaining(facts) });
 });
 
+test('a report claims no lemma if the field votes is always empty', async () => {
+  const server = shaped('none leader empty-votes votes');
+  const { status, report } = await sample(server, `${FEW} --skip-lemma decided-is-chosen`);
+  expect([status, report.scope?.notChecked.join()]).toEqual([0, expect.stringContaining('the field votes')]);
+  expect(report.scope?.sampled.join()).not.toContain('votes');
+});
+
 test.each(['', 'ticks', 'power-cuts'])(
   'a server that ships its whole log is not accused, with "%s"',
   async (words) => {

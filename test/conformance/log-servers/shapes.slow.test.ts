@@ -82,6 +82,7 @@ describe('without a mistake,', () => {
     'thrifty group-commit',
     'roles fsync',
     'calls group-commit',
+    'roles two-queues',
   ])('the server "%s" recovers, although its messages wait for a timer', async (server) => {
     const { status, warnings } = await sample(
       shaped(`none ${server}`),
