@@ -87,7 +87,7 @@ function findViolation(world: World): string | undefined {
 const describeStep = (id: ActorId, event: Event): string =>
   event.type === 'start'
     ? `${id} starts a ballot for ${event.value}`
-    : `${id} receives ${showMessage(event.message)} from ${event.message.from}`;
+    : `${id} receives from ${event.message.from}: ${showMessage(event.message)}`;
 
 // A loop over a Map also visits the entries that it adds, so `found` is both the queue and the set of known states.
 const found = new Map<string, { world: World; run: readonly string[] }>();

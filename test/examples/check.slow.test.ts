@@ -54,4 +54,6 @@ test.each([
   expect([status, heading]).toEqual([1, `${property} is violated in ${counterexample?.length} steps:`]);
   expect(steps).toHaveLength(counterexample!.length);
   expect(steps[0]).toBe('  p1 starts a ballot for Ann');
+  // The README points to this step.
+  if (code === README_EDIT) expect(steps[8]).toBe('  a1 receives from p1: accept (1.p1, Ann)');
 });
