@@ -32,7 +32,7 @@ const FOLLOWER_TIMES_OUT =
   'a follower starts an election if it hears no leader, or ignores its leader because of a rival ballot, and a leader does so if it has started its own timer election';
 
 const NO_VOTES =
-  'the lemmas about votes, which find more bugs; they need the field votes in the responses of every server';
+  'the lemmas about votes, which find more bugs; every server must list its own in the field votes';
 
 export const ClusterSize = z.literal([3, 4, 5], { error: 'expected 3, 4 or 5' });
 

@@ -16,6 +16,8 @@ export interface Traits {
 }
 
 const MAX_ROUNDS = 20;
+/** A server that never decides with a bare majority goes through every set of timers, so the steps need limits. */
+const MAX_STEPS = { inOneRun: 1000, inAllRuns: 10_000 };
 
 /** Tells kinds of messages apart by their keys and words, without the numbers of ballots, slots and commands. */
 export function shapeOf({ message: { from, to, ...content } }: Send): string {
@@ -44,9 +46,9 @@ export function findTraits(startRun: () => LiveRun): Traits {
   const pairs = others.flatMap((name, index) => others.slice(index + 1).map((other) => [name, other]));
   const candidates = [...others.map((name) => [name]), ...pairs, ...(others.length > 2 ? [others] : [])];
   let promptTimers: readonly string[] | undefined = [];
-  while (countDecisions(run, servers[0]!) === 0) {
+  for (let steps = 0; countDecisions(run, servers[0]!) === 0; steps += run.length) {
     promptTimers = candidates.shift();
-    if (!promptTimers || run.isOver) return unknown;
+    if (!promptTimers || run.isOver || steps > MAX_STEPS.inAllRuns) return unknown;
     run = proposeAlone(startRun(), servers[0]!, promptTimers);
   }
   const shape = findProposalShape(run, servers[0]!);
@@ -68,13 +70,13 @@ function proposeAlone(run: LiveRun, proposer: string, promptTimers: readonly str
   // A peer may start with a ballot of its own, which is lost.
   for (const peer of peers) run.take(peer, { type: 'start' });
   run.undelivered.clear();
-  const hasDecided = () => countDecisions(run, proposer) > 0;
+  const isDone = () => countDecisions(run, proposer) > 0 || run.length > MAX_STEPS.inOneRun;
   const group = new Group(run, [proposer, ...peers.slice(0, majorityOf(run) - 1)]);
   for (let round = 0; round < MAX_ROUNDS; round++) {
     for (const type of ['start', 'election', 'command', 'timer'] as const) {
-      if (hasDecided()) return run;
+      if (isDone()) return run;
       if (type !== 'election' || !run.stateOf(proposer).leads)
-        group.act(proposer, type, () => group.firePromptTimers(promptTimers, hasDecided));
+        group.act(proposer, type, () => group.firePromptTimers(promptTimers, isDone));
     }
   }
   return run;
