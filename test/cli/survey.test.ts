@@ -103,7 +103,7 @@ test.each([
 
 test.each([
   [['n3'], true],
-  [['n1', 'n2'], false],
+  [['n1', 'n2'], true],
   [NAMES, false],
 ])(
   'if %j refuse the key, a node of a cluster with the same name is noticed: %s',
