@@ -44,7 +44,7 @@ export function findTraits(startRun: () => LiveRun): Traits {
   );
   const others = timers.filter((name) => name !== 'election');
   const pairs = others.flatMap((name, index) => others.slice(index + 1).map((other) => [name, other]));
-  const candidates = [...others.map((name) => [name]), ...pairs, ...(others.length > 2 ? [others] : [])];
+  const candidates = [...others.map((name) => [name]), ...(others.length > 2 ? [others] : []), ...pairs];
   let promptTimers: readonly string[] | undefined = [];
   for (let steps = 0; countDecisions(run, servers[0]!) === 0; steps += run.length) {
     promptTimers = candidates.shift();
