@@ -1,10 +1,11 @@
 /** What the commands of the store believe of the responses to `/status`. Scripted HTTP servers play the nodes. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../ports.ts';
-import { synod, temporaryFile } from './run.ts';
+import { synod, temporaryFile, temporaryFolder } from './run.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -42,7 +43,7 @@ async function startNodes(
   for (const [index, id] of NAMES.entries()) {
     const server = createServer(async (request, response) => {
       const change = request.method === 'POST' && JSON.parse(await text(request));
-      if (change && withOtherKey.includes(id)) response.statusCode = 401;
+      if (request.url !== '/status' && withOtherKey.includes(id)) response.statusCode = 401;
       else if (change.voters) changes.push(change);
       const body = request.method === 'POST' ? 'asked for' : respond(id);
       if (body === undefined) response.destroy();
@@ -59,7 +60,11 @@ async function startNodes(
     key: 'k'.repeat(16),
     nodes: Object.fromEntries(listed.map((id) => [id, nodes[id]])),
   });
-  return { changes, nodes, run: (command: string) => synod(...command.split(' '), '--config', file) };
+  return {
+    changes,
+    nodes,
+    run: (command: string, ...files: string[]) => synod(...command.split(' '), ...files, '--config', file),
+  };
 }
 
 test('a link counts only if both of its nodes report it', async () => {
@@ -129,6 +134,17 @@ test('the key of a member that only the log lists is tested too', async () => {
   const { stdout } = await run('status');
   expect(stdout).toContain('has a different "key"');
   expect(stdout).toContain('serving, no further failure is tolerated');
+});
+
+test('a backup with a mistyped key is refused, although one stale node has that key', async () => {
+  const { run } = await startNodes(
+    (id) => statusOf(id, NAMES, 0, id === 'n3' ? { connected: [], applied: 1 } : {}),
+    ['n1', 'n2'],
+  );
+  expect(await run('backup', join(temporaryFolder(), 'backup'))).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('expected the key of the running cluster'),
+  });
 });
 
 test('a command that meets only strangers says so when it times out', async () => {
