@@ -4,10 +4,11 @@
  * distinguished proposer" (section 2.4). Here the distinguished proposer is p1.
  */
 
-import type { Predicate, System } from '../../model-check/index.ts';
+import type { Delivery, Predicate, System } from '../../model-check/index.ts';
 import type { ActorId } from '../ballot.ts';
 import type { Message } from '../message.ts';
 import type { ProposerState } from '../proposer.ts';
+import { includesQuorum, subsets } from '../quorum.ts';
 import { predicate } from '../shared/clause.ts';
 import { plural, type Topology } from './configuration.ts';
 import { createPaxosFacts, type RoleState } from './facts.ts';
@@ -56,6 +57,19 @@ export function chosenAndLearnedPredicate(topology: Topology): Predicate<RoleSta
 }
 
 /**
+ * Returns whether a learner that receives each vote once may never hold a quorum of votes, because each crash erases
+ * the votes that it has counted.
+ */
+function mayMissQuorum({ acceptors, quorums, crashes }: Topology): boolean {
+  // The crashes cut the votes of a ballot into `crashes + 1` parts, and the largest part has at least this size.
+  const size = Math.ceil(acceptors.length / (crashes + 1));
+  return subsets(acceptors, size).some((voters) => !includesQuorum(quorums.phase2, voters));
+}
+
+/** Makes a fair run repeat the votes. Without this assumption, a learner would need a further ballot after a crash. */
+const retransmitVotes = ({ type }: Message): Delivery => (type === 'accepted' ? 'retransmitted' : 'reliable');
+
+/**
  * Makes p1 the distinguished proposer of a system, and adds the property that a value is chosen eventually.
  */
 export function withDistinguishedProposer(system: PaxosSystem, topology: Topology): PaxosSystem {
@@ -76,7 +90,12 @@ export function withDistinguishedProposer(system: PaxosSystem, topology: Topolog
       (!nacks && 'needs nacks: a proposer that is refused in silence waits forever') ||
       tooFewBallots ||
       undefined,
-    eventually: { ...chosenAndLearnedPredicate(topology), isDue },
+    eventually: {
+      ...chosenAndLearnedPredicate(topology),
+      isDue,
+      // Elsewhere the assumption would only hide a learner that needs a vote twice.
+      ...(mayMissQuorum(topology) && { delivery: retransmitVotes }),
+    },
   };
   return {
     ...withPatientProposers(system),
