@@ -4,11 +4,11 @@
  * distinguished proposer" (section 2.4). Here the distinguished proposer is p1.
  */
 
-import type { Delivery, Predicate, System } from '../../model-check/index.ts';
+import type { Predicate, System } from '../../model-check/index.ts';
 import type { ActorId } from '../ballot.ts';
 import type { Message } from '../message.ts';
 import type { ProposerState } from '../proposer.ts';
-import { includesQuorum, subsets } from '../quorum.ts';
+import { includesQuorum, powerSet } from '../quorum.ts';
 import { predicate } from '../shared/clause.ts';
 import { plural, type Topology } from './configuration.ts';
 import { createPaxosFacts, type RoleState } from './facts.ts';
@@ -57,23 +57,27 @@ export function chosenAndLearnedPredicate(topology: Topology): Predicate<RoleSta
 }
 
 /**
- * Returns whether a learner that receives each vote once may never hold a quorum of votes, because each crash erases
- * the votes that it has counted.
+ * Returns whether a learner can receive the votes of all `voters` and never hold a quorum, because each of its
+ * `crashes` erases the votes that it has counted.
  */
-function mayMissQuorum({ acceptors, quorums, crashes }: Topology): boolean {
-  // The crashes cut the votes of a ballot into `crashes + 1` parts, and the largest part has at least this size.
-  const size = Math.ceil(acceptors.length / (crashes + 1));
-  return subsets(acceptors, size).some((voters) => !includesQuorum(quorums.phase2, voters));
+function canMissQuorum(quorums: Topology['quorums'], voters: readonly ActorId[], crashes: number): boolean {
+  if (!includesQuorum(quorums.phase2, voters)) return true;
+  if (crashes === 0) return false;
+  // The order of the crashes does not matter, so the first crash may as well erase the first vote.
+  const [first, ...others] = voters as [ActorId, ...ActorId[]];
+  return powerSet(others).some((erased) => {
+    const remaining = others.filter((voter) => !erased.includes(voter));
+    return (
+      !includesQuorum(quorums.phase2, [first, ...erased]) && canMissQuorum(quorums, remaining, crashes - 1)
+    );
+  });
 }
-
-/** Makes a fair run repeat the votes. Without this assumption, a learner would need a further ballot after a crash. */
-const retransmitVotes = ({ type }: Message): Delivery => (type === 'accepted' ? 'retransmitted' : 'reliable');
 
 /**
  * Makes p1 the distinguished proposer of a system, and adds the property that a value is chosen eventually.
  */
 export function withDistinguishedProposer(system: PaxosSystem, topology: Topology): PaxosSystem {
-  const { nacks, crashes } = topology;
+  const { acceptors, learners, quorums, nacks, crashes } = topology;
   const otherMaxRounds = topology.proposers
     .filter((id) => id !== DISTINGUISHED)
     .map((id) => topology.bounds[id] ?? 0);
@@ -81,6 +85,11 @@ export function withDistinguishedProposer(system: PaxosSystem, topology: Topolog
   const ballotsNeeded = Math.max(0, ...otherMaxRounds) + crashes + 1;
   const tooFewBallots =
     (topology.bounds[DISTINGUISHED] ?? 0) < ballotsNeeded && `needs ${plural(ballotsNeeded, 'ballot')} of p1`;
+  // After such a crash, only a further ballot would bring new votes, and p1 has no reason to start one.
+  const tooManyCrashes =
+    learners.length > 0 &&
+    canMissQuorum(quorums, acceptors, crashes) &&
+    'needs fewer crashes or no learners: a crash can erase votes that a learner needs';
 
   const property: PaxosProperty = {
     name: 'eventually-chosen',
@@ -88,14 +97,10 @@ export function withDistinguishedProposer(system: PaxosSystem, topology: Topolog
     statement: 'In every fair run a value is chosen, and every learner learns it.',
     notApplicable:
       (!nacks && 'needs nacks: a proposer that is refused in silence waits forever') ||
+      tooManyCrashes ||
       tooFewBallots ||
       undefined,
-    eventually: {
-      ...chosenAndLearnedPredicate(topology),
-      isDue,
-      // Elsewhere the assumption would only hide a learner that needs a vote twice.
-      ...(mayMissQuorum(topology) && { delivery: retransmitVotes }),
-    },
+    eventually: { ...chosenAndLearnedPredicate(topology), isDue },
   };
   return {
     ...withPatientProposers(system),

@@ -1,7 +1,7 @@
 /** When Paxos terminates, and the run in which it never does. */
 import { describe, expect, test } from 'vitest';
 import { canonical, check, type Delivery, endless, eventually, type Raise } from '../../model-check/index.ts';
-import { logTopologyOf, multiPaxos, paxos, paxosRoles, raft, topologyOf } from '../../spec/index.ts';
+import { logTopologyOf, multiPaxos, paxos, raft, topologyOf } from '../../spec/index.ts';
 import {
   chosenAndLearnedPredicate,
   isDue,
@@ -40,48 +40,44 @@ describe('with a distinguished proposer every fair run chooses a value, and lear
   });
 });
 
-describe('eventually-chosen, if a crash erases the votes that a learner has counted', () => {
+describe('if a crash erases the votes that a learner has counted', () => {
   const crashing = { proposers: 1, learners: 1, ballots: 2, crashes: 1, nacks: true };
-  async function decide(configuration: object, roles = paxosRoles) {
-    const system = paxos({ ...crashing, ...configuration, distinguishedProposer: true }, roles);
-    const { properties } = await check(system, { properties: ['eventually-chosen'] });
-    expect(properties[0]!.notApplicable).toBeUndefined();
-    return properties[0]!;
-  }
-  const withLearner = (rules: typeof paxosRoles.learner.rules) => ({
-    ...paxosRoles,
-    learner: { ...paxosRoles.learner, rules },
-  });
 
   test.each([
     { acceptors: 1 },
     { acceptors: 2 },
     { acceptors: 2, crashes: 0 },
-    { acceptors: 2, crashes: 2, ballots: 3 },
+    { acceptors: 2, learners: 0 },
     { acceptors: 2, learners: 2, ballots: 3 },
     { acceptors: 2, learners: 2, learning: 'distinguished' as const },
-    { acceptors: 2, quorums: { phase1: [['a1', 'a2']], phase2: [['a1'], ['a2']] } },
+    { acceptors: 2, quorums: { phase1: [['a1']], phase2: [['a1']] } },
+    { acceptors: 2, quorums: { phase1: [['a2']], phase2: [['a2']] } },
     { acceptors: 3 },
-  ])('holds for %j, and assumes retransmission only if learning fails without it', async (configuration) => {
-    const { verdict: found, assumptions } = await decide(configuration);
-    expect(found).toBe('holds');
-    expect(assumptions!.includes('each message of type accepted is retransmitted forever')).toBe(
-      verdict({ ...crashing, ...configuration }).verdict === 'violated',
-    );
+  ])('eventually-chosen is skipped for %j only if the correct roles violate it', async (changed) => {
+    const configuration = { ...crashing, ...changed };
+    const system = paxos({ ...configuration, distinguishedProposer: true });
+    const { properties } = await check(system, { properties: ['eventually-chosen'] });
+    const isViolated = verdict(configuration).verdict === 'violated';
+    expect(properties.map((row) => [row.verdict, row.notApplicable])).toEqual([
+      ['holds', isViolated ? expect.stringMatching(/^needs fewer crashes/) : undefined],
+    ]);
   });
 
-  test('is still violated by a learner that never learns', async () => {
-    const { learn: _, ...rules } = paxosRoles.learner.rules;
-    expect((await decide({ acceptors: 2 }, withLearner(rules))).verdict).toBe('violated');
-  });
-
-  test('is still violated by a learner that needs a vote twice, if one vote is a quorum', async () => {
-    const { learn, ...rules } = paxosRoles.learner.rules;
-    const late = withLearner({
-      learn: (context, state, event) => (state.votes.length > 0 ? learn?.(context, state, event) : undefined),
-      ...rules,
-    });
-    expect((await decide({ acceptors: 1 }, late)).verdict).toBe('violated');
+  test('eventually-chosen needs more votes than the crashes can split into minorities', () => {
+    for (let acceptors = 1; acceptors <= 9; acceptors++)
+      for (let crashes = 0; crashes <= 4; crashes++) {
+        const { properties } = paxos({
+          ...crashing,
+          acceptors,
+          crashes,
+          ballots: 5,
+          distinguishedProposer: true,
+        });
+        const isChecked = properties.at(-1)!.notApplicable === undefined;
+        expect(isChecked, `${acceptors}, ${crashes}`).toBe(
+          acceptors > (crashes + 1) * Math.floor(acceptors / 2),
+        );
+      }
   });
 });
 
