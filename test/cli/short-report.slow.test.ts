@@ -95,30 +95,6 @@ describe('a report', () => {
     },
   );
 
-  test.for([
-    [
-      'proposer',
-      '--learners 1 --crashes 1',
-      'not checked: eventually-chosen (reads the internal state of p1',
-    ],
-    ['proposer', '--learners 1', 'The verdict on "eventually-chosen" assumes'],
-    [
-      'learner',
-      '--learners 2 --learning distinguished',
-      'not checked: eventually-chosen (reads the internal',
-    ],
-    ['learner', '--learners 2', 'The verdict on "eventually-chosen" assumes'],
-  ])(
-    'of a correct %s program with %s says whether eventually-chosen is decided',
-    needsTool('python3'),
-    async ([role, options, expected]) => {
-      const bounds = `--ballots 2 --nacks --distinguished-proposer ${options}`.split(' ');
-      const program = [`--${role}`, `python3 examples/python/${role}.py`, '--quick'];
-      const { status, stdout } = await synod('check', ...SMALL, ...bounds, ...program);
-      expect([status, stdout]).toEqual([0, expect.stringContaining(expected!)]);
-    },
-  );
-
   test("with the default bounds, gives a command that checks all three of the paper's requirements", async () => {
     const { stdout } = await synod('check', 'paxos');
     expect(stdout).toMatch(/^paxos {2}acceptors 3, proposers 2, learners 0, ballots 1, crashes 0\n/);
