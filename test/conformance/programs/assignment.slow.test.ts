@@ -5,6 +5,7 @@ import { checkOptions } from '../../../src/cli/options.ts';
 import { EXTERNAL_PROGRAM_ROLES } from '../../../src/cli/run-options.ts';
 import { createLogSetup, createPaxosSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import { assignActors } from '../../../src/systems/assignment.ts';
+import { report, synod, temporaryFile } from '../../cli/run.ts';
 import { checked } from './external.ts';
 
 const of = (...texts: string[]) => Object.fromEntries(assignActors('--acceptor', texts, ['a1', 'a2', 'a3']));
@@ -44,7 +45,25 @@ test('catches a forgetful acceptor that runs next to a correct one', async () =>
     quorums: { phase1: [['a1']], phase2: [['a1']] },
   });
   const right = 'python3 examples/python/acceptor.py';
-  const report = await checked(two, { acceptor: [right, 'a1=python3 examples/python/acceptor_forgets.py'] });
-  expect(report.foreign?.map(({ actors }) => actors)).toEqual([['a1'], ['a2']]);
-  expect(report.counterexample?.property).toBe('agreement');
+  const result = await checked(two, { acceptor: [right, 'a1=python3 examples/python/acceptor_forgets.py'] });
+  expect(result.foreign?.map(({ actors }) => actors)).toEqual([['a1'], ['a2']]);
+  expect(result.counterexample?.property).toBe('agreement');
+});
+
+test('keeps the program of a named actor in a search that renames the actors', async () => {
+  const comparesText = temporaryFile(
+    'compares_text.py',
+    [
+      'import runpy, sys',
+      'sys.path.insert(0, "examples/python")',
+      'import synod',
+      'synod.key = lambda ballot: (str(ballot["round"]), ballot["proposer"]) if ballot else ("", "")',
+      'runpy.run_module("acceptor", run_name="__main__")',
+    ].join('\n'),
+  );
+  const acceptor = ['--acceptor', `a1=python3 ${comparesText}`];
+  const violated = await report('--acceptors=2', '--quick', ...acceptor);
+  expect(violated.verdict).toBe('violated');
+  expect(violated.counterexample?.steps.map(({ actor }) => actor)).toContain('a100');
+  expect((await synod('replay', temporaryFile('run.json', violated), ...acceptor)).status).toBe(1);
 });
