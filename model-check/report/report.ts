@@ -289,7 +289,7 @@ export const Report = z.strictObject({
   namedWarnings: z.array(z.strictObject({ name: z.string(), text: z.string() })).optional(),
   /** The names of the warnings that the system accepts. The report leaves such warnings out. */
   acceptedWarnings: z.array(z.string()).optional(),
-  /** Present if the verdict is `incomplete` only because the check was strict and has warnings. */
+  /** Present if the verdict is `incomplete` only because the check has warnings. */
   failedByWarnings: z.literal(true).optional(),
   /** The number of states that were found but not expanded. It is 0 if everything was explored. */
   frontier: count,

@@ -20,7 +20,7 @@ export type StopReason =
   | { readonly kind: 'impossible-fairness' }
   /** A liveness property is undecided in some run at the point where the run leaves a state constraint. */
   | { readonly kind: 'liveness-beyond-constraint' }
-  /** No property is violated, but the check has warnings and is strict. */
+  /** No property is violated, but the check has warnings. */
   | { readonly kind: 'warnings' }
   /** The distributed search cannot decide these properties. */
   | { readonly kind: 'unsupported-properties'; readonly properties: readonly string[] };
@@ -55,7 +55,7 @@ export function describeStopReason(reason: StopReason): string {
     case 'liveness-beyond-constraint':
       return 'a constraint, which cuts off runs in which a liveness property is still undecided';
     case 'warnings':
-      return 'warnings in strict mode';
+      return 'warnings';
     case 'unsupported-properties':
       return `properties that this engine does not check (${reason.properties.join(', ')})`;
   }

@@ -27,7 +27,9 @@ export const SimulationReport = z.strictObject({
   verdict: Verdict,
   /** Present if the user accepts samples, and this sample has passed. The verdict is still `incomplete`. */
   accepted: z.literal(true).optional(),
-  /** Present if the sample would have passed without strict mode. */
+  /** The names of the warnings that the user has accepted as false alarms. */
+  acceptedWarnings: z.array(z.string()).optional(),
+  /** Present if the sample would have passed without its warnings. */
   failedByWarnings: z.literal(true).optional(),
   /** The bounds of the system, in words. */
   covers: z.array(z.string()),

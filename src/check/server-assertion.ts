@@ -1,6 +1,6 @@
 /** Implements `assertMultiPaxosSample` and `assertRaftSample`, which src/index.ts loads on their first call. */
 import { z } from 'zod';
-import type { SimulationReport } from '../../model-check/internal.ts';
+import { type SimulationReport, WARNING_NAMES } from '../../model-check/internal.ts';
 import {
   ClusterSize,
   LOG_SERVER_PROPERTIES,
@@ -29,6 +29,7 @@ const Options = z
     properties: z.array(z.enum(LOG_SERVER_PROPERTIES.map(({ name }) => name))).min(1),
     timeLimit: z.number().positive(),
     strict: z.boolean(),
+    acceptedWarnings: z.array(z.enum(WARNING_NAMES)),
     skipLemmas: z.array(z.string()),
   })
   .partial();
@@ -56,6 +57,7 @@ const RaftOptions = Options.pick({
   seed: true,
   timeLimit: true,
   strict: true,
+  acceptedWarnings: true,
   skipLemmas: true,
 }).extend({
   properties: z

@@ -1,6 +1,6 @@
 /**
  * Refuses an option whose value is missing. Commander takes any next word for the value, so with an unset variable,
- * `--junit $REPORT --strict` would write a file named `--strict`, and would not be strict.
+ * `--junit $REPORT --quick` would write a file named `--quick`, and would not be quick.
  */
 import type { Command } from 'commander';
 import { InputError, previewValue } from '../support/input-error.ts';

@@ -1,6 +1,6 @@
 /** The schemas of the values of the options in run-options.ts. */
 import { z } from 'zod';
-import { MAX_SHARDS, type Shard } from '../../model-check/internal.ts';
+import { MAX_SHARDS, type Shard, WARNING_NAMES } from '../../model-check/internal.ts';
 import { parseByteSize } from './quantities.ts';
 
 // `what` describes the expected value in the error message.
@@ -14,6 +14,14 @@ export const onOff = () => z.enum(['on', 'off']).optional();
 export const booleanFlag = () => z.boolean({ error: 'expected true or false' }).default(false);
 
 export const propertyNames = z.array(z.string()).min(1, { error: 'expected the name of a property' });
+
+/** A config file may give one name instead of a list. */
+export const warningNames = z.preprocess(
+  (value) => [value].flat(),
+  z.array(
+    z.enum(WARNING_NAMES, { error: 'expected the name that a report prints in brackets after a warning' }),
+  ),
+);
 
 const SHARD_ERROR = `expected i/n such as 0/8, with i from 0 to n - 1 and n at most ${MAX_SHARDS}`;
 const SIZE_ERROR = 'expected a size such as 500MB or 4GB';

@@ -73,10 +73,17 @@ export function formatAssumptions(report: AnyReport): string[] {
   ]);
 }
 
-/** Formats a line for each warning, which ends with the warning's name. */
+/** Formats a line for each warning, which ends with the warning's name, and says how to accept a false alarm. */
 export function formatWarnings(report: AnyReport): string[] {
   const warnings = 'walked' in report ? (report.namedWarnings ?? []) : listWarnings(report);
-  return warnings.map(({ name, text }) => `warning: ${text} [${name}]`);
+  const lines = warnings.map(({ name, text }) => `warning: ${text} [${name}]`);
+  if (!report.failedByWarnings) return lines;
+  const names = new Set(warnings.map(({ name }) => name));
+  const name = names.size === 1 ? [...names][0] : 'NAME';
+  return [
+    ...lines,
+    `for a false alarm, add --accept-warning ${name}, or acceptedWarnings: ['${name}'] in code`,
+  ];
 }
 
 /** Lists the variables and links that keep growing, which may be why an incomplete search would never finish. */

@@ -134,7 +134,7 @@ function getCompletenessResult(report: AnyReport): Pick<TestCase, 'problem'> {
   return { problem: { kind: 'error', message: withFailingWarnings(`incomplete: ${cause}`, report) } };
 }
 
-/** Appends the warnings that failed a strict check to a test's message, which is all that many CI systems show. */
+/** Appends the warnings that failed a check to a test's message, which is all that many CI systems show. */
 export function withFailingWarnings(message: string, report: AnyReport): string {
   const hasFailed = 'failedByWarnings' in report && report.failedByWarnings;
   return [message, ...(hasFailed ? formatWarnings(report) : [])].join('; ');

@@ -12,9 +12,9 @@ export function listStatefulActors(report: AnyReport): string {
 /** A check of programs has a summary, and lists its bounds and faults one by one only if it is `verbose`. */
 export function formatScope(report: AnyReport, verbose: boolean): string[] {
   const { covers, scope } = report;
-  const accepted =
-    'acceptedWarnings' in report ? [`accepted warnings: ${report.acceptedWarnings?.join(', ')}`] : [];
-  const bullets = [...covers, ...accepted].map((line) => `  - ${line}`);
+  const bullets = [...covers, ...(scope ? [] : describeAcceptedWarnings(report))].map(
+    (line) => `  - ${line}`,
+  );
   if (!scope) return bullets;
 
   const summary = [
@@ -43,9 +43,12 @@ function formatLimits(report: AnyReport): string[] {
   const ofState = stateful ? [`the behaviour of ${stateful} is a function of the reported state`] : [];
   return [
     ...formatSection('not checked:', orElse(notChecked, 'all other runs')),
-    ...formatSection('assumed:', [...ofState, ...assumed]),
+    ...formatSection('assumed:', [...ofState, ...assumed, ...describeAcceptedWarnings(report)]),
   ];
 }
+
+const describeAcceptedWarnings = ({ acceptedWarnings }: AnyReport): string[] =>
+  acceptedWarnings ? [`accepted warnings: ${acceptedWarnings.join(', ')}`] : [];
 
 const orElse = (lines: readonly string[], text: string): readonly string[] =>
   lines.length > 0 ? lines : [text];

@@ -1,7 +1,7 @@
 /** A reduced check searches for its coverage goals after it has finished with the properties. */
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
-import { failOnWarnings } from '../../model-check/internal.ts';
+import { concludeCheck } from '../../model-check/internal.ts';
 import { buildCoverageRows } from '../../src/report/rows.ts';
 import { actor, always, sometimes, system } from '../model-check/protocol/helpers.ts';
 
@@ -32,6 +32,6 @@ test('a goal whose search has finished is not reached, even if that fails a stri
   const counter = createCounter(3, (count) => count === 4);
   const report = await check(counter, { reduce: true });
   expect(report.deadMessages).toBeDefined();
-  for (const each of [report, failOnWarnings(report)])
+  for (const each of [report, concludeCheck(report)])
     expect(buildCoverageRows(each)).toMatchObject([{ text: 'not reached: top' }]);
 });

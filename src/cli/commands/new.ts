@@ -61,7 +61,7 @@ interface Step {
  * user's project or this version of Node needs any setup first.
  */
 async function suggestSteps(path: string): Promise<Step[]> {
-  const check = `synod check ${shellQuote(path)} --strict`;
+  const check = `synod check ${shellQuote(path)}`;
   const url = pathToFileURL(resolve(path)).href;
   provideOwnPackage(url);
   try {
