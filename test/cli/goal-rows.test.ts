@@ -32,6 +32,6 @@ test('a goal whose search has finished is not reached, even if that fails a stri
   const counter = createCounter(3, (count) => count === 4);
   const report = await check(counter, { reduce: true });
   expect(report.deadMessages).toBeDefined();
-  for (const each of [report, concludeCheck(report)])
+  for (const each of [report, concludeCheck(report, {})])
     expect(buildCoverageRows(each)).toMatchObject([{ text: 'not reached: top' }]);
 });
