@@ -1,19 +1,20 @@
 /**
- * Reads the user's input files. A file may be UTF-8 or UTF-16, with or without a byte-order mark. It may be
- * compressed with gzip, and may have LF or CRLF line endings. The path `-` means standard input.
+ * Reads the user's input files. A file is UTF-8, unless a byte-order mark says that it is UTF-16, and it may be
+ * compressed with gzip. The path `-` means standard input.
  *
  * Several functions take a parameter `expected`, which describes the file for errors, such as "a JSON file".
  */
-import { isUtf8 } from 'node:buffer';
 import { createReadStream, readFileSync } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip, gunzipSync } from 'node:zlib';
+import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding-lite.js';
 import { describeValueType, InputError, previewValue } from './input-error.ts';
 import { parseJson } from './json.ts';
 
 /** A file with a longer line is assumed not to be line-oriented, and is rejected. */
-const MAX_LINE_BYTES = 2 ** 28;
-const NEWLINE = 10;
+const MAX_LINE_CHARACTERS = 2 ** 28;
+const LINE_ENDING = /\r\n?|\n/;
+const MAX_BYTE_ORDER_MARK_BYTES = 3;
 
 /** A line of a file, without its line ending. */
 export interface TextLine {
@@ -24,7 +25,7 @@ export interface TextLine {
 
 /** A lower limit on the length of a line, and what the error says is expected of a longer line. */
 interface LineLimit {
-  readonly bytes: number;
+  readonly characters: number;
   readonly expected: string;
 }
 
@@ -51,14 +52,16 @@ export async function readJsonLines(
 ): Promise<{ readonly place: string; readonly value: unknown }[]> {
   const name = describeInputPath(path);
   const lines: TextLine[] = [];
-  for await (const line of readAllLines(path, 'a JSON file')) lines.push(line);
-  const nonBlankLines = lines.filter(isNonBlank);
-  const isEachLineAnObject = nonBlankLines.every(
-    ({ text }) => /^\s*\{/.test(text) && text.trimEnd().endsWith('}'),
-  );
-  if (nonBlankLines.length < 2 || !isEachLineAnObject)
-    return [{ place: name, value: parseJson(lines.map(({ text }) => text).join('\n'), name) }];
-  return nonBlankLines.map(({ lineNumber, text }) => {
+  for await (const line of readNonBlankLines(path, 'a JSON file')) lines.push(line);
+  const isEachLineAnObject = lines.every(({ text }) => /^\s*\{/.test(text) && text.trimEnd().endsWith('}'));
+  if (lines.length < 2 || !isEachLineAnObject) {
+    // The blank lines are put back, so that an error names the right line.
+    const padded = lines.map(
+      ({ lineNumber, text }, index) => '\n'.repeat(lineNumber - (lines[index - 1]?.lineNumber ?? 1)) + text,
+    );
+    return [{ place: name, value: parseJson(padded.join(''), name) }];
+  }
+  return lines.map(({ lineNumber, text }) => {
     const place = `${name}: line ${lineNumber}`;
     return { place, value: parseJson(text, place) };
   });
@@ -66,16 +69,13 @@ export async function readJsonLines(
 
 /**
  * Reads a whole file into a string. A file beyond V8's limit of about 500 million characters cannot be read
- * this way. `formatValue` formats a line of invalid UTF-8 for the error message.
+ * this way. `formatValue` formats a line with invalid bytes for the error message.
  */
 export function readText(path: string, expected: string, formatValue = previewValue): string {
   try {
     const file = readFileSync(path === '-' ? /* standard input */ 0 : path);
     const bytes = isGzip(file) ? gunzipSync(file) : file;
-    const encoding = detectUtf16(bytes);
-    if (encoding) return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    assertValidUtf8(bytes, describeInputPath(path), formatValue);
-    return stripByteOrderMark(bytes.toString());
+    return createDecoder(path, bytes, formatValue)(bytes, { stream: false, lineNumber: 1 });
   } catch (error) {
     throw toReadError(path, expected, error);
   }
@@ -87,73 +87,86 @@ export async function* readNonBlankLines(
   expected: string,
   limit?: LineLimit,
 ): AsyncGenerator<TextLine> {
-  for await (const line of readAllLines(path, expected, limit)) if (isNonBlank(line)) yield line;
+  for await (const lines of readLineBatches(path, expected, limit)) for (const line of lines) yield line;
 }
 
-const isNonBlank = ({ text }: TextLine) => text.trim() !== '';
-
-/** Streams all lines of a file, including blank lines. */
-async function* readAllLines(
+/**
+ * Streams the lines that are not blank in batches, which saves a promise for each line. `node:readline` is not
+ * used because it has no limit on the length of a line.
+ */
+export async function* readLineBatches(
   path: string,
   expected: string,
-  lowerLimit?: LineLimit,
-): AsyncGenerator<TextLine> {
-  const limit =
-    lowerLimit && lowerLimit.bytes < MAX_LINE_BYTES ? lowerLimit : { bytes: MAX_LINE_BYTES, expected };
+  limit: LineLimit = { characters: MAX_LINE_CHARACTERS, expected },
+): AsyncGenerator<readonly TextLine[]> {
+  const maxCharacters = Math.min(limit.characters, MAX_LINE_CHARACTERS);
   let lineNumber = 1;
-  // A line can span several chunks. These are the parts of the current line so far, and their total size.
-  let parts: Buffer[] = [];
-  let pendingBytes = 0;
-  const finishLine = () => ({
-    lineNumber,
-    text: decodeLine(Buffer.concat(parts), `${describeInputPath(path)}: line ${lineNumber}`),
-  });
+  let unfinishedLine = '';
+  const finishLines = (text: string): TextLine[] => {
+    const texts = text.split(LINE_ENDING);
+    texts[0] = unfinishedLine + texts[0];
+    unfinishedLine = texts.pop()!;
+    // Files that were concatenated have a byte-order mark at the start of each part.
+    const lines = texts.map((line) => ({
+      lineNumber: lineNumber++,
+      text: line.startsWith('\uFEFF') ? line.slice(1) : line,
+    }));
+    return lines.filter((line) => line.text.trim() !== '');
+  };
+
   try {
-    for await (const chunk of readUtf8Chunks(path)) {
-      let start = 0;
-      for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
-        parts.push(chunk.subarray(start, end));
-        yield finishLine();
-        start = end + 1;
-        parts = [];
-        pendingBytes = 0;
-        lineNumber += 1;
-      }
-      parts.push(chunk.subarray(start));
-      pendingBytes += chunk.length - start;
-      if (pendingBytes > limit.bytes)
+    const file = await peek(path === '-' ? process.stdin : createReadStream(path));
+    // The callback of `pipeline` can be empty, because errors also reach the reader of the stream.
+    const { start, chunks } = isGzip(file.start)
+      ? await peek(pipeline(Readable.from(file.chunks), createGunzip(), () => {}))
+      : file;
+    const decode = createDecoder(path, start);
+    for await (const chunk of chunks) {
+      yield finishLines(decode(chunk, { stream: true, lineNumber }));
+      if (unfinishedLine.length > maxCharacters)
         throw new InputError(
-          `${describeInputPath(path)}: line ${lineNumber}: longer than ${limit.bytes} bytes: expected ${limit.expected}`,
+          `${describeInputPath(path)}: line ${lineNumber}: longer than ${maxCharacters} characters: expected ${limit.expected}`,
         );
     }
-    yield finishLine();
+    yield finishLines(`${decode(Buffer.alloc(0), { stream: false, lineNumber })}\n`);
   } catch (error) {
     throw toReadError(path, expected, error);
   }
 }
 
-/** Streams the content of a file as chunks of UTF-8, decompressing and transcoding it if necessary. */
-async function* readUtf8Chunks(path: string): AsyncGenerator<Buffer> {
-  const file = await peek(path === '-' ? process.stdin : createReadStream(path));
-  // The callback of `pipeline` can be empty, because errors also reach the reader of the stream.
-  const { start, chunks } = isGzip(file.start)
-    ? await peek(pipeline(Readable.from(file.chunks), createGunzip(), () => {}))
-    : file;
-  const encoding = detectUtf16(start);
-  if (!encoding) return yield* chunks;
-  const decoder = new TextDecoder(encoding, { fatal: true });
-  for await (const chunk of chunks) yield Buffer.from(decoder.decode(chunk, { stream: true }));
-  yield Buffer.from(decoder.decode());
+/**
+ * Returns a function that decodes the chunks of a file that begins with `start`. Invalid bytes are refused,
+ * because replacing them could make different values equal. `lineNumber` is the line on which a chunk starts.
+ */
+function createDecoder(path: string, start: Buffer, formatValue = previewValue) {
+  const encoding = getBOMEncoding(start) ?? 'utf-8';
+  const strict = new TextDecoder(encoding, { fatal: true });
+  // The error of the strict decoder has no position, but this decoder marks the place with U+FFFD.
+  const lenient = new TextDecoder(encoding);
+  let endsWithCarriageReturn = false;
+  return (chunk: Buffer, { stream, lineNumber }: { stream: boolean; lineNumber: number }): string => {
+    const decoded = lenient.decode(chunk, { stream });
+    // A line ending that two chunks share must count only once.
+    const text = endsWithCarriageReturn && decoded.startsWith('\n') ? decoded.slice(1) : decoded;
+    if (decoded !== '') endsWithCarriageReturn = decoded.endsWith('\r');
+    try {
+      strict.decode(chunk, { stream });
+      return text;
+    } catch {
+      const lines = text.split(LINE_ENDING);
+      const index = lines.findIndex((line) => line.includes('\uFFFD'));
+      throw new InputError(
+        `${describeInputPath(path)}: line ${lineNumber + index}: ${formatValue(lines[index])}: expected text in UTF-8 or UTF-16`,
+      );
+    }
+  };
 }
 
-/**
- * Looks at the first bytes of a stream. Returns `start`, which has at least two bytes unless the stream is
- * shorter, and `chunks`, which yields the whole stream including `start`.
- */
+/** Returns the first bytes of a stream as `start`, and the whole stream, including those bytes, as `chunks`. */
 async function peek(stream: AsyncIterable<Buffer>) {
   const iterator = stream[Symbol.asyncIterator]();
   let start = Buffer.alloc(0);
-  while (start.length < 2) {
+  while (start.length < MAX_BYTE_ORDER_MARK_BYTES) {
     const { done, value } = await iterator.next();
     if (done) break;
     start = Buffer.concat([start, value]);
@@ -166,41 +179,6 @@ async function peek(stream: AsyncIterable<Buffer>) {
 }
 
 const isGzip = ([first, second]: Buffer) => first === 0x1f && second === 0x8b;
-
-/**
- * Detects UTF-16 and its byte order from the first two bytes. Every file that Synod reads, such as JSON or
- * EDN, starts with a byte-order mark or an ASCII character. In UTF-16 an ASCII character has one NUL byte,
- * and in UTF-8 it has none.
- */
-function detectUtf16([first, second]: Buffer): 'utf-16le' | 'utf-16be' | undefined {
-  if (second === 0 || (first === 0xff && second === 0xfe)) return 'utf-16le';
-  if (first === 0 || (first === 0xfe && second === 0xff)) return 'utf-16be';
-  return undefined;
-}
-
-const stripByteOrderMark = (text: string) => text.replace(/^\uFEFF/, '');
-
-/** Decodes one line of UTF-8, and strips a byte-order mark and a trailing carriage return. */
-function decodeLine(bytes: Buffer, place: string, formatValue = previewValue): string {
-  if (!isUtf8(bytes))
-    throw new InputError(`${place}: ${formatValue(bytes.toString())}: expected text in UTF-8 or UTF-16`);
-  return stripByteOrderMark(bytes.toString()).replace(/\r$/, '');
-}
-
-/** Throws an InputError that names the first invalid line, unless the bytes are valid UTF-8. */
-function assertValidUtf8(bytes: Buffer, name: string, formatValue: typeof previewValue): void {
-  if (isUtf8(bytes)) return;
-  // Some line is invalid, so the loop ends when `decodeLine` throws.
-  for (let lineNumber = 1, start = 0; ; lineNumber++) {
-    const end = bytes.indexOf(NEWLINE, start);
-    decodeLine(
-      bytes.subarray(start, end === -1 ? undefined : end),
-      `${name}: line ${lineNumber}`,
-      formatValue,
-    );
-    start = end + 1;
-  }
-}
 
 /** Converts any error into an InputError that names the file. An InputError passes unchanged. */
 function toReadError(path: string, expected: string, error: unknown): InputError {

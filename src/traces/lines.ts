@@ -7,7 +7,7 @@ import { describeInputPath, readNonBlankLines, type TextLine } from '../support/
 /** A parsed line can take dozens of times the memory of its text, and V8 aborts the process if the heap is full. */
 const HEAP_BYTES_PER_PARSED_CHARACTER = 128;
 /** An array that is saved on one line is only held as text, and is parsed object by object. */
-const HEAP_BYTES_PER_READ_BYTE = 16;
+const HEAP_BYTES_PER_READ_CHARACTER = 16;
 
 /** Does not match the prefix of a log line, such as `[INFO]`. */
 const START_OF_ELEMENTS = /^\s*(\[\s*(\{\s*("|$)|$)|\{\s*$)/;
@@ -27,11 +27,14 @@ export async function* readTraceLines(
         `${name}: line ${lineNumber}: longer than ${maxLength} characters: expected ${TOO_LONG_HINT}`,
       );
   };
-  const limit = { bytes: Math.floor(heapBytes / HEAP_BYTES_PER_READ_BYTE), expected: TOO_LONG_HINT };
+  const limit = {
+    characters: Math.floor(heapBytes / HEAP_BYTES_PER_READ_CHARACTER),
+    expected: TOO_LONG_HINT,
+  };
   const elements = new JsonElementReader(name);
   // The lines of a log may follow an indented object, such as the configuration that a server prints first.
   let hasPlainLines = false;
-  for await (const line of splitAtCarriageReturns(readNonBlankLines(path, 'a trace file', limit))) {
+  for await (const line of readNonBlankLines(path, 'a trace file', limit)) {
     hasPlainLines ||= !elements.isInsideValue && !START_OF_ELEMENTS.test(line.text);
     for (const element of hasPlainLines ? [line] : elements.read(line)) {
       refuseIfTooLong(element);
@@ -40,14 +43,4 @@ export async function* readTraceLines(
     if (elements.unfinished) refuseIfTooLong(elements.unfinished);
   }
   elements.end();
-}
-
-/** A file whose lines end with a carriage return alone is read as one line. */
-async function* splitAtCarriageReturns(lines: AsyncIterable<TextLine>): AsyncGenerator<TextLine> {
-  for await (const line of lines) {
-    if (line.lineNumber > 1) yield line;
-    else
-      for (const [index, text] of line.text.split('\r').entries())
-        if (text.trim() !== '') yield { lineNumber: index + 1, text };
-  }
 }

@@ -19,8 +19,7 @@ const forms: Readonly<Record<string, (text: string) => Buffer>> = {
   'with a byte-order mark': (text) => Buffer.from(`\uFEFF${text}`),
   'UTF-16': (text) => utf16le(`\uFEFF${text}`),
   'UTF-16, big-endian': (text) => utf16be(`\uFEFF${text}`),
-  'UTF-16 without a mark': utf16le,
-  'UTF-16, big-endian, without a mark': utf16be,
+  'lines end with a carriage return': (text) => Buffer.from(text.replaceAll('\n', '\r')),
   'lines end as on Windows': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
   'blank lines': (text) => Buffer.from(text.replaceAll('\n', '\n \n\n')),
   compressed: (text) => gzipSync(text),
@@ -88,6 +87,21 @@ describe('input validation', () => {
     const expected = `line 3: "{\\"a\\":\\"caf\ufffd\\"}": expected text in UTF-8 or UTF-16`;
     expect(nameless(() => readText(path, 'text'))).toBe(expected);
     await expect(textsIn(path)).rejects.toThrow(expected);
+  });
+
+  test('names the line of an invalid byte in a later chunk, wherever a chunk splits a line ending', async () => {
+    for (const indent of ['', ' ', '  ']) {
+      const path = saved(Buffer.from(`${indent}${'a\r\n'.repeat(50_000)}café\r\n`, 'latin1'));
+      await expect(textsIn(path)).rejects.toThrow('line 50001: "caf\ufffd": expected text in UTF-8');
+    }
+  });
+
+  test('rejects a file that ends inside a character', async () => {
+    await expect(textsIn(saved(Buffer.from('a\n€').subarray(0, -1)))).rejects.toThrow('line 2: ');
+  });
+
+  test('counts blank lines in the position of an error', async () => {
+    await expect(readJsonLines(saved(Buffer.from('\n{\n\n"a" 1}')))).rejects.toThrow('line 4, column 5');
   });
 
   test('rejects a truncated gzip file', async () => {
