@@ -41,7 +41,8 @@ export async function collectReachableCalls<S, M extends Envelope, E>(system: Sy
 
   // The properties are removed, so that no violation ends the search early. `holds` then only means that the
   // search has finished.
-  const report = await check({ ...system, actors: recordingActors, properties: [], coverageGoals: [] });
+  const explored = { ...system, actors: recordingActors, properties: [], coverageGoals: [] };
+  const report = await check(explored, { strict: false });
   if (report.verdict !== 'holds')
     throw new InputError(
       `cannot explore all interleavings: stopped by ${report.stopped}; use smaller bounds`,
