@@ -22,14 +22,6 @@ test.each([
   expect(countBallots()).toBe(ballots);
 });
 
-test('without pulses, the same command is sent again while it is on its way', async () => {
-  const { network, leader, send, settle, advance, countCopies } = await startCluster({ protocol: 4 });
-  network.charsPerMs = 200;
-  await settle(send(leader, LARGE));
-  advance(5000);
-  expect(countCopies()).toBeGreaterThan(16);
-});
-
 test('a new leader is elected although the promises are large', async () => {
   const { network, leader, followers, send, settle, advance, countBallots } = await startCluster();
   network.charsPerMs = 100;

@@ -51,10 +51,7 @@ test('busy nodes that send their digests at different times have slots in common
   expect(listSentSlots(200).filter((slot) => later.includes(slot))).not.toEqual([]);
 });
 
-test.each([
-  { protocol: 4, waits: false },
-  { protocol: 5, waits: true },
-])('a backup waits only for peers that send digests: %j', async ({ protocol, waits }) => {
-  const { leader } = await startCluster({ protocol });
-  expect(leader.runtime?.awaitsDigests(1)).toBe(waits);
+test('a backup waits for the digests of the peers', async () => {
+  const { leader } = await startCluster();
+  expect(leader.runtime?.awaitsDigests(1)).toBe(true);
 });

@@ -1,45 +1,90 @@
 /** The folders and the processes of embedded nodes of earlier releases, with today's nodes. */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, symlinkSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, test } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { backup, type NodeOptions, startNode } from '../../src/node/index.ts';
 import { built, temporaryFolder } from '../cli/run.ts';
-import { fixturePath } from '../fixtures.ts';
+import { fixturePath, releasesSince } from '../fixtures.ts';
 import { skipUnless } from '../needs.ts';
 import { buildRelease, hasHistory, RELEASES } from '../store/node/releases.ts';
 import { clusterOf } from './cluster.ts';
-import { readExample, startJobQueue } from './job-queue.ts';
+import { startJobQueue } from './job-queue.ts';
 
-test('the folders that 0.3.0 has written open whole, at other addresses', async () => {
+const IDS = ['n1', 'n3', 'n4'];
+const FAILED_COMMAND = 170;
+const settings = { keptSlots: 40, timeout: 30_000 };
+const { programOf } = await import(fixturePath('released', 'embedded-machines.mjs'));
+
+function unpack(commit: string) {
   const folder = temporaryFolder();
-  execFileSync('tar', ['-xzf', fixturePath('released', 'embedded-03144a9.tar.gz'), '-C', folder]);
-  mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(built, join(folder, 'node_modules/synod'), 'junction');
-  copyFileSync(fixturePath('released', 'check-embedded-03144a9.mjs'), join(folder, 'program.mjs'));
-  const { machine, commands, start } = await import(join(folder, 'program.mjs'));
-  const { n1, n3, n4 } = (await clusterOf(4)).peers;
-  const ids = ['n1', 'n3', 'n4'];
-  const options = { peers: { n1, n3, n4 }, onWarning() {} };
-  const nodes = await Promise.all(ids.map((id) => start(folder, id, ids, options)));
-  try {
-    const next = JSON.stringify({ seat: 'new', note: 'after the start' });
-    await nodes[1].submit(next);
-    const expected = [...commands, next]
-      .filter((text) => text !== 'not JSON')
-      .reduce((state, text) => machine.apply(state, text).state, machine.initial);
-    for (const node of nodes) expect(await node.read('')).toBe(JSON.stringify(expected));
-    // n3 was stopped before the last commands, and no node may differ from another.
-    for (const node of nodes) expect(node.status()).toMatchObject({ voters: ids, warnings: [] });
-  } finally {
-    await Promise.all(nodes.map((node) => node.stop()));
-  }
-});
+  execFileSync('tar', ['-xzf', fixturePath('released', `embedded-${commit}.tar.gz`), '-C', folder]);
+  const { machine, commands } = programOf(commit);
+  const stateAfter = (count: number) =>
+    (commands as string[])
+      .slice(0, count)
+      .filter((_, index) => index !== FAILED_COMMAND)
+      .reduce((state, text) => machine.apply(state, text).state, structuredClone(machine.initial));
+  return { folder, machine, stateAfter };
+}
 
-test.for([RELEASES.embedded, RELEASES.protocol5, RELEASES.protocol6])(
-  'a rolling upgrade from %s under load, with a rollback halfway, loses no job',
-  skipUnless(hasHistory, 'the git history is missing'),
+async function start(options: NodeOptions<unknown>) {
+  const node = await startNode({ settings, onWarning() {}, ...options });
+  onTestFinished(() => node.stop());
+  return node;
+}
+
+test.each(releasesSince('03144a9'))(
+  'the cluster of %s opens whole when all nodes are upgraded together',
   async (commit) => {
-    const released = dirname(dirname(dirname(buildRelease(commit, temporaryFolder()))));
+    const { folder, machine, stateAfter } = unpack(commit);
+    const { n1, n3, n4 } = (await clusterOf(4)).peers;
+    const options = { peers: { n1: n1!, n3: n3!, n4: n4! }, first: ['n1', 'n2', 'n3'], key: 'k'.repeat(32) };
+    // Since 0.4.0, initial-state.json makes up for another order of the keys in the initial state.
+    const reordered = { ...machine, initial: Object.fromEntries(Object.entries(machine.initial).reverse()) };
+    const machineOf = (id: string) => (id === 'n4' && commit !== '03144a9' ? reordered : machine);
+    const nodes = await Promise.all(
+      IDS.map((id) => start({ ...options, id, machine: machineOf(id), folder: join(folder, 'e', id) })),
+    );
+    let state = stateAfter(190);
+    for (const node of nodes) expect(await node.read('')).toBe(JSON.stringify(state));
+    for (const [index, node] of nodes.entries()) {
+      const text = JSON.stringify({ id: `new${index}`, seat: `new${index}` });
+      const next = machine.apply(state, text);
+      state = next.state;
+      expect(await node.submit(text)).toBe(next.reply);
+    }
+    for (const node of nodes) expect(await node.read('')).toBe(JSON.stringify(state));
+    // The nodes compare their digests meanwhile.
+    await sleep(600);
+    for (const node of nodes) expect(node.status()).toMatchObject({ voters: IDS, warnings: [] });
+  },
+);
+
+test.each(releasesSince('1b0eff8'))(
+  'the backup, the restored node and a stopped node of %s open whole',
+  async (commit) => {
+    const { folder, machine, stateAfter } = unpack(commit);
+    cpSync(join(folder, 'e/n1'), join(folder, 'n1-copy'), { recursive: true });
+    await backup({ machine, folder: join(folder, 'n1-copy') }, join(folder, 'of-n1.json'));
+    for (const [file, data, count] of [
+      ['e/backup.json', 'new-1', 150],
+      ['e/backup.json', 'e/restored', 190],
+      ['of-n1.json', 'new-2', 190],
+    ] as const) {
+      const initial = JSON.parse(readFileSync(join(folder, file), 'utf8'));
+      const node = await start({ machine: { ...machine, initial }, folder: join(folder, data) });
+      expect(await node.read('')).toBe(JSON.stringify(stateAfter(count)));
+    }
+  },
+);
+
+test(
+  'a rolling upgrade from the previous release under load, with a rollback halfway, loses no job',
+  skipUnless(hasHistory, 'the git history is missing'),
+  async () => {
+    const released = dirname(dirname(dirname(buildRelease(RELEASES.previous, temporaryFolder()))));
     const queue = await startJobQueue(released);
     const steps = [
       [0, built],
@@ -54,32 +99,6 @@ test.for([RELEASES.embedded, RELEASES.protocol5, RELEASES.protocol6])(
     }
     await queue.makesProgress();
     await queue.expectAllJobs();
-    if (commit === RELEASES.protocol6) expect(queue.getWarnings()).not.toContain('a caller is refused');
-  },
-);
-
-test.for(['0.5.0', 'today'])(
-  'nodes of 0.5.0 catch up from the only node that is up to date, which was outvoted under %s',
-  skipUnless(hasHistory, 'the git history is missing'),
-  async (outvotedUnder) => {
-    const released = dirname(dirname(dirname(buildRelease(RELEASES.protocol6, temporaryFolder()))));
-    const queue = await startJobQueue(released, { keptSlots: 5 });
-    const { processes } = queue;
-    const withField = readExample('queue.mjs').replace('{ id, body', '{ id, priority: 0, body');
-    await queue.makesProgress();
-    await queue.deploy(0, withField, outvotedUnder === 'today' ? built : released);
-    await expect.poll(queue.getWarnings).toContain('the state of n1 differs from that of a majority');
-
-    // n1 serves with one other node at a time, and n2 returns only when n3 has left.
-    await queue.kill(1);
-    await queue.serve(0);
-    await queue.kill(2);
-    queue.restart(1);
-    await queue.serve(0);
-    if (outvotedUnder === '0.5.0') await queue.killAndRestart(0, built);
-    await processes[1]!.waitForJobs();
-    expect(queue.getWarnings()).toContain('n2 takes the state of n1');
-    queue.restart(2);
-    await queue.expectAllJobs({ mayDiffer: true });
+    expect(queue.getWarnings()).not.toContain('a caller is refused');
   },
 );

@@ -17,9 +17,6 @@ export const LARGE = 'x'.repeat(200_000);
 interface ClusterOptions {
   readonly size?: number;
   readonly seed?: number;
-  readonly protocol?: number;
-  /** The protocols of single nodes, which a test may change at any time. */
-  readonly protocolByNode?: ReadonlyMap<string, number>;
   readonly settings?: Partial<Settings>;
   readonly machine?: Machine<Any>;
   /** Replaces `machine` if the nodes run different code. */
@@ -36,8 +33,6 @@ export async function startCluster(options: ClusterOptions = {}) {
   const {
     size = 3,
     seed = 1,
-    protocol,
-    protocolByNode,
     settings = {},
     machine = journal,
     machineOf = () => machine,
@@ -56,7 +51,6 @@ export async function startCluster(options: ClusterOptions = {}) {
     syncMode: 'right',
     syncMs: 3,
     pieceBytes: 256 * 1024,
-    ...(protocol && { protocol }),
     getNodeOptions: () => ({ nodes, settings: Settings.parse(settings) }),
     send(from, to, messages) {
       const text = JSON.stringify(messages);
@@ -78,12 +72,9 @@ export async function startCluster(options: ClusterOptions = {}) {
     new MachineHost(machineOf(id), new Warnings((text) => onWarning(text, id)));
   const hosts = nodes.map(
     (id) =>
-      new Host(id, environment, (nodeOptions, ports) => {
-        const protocolOf = (peer: string) =>
-          protocolByNode?.get(id) ?? protocolByNode?.get(peer) ?? ports.transport.protocolOf(peer);
-        const transport = { ...ports.transport, protocolOf };
-        return startMachineRuntime(createMachine(id), nodeOptions, { ...ports, transport });
-      }),
+      new Host(id, environment, (nodeOptions, ports) =>
+        startMachineRuntime(createMachine(id), nodeOptions, ports),
+      ),
   );
   type Node = Host<MachineRuntime>;
   const advance = (milliseconds: number) => scheduler.runUntil(scheduler.now + milliseconds);

@@ -9,9 +9,8 @@ const counter = { initial: 0, apply: (count: number) => ({ state: count + 1, rep
 async function startWithSlowLinks(
   slow: 'leader' | 'follower' | 'all',
   { size = 3, direction = 'both', charsPerMs = 10 },
-  more = {},
 ) {
-  const cluster = await startCluster({ size, machine: counter, ...more });
+  const cluster = await startCluster({ size, machine: counter });
   const { network, hosts, leader, followers } = cluster;
   network.partChars = PACKET_CHARS;
   for (const node of { leader: [leader], follower: [followers[1]], all: hosts }[slow]) {
@@ -109,27 +108,6 @@ test.each([
     expect(statuses().map((status) => status?.applied)).toEqual([2, 2, 2]);
   },
 );
-
-test.each([
-  { slow: 'leader', charsPerMs: 10, isReplaced: true },
-  { slow: 'all', charsPerMs: 400, isReplaced: false },
-] as const)(
-  'a leader without pulses gets the same patience: %j',
-  async ({ slow, charsPerMs, isReplaced }) => {
-    const protocolByNode = new Map<string, number>();
-    const cluster = await startWithSlowLinks(slow, { direction: 'outgoing', charsPerMs }, { protocolByNode });
-    protocolByNode.set(cluster.leader.id, 4);
-    expect(await cluster.measure([HUGE])).toBeLessThan(10_000);
-    expect(cluster.countNewBallots() > 0).toBe(isReplaced);
-  },
-);
-
-test('without probes, the slow leader stays', async () => {
-  const cluster = await startWithSlowLinks('leader', { direction: 'outgoing' }, { protocol: 5 });
-  void cluster.send(cluster.followers[0], HUGE);
-  cluster.advance(10_000);
-  expect(cluster.countNewBallots()).toBe(0);
-});
 
 test.each([{ charsPerMs: 50 }, { charsPerMs: 400 }, { charsPerMs: 200, size: 5 }])(
   'if all links are slow, a large command and a stream get through, and the leader stays: %j',

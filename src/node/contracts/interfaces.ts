@@ -94,13 +94,8 @@ export interface Transport {
   ): void;
   /** Sends messages without ever blocking. Messages to a peer that is too slow are lost. */
   send(to: NodeId, messages: readonly PeerMessage[]): void;
-  /**
-   * Returns the approximate number of bytes of a snapshot to put into one message to a peer, or null if the
-   * peer accepts only whole snapshots.
-   */
-  pieceSize(peer: NodeId): number | null;
-  /** Returns the version of the protocol in which messages are sent to a peer. */
-  protocolOf(peer: NodeId): number;
+  /** The approximate number of bytes of a snapshot to put into one message. */
+  readonly pieceBytes: number;
   /** Returns the total of the bytes that have arrived from a peer, and that were queued for that peer. */
   countTraffic(peer: NodeId): number;
   /** Sets the nodes to communicate with. A node's addresses are null if the replicated log lacks them. */

@@ -1,18 +1,9 @@
-/** The versions of the protocol between nodes. docs/upgrades.md lists what each version has added. */
-
-/** The latest version, which this release speaks. */
+/** The version of the protocol between nodes. A peer with another version is refused. */
 export const PROTOCOL = 6;
-/**
- * The latest version that has added commands to the replicated log (`sinceProtocol` of the store's commands). Only this
- * version is ever recorded in the log, so a later version that adds no command can be rolled back.
- */
-export const COMMAND_PROTOCOL = 4;
-/** The first version in which nodes send pulses and digests. */
-export const PULSE_PROTOCOL = 5;
-/** The first version in which nodes send probes. */
-export const PROBE_PROTOCOL = 6;
-/** The oldest version, which this release still speaks with old peers. */
-export const FIRST_PROTOCOL = 1;
+
+/** Describes a peer whose protocol is too old, with the step to take. */
+export const describeOutdatedPeer = (peer: string): string =>
+  `${peer} runs a release of Synod before 0.5.0, which cannot work next to this release: stop all nodes, and upgrade them together`;
 
 /** Thrown if the replicated log or a snapshot holds something that only a later release understands. */
 export class UnsupportedVersion extends Error {

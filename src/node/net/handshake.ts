@@ -14,14 +14,6 @@ import { z } from 'zod';
 import { NodeId } from '../contracts/interfaces.ts';
 import type { FolderId } from './peers.ts';
 
-export { FIRST_PROTOCOL, PROTOCOL } from '../contracts/node-protocol.ts';
-
-/**
- * The first protocol version in which a nonce starts with the id of the sender's data folder, and in which a
- * refusal may carry a proof.
- */
-export const FOLDER_ID_PROTOCOL = 3;
-
 const Hex32Bytes = z.string().regex(/^[0-9a-f]{64}$/);
 
 /** The first frame of the handshake, which the caller sends. */
@@ -44,8 +36,8 @@ export const Welcome = z.union([
 ]);
 
 /**
- * The refusal of a caller's protocol version. It reads like a sentence, but callers of every release parse it
- * to fall back to an earlier version, so it must not change.
+ * The refusal of a caller's protocol version. It reads like a sentence, but callers parse it to learn the version of the
+ * called node, so it must not change.
  */
 const UNSUPPORTED_PROTOCOL = /^protocol \d+; expected (\d+)$/;
 
@@ -68,19 +60,14 @@ export const Proof = z.strictObject({ proof: Hex32Bytes });
 
 /**
  * Creates a nonce of 32 bytes, in hexadecimal. The nonce starts with the id of this node's data folder, if
- * one is given, and the rest is random. The id travels in the nonce because every protocol version must be
- * able to parse `Hello`, and older versions reject a `Hello` with unknown fields.
+ * one is given, and the rest is random. The id travels in the nonce because nodes reject a `Hello` with
+ * unknown fields.
  */
 export const createNonce = (folder: FolderId | '' = ''): string =>
   folder + randomBytes(32 - folder.length / 2).toString('hex');
 
-/**
- * Returns the data folder id at the start of a nonce, or undefined if the sender's protocol is too old for
- * that.
- */
-export function getFolderIdFromNonce(nonce: string, protocol: number): FolderId | undefined {
-  return protocol >= FOLDER_ID_PROTOCOL ? nonce.slice(0, 32) : undefined;
-}
+/** Returns the data folder id at the start of a nonce. */
+export const getFolderIdFromNonce = (nonce: string): FolderId => nonce.slice(0, 32);
 
 /**
  * The data that both sides have exchanged in a handshake. The proofs and the session key are derived from it.

@@ -1,9 +1,9 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { NodeId, PeerMessage } from '../contracts/interfaces.ts';
+import { describeOutdatedPeer, PROTOCOL } from '../contracts/node-protocol.ts';
 import {
   type Address,
-  getProtocolRefusal,
   HANDSHAKE_TIMEOUT_MS,
   KEEP_ALIVE,
   MAX_FRAME_BYTES,
@@ -16,12 +16,10 @@ import {
   computeKeyProof,
   computeRefusalProof,
   createNonce,
-  FIRST_PROTOCOL,
   FrameAuthenticator,
   getFolderIdFromNonce,
   type Hello,
   isSameProof,
-  PROTOCOL,
   parseUnsupportedProtocol,
   STARTING_REFUSAL,
   Welcome,
@@ -58,8 +56,6 @@ export interface MessageCounts {
 export class Link {
   /** Whether the link is connected and has completed the handshake. */
   isOpen = false;
-  /** The protocol version in use: the latest version, unless the peer has asked for an older one. */
-  protocol = PROTOCOL;
   /** Why the peer has refused the latest attempt to connect, unless the next attempt is likely to succeed. */
   refusal: string | undefined;
   /** The bytes that this link has queued. The transport adds the bytes that arrive from the same peer. */
@@ -116,7 +112,7 @@ export class Link {
     const { self, cluster, key, tls, records, log, warn } = this.options;
     const { host, port } = this.address;
     const hello: Hello = {
-      protocol: this.protocol,
+      protocol: PROTOCOL,
       cluster,
       from: self,
       to: this.peer,
@@ -128,8 +124,6 @@ export class Link {
     const socket: Socket = tls
       ? connectTls({ host, port, ...tls, ...tls.latest?.(), checkServerIdentity: () => undefined }, sendHello)
       : connectTcp({ host, port }, sendHello);
-    // The older protocol version to offer in the next attempt, if the peer refuses the current version.
-    let fallbackProtocol: number | undefined;
     this.socket = socket;
     socket.setNoDelay(true).on('error', ({ message }) => {
       // A peer that is still starting is no reason to warn, so wait until the backoff has reached its
@@ -150,9 +144,6 @@ export class Link {
       const wasOpen = this.isOpen;
       this.isOpen = false;
       this.authenticator = null;
-      // The peer may be upgraded before the next attempt, so offer the latest protocol again, unless the peer
-      // has just refused it.
-      this.protocol = fallbackProtocol ?? PROTOCOL;
       if (wasOpen) {
         warn?.('the connection to a peer has ended', { peer: this.peer });
         this.onDisconnect();
@@ -175,44 +166,31 @@ export class Link {
         const welcome = Welcome.parse(JSON.parse(frame.toString()));
         this.refusal = undefined;
         if ('refused' in welcome) {
-          // If the peer refuses this version, the refusal names the latest version that the peer speaks.
-          const peerProtocol = parseUnsupportedProtocol(welcome.refused);
-          if (peerProtocol !== null && peerProtocol >= FIRST_PROTOCOL && peerProtocol < this.protocol) {
-            this.checkProtocol(peerProtocol);
-            fallbackProtocol = peerProtocol;
-            this.reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
-          }
-          if (!fallbackProtocol && welcome.refused !== STARTING_REFUSAL) this.refusal = welcome.refused;
+          const isPeerOutdated = (parseUnsupportedProtocol(welcome.refused) ?? PROTOCOL) < PROTOCOL;
+          const reason = isPeerOutdated ? describeOutdatedPeer(this.peer) : welcome.refused;
+          if (reason !== STARTING_REFUSAL) this.refusal = reason;
           // A valid proof marks the refusal as permanent, and shows that it comes from a node of the cluster.
           if (isSameProof(welcome.proof ?? '', computeRefusalProof(key, hello, welcome.refused)))
             this.options.onRefused?.(this.peer, welcome.refused);
-          throw new Error(`refused: ${welcome.refused}`);
+          throw new Error(`refused: ${reason}`);
         }
 
         const transcript = { hello, nonce: welcome.nonce };
         if (!isSameProof(welcome.proof, computeKeyProof(key, 'called', transcript)))
           throw new Error('the peer does not know the key of the cluster');
-        this.checkProtocol(this.protocol);
-        const folder = getFolderIdFromNonce(welcome.nonce, this.protocol);
-        // Saves the peer's protocol and folder id, and throws if the peer had another data folder before.
-        records.record(this.peer, this.protocol, folder);
+        // Throws if the peer had another data folder before.
+        records.record(this.peer, getFolderIdFromNonce(welcome.nonce));
         clearTimeout(handshakeTimer);
 
         socket.write(encodeJsonFrame({ proof: computeKeyProof(key, 'caller', transcript) }));
         this.authenticator = new FrameAuthenticator(key, transcript);
-        // `folder` is the random id of the peer's data folder. A peer that is recent enough to send this id
-        // expects the first authenticated frame to hold this node's records of its peers: their protocol
-        // versions and folder ids.
-        if (folder) socket.write(encodeFrame(this.authenticator.sign(Buffer.from(JSON.stringify(records)))));
+        // The first authenticated frame holds this node's records of its peers.
+        socket.write(encodeFrame(this.authenticator.sign(Buffer.from(JSON.stringify(records)))));
         this.isOpen = true;
         this.reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
         log?.('connected to a peer', { peer: this.peer });
       },
-      ({ message }) => {
-        if (fallbackProtocol)
-          log?.('a peer has an earlier version', { peer: this.peer, protocol: fallbackProtocol });
-        else warn?.('cannot connect to a peer', { peer: this.peer, reason: message });
-      },
+      ({ message }) => warn?.('cannot connect to a peer', { peer: this.peer, reason: message }),
     );
   }
 
@@ -222,12 +200,8 @@ export class Link {
    */
   send(messages: readonly PeerMessage[]): void {
     const { socket, authenticator } = this;
-    // The cluster may have raised its minimum protocol version since the handshake. If the peer is now too
-    // old, end the connection: the messages may include a snapshot with data that the peer would misread.
-    if (this.isOpen && getProtocolRefusal(this.options, this.peer, this.protocol)) socket?.destroy();
-
     const canSend = this.isOpen && socket && !socket.destroyed && socket.writableLength < MAX_QUEUED_BYTES;
-    const body = canSend && authenticator ? encodeMessages(this.protocol, messages) : null;
+    const body = canSend && authenticator ? encodeMessages(messages) : null;
     if (body && body.length + FRAME_OVERHEAD_BYTES > MAX_FRAME_BYTES && messages.length > 1) {
       const half = messages.length >> 1;
       this.send(messages.slice(0, half));
@@ -255,12 +229,6 @@ export class Link {
     this.isClosed = true;
     clearTimeout(this.reconnectTimer);
     this.socket?.destroy();
-  }
-
-  /** Throws if the peer's protocol version is too old for the cluster. */
-  private checkProtocol(protocol: number): void {
-    const refusal = getProtocolRefusal(this.options, this.peer, protocol);
-    if (refusal) throw new Error(refusal);
   }
 
   private scheduleReconnect(): void {

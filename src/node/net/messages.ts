@@ -1,7 +1,7 @@
 /**
  * The wire format of the messages between nodes. The body of a frame is a JSON array of messages.
  *
- * From version 2 of the protocol on, long Latin-1 strings are moved out of the JSON, where escaping would
+ * Long Latin-1 strings are moved out of the JSON, where escaping would
  * inflate them. They follow the JSON and a newline as raw bytes, in their order of appearance. A placeholder
  * takes the place of each string: `{ short: n }` stands for n bytes in which each escape such as \u0000 is
  * packed into one byte (texts.ts), and `{ plain: n }` for n bytes of Latin-1.
@@ -13,50 +13,37 @@ import { getPayloadStrings } from '../contracts/payload.ts';
 import { Probe } from '../contracts/probe.ts';
 import { Pulse } from '../contracts/pulse.ts';
 import { SnapshotFetch, SnapshotOffer, SnapshotPiece } from '../contracts/snapshot-messages.ts';
-import { FIRST_PROTOCOL } from './handshake.ts';
 import { isLatin1, packEscapes, unpackEscapes } from './texts.ts';
 
 const MAX_MESSAGES_PER_FRAME = 100_000;
 const nonSnapshotMessages = LogMessage.options.filter((option) => option !== LogSnapshot);
 
-/** Returns the schema of a frame with the messages of the roles, and some others. */
-const createFrameSchema = (...others: [z.ZodObject, ...z.ZodObject[]]) =>
-  z
-    .array(z.discriminatedUnion('type', [...others, ...nonSnapshotMessages]))
-    .max(MAX_MESSAGES_PER_FRAME) as unknown as z.ZodType<PeerMessage[]>;
-
 /** Decodes and validates the messages in the body of a frame. Throws if the bytes are invalid. */
-export type MessageDecoder = (protocol: number, bytes: Buffer) => PeerMessage[];
+export type MessageDecoder = (bytes: Buffer) => PeerMessage[];
 
-/** @param wholeState the schema of the state in protocol 1, which sends a snapshot as a single message */
-export function createMessageDecoder(
-  serviceMessages: readonly z.ZodObject[] = [],
-  wholeState: z.ZodType = z.never(),
-): MessageDecoder {
-  const firstProtocolFrame = createFrameSchema(LogSnapshot.extend({ machine: wholeState }));
-  const frame = createFrameSchema(
+export function createMessageDecoder(serviceMessages: readonly z.ZodObject[] = []): MessageDecoder {
+  const message = z.discriminatedUnion('type', [
     SnapshotOffer,
     SnapshotFetch,
     SnapshotPiece,
     Pulse,
     Probe,
     ...serviceMessages,
-  );
-  return (protocol, bytes) =>
-    protocol === FIRST_PROTOCOL
-      ? firstProtocolFrame.parse(JSON.parse(bytes.toString()))
-      : frame.parse(parseBody(bytes));
+    ...nonSnapshotMessages,
+  ]);
+  const frame = z.array(message).max(MAX_MESSAGES_PER_FRAME);
+  return (bytes) => frame.parse(parseBody(bytes)) as PeerMessage[];
 }
 
 /** A string of up to this many characters stays inside the JSON. */
 const MAX_INLINE_STRING_LENGTH = 256;
 
-/** Encodes messages as the body of a frame, in the format of the given protocol version. */
-export function encodeMessages(protocol: number, messages: readonly PeerMessage[]): Buffer {
+/** Encodes messages as the body of a frame. */
+export function encodeMessages(messages: readonly PeerMessage[]): Buffer {
   const fitsInline = messages.every((message) =>
     getPayloadStrings(message).every(({ length }) => length <= MAX_INLINE_STRING_LENGTH),
   );
-  if (protocol === FIRST_PROTOCOL || fitsInline) return Buffer.from(JSON.stringify(messages));
+  if (fitsInline) return Buffer.from(JSON.stringify(messages));
 
   const attachments: Buffer[] = [];
   const json = JSON.stringify(messages, (_, value) => {

@@ -1,19 +1,17 @@
 /**
- * Keeps a record of each peer in a file of the node's data folder: the version of the protocol that the peer
- * spoke last, and the peer's *folder id*, a random id that its data folder received when it was created.
+ * Keeps a record of each peer in a file of the node's data folder. The record has the peer's *folder id*, a random id
+ * that its data folder received when it was created. The ids keep a peer that has lost its data, and thus its votes,
+ * from rejoining under its old name.
  *
  * A *legacy* release is one that kept no such records, and a legacy folder is one that such a release
  * created.
- *
- * The recorded versions tell a restarted node which commands all members can execute, even if a member is
- * down. The folder ids keep a peer that has lost its data, and thus its votes, from rejoining under its old
- * name.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { toStorageError } from '../contracts/disk-error.ts';
 import { NodeId, StorageError } from '../contracts/interfaces.ts';
+import { PROTOCOL } from '../contracts/node-protocol.ts';
 import { replaceFile } from '../storage/replace-file.ts';
 
 /**
@@ -26,6 +24,7 @@ export type FolderId = z.infer<typeof FolderId>;
 const ANY_LEGACY_FOLDER = '0'.repeat(32);
 const isLegacyFolder = (folder: FolderId) => folder.startsWith('0');
 
+/** Nodes of 0.11.0 require `protocol`, the version that the peer spoke last. */
 const RecordsByPeer = z.record(NodeId, z.object({ protocol: z.int().min(1), folder: FolderId.optional() }));
 type RecordsByPeer = z.infer<typeof RecordsByPeer>;
 
@@ -65,28 +64,27 @@ export class PeerRecords {
 
   /**
    * Returns the reason why a peer must not take part with this data folder, or null if the peer may.
-   * `folder` is undefined if the peer's protocol is too old to send a folder id.
    *
    * @throws Error if the records have not been initialized yet
    */
-  rejectionReason(peer: NodeId, folder: FolderId | undefined): string | null {
+  rejectionReason(peer: NodeId, folder: FolderId): string | null {
     if (this.isAwaitingMembers) throw new Error('this node is starting');
     const recordedFolder = this.peers[peer]?.folder;
-    if (recordedFolder === undefined || folder === undefined || recordedFolder === folder) return null;
+    if (recordedFolder === undefined || recordedFolder === folder) return null;
     if (recordedFolder === ANY_LEGACY_FOLDER && isLegacyFolder(folder)) return null;
     return `${peer} has already taken part with other data: a node that has lost its data, or a second process under its name, needs a new name`;
   }
 
   /**
-   * Records the protocol and the data folder of a peer. The record is on disk before this method returns, and
+   * Records the data folder of a peer. The record is on disk before this method returns, and
    * therefore before any message of the peer is handled.
    *
    * @throws Error if the peer has a different data folder than before
    */
-  record(peer: NodeId, protocol: number, folder: FolderId | undefined): void {
+  record(peer: NodeId, folder: FolderId): void {
     const reason = this.rejectionReason(peer, folder);
     if (reason) throw new Error(reason);
-    this.update({ [peer]: { ...this.peers[peer], protocol, ...(folder ? { folder } : {}) } });
+    this.update({ [peer]: { ...this.peers[peer], protocol: PROTOCOL, folder } });
   }
 
   /** Returns the records in the form in which they are sent to a peer. */
@@ -113,11 +111,6 @@ export class PeerRecords {
       throw toStorageError(this.file as string, error as Error);
     }
     this.peers = peers;
-  }
-
-  /** Returns the protocol that a peer spoke last, or undefined if the peer has never connected. */
-  protocolOf(peer: NodeId): number | undefined {
-    return this.peers[peer]?.protocol;
   }
 }
 

@@ -9,7 +9,6 @@
  */
 
 import type { Clock, NodeId, Transport } from '../contracts/interfaces.ts';
-import { PROBE_PROTOCOL } from '../contracts/node-protocol.ts';
 import type { Probe } from '../contracts/probe.ts';
 import type { FlowControl, Lag } from './flow-control.ts';
 import type { Settings } from './settings.ts';
@@ -118,8 +117,7 @@ export class SlowLeaderDetector {
     if (!probe.isResponse) {
       // If only the sender's link is slow and the cluster works, an election would just move the problem to other clients.
       const mayElectionHelp = this.laggingMs > 0 || probe.isStalled;
-      if (mayElectionHelp && transport.protocolOf(from) >= PROBE_PROTOCOL)
-        transport.send(from, [{ ...probe, isResponse: true }]);
+      if (mayElectionHelp) transport.send(from, [{ ...probe, isResponse: true }]);
       return;
     }
     const { test } = this;
@@ -131,11 +129,9 @@ export class SlowLeaderDetector {
   }
 
   private startTest({ durationMs, bytesPerMs }: Lag, voters: readonly NodeId[]): void {
-    const { id, flow, transport, settings } = this.parts;
+    const { id, flow, settings } = this.parts;
     // A link that is carrying much data would fail the test, and the probes would only delay that data.
-    const peers = voters
-      .filter((voter) => voter !== id && voter !== this.leader)
-      .filter((voter) => transport.protocolOf(voter) >= PROBE_PROTOCOL && !flow.isSlow(voter));
+    const peers = voters.filter((voter) => voter !== id && voter !== this.leader && !flow.isSlow(voter));
     if (!isMajorityWithSelf(peers.length, voters.length)) return;
 
     const timeoutMs = Math.max(settings.election / 2, PROBE_TIMEOUT_PER_LAG * durationMs);

@@ -9,16 +9,8 @@ import { toStorageError } from '../contracts/disk-error.ts';
 import { NodeId, type OtherClusterExplainer, StorageError } from '../contracts/interfaces.ts';
 import { replaceFile } from './replace-file.ts';
 
-/**
- * The format of a new folder. A folder keeps it until it needs `LATEST_FORMAT`, so that the node can be
- * downgraded.
- */
-export const INITIAL_FORMAT = 2;
-/**
- * The format of a folder once its data includes the protocol version that the cluster requires (see
- * `needsLatestFormat` in open.ts). From then on the folder may hold data that earlier versions of Synod would
- * misread.
- */
+const OLDEST_FORMAT = 2;
+/** Format 3 only adds rows to format 2, so a folder is migrated by raising the number in identity.json. */
 export const LATEST_FORMAT = 3;
 
 export const Identity = z.object({ format: z.int(), cluster: z.string(), node: NodeId });
@@ -57,9 +49,9 @@ export function writeIdentity(folder: string, { format, cluster, node }: Identit
  * @throws StorageError if the data belongs to another owner, or has an unknown format
  */
 export function checkIdentity({ format, cluster, node }: Identity, owner: Owner, location: string): void {
-  if (format < INITIAL_FORMAT || format > LATEST_FORMAT)
+  if (format < OLDEST_FORMAT || format > LATEST_FORMAT)
     throw new StorageError(
-      `${location}: format ${format}; this version of synod knows formats ${INITIAL_FORMAT} and ${LATEST_FORMAT}`,
+      `${location}: format ${format}; this version of synod knows formats ${OLDEST_FORMAT} and ${LATEST_FORMAT}`,
     );
   if (cluster !== owner.cluster)
     throw new StorageError(

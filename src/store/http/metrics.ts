@@ -17,7 +17,6 @@ const METRICS: readonly Metric[] = [
     '1 if some commands are refused; /health says why',
     ({ refusals }) => Number(refusals.length > 0),
   ],
-  ['cluster_protocol', 'The latest protocol whose commands the cluster executes', ({ level }) => level],
   ['applied_slots', 'Slots applied by the replica', ({ applied }) => applied],
   ['truncated_slots', 'Slots truncated from the log', ({ truncated }) => truncated],
   ['stored_slots', 'Applied slots that are on disk', ({ stored }) => stored],

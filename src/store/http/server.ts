@@ -21,7 +21,7 @@ import { handleBackupOrRestore, STORE_PATH } from './store.ts';
  * Returns the status and the body of the response to `/health`. `serving` says whether the node knows a
  * leader and reaches a majority, and `refusals` lists its reasons to refuse commands nevertheless. A node
  * that refuses only some commands counts as healthy, because otherwise a load balancer would drop all nodes
- * during an upgrade. A node that is `catching-up` refuses all commands.
+ * of a full store. A node that is `catching-up` refuses all commands.
  */
 export function healthResponse({
   leader,

@@ -2,10 +2,11 @@
  * The commands of the key-value store. Each property of `commands` defines one command: its fields, its
  * effect on the state, and its reply. src/store/resp/ translates Redis requests into these commands.
  *
- * Commands are stored in the replicated log, so their names and fields must not change.
+ * Commands are stored in the replicated log, so their names and fields must not change. A node stops at an
+ * unknown command, and ignores a batch with an unknown field, so adding a field requires a new command.
  *
- * Every lease has a `number`, which is new for each lease that is granted, and a duration `lasts`. Since
- * protocol 4, leases are measured on the lease clock (spec/leases/lease-clock/rules.ts).
+ * Every lease has a `number`, which is new for each lease that is granted, and a duration `lasts`.
+ * Leases are measured on the lease clock (spec/leases/lease-clock/rules.ts).
  */
 
 import { z } from 'zod';
@@ -41,13 +42,6 @@ export interface CommandResult {
 }
 
 interface CommandDefinition<F extends z.ZodRawShape> {
-  /**
-   * The version of the peer protocol (protocol.ts) that introduced the command. The command must not be
-   * proposed until all nodes have that version: on an unknown command, a node of version 1 ignores the whole
-   * batch, and a later node stops. An unknown field makes a node ignore the batch too, so adding a field
-   * requires a new command.
-   */
-  readonly sinceProtocol: 1 | 2 | 3 | 4;
   /** The schemas of the command's fields, apart from `op`. */
   readonly fields: F;
   /** Set if the command changes nothing, so that a replica can reply without a slot in the replicated log. */
@@ -90,13 +84,11 @@ const HashedLeaseEnd = LeaseEnd.omit({ key: true }).extend({ keyHash: z.int().mi
 /** The definition of each command, indexed by the command's `op`. */
 export const commands = {
   get: defineCommand({
-    sinceProtocol: 1,
     isReadOnly: true,
     fields: { key: Bytes },
     execute: (state, { key }) => ({ state, reply: getValue(state, key) }),
   }),
   mget: defineCommand({
-    sinceProtocol: 1,
     isReadOnly: true,
     fields: { keys: Keys },
     execute: (state, { keys }) => {
@@ -109,7 +101,6 @@ export const commands = {
     },
   }),
   exists: defineCommand({
-    sinceProtocol: 1,
     isReadOnly: true,
     fields: { keys: Keys },
     execute: (state, { keys }) => ({
@@ -118,7 +109,6 @@ export const commands = {
     }),
   }),
   size: defineCommand({
-    sinceProtocol: 2,
     isReadOnly: true,
     fields: {},
     execute: (state) => ({ state, reply: sizeOf(valuesOf(state)) }),
@@ -129,7 +119,6 @@ export const commands = {
    * then the keys.
    */
   scan: defineCommand({
-    sinceProtocol: 4,
     isReadOnly: true,
     fields: { cursor: z.int().min(0), count: z.int().min(1), bytes: z.int().min(1) },
     execute: (state, { cursor, count, bytes }) => {
@@ -142,7 +131,6 @@ export const commands = {
    * reply is the previous value, whether or not the condition holds.
    */
   set: defineCommand({
-    sinceProtocol: 1,
     mayGrow: true,
     fields: {
       key: Bytes,
@@ -157,7 +145,6 @@ export const commands = {
    * 'keep' to keep the current lease. Without `lasts`, the lease is dropped.
    */
   put: defineCommand({
-    sinceProtocol: 3,
     mayGrow: true,
     fields: {
       key: Bytes,
@@ -169,7 +156,6 @@ export const commands = {
     execute: executeSet,
   }),
   mset: defineCommand({
-    sinceProtocol: 1,
     mayGrow: true,
     fields: { pairs: z.array(z.tuple([Bytes, Bytes])).readonly() },
     execute: (state, { pairs }) => ({
@@ -179,7 +165,6 @@ export const commands = {
   }),
   /** Removes keys. The reply is the number of keys that were removed. */
   del: defineCommand({
-    sinceProtocol: 1,
     fields: { keys: Keys },
     execute: (state, { keys }) => {
       const nextState = keys.reduce(removeKey, state);
@@ -191,7 +176,6 @@ export const commands = {
    * 0.
    */
   remove: defineCommand({
-    sinceProtocol: 3,
     fields: { key: Bytes, if: Condition },
     execute: (state, { key, if: condition }) => {
       const currentValue = getValue(state, key);
@@ -203,14 +187,12 @@ export const commands = {
     },
   }),
   incr: defineCommand({
-    sinceProtocol: 1,
     mayGrow: true,
     fields: { key: Bytes },
     execute: (state, { key }) => addToCounter(state, key, 1n),
   }),
   /** Adds `by`, a 64-bit integer in decimal, to the value of a key. The reply is the new value. */
   add: defineCommand({
-    sinceProtocol: 2,
     mayGrow: true,
     fields: { key: Bytes, by: z.string() },
     execute: (state, { key, by }) => addToCounter(state, key, BigInt(by)),
@@ -226,7 +208,6 @@ export const commands = {
    * whole duration of that lease is added instead, since a holder must never lose time.
    */
   lease: defineCommand({
-    sinceProtocol: 3,
     fields: {
       key: Bytes,
       lasts: DurationMs.nullable(),
@@ -255,11 +236,10 @@ export const commands = {
   }),
   /**
    * Adds to the lease of a key that has the value `equals`, as `lease` does with `rest`, but refuses a sum
-   * that is not a safe integer. That refusal cannot be added to `lease` itself: replicas of version 3 would
-   * still accept the sum, and the replicas would diverge.
+   * that is not a safe integer. That refusal cannot be added to `lease` itself: a stored log may hold a
+   * `lease` with such a sum, which must keep its effect.
    */
   extend: defineCommand({
-    sinceProtocol: 4,
     fields: {
       key: Bytes,
       equals: Bytes,
@@ -285,7 +265,6 @@ export const commands = {
    * and otherwise a list of the lease's number and its full duration.
    */
   'lease-of': defineCommand({
-    sinceProtocol: 3,
     isReadOnly: true,
     fields: { key: Bytes },
     execute: (state, { key }) => {
@@ -299,7 +278,6 @@ export const commands = {
    * (see `start-epoch`), which counts as epoch 0.
    */
   'end-leases': defineCommand({
-    sinceProtocol: 3,
     fields: { leases: z.array(LeaseEnd).readonly() },
     execute: (state, { leases }) => endLeases(state, /* epoch */ 0, leases),
   }),
@@ -309,7 +287,6 @@ export const commands = {
    * number distinguishes keys with the same hash.
    */
   expire: defineCommand({
-    sinceProtocol: 4,
     fields: { epoch: z.int().min(1), leases: z.array(HashedLeaseEnd).readonly() },
     execute: (state, { epoch, leases }) => {
       const leaseEnds = leases.flatMap(({ keyHash, number, passed }) => {
@@ -321,7 +298,6 @@ export const commands = {
   }),
   /** Makes the node that proposed this command the timekeeper. The reply is the number of the new epoch. */
   'start-epoch': defineCommand({
-    sinceProtocol: 4,
     fields: {},
     execute: (state) => {
       const clock = leaseClockRules.startEpoch(leaseClockOf(state));
@@ -333,7 +309,6 @@ export const commands = {
    * the new horizon.
    */
   checkpoint: defineCommand({
-    sinceProtocol: 4,
     fields: LeaseClock.shape,
     execute: (state, checkpoint) => ({
       state: withLeaseClock(state, leaseClockRules.applyCheckpoint(leaseClockOf(state), checkpoint)),
@@ -342,14 +317,12 @@ export const commands = {
   }),
   /** Reads the current epoch of the lease clock. */
   epoch: defineCommand({
-    sinceProtocol: 4,
     isReadOnly: true,
     fields: {},
     execute: (state) => ({ state, reply: leaseClockOf(state).epoch }),
   }),
-  /** Records that every node must speak this protocol from now on (src/store/node/cluster-version.ts). */
+  /** Records that every node must speak this protocol from now on, which starts the lease clock. */
   'require-protocol': defineCommand({
-    sinceProtocol: 4,
     fields: { protocol: z.int().min(4) },
     execute: (state, { protocol }) => ({ state: withProtocol(state, protocol), reply: OK_REPLY }),
   }),
@@ -357,7 +330,6 @@ export const commands = {
    * Starts watching keys for a client. A later `unwatch` reports whether any of the keys has changed since.
    */
   watch: defineCommand({
-    sinceProtocol: 3,
     fields: { client: z.string(), keys: Keys },
     execute: (state, { keys, client }) => ({ state: withWatches(state, keys, client), reply: OK_REPLY }),
   }),
@@ -366,7 +338,6 @@ export const commands = {
    * 0, and `executeCommands` skips the next `guards` commands, which are the client's transaction.
    */
   unwatch: defineCommand({
-    sinceProtocol: 3,
     fields: { client: z.string(), keys: Keys, guards: z.int().min(0) },
     execute: (state, { keys, client }) => {
       const isUnchanged = keys.every((key) => isWatched(state, key, client));
@@ -395,9 +366,6 @@ export const isQuery = ({ op }: StoreCommand): boolean => commands[op].isReadOnl
 /** Returns whether a command may add a key or lengthen a value. */
 export const mayAddData = (command: StoreCommand): boolean =>
   commands[command.op].mayGrow === true && !isRenewal(command);
-
-/** Returns the protocol version that all nodes need before the command may be used. */
-export const getRequiredProtocol = ({ op }: StoreCommand): number => commands[op].sinceProtocol;
 
 /**
  * Returns whether a command can only replace a value by one that is not longer, as the renewal of a lock

@@ -9,20 +9,18 @@
  */
 import type { Lease } from '../../../spec/leases/expiry.ts';
 import { INITIAL_LEASE_CLOCK, LeaseClock, leaseClockRules } from '../../../spec/leases/lease-clock/rules.ts';
-import { checkProtocol, FIRST_PROTOCOL, UnsupportedVersion } from '../../node/contracts/node-protocol.ts';
+import { checkProtocol, UnsupportedVersion } from '../../node/contracts/node-protocol.ts';
 import {
   diffMaps,
   entriesOf,
   estimateEntryBytes,
   estimateMapBytes,
   getLeafEntries,
-  isStringMap,
   lookUp,
   type StringMap,
   sizeOf,
   withValue,
 } from './map.ts';
-import { LEASE_PROTOCOL } from './protocol.ts';
 
 interface FullState {
   readonly values: StringMap;
@@ -62,7 +60,7 @@ const MAX_WATCHED_KEYS = 10_000;
  */
 const ROW_PREFIXES = { leases: '\u0100', watches: '\u0101' } as const;
 const GRANTED_ROW = '\u0102';
-export const PROTOCOL_ROW = '\u0103';
+const PROTOCOL_ROW = '\u0103';
 const CLOCK_ROW = '\u0104';
 
 const isFullState = (state: StoreState): state is FullState => state !== null && 'values' in state;
@@ -134,17 +132,9 @@ export function withLeaseClock(state: StoreState, clock: LeaseClock): StoreState
   return clock === leaseClockOf(state) ? state : { ...toFullState(state), clock };
 }
 
-/**
- * Returns the protocol version that the log has recorded for the cluster, or the first version if there is
- * none.
- */
+/** Returns the protocol version that the log has recorded for the cluster, or 0 if there is none. */
 export function recordedProtocolOf(state: StoreState): number {
-  return (isFullState(state) && state.protocol) || FIRST_PROTOCOL;
-}
-
-/** Returns the oldest protocol version whose nodes understand this state. */
-export function requiredProtocolOf(state: StoreState): number {
-  return isFullState(state) ? (state.protocol ?? LEASE_PROTOCOL) : FIRST_PROTOCOL;
+  return (isFullState(state) && state.protocol) || 0;
 }
 
 /**
@@ -290,26 +280,5 @@ export function estimateStateBytes(state: StoreState): number {
     estimateMapBytes(leases) +
     LEASE_OVERHEAD_BYTES * sizeOf(leases) +
     estimateMapBytes(watches)
-  );
-}
-
-/**
- * Returns whether an untrusted value is a valid state, with exactly the shape that its rows determine. In
- * particular, a state that holds nothing but values must be a bare map.
- */
-export function isStoreState(value: unknown): value is StoreState {
-  if (value === null || typeof value !== 'object' || !('values' in value)) return isStringMap(value);
-  const { values, leases, watches, granted, protocol, clock, ...unknownFields } = value as Record<
-    string,
-    unknown
-  >;
-  const maps = [values, leases, watches];
-  return (
-    Object.keys(unknownFields).length === 0 &&
-    maps.every(isStringMap) &&
-    Number.isSafeInteger(granted) &&
-    (protocol === undefined || Number.isSafeInteger(protocol)) &&
-    LeaseClock.optional().safeParse(clock).success &&
-    isFullState(toCompactState(value as FullState))
   );
 }

@@ -1,7 +1,4 @@
-/**
- * The messages with which a node asks the timekeeper how much time leases have left. The messages require
- * version 4 of the protocol between nodes.
- */
+/** The messages with which a node asks the timekeeper how much time leases have left. */
 import { z } from 'zod';
 
 const count = z.int().min(0);

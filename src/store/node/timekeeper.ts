@@ -10,7 +10,6 @@
 import type { Settings } from '../../node/runtime/settings.ts';
 import type { StoreCommand } from '../machine/commands.ts';
 import { hashKey } from '../machine/map.ts';
-import { LEASE_CLOCK_PROTOCOL } from '../machine/protocol.ts';
 import type { StoreReply } from '../machine/reply.ts';
 import { leaseClockOf, recordedProtocolOf, type StoreState } from '../machine/state.ts';
 import type { LeaseReport } from './lease-messages.ts';
@@ -23,6 +22,9 @@ import type { StoreBatcher } from './request-failure.ts';
  * to this much later than it otherwise would.
  */
 const HORIZON_INTERVALS = 3;
+
+/** The lease clock runs only once the log has recorded this protocol, so a store without leases writes no epochs. */
+const LEASE_CLOCK_PROTOCOL = 4;
 
 /** The parts of a node that `Timekeeper` uses. */
 interface TimekeeperParts {
@@ -45,15 +47,25 @@ export class Timekeeper {
   private ownEpoch: number | null = null;
   /** The `op` of each proposed command that has no result yet. */
   private readonly pendingOps = new Set<StoreCommand['op']>();
+  /** Whether a client of this node has used a command on leases. */
+  private isClockRequired = false;
 
   constructor(parts: TimekeeperParts) {
     this.parts = parts;
   }
 
-  /** Proposes the commands that are due, if this node leads. */
+  /** Makes the lease clock start, even if the store has no lease. */
+  requireClock(): void {
+    this.isClockRequired = true;
+  }
+
+  /** Proposes the commands that are due. */
   tick(): void {
-    const { leases, isLeader } = this.parts;
+    const { leases, isLeader, state } = this.parts;
     leases.tick();
+    const needsClock = this.isClockRequired || (isLeader() && leases.size > 0);
+    if (needsClock && recordedProtocolOf(state()) < LEASE_CLOCK_PROTOCOL)
+      this.propose({ op: 'require-protocol', protocol: LEASE_CLOCK_PROTOCOL });
     if (!isLeader()) return;
     this.takeOverClock();
     this.writeCheckpoint();
@@ -68,7 +80,7 @@ export class Timekeeper {
   }
 
   /**
-   * Proposes a new epoch, if the cluster supports the lease clock and this node is not yet the timekeeper.
+   * Proposes a new epoch, if the lease clock runs and this node is not yet the timekeeper.
    */
   private takeOverClock(): void {
     const state = this.parts.state();

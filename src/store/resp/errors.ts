@@ -5,9 +5,8 @@
  */
 
 import type { UnknownOutcome } from '../../node/runtime/request.ts';
-import type { OutdatedMember } from '../node/cluster-version.ts';
 import { computeHeapForOperation, computeHeapForStore, describeHeap } from '../node/memory-limits.ts';
-import { describeMembers, formatMegabytes } from '../node/refusals.ts';
+import { formatMegabytes } from '../node/refusals.ts';
 import type { RequestFailure, RequestRefusal } from '../node/request-failure.ts';
 import { encodeErrorText } from './reply.ts';
 
@@ -81,17 +80,7 @@ export type RespError =
       readonly limit: number;
       readonly unit: 'bytes' | 'commands' | 'SCAN commands';
     }
-  | { readonly kind: 'transaction-replies-too-long'; readonly maxBytes: number }
-  | {
-      /**
-       * The command needs a version of the protocol between nodes that some node may not speak yet. This
-       * error aborts a whole transaction.
-       */
-      readonly kind: 'not-upgraded';
-      readonly command: string;
-      readonly neededProtocol: number;
-      readonly outdatedMembers: readonly OutdatedMember[];
-    };
+  | { readonly kind: 'transaction-replies-too-long'; readonly maxBytes: number };
 
 /** Thrown to refuse a request. The connection replies with `reason` and stays open. */
 export class Refused extends Error {
@@ -141,11 +130,6 @@ export function formatError(error: RespError): string {
       return `ERR a transaction of more than ${error.limit} ${error.unit}`;
     case 'transaction-replies-too-long':
       return `EXECABORT Transaction discarded because its replies take more than ${error.maxBytes} bytes`;
-    case 'not-upgraded': {
-      const members = describeMembers(error.outdatedMembers, error.neededProtocol);
-      const cause = members === '' ? '' : `: ${members}`;
-      return `TRYAGAIN '${error.command}' waits until all nodes are known to be upgraded${cause}`;
-    }
     default:
       return FIXED_TEXTS[error.kind];
   }

@@ -40,21 +40,13 @@ export function parseExpire(args: readonly string[], msPerUnit: 1 | 1000, comman
  * an absent key, and -1 for a key that does not expire.
  */
 export function createTtlEncoder(msPerUnit: 1 | 1000): ReplyEncoder {
-  return (reply, { command, remainingLease }) => {
+  return (reply) => {
     if (reply === null) return encodeInteger(-2);
 
     // The store replies with the number that identifies the lease and its full duration, or with an empty
     // list if the key has no lease. The node appends the remaining time that the leader guarantees
     // (src/store/node/ttl-requests.ts).
-    const [leaseNumber, durationMs, guaranteedMs] = (reply as readonly string[]).map(Number);
-    if (leaseNumber === undefined) return encodeInteger(-1);
-    if (guaranteedMs !== undefined) return encodeInteger(Math.round(guaranteedMs / msPerUnit));
-
-    // Version 3 of the protocol between nodes has no such guarantee, so until the cluster is upgraded each
-    // node uses its own clock. `localLease.left` is in milliseconds.
-    const localLease = 'key' in command ? remainingLease(command.key) : undefined;
-    // If this node's replica has not applied the lease yet, report the full duration.
-    const milliseconds = localLease?.number === leaseNumber ? localLease.left : (durationMs as number);
-    return encodeInteger(Math.round(milliseconds / msPerUnit));
+    const [, , guaranteedMs] = (reply as readonly string[]).map(Number);
+    return encodeInteger(guaranteedMs === undefined ? -1 : Math.round(guaranteedMs / msPerUnit));
   };
 }

@@ -12,11 +12,6 @@ import { encodeArray, encodeErrorText, type RespVersion } from './reply.ts';
 export interface ReplyContext {
   readonly command: StoreCommand;
   readonly protocol: RespVersion;
-  /**
-   * Returns the number that identifies a key's lease, and the milliseconds that are left of it, by this
-   * node's clock. Returns undefined if this node knows no lease of the key.
-   */
-  readonly remainingLease: (key: string) => { readonly number: number; readonly left: number } | undefined;
 }
 
 /**

@@ -7,18 +7,16 @@
  */
 
 import { createHash } from 'node:crypto';
-import { commands } from '../machine/commands.ts';
 import { encodeError, Refused } from './errors.ts';
 import { encodeInteger, encodeReplyAsInteger } from './reply.ts';
-import type { ReplyContext, Translation } from './request.ts';
+import type { Translation } from './request.ts';
 import { parseMilliseconds, parsePositiveMilliseconds } from './set.ts';
 import { validateKey } from './words.ts';
 
 /** What a script needs to know from the node. */
 export interface ScriptContext {
-  readonly remainingLease: ReplyContext['remainingLease'];
-  /** Returns the peer protocol version that all nodes are known to have. */
-  readonly clusterProtocol: () => number;
+  /** Returns the number of a key's lease and its milliseconds left by this node's clock, if the node knows a lease. */
+  readonly remainingLease: (key: string) => { readonly number: number; readonly left: number } | undefined;
 }
 
 /** The arguments with which a client calls a lock script. */
@@ -101,7 +99,7 @@ const createRenewScript = (msPerUnit: 1 | 1000): Script =>
 /**
  * Emulates redis-py's `extend`, which replaces the remaining time of the caller's lock, or adds to that time.
  */
-const extendScript = ifOwner(({ key, value, duration, replaceTtl }, { remainingLease, clusterProtocol }) => {
+const extendScript = ifOwner(({ key, value, duration, replaceTtl }, { remainingLease }) => {
   const lasts = parseTtl(duration);
   const lease = { op: 'lease', key, lasts, if: { equals: value }, leased: true } as const;
   if (replaceTtl !== '0') return { command: lease };
@@ -109,9 +107,6 @@ const extendScript = ifOwner(({ key, value, duration, replaceTtl }, { remainingL
   const rest = remainingLease(key) ?? UNKNOWN_LEASE;
   if (!Number.isSafeInteger(lasts + rest.left))
     throw new Refused({ kind: 'invalid-expire-time', command: 'pexpire' });
-  // Until all nodes know the `extend` command, use `lease`, so that locks keep working during an upgrade. The
-  // check above is then the only protection against an overflow.
-  if (clusterProtocol() < commands.extend.sinceProtocol) return { command: { ...lease, rest } };
   return { command: { op: 'extend', key, equals: value, lasts, rest } };
 });
 

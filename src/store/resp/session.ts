@@ -4,9 +4,8 @@
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { getRequiredProtocol, type StoreCommand } from '../machine/commands.ts';
+import type { StoreCommand } from '../machine/commands.ts';
 import { parseInt64 } from '../machine/int64.ts';
-import type { OutdatedMember } from '../node/cluster-version.ts';
 import { createWatcherName } from '../node/watch-sweeper.ts';
 import { createCommandInfo } from './command-info.ts';
 import { encodeReply, type KeyCommand, keyCommands, matchesArity } from './commands.ts';
@@ -31,7 +30,7 @@ import {
   type ReplyContext,
   type Translation,
 } from './request.ts';
-import { ScriptCache } from './scripts.ts';
+import { ScriptCache, type ScriptContext } from './scripts.ts';
 import { Transaction } from './transaction.ts';
 import { Watches } from './watches.ts';
 import { syntaxError, validateKey, wrongArity } from './words.ts';
@@ -46,14 +45,7 @@ export interface SessionOptions {
   readonly version: string;
   /** Returns all sections of INFO. */
   readonly info: () => readonly InfoSection[];
-  /**
-   * Returns the peer protocol version that all nodes are known to have. It determines which commands clients
-   * may use.
-   */
-  readonly clusterProtocol: () => number;
-  /** Returns the members that keep `clusterProtocol` below the latest version. */
-  readonly outdatedMembers?: () => readonly OutdatedMember[];
-  readonly remainingLease: ReplyContext['remainingLease'];
+  readonly remainingLease: ScriptContext['remainingLease'];
 }
 
 /**
@@ -139,38 +131,24 @@ export class Session {
         runsImmediately: connectionCommand.runsImmediately,
         parse: () => connectionCommand.run(this, args),
       };
-    return { parse: this.parseKeyCommand(name, keyCommand!, args) };
+    return { parse: this.parseKeyCommand(keyCommand!, args) };
   }
 
   /**
    * Parses a command on keys, and returns a function that yields the request. Inside a transaction, the error
    * for an invalid argument is deferred until that function is called. As in Redis, only this command then
-   * fails at EXEC, and the other commands are executed. The refusal of a command that some node may not know
-   * yet is never deferred, so it aborts the transaction.
+   * fails at EXEC, and the other commands are executed.
    */
-  private parseKeyCommand(name: string, { parse }: KeyCommand, args: readonly string[]): () => ParsedRequest {
+  private parseKeyCommand({ parse }: KeyCommand, args: readonly string[]): () => ParsedRequest {
     try {
       const translation = parse(args);
-      this.refuseUntilUpgraded(name, translation.command);
       return () => this.createStoreRequest(translation);
     } catch (error) {
-      if (!(error instanceof Refused) || !this.transaction || error.reason.kind === 'not-upgraded')
-        throw error;
+      if (!(error instanceof Refused) || !this.transaction) throw error;
       return () => {
         throw error;
       };
     }
-  }
-
-  /** Throws `Refused` if some node may not know the command yet. */
-  private refuseUntilUpgraded(name: string, command: StoreCommand): void {
-    if (getRequiredProtocol(command) <= this.server.clusterProtocol()) return;
-    throw new Refused({
-      kind: 'not-upgraded',
-      command: name,
-      neededProtocol: getRequiredProtocol(command),
-      outdatedMembers: this.server.outdatedMembers?.() ?? [],
-    });
   }
 
   /**
@@ -178,19 +156,14 @@ export class Session {
    * changes the version before the reply is sent.
    */
   private createStoreRequest({ command, encode = encodeReply }: Translation): ParsedRequest {
-    const context: ReplyContext = {
-      command,
-      protocol: this.protocol,
-      remainingLease: this.server.remainingLease,
-    };
+    const context: ReplyContext = { command, protocol: this.protocol };
     return { command, encode: (reply) => encode(reply, context) };
   }
 
   /** Handles WATCH. */
   watch(keys: readonly string[]): ParsedRequest {
     if (this.transaction) return { reply: encodeError({ kind: 'watch-inside-multi' }) };
-    // This command is never sent. It is built only to validate the keys and to check the protocol version.
-    this.refuseUntilUpgraded('watch', { op: 'watch', client: '', keys: keys.map(validateKey) });
+    for (const key of keys) validateKey(key);
     this.watches ??= new Watches(createWatcherName(this.server.node));
     const { watches } = this;
     // There is no command if all keys are already watched.
@@ -220,7 +193,6 @@ export class Session {
   /** Handles EVALSHA, and EVAL once its script is loaded. `args` are the words after the script. */
   evaluateScript(digest: string, args: readonly string[]): ParsedRequest {
     const translation = this.scripts.translateCall(digest, args, this.server);
-    this.refuseUntilUpgraded('eval', translation.command);
     return this.createStoreRequest(translation);
   }
 

@@ -81,8 +81,6 @@ export function parseSet([key = '', value = '', ...options]: readonly string[]):
 
   const lasts = expiryOption === undefined ? undefined : parseExpiry(expiryOption, expiryArgument);
   const fields = { key: validateKey(key), value, ...(get ? { get } : {}) };
-  // Use `set` where it suffices, because nodes of every protocol version know it. `put`, which adds
-  // comparisons and a lease of `lasts` milliseconds, needs version 3 of the protocol between nodes.
   if (lasts === undefined && typeof condition !== 'object')
     return { op: 'set', ...fields, ...(condition ? { if: condition } : {}) };
   return { op: 'put', ...fields, ...withoutUndefined({ if: condition, lasts }) };

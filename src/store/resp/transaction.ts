@@ -81,8 +81,7 @@ function parseOrReplyWithError(parse: () => ParsedRequest): ParsedRequest {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof Refused && error.reason.kind !== 'not-upgraded')
-      return { reply: encodeError(error.reason) };
+    if (error instanceof Refused) return { reply: encodeError(error.reason) };
     throw error;
   }
 }

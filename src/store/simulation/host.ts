@@ -4,7 +4,6 @@ import {
   type PeerMessage,
   StorageError,
 } from '../../node/contracts/interfaces.ts';
-import { PROTOCOL } from '../../node/contracts/node-protocol.ts';
 import type { NodeOptions, Runtime } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';
@@ -27,8 +26,6 @@ export interface HostEnvironment {
   readonly syncMs: number;
   /** The size of a snapshot's pieces. By default, a snapshot is sent in many pieces of a few rows each. */
   readonly pieceBytes?: number;
-  /** The protocol between the nodes. The default is the latest. */
-  readonly protocol?: number;
   /** Returns the options with which a node starts. Called again for each restart. */
   getNodeOptions(node: NodeId): Omit<NodeOptions, 'id' | 'failed'>;
   send(from: NodeId, to: NodeId, messages: readonly PeerMessage[]): void;
@@ -263,8 +260,7 @@ export class Host<Node = Runtime> {
         },
         // The simulated network needs no addresses.
         setNodes: () => {},
-        pieceSize: () => this.environment.pieceBytes ?? 300,
-        protocolOf: () => this.environment.protocol ?? PROTOCOL,
+        pieceBytes: this.environment.pieceBytes ?? 300,
         countTraffic: (peer) => this.environment.countTraffic?.(this.id, peer) ?? 0,
         send: (to, messages) => {
           // Pulses are so frequent that most crashes would hit them instead of a write.

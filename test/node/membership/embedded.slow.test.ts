@@ -162,7 +162,7 @@ const ROWS: readonly Row[] = [
     action: 'replace',
     trouble: 'the action is repeated',
     outcome: 'each call waits for a slow copy for ten minutes, and the new node votes only with the state',
-    ci: ['0.9.0'],
+    ci: ['0.11.0'],
     async run(release) {
       const skipSeconds = controlClock();
       const cluster = await startEmbedded(release);

@@ -1,4 +1,4 @@
-/** Runs a table of membership changes and kinds of trouble, with today's nodes and with nodes of 0.9.0. */
+/** Runs a table of membership changes and kinds of trouble, with today's nodes and with nodes of 0.11.0. */
 import { dirname } from 'node:path';
 import { test } from 'vitest';
 import { budget } from '../../budget.ts';
@@ -6,7 +6,7 @@ import { folderForAll } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
 import { buildRelease, hasHistory, RELEASES } from '../../store/node/releases.ts';
 
-type Version = 'today' | '0.9.0';
+type Version = 'today' | '0.11.0';
 
 export interface Row {
   readonly action: 'add' | 'remove' | 'replace';
@@ -22,12 +22,12 @@ export interface Row {
   readonly run: (release?: string) => Promise<void>;
 }
 
-/** Returns a function that builds 0.9.0 once for the calling test file, and gives its `dist` folder. */
+/** Returns a function that builds 0.11.0 once for the calling test file, and gives its `dist` folder. */
 export function releaseForAll(): () => string {
   const releases = folderForAll();
   let release: string | undefined;
   return () => {
-    release ??= dirname(dirname(buildRelease(RELEASES.uncheckedChanges, releases)));
+    release ??= dirname(dirname(buildRelease(RELEASES.previous, releases)));
     return release;
   };
 }
@@ -35,10 +35,10 @@ export function releaseForAll(): () => string {
 export function testRows(rows: readonly Row[], getRelease: () => string): void {
   for (const { action, trouble, outcome, ci, run } of rows) {
     const name = `${action}, if ${trouble}: ${outcome}`;
-    const versions = budget<readonly Version[]>({ ci, night: ['today', '0.9.0'] });
+    const versions = budget<readonly Version[]>({ ci, night: ['today', '0.11.0'] });
     if (versions.includes('today')) test(name, () => run());
-    if (versions.includes('0.9.0')) {
-      test(`with nodes of 0.9.0, ${name}`, skipUnless(hasHistory, 'the git history is missing'), () =>
+    if (versions.includes('0.11.0')) {
+      test(`with nodes of 0.11.0, ${name}`, skipUnless(hasHistory, 'the git history is missing'), () =>
         run(getRelease()),
       );
     }

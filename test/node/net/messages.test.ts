@@ -2,7 +2,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PeerMessage } from '../../../src/node/contracts/interfaces.ts';
-import { FIRST_PROTOCOL, PROTOCOL } from '../../../src/node/net/handshake.ts';
 import { encodeMessages } from '../../../src/node/net/messages.ts';
 import { packEscapes, unpackEscapes } from '../../../src/node/net/texts.ts';
 import { decodeMessages } from '../../../src/store/node/formats.ts';
@@ -53,7 +52,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
 test('peer messages survive encoding and decoding, whatever strings they contain', () => {
   fc.assert(
     fc.property(fc.array(message, { maxLength: 4 }), (messages) => {
-      expect(decodeMessages(PROTOCOL, encodeMessages(PROTOCOL, messages))).toEqual(messages);
+      expect(decodeMessages(encodeMessages(messages))).toEqual(messages);
     }),
     { numRuns: 500 },
   );
@@ -65,7 +64,7 @@ test('a binary value takes about one encoded byte per byte', () => {
     ...{ type: 'request', from: 'c1-w0', to: ['p1'] },
     value: `c1-w0:1:${JSON.stringify([{ op: 'set', key: 'k', value: bytes }])}`,
   });
-  const length = (bytes: string) => encodeMessages(PROTOCOL, [request(bytes)]).length;
+  const length = (bytes: string) => encodeMessages([request(bytes)]).length;
   expect(length('\0'.repeat(100_000))).toBeLessThan(100_200);
   // The margin covers the few bytes that JSON escapes with two characters.
   expect(length(all)).toBeLessThan(1.04 * all.length);
@@ -73,25 +72,13 @@ test('a binary value takes about one encoded byte per byte', () => {
 
 test('decoding rejects truncated strings and trailing bytes', () => {
   const long: PeerMessage = { type: 'request', from: 'c1-w0', to: ['p1'], value: 'x'.repeat(300) };
-  const bytes = encodeMessages(PROTOCOL, [long]);
-  expect(() => decodeMessages(PROTOCOL, bytes.subarray(0, -1))).toThrow(
+  const bytes = encodeMessages([long]);
+  expect(() => decodeMessages(bytes.subarray(0, -1))).toThrow(
     'a frame announces a string of 300 bytes, but contains only 299',
   );
-  expect(() => decodeMessages(PROTOCOL, Buffer.concat([bytes, bytes.subarray(0, 2)]))).toThrow(
+  expect(() => decodeMessages(Buffer.concat([bytes, bytes.subarray(0, 2)]))).toThrow(
     'a frame has 2 extra bytes after its last string',
   );
-});
-
-test('the first protocol encodes whole snapshots as JSON, and rejects an invalid store state', () => {
-  const snapshot = (machine: Extract<PeerMessage, { type: 'snapshot' }>['machine']): PeerMessage[] => [
-    { ...{ type: 'snapshot', from: 'r1', to: ['r2'], last: 5, sessions: {} }, machine },
-  ];
-  const right = snapshot({ entries: [['k', 'v'.repeat(1000)]] });
-  const bytes = encodeMessages(FIRST_PROTOCOL, right);
-  expect(JSON.parse(bytes.toString())).toEqual(right);
-  expect(decodeMessages(FIRST_PROTOCOL, bytes)).toEqual(right);
-  const wrong = encodeMessages(FIRST_PROTOCOL, snapshot({ entries: [['k', 7]] }));
-  expect(() => decodeMessages(FIRST_PROTOCOL, wrong)).toThrow('expected a state of the store');
 });
 
 test('shorten rejects exactly the strings with control characters, and lengthen reverses it', () => {

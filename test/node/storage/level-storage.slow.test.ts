@@ -84,7 +84,7 @@ describe('the storage on disk', () => {
     );
     await expect(openStorage({ ...place(fresh()), firstStart: false })).rejects.toThrow(/has lost its votes/);
     const identity = join(folder, 'identity.json');
-    writeFileSync(identity, readFileSync(identity, 'utf8').replace('"format":2', '"format":4'));
+    writeFileSync(identity, readFileSync(identity, 'utf8').replace('"format":3', '"format":4'));
     await expect(openStorage(place(folder))).rejects.toThrow(
       /format 4; this version of synod knows formats 2 and 3/,
     );

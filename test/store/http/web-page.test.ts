@@ -4,7 +4,6 @@ import { request } from 'node:https';
 import { connect } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
-import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import { type ClientServer, serveClients } from '../../../src/store/resp/server.ts';
 import { freePorts } from '../../ports.ts';
 
@@ -27,7 +26,6 @@ async function serve(secure = false) {
     listen: { host: '127.0.0.1', port },
     version: '0',
     info: () => [],
-    clusterProtocol: () => PROTOCOL,
     remainingLease: () => undefined,
     maxMemoryBytes: 2 ** 20,
     node: 'n1',

@@ -2,7 +2,6 @@
 
 import { expect, onTestFinished } from 'vitest';
 import type { NodeId, PeerMessage } from '../../../src/node/contracts/interfaces.ts';
-import { PROTOCOL } from '../../../src/node/contracts/node-protocol.ts';
 import type { Transition } from '../../../src/node/runtime/observe.ts';
 import { TraceRecorder, traceHeader } from '../../../src/node/runtime/recorder.ts';
 import type { NodeRoles } from '../../../src/node/runtime/roles.ts';
@@ -38,8 +37,6 @@ export class Cluster {
   heapBytes = Number.POSITIVE_INFINITY;
   /** How many bytes the store may take. */
   room = Number.POSITIVE_INFINITY;
-  /** The protocol that each node is known to speak, or undefined if it has never connected; by default the current one. */
-  readonly protocols = new Map<NodeId, number | undefined>();
   private readonly network: Network;
   private readonly settings: Settings;
 
@@ -53,7 +50,6 @@ export class Cluster {
       nodes: this.first,
       settings,
       limits: { ...computeMemoryLimits(this.heapBytes), storeBytes: this.room },
-      protocolOf: (peer: NodeId) => this.protocolBetween(id, peer),
       ...(roles ? { roles } : {}),
       observe: (transition: Transition) => void this.transitions.push(transition),
       recorder: new TraceRecorder(id, (line) => void this.lines.push(line)),
@@ -80,12 +76,6 @@ export class Cluster {
     };
     this.hosts = this.nodes.map((id) => new Host(id, environment, startNode));
     if (!roles) onTestFinished(() => this.explained());
-  }
-
-  /** Two nodes speak the earlier of their protocols. */
-  private protocolBetween(id: NodeId, peer: NodeId): number | undefined {
-    const ofPeer = this.protocols.has(peer) ? this.protocols.get(peer) : PROTOCOL;
-    return ofPeer && Math.min(ofPeer, this.protocols.get(id) ?? PROTOCOL);
   }
 
   /** Checks the steps of the nodes against the specification, after each test. */

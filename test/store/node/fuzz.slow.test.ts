@@ -7,14 +7,13 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { type PeerMessage, parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
+import { PROTOCOL } from '../../../src/node/contracts/node-protocol.ts';
 import { encodeFrame, FrameReader } from '../../../src/node/net/frames.ts';
 import {
   computeKeyProof,
   createNonce,
-  FIRST_PROTOCOL,
   FrameAuthenticator,
   type Hello,
-  PROTOCOL,
   Welcome,
 } from '../../../src/node/net/handshake.ts';
 import { encodeMessages } from '../../../src/node/net/messages.ts';
@@ -133,9 +132,9 @@ test('the memory measurement detects a planted leak', async () => {
 });
 
 describe('a malformed peer message', () => {
-  const hello = (protocol = PROTOCOL): Hello => {
+  const hello = (): Hello => {
     return {
-      protocol,
+      protocol: PROTOCOL,
       cluster: `${config().cluster} of n1, n2, n3`,
       from: 'n3',
       to: 'n1',
@@ -159,8 +158,8 @@ describe('a malformed peer message', () => {
   });
 
   /** Connects as n3 with the right key, and sends one frame after the handshake. */
-  async function asPeer(protocol: number, make: (seal: FrameAuthenticator) => Buffer): Promise<void> {
-    const asked = hello(protocol);
+  async function asPeer(make: (seal: FrameAuthenticator) => Buffer): Promise<void> {
+    const asked = hello();
     const { key } = config();
     const reader = new FrameReader(4096);
     await whenClosed(addresses().peer, (socket, came) => {
@@ -173,49 +172,38 @@ describe('a malformed peer message', () => {
       const agreed = { hello: asked, nonce: welcome.nonce };
       socket.write(encodeFrame(json({ proof: computeKeyProof(key, 'caller', agreed) })));
       const seal = new FrameAuthenticator(key, agreed);
-      // The sender's records of other nodes, which the first protocol does not send.
-      if (protocol === PROTOCOL) socket.write(encodeFrame(seal.sign(json({}))));
+      // The sender's records of other nodes.
+      socket.write(encodeFrame(seal.sign(json({}))));
       socket.write(make(seal));
     });
   }
 
   const ballot = { round: 3, proposer: 'p3' };
-  const both: PeerMessage[] = [
+  const value = JSON.stringify('\0"\xff\n'.repeat(100));
+  const messages: PeerMessage[] = [
     { type: 'prepare', from: 'p3', to: ['a1', 'a2'], ballot, first: 1 },
     { type: 'accepted', from: 'a3', to: ['p1', 'r1'], ballot, slot: 7, value: 'x' },
     { type: 'truncated', from: 'r3', to: ['a3'], last: 5 },
+    { type: 'accept', from: 'p3', to: ['a1'], ballot, slot: 8, value },
+    { type: 'snapshot-offer', from: 'r3', to: ['r1'], last: 9 },
+    { type: 'snapshot-fetch', last: 9, piece: 0, base: 0 },
+    {
+      ...{ type: 'snapshot-piece', last: 9, piece: 0, base: 0, sessions: {}, more: true },
+      rows: [
+        ['k', value],
+        [value, null],
+      ],
+    },
   ];
-  const value = JSON.stringify('\0"\xff\n'.repeat(100));
-  const valid: Record<number, PeerMessage[]> = {
-    [FIRST_PROTOCOL]: [
-      ...both,
-      { type: 'snapshot', from: 'r3', to: ['r1'], last: 9, machine: { entries: [['k', 'v']] }, sessions: {} },
-    ],
-    [PROTOCOL]: [
-      ...both,
-      { type: 'accept', from: 'p3', to: ['a1'], ballot, slot: 8, value },
-      { type: 'snapshot-offer', from: 'r3', to: ['r1'], last: 9 },
-      { type: 'snapshot-fetch', last: 9, piece: 0, base: 0 },
-      {
-        ...{ type: 'snapshot-piece', last: 9, piece: 0, base: 0, sessions: {}, more: true },
-        rows: [
-          ['k', value],
-          [value, null],
-        ],
-      },
-    ],
-  };
 
   /** Either a correctly sealed frame with a malformed body, or a frame that is damaged after sealing. */
-  function noFrame(protocol: number, seal: FrameAuthenticator, chance: Chance): Buffer {
-    const messages = valid[protocol] as PeerMessage[];
-    if (chance.happens(0.2))
-      return encodeFrame(damaged(seal.sign(encodeMessages(protocol, messages)), chance));
+  function noFrame(seal: FrameAuthenticator, chance: Chance): Buffer {
+    if (chance.happens(0.2)) return encodeFrame(damaged(seal.sign(encodeMessages(messages)), chance));
     for (;;) {
-      const some = encodeMessages(protocol, [chance.oneOf(messages), chance.oneOf(messages)]);
+      const some = encodeMessages([chance.oneOf(messages), chance.oneOf(messages)]);
       const body = chance.happens(0.1) ? anyBytes(chance) : damaged(some, chance);
       try {
-        decodeMessages(protocol, body);
+        decodeMessages(body);
       } catch {
         return encodeFrame(seal.sign(body));
       }
@@ -223,13 +211,10 @@ describe('a malformed peer message', () => {
   }
 
   test(`from an authenticated peer ends the connection and leaks no memory, ${TIMES} times`, async () => {
-    // The first protocol comes first: once all members have spoken the current one, it is refused.
-    for (const protocol of [FIRST_PROTOCOL, PROTOCOL]) {
-      const growth = await growthOf(TIMES / 2, (round) =>
-        asPeer(protocol, (seal) => noFrame(protocol, seal, new Chance(1 + protocol, round))),
-      );
-      expect(growth).toBeLessThan(GROWTH);
-    }
+    const growth = await growthOf(TIMES, (round) =>
+      asPeer((seal) => noFrame(seal, new Chance(1 + PROTOCOL, round))),
+    );
+    expect(growth).toBeLessThan(GROWTH);
     await stillServes();
   });
 });

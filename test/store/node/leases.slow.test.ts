@@ -5,7 +5,6 @@ import { decodeReplies, encodeCommands } from '../../../src/store/machine/encodi
 import { store } from '../../../src/store/machine/machine.ts';
 import {
   estimateStateBytes,
-  isStoreState,
   leaseOf,
   type StoreState,
   valuesOf,
@@ -184,7 +183,6 @@ describe('the store with leases', () => {
           const sent = JSON.parse(encodeCommands(batch)) as StoreCommand[];
           const { state: after, reply } = store.apply(state as typeof store.initial, encodeCommands(batch));
           expect(decodeReplies(reply)).toEqual(plain.run(sent));
-          expect(isStoreState(after)).toBe(true);
           const same = store.withChanges(
             state as typeof store.initial,
             store.changes(state as typeof after, after),

@@ -1,4 +1,4 @@
-/** What a node remembers of its peers: the level of the cluster after restarts, removals and upgrades. */
+/** What a node remembers of its peers. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
@@ -8,43 +8,34 @@ import { nodes } from './running.ts';
 
 const [own, theirs] = ['a'.repeat(32), 'b'.repeat(32)];
 
-test('records survive a restart; a peer that has never connected has none', () => {
+test('records survive a restart, in the form that 0.11.0 reads', () => {
   const file = join(temporaryFolder(), 'peers.json');
-  new PeerRecords(own, file).record('n2', 3, theirs);
-  const again = new PeerRecords(own, file);
-  expect([again.protocolOf('n2'), again.protocolOf('n3')]).toEqual([3, undefined]);
-  again.record('n2', 2, undefined);
-  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ n2: { protocol: 2, folder: theirs } });
+  new PeerRecords(own, file).record('n2', theirs);
+  expect(new PeerRecords(own, file).rejectionReason('n2', own)).toContain('n2 has already taken part');
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ n2: { protocol: 6, folder: theirs } });
   writeFileSync(file, '{"n2":');
   expect(() => new PeerRecords(own, file)).toThrow(`${file}: damaged: expected the protocol`);
 });
 
 test('records learned from a peer fill gaps, but never overwrite existing values', () => {
   const records = new PeerRecords(own, null);
-  records.record('n2', 2, undefined);
+  records.record('n2', own);
   records.mergeFromPeer(JSON.stringify({ n2: { protocol: 3, folder: theirs }, n3: { protocol: 3 } }));
   expect(JSON.parse(JSON.stringify(records))).toEqual({
-    n2: { protocol: 2, folder: theirs },
+    n2: { protocol: 6, folder: own },
     n3: { protocol: 3 },
   });
 });
 
-test('once all nodes have connected, a majority serves newer commands, also after a restart', async () => {
-  const { start, stop, agree, ask } = await nodes(3);
+test('a majority of a new cluster executes every command, although a node has never connected', async () => {
+  const { start, agree, ask } = await nodes(3);
   await start('n1', true);
   await start('n2', true);
   await agree('n1', 'n2');
-  expect(await ask('n1', 'DECR', 'seats')).toBe(
-    "TRYAGAIN 'decr' waits until all nodes are known to be upgraded: n3 has never connected",
-  );
-  expect(await ask('n1', 'SET', 'seats', '0')).toBe('OK');
-  await start('n3', true);
-  await vi.waitUntil(async () => Number(await ask('n2', 'DECR', 'seats')) === -1, 20_000);
-  await stop('n3');
-  await stop('n2');
-  await start('n2');
-  await agree('n1', 'n2');
-  expect(await ask('n2', 'DECR', 'seats')).toBe(-2);
+  expect(await ask('n1', 'DECR', 'seats')).toBe(-1);
+  expect(await ask('n2', 'TTL', 'seats')).toBe(-1);
+  expect(await ask('n2', 'SET', 'lock', 'ann', 'PX', '50')).toBe('OK');
+  await expect.poll(() => ask('n1', 'EXISTS', 'lock')).toBe(0);
 });
 
 test('a node that has lost its data is refused under its name, and its acknowledged writes are kept', async () => {

@@ -51,7 +51,7 @@ test('the store of the survivor is restored into a new cluster', async () => {
   expect(Number(await ask('n3', 'PTTL', 'lock'))).toBeGreaterThan(500_000);
 });
 
-test('a restore of keys that expire names an initial node that has never connected', async () => {
+test('a restore of keys that expire needs only a majority of the new cluster', async () => {
   const { where, start, agree } = await nodes(3);
   for (const id of ['n1', 'n2']) await start(id, true);
   await agree('n1', 'n2');
@@ -59,11 +59,5 @@ test('a restore of keys that expire names an initial node that has never connect
   const machine = withKey(null, 'lock', 'ann', 600_000) as never;
   await writeFile(backup, streamBackup('old', { applied: 1, machine }));
   const restore = () => synod('restore', backup, '--config', where.files[0] as string);
-  expect(await restore()).toMatchObject({
-    status: 1,
-    stdout: expect.stringContaining('because n3 has never connected'),
-  });
-  await start('n3', true);
-  await agree('n3');
   expect((await restore()).status).toBe(0);
 }, 30_000);

@@ -77,7 +77,7 @@ async function expectWholeStore(config: NodeConfig, commit: string): Promise<voi
   await client.connect();
   const keys = entries.map(([key]) => Buffer.from(key, 'base64'));
   const binary = client.withTypeMapping({ [RESP_TYPES.BLOB_STRING]: Buffer });
-  // Nodes reply TRYAGAIN until they have a leader and know the versions of their peers.
+  // Nodes reply TRYAGAIN until they have a leader.
   const [size, absent, values, times] = await vi.waitFor(
     () =>
       Promise.all([

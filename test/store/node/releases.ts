@@ -4,16 +4,11 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../cli/run.ts';
 
-/** The released commits, by the node protocol that they speak. `embedded` is the first with `startNode`. */
 export const RELEASES = {
-  protocol2: '0c6d19c',
-  protocol3: '53038f0',
-  protocol4: '0bf596a',
-  embedded: '03144a9',
-  protocol5: '1b0eff8',
-  protocol6: 'e6a2ce4',
-  /** 0.9.0, the last release whose nodes accept a membership change that stops the cluster. */
-  uncheckedChanges: 'b889eaf',
+  /** 0.11.0, next to whose nodes today's nodes must work. */
+  previous: '3b949a89',
+  /** 0.4.0, the last release whose nodes are refused. */
+  outdated: '1b0eff8',
 } as const;
 
 /** False in a shallow clone or an unpacked archive. */
@@ -31,11 +26,9 @@ export function buildRelease(commit: string, parent: string): string {
   execFileSync('tar', ['-xf', archive, '-C', folder]);
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
   const script = "await (await import('./scripts/bundle.ts')).bundle(process.argv[1])";
-  // The earlier releases bundle only the command line.
-  const output = commit === RELEASES.protocol2 || commit === RELEASES.protocol3 ? 'dist/cli' : 'dist';
   execFileSync(
     process.execPath,
-    ['--import', './register.mjs', '--input-type=module', '--eval', script, output],
+    ['--import', './register.mjs', '--input-type=module', '--eval', script, 'dist'],
     {
       cwd: folder,
     },

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { executeCommand, type StoreCommand } from '../../../src/store/machine/commands.ts';
@@ -8,7 +7,6 @@ import {
   diffMaps,
   entriesOf,
   estimateMapBytes,
-  isStringMap,
   lookUp,
   type StringMap,
   sizeOf,
@@ -29,27 +27,6 @@ const edited = (changes: readonly (readonly [string, string | null])[]) =>
 const mapOf = (entries: Iterable<readonly [string, string]>) =>
   edited([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
 
-/** Every [object, field] pair inside a value, at any depth. */
-function placesIn(value: unknown): [object, string][] {
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.keys(value).flatMap((field): [object, string][] => [
-    [value, field],
-    ...placesIn((value as Record<string, unknown>)[field]),
-  ]);
-}
-
-/** Builds a valid map from all pairs of strings found in `value`. */
-function rebuilt(value: unknown): StringMap {
-  const pairs = [value, ...placesIn(value).map(([holder, field]) => Reflect.get(holder, field))].filter(
-    isPair,
-  );
-  return mapOf(new Map(pairs));
-}
-
-function isPair(value: unknown): value is [string, string] {
-  return Array.isArray(value) && value.length === 2 && value.every((part) => typeof part === 'string');
-}
-
 describe('the map of the store', () => {
   test('behaves like a Map, and its shape depends only on its entries', () => {
     fc.assert(
@@ -67,43 +44,6 @@ describe('the map of the store', () => {
       }),
       { numRuns: 200 },
     );
-  });
-
-  test('passes isMap after a random edit only if it still has the canonical shape', () => {
-    const other = fc.oneof(fc.jsonValue(), fc.constantFrom(...[0, 1, 17, null, [], {}, { entries: [] }]));
-    fc.assert(
-      fc.property(edits, fc.nat(), other, (changes, at, value) => {
-        const map = edited(changes);
-        expect(isStringMap(map)).toBe(true);
-        const copy = { map: structuredClone(map) as unknown };
-        const [holder, field] = placesIn(copy)[at % placesIn(copy).length] as [
-          Record<string, unknown>,
-          string,
-        ];
-        holder[field] = value;
-        expect(isStringMap(copy.map)).toBe(isDeepStrictEqual(copy.map, rebuilt(copy.map)));
-      }),
-      { numRuns: 500 },
-    );
-  });
-
-  test('fails isMap in any shape but the canonical one', () => {
-    const names = Array.from({ length: 100 }, (_, at) => `k${at}`);
-    const whole = edited(names.map((name) => [name, 'v'])) as Extract<StringMap, { size: number }>;
-    const { size, children } = whole;
-    const lone = children.map((child, at) => (at === 0 ? child : null));
-    const others = {
-      'a size that it has not': { size: size + 1, children },
-      'pieces where their hashes do not belong': { size, children: children.toReversed() },
-      'a tree of what is a list': { size: sizeOf(children[0] ?? null), children: lone },
-      'a list of what is a tree': { entries: [...entriesOf(whole)].sort(([a], [b]) => (a < b ? -1 : 1)) },
-      'a field more': { ...whole, more: null },
-      'a field more in a list': { ...(edited([['k', 'v']]) as object), size: 1 },
-      'an empty list': { entries: [] },
-      'nothing at all': undefined,
-    };
-    expect(isStringMap(whole)).toBe(true);
-    for (const [what, other] of Object.entries(others)) expect(isStringMap(other), what).toBe(false);
   });
 
   test('lists exactly the keys that differ between two versions', () => {

@@ -1,73 +1,49 @@
 /** Every command of the server's table, alone, in a pipeline and in a transaction, in every condition of a node. */
 import { describe, expect, test } from 'vitest';
-import { COMMAND_PROTOCOL } from '../../../src/node/contracts/node-protocol.ts';
 import type { Settings } from '../../../src/node/runtime/settings.ts';
 import { nodeRoles } from '../../../src/store/node/runtime.ts';
-import { Cluster, get, set } from '../node/cluster.ts';
+import { Cluster, set } from '../node/cluster.ts';
 import { type Client, isErrorReply, type Reply, type Request } from './client.ts';
 import { EXTEND, RELEASE, RENEW, sha1 } from './lock-scripts.ts';
 import { executeOn, type SimulatedServer, serveNode } from './simulated-server.ts';
 
 /**
  * What a request needs from the store. `local`: nothing. `keeps`: it reads, deletes or renews. `grows`: it needs
- * room. `since` is the version of the peer protocol that all nodes must have.
+ * room.
  */
 interface Example {
   readonly words: Request;
   readonly needs: 'local' | 'keeps' | 'grows';
-  readonly since: number;
 }
 
 const split = (request: string | Request): Request =>
   typeof request === 'string' ? request.split(' ') : request;
-const examples = (needs: Example['needs'], since: number, ...requests: (string | Request)[]): Example[] =>
-  requests.map((request) => ({ words: split(request), needs, since }));
+const examples = (needs: Example['needs'], ...requests: (string | Request)[]): Example[] =>
+  requests.map((request) => ({ words: split(request), needs }));
 
 /** Before each case, the key `k` has the value 5 and an expiry. */
 const EXAMPLES: readonly Example[] = [
-  ...examples(
-    'local',
-    1,
-    'PING',
-    'ECHO a',
-    'AUTH default a',
-    'HELLO 3',
-    'CLIENT SETNAME a',
-    'INFO',
-    'COMMAND',
-  ),
-  ...examples('local', 1, 'SELECT 0', 'UNWATCH', ['SCRIPT', 'LOAD', RELEASE]),
-  ...examples('keeps', 1, 'GET k', 'MGET k none', 'EXISTS k', 'DEL k', 'UNLINK k', 'DELEX k'),
-  ...examples('keeps', 2, 'DBSIZE'),
-  ...examples('keeps', 3, 'TTL k', 'PTTL k', 'TTL none', 'DELEX k IFEQ 5', 'DELIFEQ k 5', 'PERSIST k'),
-  ...examples('keeps', 3, 'EXPIRE k 9000', 'PEXPIRE k 9000000', 'SET k 5 IFEQ 5 PX 9000000'),
-  ...examples(
-    'keeps',
-    3,
-    ['EVAL', RENEW, '1', 'k', '5', '9000000'],
-    ['EVALSHA', sha1(RELEASE), '1', 'k', '5'],
-  ),
-  ...examples('keeps', 3, ['EVAL', EXTEND, '1', 'k', '5', '9000000', '0']),
-  ...examples('keeps', 4, 'SCAN 0', 'SCAN 0 MATCH k* COUNT 100'),
-  ...examples('grows', 1, 'SET k 6', 'SET k 6 GET', 'SETNX new 6', 'MSET k 6 new 7', 'INCR k'),
-  ...examples('grows', 2, 'INCRBY k 2', 'DECR k', 'DECRBY k 2'),
-  ...examples(
-    'grows',
-    3,
-    'SETEX k 9000 6',
-    'PSETEX k 9000000 6',
-    'SET new 6 NX PX 9000000',
-    'SET k 55 IFEQ 5',
-  ),
+  ...examples('local', 'PING', 'ECHO a', 'AUTH default a', 'HELLO 3', 'CLIENT SETNAME a', 'INFO', 'COMMAND'),
+  ...examples('local', 'SELECT 0', 'UNWATCH', ['SCRIPT', 'LOAD', RELEASE]),
+  ...examples('keeps', 'GET k', 'MGET k none', 'EXISTS k', 'DEL k', 'UNLINK k', 'DELEX k'),
+  ...examples('keeps', 'DBSIZE'),
+  ...examples('keeps', 'TTL k', 'PTTL k', 'TTL none', 'DELEX k IFEQ 5', 'DELIFEQ k 5', 'PERSIST k'),
+  ...examples('keeps', 'EXPIRE k 9000', 'PEXPIRE k 9000000', 'SET k 5 IFEQ 5 PX 9000000'),
+  ...examples('keeps', ['EVAL', RENEW, '1', 'k', '5', '9000000'], ['EVALSHA', sha1(RELEASE), '1', 'k', '5']),
+  ...examples('keeps', ['EVAL', EXTEND, '1', 'k', '5', '9000000', '0']),
+  ...examples('keeps', 'SCAN 0', 'SCAN 0 MATCH k* COUNT 100'),
+  ...examples('grows', 'SET k 6', 'SET k 6 GET', 'SETNX new 6', 'MSET k 6 new 7', 'INCR k'),
+  ...examples('grows', 'INCRBY k 2', 'DECR k', 'DECRBY k 2'),
+  ...examples('grows', 'SETEX k 9000 6', 'PSETEX k 9000000 6', 'SET new 6 NX PX 9000000', 'SET k 55 IFEQ 5'),
 ];
 
 /** These commands are not queued in a transaction, so they have no examples: `FORMS` sends them. */
 const CONTROL_COMMANDS = ['discard', 'exec', 'multi', 'quit', 'watch'];
 
-const [WRITE] = examples('grows', 1, 'INCR other') as [Example];
-const [READ] = examples('keeps', 1, 'GET k') as [Example];
-const [TTL] = examples('keeps', 3, 'TTL k') as [Example];
-const [WATCH] = examples('keeps', 3, 'WATCH k') as [Example];
+const [WRITE] = examples('grows', 'INCR other') as [Example];
+const [READ] = examples('keeps', 'GET k') as [Example];
+const [TTL] = examples('keeps', 'TTL k') as [Example];
+const [WATCH] = examples('keeps', 'WATCH k') as [Example];
 
 /** Requests that are sent in one piece. A nested list is a transaction. */
 type Form = (example: Example) => readonly (Example | readonly Example[])[];
@@ -91,7 +67,7 @@ const createCluster = (size: number, settings: Partial<Settings> = {}) =>
 
 const ROOM_BYTES = 20_000;
 
-async function startWithKey(isFull: boolean, level = COMMAND_PROTOCOL) {
+async function startWithKey(isFull: boolean) {
   const cluster = createCluster(1);
   cluster.room = ROOM_BYTES;
   await cluster.startAll();
@@ -100,15 +76,10 @@ async function startWithKey(isFull: boolean, level = COMMAND_PROTOCOL) {
     const ballast = set('ballast', isFull ? 'x'.repeat(ROOM_BYTES) : '');
     cluster.ask('n1', { op: 'put', key: 'k', value: '5', lasts: 5_000_000 }, ballast);
   };
-  return { cluster, server: await serveNode(cluster, 'n1', { clusterProtocol: () => level }), reset };
+  return { cluster, server: await serveNode(cluster, 'n1'), reset };
 }
 
 const unlessLocal = (error: RegExp) => (example: Example) => (example.needs === 'local' ? undefined : error);
-
-const upgrading = (level: number): Condition => ({
-  start: () => startWithKey(false, level),
-  errorFor: ({ since }) => (since > level ? /^-(TRYAGAIN|EXECABORT) / : undefined),
-});
 
 const CONDITIONS: Readonly<Record<string, Condition>> = {
   healthy: { start: () => startWithKey(false), errorFor: () => undefined },
@@ -124,12 +95,6 @@ const CONDITIONS: Readonly<Record<string, Condition>> = {
     },
     errorFor: unlessLocal(/^-(TRYAGAIN|UNKNOWN) /),
   },
-  ...Object.fromEntries(
-    Array.from({ length: COMMAND_PROTOCOL - 1 }, (_, index) => [
-      `upgrading from version ${index + 1}`,
-      upgrading(index + 1),
-    ]),
-  ),
   'stopping while a request is in progress': {
     async start() {
       const cluster = createCluster(3);
@@ -217,7 +182,7 @@ describe.each(Object.entries(CONDITIONS))('on a node that is %s', (_name, { star
       for (const form of Object.values(FORMS))
         await sendForm(
           client,
-          requests.flatMap((words) => form({ words, needs: 'local', since: 1 })),
+          requests.flatMap((words) => form({ words, needs: 'local' })),
         );
       expect((await client.pipeline([['DISCARD'], ['PING']]))[1], name).toBe('+PONG');
       client.close();
@@ -242,13 +207,6 @@ test('a full store executes the other requests of a pipeline once, and nothing o
   ]);
   expect(await client.send('DEL', 'ballast')).toBe(':1');
   expect(await client.send('INCR', 'hits')).toBe(':1');
-});
-
-test('a transaction with a script that has to wait for an upgrade executes nothing', async () => {
-  const { cluster, server } = await startWithKey(false, 2);
-  const requests = [['MULTI'], ['INCR', 'n'], ['EVAL', RELEASE, '1', 'k', '5'], ['EXEC']];
-  expect((await server.connect().pipeline(requests)).at(-1)).toMatch(/^-TRYAGAIN /);
-  expect(cluster.ask('n1', get('n'))).toEqual([null]);
 });
 
 test.each([

@@ -4,7 +4,6 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import { isQuery, type StoreCommand } from '../../../src/store/machine/commands.ts';
 import { decodeReplies, encodeCommands } from '../../../src/store/machine/encoding.ts';
 import { replyLengths, store } from '../../../src/store/machine/machine.ts';
@@ -50,7 +49,6 @@ async function serve(options: Partial<ClientServerOptions> = {}) {
       node: 'n1',
       version: '0',
       info: () => [],
-      clusterProtocol: () => PROTOCOL,
       remainingLease: () => undefined,
       maxMemoryBytes: 256 * MIB,
       execute,

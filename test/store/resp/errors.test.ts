@@ -1,13 +1,6 @@
 import { expect, test } from 'vitest';
-import { FIRST_PROTOCOL } from '../../../src/node/contracts/node-protocol.ts';
 import type { RequestFailure } from '../../../src/store/node/request-failure.ts';
-import {
-  encodeError,
-  formatError,
-  Refused,
-  type RespError,
-  toRespError,
-} from '../../../src/store/resp/errors.ts';
+import { encodeError, Refused, type RespError, toRespError } from '../../../src/store/resp/errors.ts';
 import { Session } from '../../../src/store/resp/session.ts';
 
 test.each<[RequestFailure, string]>([
@@ -37,24 +30,13 @@ test('an error quotes at most 64 bytes of a word, on one line', () => {
   );
 });
 
-test('a command that waits for an upgrade names only the members that lack its protocol', () => {
-  const outdatedMembers = [
-    { id: 'n2', protocol: 3 },
-    { id: 'n3', protocol: null },
-  ];
-  expect(formatError({ kind: 'not-upgraded', command: 'decr', neededProtocol: 2, outdatedMembers })).toBe(
-    "TRYAGAIN 'decr' waits until all nodes are known to be upgraded: n3 has never connected",
-  );
-});
-
-/** Parses a request inside MULTI, in a cluster of the first protocol, and returns the reason for a refusal. */
+/** Parses a request inside MULTI, and returns the reason for a refusal. */
 function findRefusalInTransaction(words: readonly string[]): RespError | null {
   const session = new Session(
     {
       node: 'n1',
       version: '1',
       info: () => [],
-      clusterProtocol: () => FIRST_PROTOCOL,
       remainingLease: () => undefined,
     },
     1,
@@ -72,7 +54,6 @@ function findRefusalInTransaction(words: readonly string[]): RespError | null {
 test.each<[string[], RespError | null]>([
   [['GET'], { kind: 'wrong-arity', command: 'get' }],
   [['APPEND', 'k', 'v'], { kind: 'unknown-command', command: 'APPEND' }],
-  [['DECR', 'k'], { kind: 'not-upgraded', command: 'decr', neededProtocol: 2, outdatedMembers: [] }],
   // As in Redis, a wrong argument is reported only by EXEC.
   [['SET', 'k', 'v', 'NONSENSE'], null],
 ])('queueing %j in a transaction gives the refusal %j', (words, reason) => {

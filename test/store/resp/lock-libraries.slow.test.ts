@@ -48,16 +48,13 @@ const ACQUIRE = ['SET', 'lock', 'v', 'PX', String(HUGE_MS)];
 const ADD_TIME = ['EVAL', EXTEND, '1', 'lock', 'v', String(HUGE_MS), '0'];
 const TOO_LONG = expect.stringMatching(/^-ERR invalid expire time/);
 
-test.each([3, 4])(
-  "redis-py's extension beyond 2^53 ms is refused among nodes of version %i",
-  async (level) => {
-    const cluster = new Cluster(1);
-    await cluster.startAll();
-    const client = (await serveNode(cluster, 'n1', { clusterProtocol: () => level })).connect();
-    await client.send(...ACQUIRE);
-    expect(await client.send(...ADD_TIME)).toEqual(TOO_LONG);
-  },
-);
+test("redis-py's extension beyond 2^53 ms is refused", async () => {
+  const cluster = new Cluster(1);
+  await cluster.startAll();
+  const client = (await serveNode(cluster, 'n1')).connect();
+  await client.send(...ACQUIRE);
+  expect(await client.send(...ADD_TIME)).toEqual(TOO_LONG);
+});
 
 test("redis-py's extension beyond 2^53 ms is refused even if the node has not seen the lease yet", async () => {
   const cluster = new Cluster(1);

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { encodeReply } from '../../../src/store/resp/commands.ts';
 import { formatError, Refused } from '../../../src/store/resp/errors.ts';
@@ -105,7 +104,7 @@ describe('the request reader', () => {
 });
 
 describe('a session', () => {
-  const session = (password?: string, level = PROTOCOL) =>
+  const session = (password?: string) =>
     new Session(
       {
         node: 'n1',
@@ -115,7 +114,6 @@ describe('a session', () => {
           { title: 'Server', fields: { a: 1 } },
           { title: 'Keyspace', fields: {} },
         ],
-        clusterProtocol: () => level,
         remainingLease: () => undefined,
       },
       7,
@@ -220,15 +218,11 @@ describe('a session', () => {
     expect(reply(session(), 'AUTH', 'somebody', 'any')).toMatch(/^WRONGPASS/);
   });
 
-  test('accepts INCRBY and DECR as additions, and refuses DECR until all nodes are upgraded', () => {
+  test('accepts INCRBY and DECR as additions', () => {
     expect(reply(session(), 'INCRBY', 'k', '12')).toEqual({ op: 'add', key: 'k', by: '12' });
     expect(reply(session(), 'DECR', 'k')).toEqual({ op: 'add', key: 'k', by: '-1' });
     expect(reply(session(), 'DECRBY', 'k', '-9223372036854775808')).toBe('ERR decrement would overflow');
     expect(reply(session(), 'INCRBY', 'k', '1.5')).toBe('ERR value is not an integer or out of range');
-    expect(reply(session(undefined, 1), 'DECR', 'k')).toBe(
-      "TRYAGAIN 'decr' waits until all nodes are known to be upgraded",
-    );
-    expect(reply(session(undefined, 1), 'INCR', 'k')).toEqual({ op: 'incr', key: 'k' });
   });
 
   test.each(['1', '-1', 'x'])('aborts a transaction that selects database %s', (database) => {
@@ -292,7 +286,7 @@ describe('a session', () => {
       command: StoreCommand,
       of: Parameters<typeof encodeReply>[0],
       protocol: ReplyContext['protocol'],
-    ) => encodeReply(of, { command, protocol, remainingLease: () => undefined });
+    ) => encodeReply(of, { command, protocol });
     expect([encode(get, null, 2), encode(get, null, 3), encode(get, 'v', 2)]).toEqual([
       '$-1\r\n',
       '_\r\n',

@@ -1,6 +1,5 @@
 /** The real client server on a real socket, in front of a node of a cluster with a virtual clock. */
 import { onTestFinished } from 'vitest';
-import { PROTOCOL } from '../../../src/node/net/handshake.ts';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { replyLengths } from '../../../src/store/machine/machine.ts';
 import type { StoreState } from '../../../src/store/machine/state.ts';
@@ -49,7 +48,6 @@ export async function serveNode(
     node: id,
     version: '0',
     info: () => [{ title: 'Server', fields: {} }],
-    clusterProtocol: () => PROTOCOL,
     remainingLease: (key) => cluster.node(id).leases.maxTimeLeft(key),
     replyLengths: (commands) =>
       replyLengths(cluster.node(id).states().replica.machine as StoreState, commands),
