@@ -9,13 +9,14 @@
  * additional step of one of these actors. So the search only adds their steps, one at a time, with iterative
  * deepening on the number of added steps.
  */
-import { canonical } from '../../model-check/internal.ts';
+
 import type { ActorId } from '../../spec/index.ts';
 import { groupBy } from '../support/collections.ts';
 import type { TraceMessage } from '../systems/trace-format.ts';
 import type { TraceBounds } from './bounds.ts';
 import { explainerOf } from './explainer.ts';
 import type { ParticipantState } from './explanation.ts';
+import { isUnchanged } from './long-logs.ts';
 import { listMessagesInLine, toMessageKey } from './network.ts';
 import type { AnyMessage, AnyRoleEvent, Participants } from './participants.ts';
 import { type HiddenStepPlan, type NumberedLine, type TraceRun, toGapKey } from './run.ts';
@@ -302,8 +303,8 @@ function hasStateChanged(after: ParticipantState, before: ParticipantState): boo
   if (after.isDown !== before.isDown || after.unwrittenSteps.length !== before.unwrittenSteps.length)
     return true;
   return (
-    (after.state !== before.state && canonical(after.state) !== canonical(before.state)) ||
-    (after.disk !== before.disk && canonical(after.disk) !== canonical(before.disk))
+    (after.state !== before.state && !isUnchanged(before.state, after.state)) ||
+    (after.disk !== before.disk && !isUnchanged(before.disk, after.disk))
   );
 }
 

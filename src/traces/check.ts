@@ -57,6 +57,7 @@ export class TraceChecker {
   private refusal: Refusal | undefined;
   /** The message whose absence caused the refusal. A later line may still record that it was sent. */
   private missingMessage: { readonly from: string; readonly key: string } | undefined;
+  private readonly actorsWithLines = new Set<ActorId>();
   private hasDelivery = false;
   /** The number of finalized hidden steps (`steps`), and descriptions of the first few (`first`). */
   private readonly bridged: TraceReport['bridged'] = { steps: 0, first: [] };
@@ -76,6 +77,7 @@ export class TraceChecker {
   /** Processes the next line. Once a line has been refused, no attempt is made to explain later lines. */
   feed(line: NumberedLine): void {
     this.lineCount = line.number;
+    this.actorsWithLines.add(line.content.actor);
     this.contradictionChecker.feed(line);
     if (line.content.event === 'received') this.noteDelivery(line.content.message, line.content.actor);
 
@@ -126,6 +128,9 @@ export class TraceChecker {
     for (const step of this.run.recordedSteps ?? []) this.finalizeStep(step);
 
     const { refusal, bridged, bounds, lineCount } = this;
+    const sender = this.missingMessage?.from;
+    if (refusal && sender !== undefined && !this.actorsWithLines.has(sender))
+      refusal.bound = `the log of ${sender} missing`;
     const { system } = this.participants.header;
     const { found: contradictions, hasForgottenVotes } = this.contradictionChecker;
     const explained = [...this.run.explainedLineCounts.values()].reduce((sum, count) => sum + count, 0);

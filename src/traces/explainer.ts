@@ -21,6 +21,7 @@ import type {
   SentMessages,
   Waiting,
 } from './explanation.ts';
+import { findDecision, isUnchanged } from './long-logs.ts';
 import { type KeyedMessage, toMessageKey } from './network.ts';
 import type { AnyMessage, AnyRoleEvent, AnyRoleState, Participant, Participants } from './participants.ts';
 
@@ -195,8 +196,8 @@ class Explainer {
       return { nextState: { ...local, state, disk: durable }, releasedMessages: messages };
 
     // The trace logs writes, so messages may leave at once only if the disk is up to date.
-    const { unwrittenSteps, disk } = local;
-    if (unwrittenSteps.length === 0 && canonical(durable) === canonical(disk))
+    const { unwrittenSteps } = local;
+    if (unwrittenSteps.length === 0 && isUnchanged(this.participant.durable(local.state), durable))
       return { nextState: { ...local, state }, releasedMessages: messages };
     const heldBack = messages.filter(({ message }) => this.mustWaitForWrite(message));
     const releasedMessages = messages.filter((sent) => !heldBack.includes(sent));
@@ -408,8 +409,7 @@ const TRUNCATED = Symbol('forgotten');
  */
 function findLearnedValue(state: AnyRoleState, slot: number | undefined): unknown {
   if (slot === undefined) return state['learned'] ?? undefined;
-  const { decided, truncated } = state as { decided: { slot: number; value: string }[]; truncated: number };
-  return slot <= truncated ? TRUNCATED : decided.find((decision) => decision.slot === slot)?.value;
+  return slot <= (state['truncated'] as number) ? TRUNCATED : findDecision(state, slot)?.value;
 }
 
 /**

@@ -101,7 +101,10 @@ describe('corrupted traces', () => {
           // Any value is accepted for a slot that a replica has forgotten, unless it contradicts other lines.
           expect(report.verdict).toBe(report.contradictions.length > 0 ? 'violated' : 'holds');
         } else {
-          expect(report.verdict === 'violated' || report.refusal?.bound?.includes('--skew')).toBe(true);
+          const bound = report.refusal?.bound ?? '';
+          const [, missingActor] = /^the log of (.+) missing$/.exec(bound) ?? [];
+          const lacksLog = missingActor !== undefined && corrupt.every(({ actor }) => actor !== missingActor);
+          expect(report.verdict === 'violated' || bound.includes('--skew') || lacksLog).toBe(true);
           refused[kind] = (refused[kind] ?? 0) + 1;
         }
       }

@@ -20,6 +20,8 @@ describe('malformed lines', () => {
   test('are refused with their line number, or checked normally if still well-formed', () => {
     const participants = createParticipants(header);
     const lines = trace(0, 60);
+    // Every actor has a line, so that no missing log excuses a message that was never sent.
+    const restarts = [...participants.byName.keys()].map((actor) => ({ event: 'restarted', actor }));
     const findings = new Map<string, number>();
     const count = budget({ ci: 500, night: 10_000 });
     for (let number = 0; number < count; number++) {
@@ -29,10 +31,10 @@ describe('malformed lines', () => {
       let outcome: string;
       try {
         parseTraceLine(JSON.parse(JSON.stringify(line)), `line ${number}`, participants);
-        const { verdict, refusal, explained } = checked(header, [line]);
+        const { verdict, refusal, explained } = checked(header, [line, ...restarts]);
         outcome = verdict;
         // A line that is still well-formed holds only if it was explained.
-        if (verdict === 'holds') expect(explained, label).toBe(1);
+        if (verdict === 'holds') expect(explained, label).toBe(1 + restarts.length);
         else expect(refusal?.line, label).toBe(2);
       } catch (error) {
         expect(error, label).toBeInstanceOf(InputError);

@@ -37,6 +37,14 @@ function check(lines: readonly unknown[], ...options: string[]) {
   return synod('trace', 'check', temporaryFile('trace.jsonl', text), ...options);
 }
 
+test('a trace without the log of a sender is incomplete, but a message that a logged actor never sent is not', async () => {
+  expect(await check([paxos, receives])).toMatchObject({
+    status: 3,
+    stdout: expect.stringContaining('incomplete: no explanation with the log of p1 missing'),
+  });
+  expect(await check([paxos, receives, { event: 'crashed', actor: 'p1' }])).toMatchObject({ status: 1 });
+});
+
 test.each([
   ['only a crash', [paxos, { event: 'crashed', actor: 'a1' }]],
   ['only a timeout', [paxos, timesOut]],

@@ -58,7 +58,8 @@ describe('the order of lines', () => {
       verdict: 'incomplete',
       refusal: { line: 2, bound: 'a skew of at most 0 lines (--skew)' },
     });
-    expect(checked(header(), [promises], { skew: 0 }).verdict).toBe('violated');
+    const neverSent = [promises, { event: 'crashed', actor: 'p1' }];
+    expect(checked(header(), neverSent, { skew: 0 }).verdict).toBe('violated');
   });
 
   test('a message may not be received before it is sent within one node', () => {
