@@ -63,19 +63,21 @@ describe('synod history check', () => {
     expect(await synod('history', 'check', temporaryFile('history', text))).toMatchObject({
       status: 3,
       stdout: expect.stringMatching(
-        / incomplete: no operation has succeeded, so there is no reply to check\n$/,
+        / incomplete: no reply depends on the state of the store, so there is nothing to check\n$/,
       ),
       stderr: '',
     });
   });
 
-  test('holds as soon as one operation has succeeded', async () => {
+  test('holds as soon as one read has succeeded', async () => {
     const check = async (text: string) =>
       HistoryReport.parse(
         JSON.parse((await synod('history', 'check', temporaryFile('history', text), '--json')).stdout),
       );
-    expect(await check(jepsen('fail', 'info'))).toMatchObject({ verdict: 'incomplete', vacuous: true });
-    const answered = await check(jepsen('fail', 'info', 'ok'));
+    expect(await check(jepsen('fail', 'info', 'ok'))).toMatchObject({ verdict: 'incomplete', vacuous: true });
+    const answered = await check(
+      `${jepsen('fail', 'info', 'ok')}${jepsen('ok').replaceAll(':write', ':read')}`,
+    );
     expect([answered.verdict, answered.vacuous]).toEqual(['holds', undefined]);
   });
 
@@ -85,8 +87,8 @@ describe('synod history check', () => {
   test.each([
     { read: '[:r :y 7]', options: [], status: 1, hasHint: true },
     { read: '[:r :y 7]', options: ['--initial', '7'], status: 0, hasHint: false },
-    { read: '[:r :y 0]', options: [], status: 0, hasHint: false },
-    { read: '[:r :y ""]', options: [], status: 0, hasHint: false },
+    { read: '[:r :y 0]', options: [], status: 3, hasHint: true },
+    { read: '[:r :y ""]', options: [], status: 3, hasHint: true },
     { read: '[:r :y 0] [:r :x 8]', options: [], status: 1, hasHint: false },
   ])(
     'after a write of 7 to x, $read with $options has status $status',
@@ -148,7 +150,7 @@ describe('synod history check', () => {
   test('names the lines whose times run backwards, only if a key has a TTL', async () => {
     const check = (expiry: { ttl?: number }) => {
       const lines = [
-        { ...invoke('ann', { op: 'set', key: 'x', value: '1', ...expiry }), time: 9000 },
+        { ...invoke('ann', { op: 'set', key: 'x', value: '1', if: 'absent', ...expiry }), time: 9000 },
         { ...answer('ann', '1'), time: 10 },
       ];
       return synod('history', 'check', temporaryFile('history.jsonl', jsonLines(lines)));
@@ -213,6 +215,15 @@ describe('invalid input to synod history check', () => {
     expect(refusal(await synod('history', 'check', temporaryFile('history.jsonl', text)))).toContain(
       expected,
     );
+  });
+
+  test('refuses an unknown field of a command, unless --ignore-fields names it', async () => {
+    const lines = [{ ...line, command: { op: 'get', key: 'x', colour: 1, size: 2 } }, answer('ann', null)];
+    const file = temporaryFile('history.jsonl', jsonLines(lines));
+    expect(refusal(await synod('history', 'check', file))).toContain('line 1: the field "colour"');
+    expect(await synod('history', 'check', file, '--ignore-fields', 'colour,size')).toMatchObject({
+      status: 0,
+    });
   });
 
   test('refuses invalid options and paths', async () => {

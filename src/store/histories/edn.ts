@@ -8,9 +8,10 @@ import type { TextLine } from '../../support/read-input.ts';
 
 /**
  * An untyped EDN value. A number, keyword, symbol or character becomes a string (a keyword without its
- * colon), nil becomes null, and tags are dropped.
+ * colon), nil becomes null, a set becomes a sorted list, and tags are dropped.
  */
-export type EdnValue = null | string | readonly EdnValue[] | { readonly [name: string]: EdnValue };
+export type EdnValue = null | string | readonly EdnValue[] | EdnMap;
+export type EdnMap = { readonly [name: string]: EdnValue };
 
 /** A value and the number of the line on which it ends or, for a collection, on which it starts. */
 export interface EdnForm {
@@ -30,22 +31,22 @@ interface OpenCollection {
   discards: number;
 }
 
-const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}', '#{': '}' };
-const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', b: '\b', f: '\f' };
-const NAMED_CHARACTERS: Readonly<Record<string, string>> = {
-  newline: '\n',
-  return: '\r',
-  space: ' ',
-  tab: '\t',
-};
+const CLOSING_BRACKETS = new Map(Object.entries({ '(': ')', '[': ']', '{': '}', '#{': '}' }));
+const ESCAPES = new Map(Object.entries({ t: '\t', r: '\r', n: '\n', b: '\b', f: '\f' }));
+const NAMED_CHARACTERS = new Map(
+  Object.entries({ newline: '\n', return: '\r', space: ' ', tab: '\t', backspace: '\b', formfeed: '\f' }),
+);
 
 /**
- * Matches one token: whitespace, a comment, an opening quote, a bracket, a character, the discard mark `#_`,
- * or a number, name or tag.
+ * Skips whitespace, and captures one token: a comment, an opening quote, a bracket, a character, the discard mark
+ * `#_`, an object as Clojure printed it before 1.7 (`#<Object ...>`), or a number, name or tag.
  */
-const TOKEN = /[\s,]+|;.*|"|#?\{|[()[\]}]|\\(?:[a-z]\w*|.?)|#_|[^\s,;"()[\]{}]+/iy;
-/** Matches the contents of a string, up to its closing quote or the end of the line. */
-const STRING = /([^"\\]*(?:\\.[^"\\]*)*)("?)/y;
+const TOKEN = /[\s,]*(;.*|"|#?\{|[()[\]}]|\\(?:[a-z]\w*|.?)|#_|#<[^>]*>+|[^\s,;"()[\]{}]+|$)/isy;
+/**
+ * Matches the contents of a string, up to its closing quote or the end of the line. It takes a limited number of
+ * escapes at a time, since each needs space on the stack.
+ */
+const STRING = /([^"\\]*(?:\\.[^"\\]*){0,1000})("?)/sy;
 
 /**
  * A streaming EDN reader, since the input may be larger than memory. It returns each top-level value as soon
@@ -80,7 +81,7 @@ export class EdnReader {
       pattern.lastIndex = offset;
       const match = pattern.exec(text)!;
       if (this.stringParts) this.continueString(match, lineNumber);
-      else this.handleToken(match[0], lineNumber);
+      else this.handleToken(match[1]!, lineNumber);
       // Always advance: in a string, a backslash at the end of the line gives an empty match.
       offset = Math.max(pattern.lastIndex, offset + 1);
     }
@@ -99,7 +100,7 @@ export class EdnReader {
       throw new InputError(`${this.inputName}: unterminated string: expected a closing quotation mark`);
     if (bracket !== '')
       throw new InputError(
-        `${this.inputName}: line ${line}: "${bracket}" is never closed: expected "${CLOSING_BRACKETS[bracket]}"`,
+        `${this.inputName}: line ${line}: "${bracket}" is never closed: expected "${CLOSING_BRACKETS.get(bracket)}"`,
       );
     if (discards > 0) throw new InputError(`${this.inputName}: ends with "#_": expected a value to discard`);
   }
@@ -113,16 +114,16 @@ export class EdnReader {
   }
 
   /**
-   * Handles a token outside a string. Tags, such as `#inst`, are dropped; `##Inf` and the like are values.
+   * Handles a token outside a string. Tags, such as `#inst`, are dropped; `##Inf` and the var `#'f` are values.
    */
   private handleToken(token: string, line: number): void {
     const innermost = this.stack.at(-1)!;
-    if (/^[\s,;]/.test(token)) return;
+    if (token === '' || token.startsWith(';')) return;
     if (token === '"') this.stringParts = [];
     else if (token === '#_') innermost.discards += 1;
-    else if (token in CLOSING_BRACKETS) this.openCollection(token, line);
-    else if (/^[)\]}]$/.test(token)) this.closeCollection(token, line);
-    else if (!token.startsWith('#') || token.startsWith('##')) this.add(parseScalar(token), line);
+    else if (CLOSING_BRACKETS.has(token)) this.openCollection(token, line);
+    else if (token === '}' || token === ']' || token === ')') this.closeCollection(token, line);
+    else if (!token.startsWith('#') || /^#[#'<]/.test(token)) this.add(parseScalar(token), line);
   }
 
   private openCollection(bracket: string, line: number): void {
@@ -134,14 +135,15 @@ export class EdnReader {
 
   private closeCollection(token: string, closingLine: number): void {
     const { line, bracket, elements, isOutermost } = this.stack.at(-1)!;
-    if (token !== CLOSING_BRACKETS[bracket]) {
+    if (token !== CLOSING_BRACKETS.get(bracket)) {
       const expected =
         bracket === ''
           ? 'expected an opening bracket before it'
-          : `expected "${CLOSING_BRACKETS[bracket]}" to close the bracket on line ${line}`;
+          : `expected "${CLOSING_BRACKETS.get(bracket)}" to close the bracket on line ${line}`;
       throw new InputError(`${this.inputName}: line ${closingLine}: "${token}": ${expected}`);
     }
     this.stack.pop();
+    if (bracket === '#{') elements.sort((a, b) => compareTexts(ednToString(a), ednToString(b)));
     if (!isOutermost) this.add(bracket === '{' ? this.buildMap(elements, line) : elements, line);
   }
 
@@ -157,30 +159,44 @@ export class EdnReader {
       throw new InputError(`${this.inputName}: line ${line}: expected a value for each key of a map`);
     const map: Record<string, EdnValue> = Object.create(null);
     for (let index = 0; index < elements.length; index += 2) {
-      const key = ednToString(elements[index]!);
-      if (key in map) throw new InputError(`${this.inputName}: line ${line}: duplicate key ${key} in a map`);
+      let key = ednToString(elements[index]!);
+      if (key in map && this.stack.at(-1)!.isOutermost)
+        throw new InputError(`${this.inputName}: line ${line}: duplicate key ${key} in a map`);
+      // An inner map may have different keys with the same text, such as `:a` and `"a"`.
+      if (key in map) key = `${key} (${index / 2})`;
       map[key] = elements[index + 1]!;
     }
     return map;
   }
 }
 
-/** Returns a string as it is, and any other value as JSON. */
+const compareTexts = (a: string, b: string) => Number(a > b) - Number(a < b);
+
+/** Returns a string as it is, and any other value as JSON. Equal maps get the same text, whatever their order. */
 export const ednToString = (data: EdnValue): string =>
-  typeof data === 'string' ? data : JSON.stringify(data);
+  typeof data === 'string' ? data : JSON.stringify(data, sortKeys);
+
+function sortKeys(_key: string, value: EdnValue): EdnValue {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => compareTexts(a, b)));
+}
 
 /** Converts a token that is nil, a character, a number, a keyword or a symbol. */
 function parseScalar(token: string): EdnValue {
+  if (token.startsWith(':')) return token.slice(1);
   if (token === 'nil') return null;
-  if (token.startsWith('\\')) return NAMED_CHARACTERS[token.slice(1)] ?? decodeEscapes(token);
+  if (token.startsWith('\\'))
+    return token.length === 2
+      ? token.charAt(1)
+      : (NAMED_CHARACTERS.get(token.slice(1)) ?? decodeEscapes(token));
   // A number loses its plus sign and its suffix for arbitrary precision (N or M).
-  return /^[+-]?\d/.test(token) ? token.replace(/^\+|[NM]$/g, '') : token.replace(/^:|^##/, '');
+  return /^[+-]?\d/.test(token) ? token.replace(/^\+|[NM]$/g, '') : token.replace(/^##/, '');
 }
 
 function decodeEscapes(text: string): string {
   return text.replace(/\\(u[\da-f]{4}|.)/gis, (_, sequence: string) =>
     sequence.length > 1
       ? String.fromCharCode(Number.parseInt(sequence.slice(1), 16))
-      : (ESCAPES[sequence] ?? sequence),
+      : (ESCAPES.get(sequence) ?? sequence),
   );
 }

@@ -67,7 +67,7 @@ const commonLineFields = {
   time: z.unknown().optional(),
 };
 
-/** A line of a history. Unknown fields are ignored. */
+/** A line of a history. An unknown field is refused if it might change the verdict. */
 export const HistoryLine = z.discriminatedUnion('type', [
   z.object({ type: z.literal('invoke'), ...commonLineFields, command: HistoryCommand }),
   z.object({ type: z.literal('return'), ...commonLineFields, reply: HistoryReply.default({ done: true }) }),
@@ -95,7 +95,7 @@ export interface Operation {
 /** The result of a check. */
 export const HistoryReport = z.strictObject({
   verdict: z.enum(['holds', 'violated', 'incomplete']),
-  /** Present if the verdict is `incomplete` because no operation has succeeded. */
+  /** Present if the verdict is `incomplete` because no reply depends on the state of the store. */
   vacuous: z.literal(true).optional(),
   /** The number of operations checked, which excludes the failed operations. */
   operations: z.int().min(0),
@@ -108,8 +108,12 @@ export const HistoryReport = z.strictObject({
   parts: z.int().min(0),
   /** The number of search configurations explored. */
   configurations: z.int().min(0),
-  /** The initial values of keys, if any. */
+  /** The initial values of a few keys, if any key has one. */
   initial: z.array(z.tuple([z.string(), z.string()])).optional(),
+  /** The number of keys that have an initial value. */
+  initialKeys: z.int().min(1).optional(),
+  /** Present if the initial values are guesses, in which case the verdict is never `holds`. */
+  guessed: z.literal(true).optional(),
   violation: z
     .strictObject({
       /** The line of the reply that ends the non-linearizable prefix of the history. */

@@ -21,9 +21,12 @@ export interface Operations {
   readonly failures?: readonly Operation[];
   /** The initial values of keys. */
   readonly initial?: KeyValues;
-  /** The names of unknown fields that were found in commands, and ignored. */
-  readonly ignored?: readonly string[];
+  /** Initial values that the history suggests, if the user has given none. */
+  readonly guessed?: KeyValues;
 }
+
+/** A line of a history. The `command` of a `return` replaces the command that was invoked. */
+export type CompletedLine = HistoryLine & { readonly command?: HistoryCommand };
 
 /**
  * Pairs each invocation with its reply. An operation without a reply has an unknown outcome.
@@ -40,11 +43,13 @@ export function pairOperations(
   return pairing.end();
 }
 
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] };
+
 /** Pairs invocations with replies one line at a time, so that a history can be read as a stream. */
 export class OperationPairer {
   private readonly describeLine: (line: number) => string;
   /** The operations so far, in invocation order. A failed operation is replaced by null. */
-  private readonly operations: (Operation | null)[] = [];
+  private readonly operations: (Mutable<Operation> | null)[] = [];
   private readonly failures: Operation[] = [];
   /** The index in `operations` of each client's pending operation. */
   private readonly pendingIndexes = new Map<string, number>();
@@ -58,7 +63,7 @@ export class OperationPairer {
    *
    * @throws InputError if the client's invocations and replies do not alternate
    */
-  add(line: HistoryLine, lineNumber: number): void {
+  add(line: CompletedLine, lineNumber: number): void {
     const { client, type, time } = line;
     const pendingIndex = this.pendingIndexes.get(client);
     // An invocation needs a client without a pending operation, and every other line needs a client with one.
@@ -66,19 +71,26 @@ export class OperationPairer {
       throw this.createOutOfTurnError(line, lineNumber, pendingIndex);
 
     if (type === 'invoke') {
-      const times = time === undefined ? {} : { times: [time, undefined] as const };
-      const { command } = line;
       this.pendingIndexes.set(client, this.operations.length);
-      this.operations.push({ client, command, invoked: lineNumber, returned: null, reply: null, ...times });
+      const operation: Mutable<Operation> = {
+        client,
+        command: line.command,
+        invoked: lineNumber,
+        returned: null,
+        reply: null,
+      };
+      if (time !== undefined) operation.times = [time, undefined];
+      this.operations.push(operation);
       return;
     }
 
     this.pendingIndexes.delete(client);
     const invocation = this.operations[pendingIndex!]!;
-    const times = time === undefined ? {} : { times: [invocation.times?.[0], time] as const };
     if (type === 'return') {
-      const reply = normalizeReply(invocation.command, line.reply);
-      this.operations[pendingIndex!] = { ...invocation, returned: lineNumber, reply, ...times };
+      invocation.command = line.command ?? invocation.command;
+      invocation.returned = lineNumber;
+      invocation.reply = normalizeReply(invocation.command, line.reply);
+      if (time !== undefined) invocation.times = [invocation.times?.[0], time];
     }
     if (type !== 'fail') return;
     this.operations[pendingIndex!] = null;

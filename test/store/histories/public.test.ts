@@ -16,6 +16,12 @@ const WRONG_IN_ETCD = /_(000|010|015|020|040|057|085|097|099)\.log$/;
 
 const isWrong = (file: string) => (file.endsWith('.log') ? WRONG_IN_ETCD.test(file) : /-bad[-.]/.test(file));
 
+/** The keys of Porcupine's key-value store start empty, and the registers of Knossos's transactions at 0. */
+function initialValueOf(file: string): string | undefined {
+  if (file.endsWith('.txt')) return '';
+  return file.includes('multi-register') ? '0' : undefined;
+}
+
 const files = hasShared
   ? ['knossos', 'porcupine'].flatMap((from) =>
       readdirSync(`${folder}${from}`).map((file) => `${from}/${file}`),
@@ -24,7 +30,9 @@ const files = hasShared
 
 describe('published histories get their known verdicts', needsShared, () => {
   test.each(hasShared ? files : ['shared/histories is not next to the checkout'])('%s', async (file) => {
-    const { verdict, violation } = checkHistory(await readHistory(`${folder}${file}`));
+    const { verdict, violation } = checkHistory(
+      await readHistory(`${folder}${file}`, { initial: initialValueOf(file) }),
+    );
     expect(verdict).toBe(isWrong(file) ? 'violated' : 'holds');
     if (violation) expect(violation).toMatchObject({ shortest: true, all: true });
   });

@@ -9,7 +9,7 @@ import { InputError } from '../../../src/support/input-error.ts';
 import { budget } from '../../budget.ts';
 import { temporaryFile } from '../../cli/run.ts';
 
-const read = (text: string, initial?: string) => readHistory(temporaryFile('history', text), initial);
+const read = (text: string, initial?: string) => readHistory(temporaryFile('history', text), { initial });
 const reportOn = async (text: string) => checkHistory(await read(text));
 
 describe('a history in JSON lines', () => {
@@ -29,13 +29,6 @@ describe('a history in JSON lines', () => {
     await expect(read(`[${invoke(0, { op: 'get', key: 'x' })},\n${answer(0)}`)).rejects.toThrow(
       'the array does not end',
     );
-  });
-
-  test('names an unknown field inside an atomic command', async () => {
-    const { ignored } = await read(
-      invoke(0, { op: 'all', operations: [{ op: 'set', key: 'x', value: 1, ttl: 5 }] }),
-    );
-    expect(ignored).toEqual(['ttl']);
   });
 
   test('reads numbers as strings and tolerates unknown fields and time formats', async () => {
@@ -144,18 +137,6 @@ describe('a Jepsen history', () => {
       { op: 'acquire', key: 'lock' },
     ]);
     expect(operations[1]?.reply).toEqual({ values: ['2', '2'] });
-  });
-
-  test("infers the initial value of a transaction's register from a read before any write", async () => {
-    const txn = (process: number, before: string, after: string) =>
-      `{:process ${process} :type :invoke :f :txn :value [${before}]}\n{:process ${process} :type :ok :f :txn :value [${after}]}\n`;
-    const first = txn(0, '[:r :x nil]', '[:r :x 0]');
-    expect(await reportOn(first)).toMatchObject({ verdict: 'holds', initial: [['x', '0']] });
-    const write = txn(0, '[:w :x 1]', '[:w :x 1]');
-    expect(await reportOn(first + write + first)).toMatchObject({
-      verdict: 'violated',
-      violation: { line: 6 },
-    });
   });
 
   test.each([

@@ -1,0 +1,94 @@
+/** Validates the lines of a history in Synod's own format (format.ts), including what the schema leaves out. */
+import { isDeepStrictEqual } from 'node:util';
+import { InputError, parseInput, placeWithinLine, previewValue } from '../../support/input-error.ts';
+import { createFieldError, type FieldRules, LOG_POSITION, SUCCESS_FLAG } from './fields.ts';
+import { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
+
+type JsonObject = Readonly<Record<string, unknown>>;
+type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
+
+/** Converts the JSON objects of one history to its lines. */
+export class JsonLineParser {
+  private readonly fields: FieldRules;
+  private readonly lastCommands = new Map<string, HistoryCommand>();
+
+  constructor(fields: FieldRules) {
+    this.fields = fields;
+  }
+
+  /** @throws InputError if the line is malformed, or has a part that might matter and would be ignored */
+  parse(value: unknown, place: string): HistoryLine {
+    const line = parseInput(HistoryLine, value, placeWithinLine(place));
+    const raw = value as JsonObject;
+    if (line.type !== 'return' && 'reply' in raw) {
+      const reply = HistoryReply.safeParse(raw['reply']).data;
+      if (reply && !('refused' in reply)) throw createFieldError(place, 'reply', 'it only in a "return"');
+    }
+
+    if (line.type === 'invoke') {
+      this.checkCommand(raw['command'] as JsonObject, line.command, place);
+      // A logger may add any field to a line, so only names that look like arguments are refused there.
+      for (const name in raw)
+        if (this.fields.isArgument(name) && raw[name] !== (line.command as JsonObject)[name])
+          throw createFieldError(place, name, 'the whole operation in "command"');
+      this.lastCommands.set(line.client, line.command);
+    }
+
+    // A line without an invocation is refused when the lines are paired.
+    const command = this.lastCommands.get(line.client);
+    if (line.type === 'return' && command) this.checkReturn(raw, line, command, place);
+    return line;
+  }
+
+  private checkCommand(raw: JsonObject, command: HistoryCommand, place: string): void {
+    // Only the checker creates leases and expiries.
+    if (command.op === 'expire')
+      throw new InputError(`${place}: command.op: "expire": expected a "set" with a "ttl"`);
+    for (const name in raw) {
+      const isUnderstood = Object.hasOwn(command, name) && name !== 'lease';
+      if (!isUnderstood && !this.fields.isLabel(name))
+        throw createFieldError(place, name, `only the documented fields of "${command.op}"`);
+    }
+    if ('lease' in command) delete command.lease;
+    if (command.op !== 'all') return;
+    for (const [index, part] of command.operations.entries())
+      this.checkCommand((raw['operations'] as JsonObject[])[index]!, part, place);
+  }
+
+  private checkReturn(raw: JsonObject, line: ReturnLine, command: HistoryCommand, place: string): void {
+    const { reply } = line;
+    const repeated = 'command' in raw ? HistoryCommand.safeParse(raw['command']).data : undefined;
+    if (repeated && !isDeepStrictEqual(repeated, command))
+      throw createFieldError(place, 'command', "the command of the client's invocation");
+
+    const hasNoResult = command.op === 'append' || command.op === 'acquire' || command.op === 'release';
+    if (hasNoResult && ('value' in reply || 'values' in reply))
+      throw new InputError(
+        `${place}: reply: ${previewValue(reply)}: expected no reply, {"done":true} or a refusal for "${command.op}"`,
+      );
+
+    const succeeded = !('refused' in reply);
+    const rawReply = raw['reply'] as JsonObject | undefined;
+    for (const name in rawReply) {
+      if (Object.hasOwn(reply, name) || rawReply[name] === null) continue;
+      const isConsistentFlag = (SUCCESS_FLAG.test(name) || name === 'done') && rawReply[name] === succeeded;
+      if (!isConsistentFlag && !this.fields.isLabel(name) && !LOG_POSITION.test(name))
+        throw createFieldError(place, name, 'a reply with one of "value", "values", "refused" and "done"');
+    }
+
+    // A `return` without `reply` matches any success, so an outcome under another name would go unchecked.
+    const alwaysSucceeds = command.op === 'append' || (command.op === 'set' && !command.if);
+    for (const name in raw) {
+      if (Object.hasOwn(line, name) || name === 'command') continue;
+      if (!rawReply && /^err(or)?$/i.test(name) && raw[name])
+        throw new InputError(
+          `${place}: ${name}: ${previewValue(raw[name])}: expected a "reply", or the type "fail" or "unknown"`,
+        );
+      if (this.fields.isLabel(name)) continue;
+      const isFlag = SUCCESS_FLAG.test(name) && typeof raw[name] === 'boolean';
+      const mightBeReply = name === 'refused' || (!rawReply && !alwaysSucceeds);
+      if (isFlag ? succeeded && !raw[name] : mightBeReply)
+        throw createFieldError(place, name, 'the outcome in "reply"');
+    }
+  }
+}
