@@ -13,7 +13,6 @@ import type { SampleResult } from '../conformance/programs/plan/report.ts';
 import { RAFT_PROPERTIES } from '../conformance/raft/property-names.ts';
 import { sampleRaftServers } from '../conformance/raft/sample.ts';
 import { formatWarnings } from '../report/caveats.ts';
-import { formatSelectedOmissions } from '../report/omissions.ts';
 import { formatReportLines } from '../report/print.ts';
 import { printToStderr, renderWithoutColors } from '../report/terminal.ts';
 import { withoutUndefined } from '../support/collections.ts';
@@ -49,7 +48,7 @@ export async function assertMultiPaxosSample(command: unknown, options: unknown)
     { ...withoutUndefined(walkOptions), acceptSampled: true },
     servers,
   );
-  return assertAccepted(result, walkOptions.properties);
+  return assertAccepted(result);
 }
 
 const RaftOptions = Options.pick({
@@ -80,20 +79,16 @@ export async function assertRaftSample(command: unknown, options: unknown): Prom
     { commands, callOptions: DEFAULT_CALL_LIMITS, checkOptions: {}, skippedLemmas },
     { ...withoutUndefined(walkOptions), acceptSampled: true },
   );
-  return assertAccepted(result, walkOptions.properties);
+  return assertAccepted(result);
 }
 
-function assertAccepted(
-  { report, system }: SampleResult,
-  selected: readonly string[] | undefined,
-): SimulationReport {
+function assertAccepted({ report, system }: SampleResult): SimulationReport {
   if (!report.accepted)
     throw new Error(
       formatReportLines(report, { ...system, foldsRepeats: true })
         .map(renderWithoutColors)
         .join('\n'),
     );
-  const caveats = [...formatSelectedOmissions(report, selected), ...formatWarnings(report)];
-  for (const line of caveats) printToStderr(`${report.system}: ${line}`);
+  for (const line of formatWarnings(report)) printToStderr(`${report.system}: ${line}`);
   return report;
 }

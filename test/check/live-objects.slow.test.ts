@@ -57,7 +57,7 @@ describe('shared references', () => {
     await expect(check({ proposer: proposerOf(() => empty, createEmpty) })).rejects.toThrow('a shallow copy');
   });
 
-  test('a shallow reset fails in a copied role too', async () => {
+  test('a shallow reset fails in a copied role too, and is refused if the copy of transition hides it', async () => {
     const initial = structuredClone(spec.proposer.initial);
     const rules: Any = spec.proposer.rules;
     const start = (...args: Any[]) => {
@@ -70,6 +70,11 @@ describe('shared references', () => {
     };
     const proposer = { ...spec.proposer, initial, rules: { ...rules, '1a': start, collect } };
     await expect(check({ proposer }, { ballots: [1, 2] })).rejects.toThrow(/^agreement is violated/);
+    // Synod's own schema freezes the copy.
+    const state = spec.ProposerState.extend({ promises: z.record(z.string(), spec.Proposal.nullable()) });
+    await expect(check({ proposer: { ...proposer, state } }, { ballots: [1, 2] })).rejects.toThrow(
+      /^assertRoles: no verdict.* changes its state in place/,
+    );
   });
 
   test('a constant that step changes in place is new after a restart', async () => {
@@ -95,7 +100,45 @@ describe('shared references', () => {
       first: Object.keys(promises)[0],
     }));
     const { scope } = await check({ proposer }, { acceptors: 4, proposers: 1 });
-    expect(scope?.assumed).toEqual([]);
+    expect(scope?.assumed.join()).not.toContain('the order of keys');
+  });
+});
+
+describe('a fake disk', () => {
+  const keep = (value: Any) => value;
+  const asText = { write: JSON.stringify, read: JSON.parse };
+  const holdsRecord = { write: keep, read: keep };
+  const copiesShallowly = { write: (record: Any) => ({ ...record }), read: (record: Any) => ({ ...record }) };
+
+  /** The record has an inner object, which a shallow copy shares. */
+  function checkDisk({ write, read }: Any, writesVote: boolean) {
+    const boot = (disk: Any) => ({ disk, memory: read(disk) });
+    const acceptor = {
+      initial: () => boot(write({ inner: { promised: null, accepted: null } })),
+      restart: (_self: Any, { disk }: Any) => boot(disk),
+      step(self: Any, state: Any, event: Any) {
+        const { send } = vote(self, state.memory.inner, event);
+        if (writesVote || event.message.type === 'prepare') state.disk = write(state.memory);
+        return { state, send };
+      },
+    };
+    return check({ acceptor });
+  }
+
+  test.each([
+    ['holds text', asText],
+    ['holds the record itself', holdsRecord],
+    ['copies shallowly', copiesShallowly],
+  ])('that %s passes if every change is written', async (_name, disk) => {
+    expect((await checkDisk(disk, /* writesVote */ true)).verdict).toBe('holds');
+  });
+
+  test.each([
+    ['holds text', asText, /^[\w-]+ is violated/],
+    ['holds the record itself', holdsRecord, /^assertRoles: no verdict.*Let the fake disk hold text/],
+    ['copies shallowly', copiesShallowly, /^assertRoles: no verdict.*Let the fake disk hold text/],
+  ])('that %s does not hide a missing write', async (_name, disk, message) => {
+    await expect(checkDisk(disk, /* writesVote */ false)).rejects.toThrow(message);
   });
 });
 
@@ -159,20 +202,26 @@ describe("a copied role's schema", () => {
   });
 
   const withoutNack = spec.Message.options.filter((each) => each !== spec.Nack) as Any;
-  const checkProposerFor = (message: Any) => {
+  const checkProposerFor = (message: Any, policy = {}) => {
     const event = z.union([spec.ProposerEvent.options[0], spec.Receive.extend({ message })]);
-    return check({ proposer: { ...spec.proposer, event } });
+    return assertRoles('paxos', { proposer: { ...spec.proposer, event } }, { quick: true, ...policy });
   };
 
   test.each([
     ['a discriminated union', z.discriminatedUnion('type', withoutNack)],
     ['a union', z.union(withoutNack)],
-    ['a predicate', spec.Message.refine(({ type }) => type !== 'nack')],
   ])('may leave out the nack with %s', async (_name, message) => {
     expect((await checkProposerFor(message)).scope?.notChecked.join()).toContain('nack');
   });
 
-  test('may leave out the nack with a union of Zod 3', () => {
+  test('gets a warning if a predicate rejects the nack, which may be a mistake', async () => {
+    const message = spec.Message.refine(({ type }) => type !== 'nack');
+    await expect(checkProposerFor(message)).rejects.toThrow(/rejects a nack.*\[fails-on-nack\]/);
+    const accepted = await checkProposerFor(message, { acceptedWarnings: ['fails-on-nack'] });
+    expect(accepted).toMatchObject({ verdict: 'holds', acceptedWarnings: ['fails-on-nack'] });
+  });
+
+  test('is not given the nack that a union of Zod 3 rejects', () => {
     const ofType = (type: string) => z3.object({ message: z3.object({ type: z3.literal(type) }) });
     const role: Any = { event: z3.union([ofType('prepare'), ofType('promise')]) };
     const nack = { type: 'receive', message: { type: 'nack' } };

@@ -51,13 +51,19 @@ describe('a selection in which no property applies', () => {
     expect(write.mock.calls.join()).toContain('not checked: learned-is-chosen');
   });
 
-  test('fails a strict search or sample of Raft servers', needsTool('python3'), async () => {
+  test('fails a search or sample of Raft servers', needsTool('python3'), async () => {
     const server = `python3 -B '${join(root, 'examples/python/raft.py')}'`;
-    const options = '--campaigns 1,0,0 --property match-grows --strict'.split(' ');
-    expect(await report('raft', '--server', server, ...options)).toMatchObject(FAILED);
-    await expect(
-      assertRaftSample(server, { properties: ['match-grows'], walks: 3, strict: true }),
-    ).rejects.toThrow('no selected property applies');
+    const options = '--campaigns 1,0,0 --property match-grows --property one-vote'.split(' ');
+    expect(await report('raft', '--server', server, ...options)).toMatchObject({
+      verdict: 'incomplete',
+      namedWarnings: [{ name: 'unchecked-property' }],
+    });
+    const sample = { properties: ['match-grows', 'one-vote'], walks: 3 };
+    await expect(assertRaftSample(server, sample)).rejects.toThrow(
+      'match-grows is selected, but not checked',
+    );
+    const accepted = await assertRaftSample(server, { ...sample, acceptedWarnings: ['unchecked-property'] });
+    expect(accepted.accepted).toBe(true);
   });
 });
 

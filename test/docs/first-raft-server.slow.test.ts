@@ -31,10 +31,7 @@ test('the bug that the tutorial suggests next is found', async () => {
 test('a sample of the server with the bug is not accepted', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'server.mjs'), server);
-  const { status } = await runInShell(
-    'synod check raft --server "node server.mjs" --accept-sampled --strict',
-    folder,
-  );
+  const { status } = await runInShell('synod check raft --server "node server.mjs" --accept-sampled', folder);
   expect(status).toBe(1);
 });
 

@@ -26,6 +26,9 @@ const QUICK_WALK_COUNTS = { 3: 120, 4: 10, 5: 10 };
 const FULL_WALK_COUNTS = { 3: 1000, 4: 100, 5: 200 };
 const MAX_WALK_STEPS = 300;
 
+/** The adapter finds a solution's timers by watching a leader, so it can miss one that a correct solution waits for. */
+const UNSEEN_TIMER = "it waits for a timer that Synod's adapter does not fire";
+
 const sumOf = (counts: object) => Object.values(counts).reduce((sum, count) => sum + count, 0);
 
 /** What the full check adds to `--quick`. */
@@ -47,6 +50,7 @@ export async function checkSolution(
       walks,
       walkCommands: [isExact ? EXACT_WALK_COMMAND : WALK_COMMAND],
       hasSlowStalls: isExact,
+      wrapperGap: UNSEEN_TIMER,
       review(report, findings) {
         assertNoProblem();
         const difference = findings.find(({ kind }) => kind === 'differs');

@@ -9,12 +9,22 @@ import type { AnyEvent } from '../programs/local-state.ts';
 import { type AnyRoleFunctions, BadResult } from './in-process.ts';
 import { FEATURE_BY_INPUT } from './walks/features.ts';
 
+export type CopiedRole = Role<Identity, object, unknown, unknown> & Pick<AnyRoleFunctions, 'maxInteger'>;
+
+export interface CopiedRoleOptions {
+  /** Whether the rules get a parsed copy of the state, as in `transition`, instead of the state itself, as in `fire`. */
+  readonly copiesState?: boolean;
+  /** Is called if the event schema rejects a nack without saying that the type is the reason. */
+  onUnexplainedRejection?(): void;
+}
+
 /**
  * Wires a `Role` as the manual says, with nacks, and with the elections and snapshots of the full roles. Each step is
  * validated by the role's own schemas, as in `transition`.
  */
 export function toFunctions(
-  role: Role<Identity, object, unknown, unknown> & Pick<AnyRoleFunctions, 'maxInteger'>,
+  role: CopiedRole,
+  { copiesState, onUnexplainedRejection }: CopiedRoleOptions = {},
 ): AnyRoleFunctions {
   function validate(schema: 'state' | 'event' | 'message', value: unknown): unknown {
     try {
@@ -28,14 +38,25 @@ export function toFunctions(
     const parsed = validate('state', state);
     return isDeepStrictEqual(parsed, state) ? state : parsed;
   }
+  /** Returns whether an event belongs to an optional feature, and may have a type that the role's schema does not list. */
+  function lacksFeatureOf(event: AnyEvent): boolean {
+    const type = event.type === 'receive' ? event.message.type : event.type;
+    if (!(type in FEATURE_BY_INPUT)) return false;
+    const issues = role.event.safeParse(event).error?.issues ?? [];
+    if (rejectsType(issues, /* countsUnexplained */ false)) return true;
+    const mayRejectType = rejectsType(issues, /* countsUnexplained */ true);
+    if (mayRejectType && type === 'nack') onUnexplainedRejection?.();
+    return mayRejectType;
+  }
   return {
     maxInteger: role.maxInteger,
     initial: () => validateState(role.initial),
     step(self, state, event) {
       const election = self.role === 'leader' && self.peers ? { peers: self.peers, backOff: 0 } : undefined;
       const context = { ...self, nacks: true, election, ...('changesAfter' in self && { snapshots: true }) };
-      if (lacksFeatureOf(role.event, event as AnyEvent)) return { state };
-      const outcome = fire(role, context, state as object, validate('event', event));
+      if (lacksFeatureOf(event as AnyEvent)) return { state };
+      const given = copiesState ? validate('state', state) : state;
+      const outcome = fire(role, context, given as object, validate('event', event));
       if (outcome.rule === null) return { state };
       return {
         state: validateState(outcome.state),
@@ -50,21 +71,21 @@ export function toFunctions(
   };
 }
 
-/** Returns whether an event belongs to an optional feature, and has a type that the role's schema does not list. */
-function lacksFeatureOf(schema: z.ZodType, event: AnyEvent): boolean {
-  const type = event.type === 'receive' ? event.message.type : event.type;
-  return type in FEATURE_BY_INPUT && mayRejectType(schema.safeParse(event).error?.issues ?? []);
-}
-
-function mayRejectType(issues: readonly z.core.$ZodIssue[], parent: readonly PropertyKey[] = []): boolean {
+/** @param countsUnexplained whether an issue counts if it does not say which field is rejected */
+function rejectsType(
+  issues: readonly z.core.$ZodIssue[],
+  countsUnexplained: boolean,
+  parent: readonly PropertyKey[] = [],
+): boolean {
   return issues.some((issue) => {
     const path = [...parent, ...issue.path];
     // A union of Zod 3 has no `errors`.
-    if (issue.code === 'invalid_union' && !issue.errors) return true;
+    if (issue.code === 'invalid_union' && !issue.errors) return countsUnexplained;
     if (issue.code === 'invalid_union' && issue.errors.length > 0)
-      return issue.errors.every((ofOption) => mayRejectType(ofOption, path));
-    // A predicate on the whole event or message does not say which field it rejects.
+      return issue.errors.every((ofOption) => rejectsType(ofOption, countsUnexplained, path));
     const place = path.join('.');
-    return ['type', 'message.type', ...(issue.code === 'custom' ? ['', 'message'] : [])].includes(place);
+    // A predicate on the whole event or message does not say which field it rejects.
+    if (issue.code === 'custom' && ['', 'message'].includes(place)) return countsUnexplained;
+    return ['type', 'message.type'].includes(place);
   });
 }

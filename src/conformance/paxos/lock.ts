@@ -9,7 +9,14 @@ import { probePrograms, takeLargeRuns } from './large-runs.ts';
 import type { Plan } from './plan.ts';
 import { checksLabels, type PaxosPrograms, type Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
-import { areStillLeftOut, checkPlan, describeSample, programsIn } from './suite.ts';
+import {
+  areStillLeftOut,
+  checkPlan,
+  describeSample,
+  listSampleWarnings,
+  programsIn,
+  SAMPLE_WARNINGS,
+} from './suite.ts';
 
 /** Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. */
 export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
@@ -55,11 +62,15 @@ async function confirmLock(
   if (!(await areStillLeftOut(leftOut, programs, probed, lock.report.covers))) return undefined;
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
   const lines = describeScope([...describeSample(probed, sample, plan), ...describeChanges(sample, plan)]);
-  const { covers } = lock.report;
+  const { covers, namedWarnings = [] } = lock.report;
+  const warnings = listSampleWarnings(probed, sample);
+  const isSameWarning = (name: string) =>
+    warnings.some((each) => each.name === name) === namedWarnings.some((each) => each.name === name);
   const isSame =
+    SAMPLE_WARNINGS.every(isSameWarning) &&
     lines.every((line) => covers.includes(line)) &&
     covers.filter(listsMissingFeatures).every((line) => lines.includes(line));
-  return isSame && !sample.failure && !sample.stopped && !sample.warnings?.length ? confirmation : undefined;
+  return isSame && !sample.failure && !sample.stopped ? confirmation : undefined;
 }
 
 /**

@@ -30,6 +30,8 @@ export type ConformanceStopReason =
   | { readonly kind: 'exchange-limit'; readonly steps: number }
   /** The messages and states of one random walk have filled the memory. */
   | { readonly kind: 'heap-limit' }
+  /** A search takes the recipients of an accept request for the acceptors of its slot. */
+  | { readonly kind: 'extra-recipients' }
   /** The programs have done nothing that a selected property judges. */
   | { readonly kind: 'not-exercised' }
   /** No property is violated, but only because the Raft servers miss a coverage goal. */
@@ -62,6 +64,8 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
       return `Synod's limit of ${formatInteger(reason.steps)} deliveries after one event in a long log`;
     case 'heap-limit':
       return HEAP_LIMIT_TEXT;
+    case 'extra-recipients':
+      return "a limit of Synod's search, which cannot judge a leader that also sends an accept request to acceptors outside its slot; send it only to the slot's acceptors";
     case 'not-exercised':
       return 'the end of the runs, none of which has exercised a selected property';
     case 'vacuous':

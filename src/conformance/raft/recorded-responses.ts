@@ -3,6 +3,7 @@ import type { Warning } from '../../../model-check/index.ts';
 import { uniqueBy } from '../../support/collections.ts';
 import { InputError, previewValue } from '../../support/input-error.ts';
 import { inputKey, type LocalState } from '../programs/local-state.ts';
+import type { ScopePart } from '../programs/plan/scope.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import type { ServerMessage } from './cluster.ts';
@@ -44,27 +45,28 @@ export function refuseShiftedIndices(roles: readonly ExternalRole[]): void {
 }
 
 /**
- * Returns a warning if leaders receive responses of later terms, and never step down for one. That is safe,
+ * Returns an assumption if leaders receive responses of later terms, and never step down for one. That is safe,
  * but Figure 2 forbids it. A single response proves nothing, because a server never sees the response to a
  * call that has already ended.
  */
-function warnOfIgnoredTerms(roles: readonly ExternalRole[]): string[] {
+export function describeIgnoredTerms(roles: readonly ExternalRole[]): ScopePart[] {
   const receipts = roles.flatMap((role) =>
     role.successfulTransitions().flatMap(({ localState, transition: { input, result } }) => {
       if (input === 'restart' || input.type !== 'receive' || result.kind !== 'valid') return [];
       const { type, term } = input.message as ServerMessage;
       const before = serverStateOf(localState);
       if (before.role !== 'leader' || type !== 'appended' || !(Number(term) > before.term)) return [];
-      const text = `${localState.actor}, the leader of term ${before.term}, receives a response of the later term ${term} and stays leader; no leader steps down for such a response, which is safe but keeps its clients waiting`;
       return [
-        { command: role.options.command, text, stepsDown: serverStateOf(result.nextState).role !== 'leader' },
+        { command: role.options.command, stepsDown: serverStateOf(result.nextState).role !== 'leader' },
       ];
     }),
   );
-  const ignored = receipts.find(
+  const isIgnored = receipts.some(
     ({ command }) => !receipts.some((other) => other.command === command && other.stepsDown),
   );
-  return ignored ? [ignored.text] : [];
+  const text =
+    'clients can wait for a leader that stays leader after a response of a later term, which is safe';
+  return isIgnored ? [{ kind: 'remark', heading: 'assumed', text, line: `assumed: ${text}` }] : [];
 }
 
 /** The number of states of each leader in which a response of a past term is tried. */
@@ -145,7 +147,6 @@ export function listWarnings(roles: readonly ExternalRole[]): Warning[] {
   );
   return [
     ...listCapabilityWarnings(roles),
-    ...warnOfIgnoredTerms(roles).map((text): Warning => ({ name: 'ignored-term', text })),
     ...counted.slice(0, 1).map((text): Warning => ({ name: 'counted-old-response', text })),
   ];
 }

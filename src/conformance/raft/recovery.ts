@@ -31,12 +31,15 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
   private readonly cluster: Cluster;
   private readonly isSelected: boolean;
   private readonly connected: readonly string[] | undefined;
+  private readonly wrapperGap: string | undefined;
 
   /**
    * @param isSelected whether the user has asked for the property, which makes every stall a violation
    * @param connected the servers that must recover, which are otherwise drawn for each walk
+   * @param wrapperGap what the wrapper may lack in any stall
    */
-  constructor(cluster: Cluster, isSelected: boolean, connected?: readonly string[]) {
+  constructor(cluster: Cluster, isSelected: boolean, connected?: readonly string[], wrapperGap?: string) {
+    this.wrapperGap = wrapperGap;
     this.connected = connected;
     this.cluster = cluster;
     this.isSelected = isSelected;
@@ -45,8 +48,9 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
   finish(run: ServerRun, random: RandomStream): FailedEnding | undefined {
     const { cluster } = this;
     const { servers, quorums } = cluster;
-    // Without timers, each further stall would only repeat the warning.
-    if (this.warning && listServersWith(cluster, 'timers').length < servers.length) return undefined;
+    const excusesEveryStall = this.wrapperGap || listServersWith(cluster, 'timers').length < servers.length;
+    // Each further stall would only repeat the warning.
+    if (this.warning && excusesEveryStall) return undefined;
     const size = random.nextChance(0.4) ? servers.length : Math.max(quorums.election, quorums.commit);
     const order = random.shuffle(servers);
     // Without their leader, the servers must also show that they can elect one.
@@ -57,10 +61,11 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
     run.undelivered.clear();
 
     const stall = findStall(run, cluster, connected);
-    if (!stall || this.isSelected || stall.wrapperGap === undefined) return stall?.ending;
+    const wrapperGap = this.wrapperGap ?? stall?.wrapperGap;
+    if (!stall || this.isSelected || wrapperGap === undefined) return stall?.ending;
     this.warning ??= {
       name: 'no-recovery',
-      text: `after the faults of a walk, ${stall.ending.facts}. Either the server has a bug, or ${stall.wrapperGap}. To see the run, add --property recovers`,
+      text: `after the faults of a walk, ${stall.ending.facts}. Either the server has a bug, or ${wrapperGap}. To see the run, add --property recovers`,
     };
     return undefined;
   }

@@ -1,5 +1,5 @@
 /** The check behind `synod check raft --server --accept-sampled`: the default walks, without any search. */
-import { type Warning, warnIfNoneApplies } from '../../../model-check/internal.ts';
+import type { Warning } from '../../../model-check/internal.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
 import { createCluster } from './cluster.ts';
@@ -40,7 +40,6 @@ export function sampleRaftServers(programs: ServerPrograms, options: SampleOptio
         ...((sample.namedWarnings ?? []) as Warning[]),
         ...listCapabilityWarnings(roles),
         ...listRestartWarnings(roles),
-        ...warnIfNoneApplies(sample.properties, options.properties),
       ],
     };
   };

@@ -16,6 +16,8 @@ export interface CapabilityBounds {
 export interface ServerScenario extends CapabilityBounds {
   /** Whether the walks end with their faults. */
   readonly skipsRecovery?: true;
+  /** What the wrapper may lack in any stall. It follows "Either the server has a bug, or". */
+  readonly wrapperGap?: string;
   readonly configuration: RaftConfiguration;
   /** Whether all leaders get the same command for an index, as they do if a client retries. By default they differ. */
   readonly sameCommands?: true;

@@ -40,7 +40,7 @@ export function walkServers(
     );
     const recovery =
       canTestRecovery(scenario) && !scenario.skipsRecovery && isSelected !== false
-        ? new Recovery(cluster, isSelected === true, stall?.connected)
+        ? new Recovery(cluster, isSelected === true, stall?.connected, scenario.wrapperGap)
         : undefined;
     const { commands, walkCommands, callOptions, walkThreads } = programs;
     const shared = {

@@ -135,7 +135,7 @@ describe('walks', needsRecentGo, () => {
       'majority-keeps',
       'no search, because rf.isPestered',
     ],
-    ['MISTAKE=ignores-refusals', WALKS, 'recovers', 'reads the log'],
+    ['MISTAKE=ignores-refusals', `${WALKS} --property recovers`, 'recovers', 'reads the log'],
     [
       'STYLE=placeholder MISTAKE=commits-old-terms',
       '--quick',
@@ -159,6 +159,12 @@ describe('walks', needsRecentGo, () => {
       expect(replayed.stdout).not.toMatch(/\\"|#[\da-f]{8}/);
     },
   );
+
+  test('give only a warning for a stall, which a timer that the adapter misses could explain', async () => {
+    const options = '--random-walks --episodes --walks 12 --json';
+    const { status, stdout } = await check('MISTAKE=ignores-refusals', labOf('2026'), options);
+    expect([status, JSON.parse(stdout).namedWarnings]).toMatchObject([3, [{ name: 'no-recovery' }]]);
+  });
 
   test.each([
     'placeholder,call-timeouts,vote-ticker,apply-ticker,snapshots,check-quorum',

@@ -45,15 +45,19 @@ test('a stall on ordered links is shown without the lost messages, and replays',
   expect(replay.status).toBe(1);
 });
 
+/** The dictator has neither a disk nor an election. */
+const ACCEPTED_OF_DICTATOR = '--accept-warning no-restart --accept-warning no-recovery';
+
 test('ordered links neither reorder nor duplicate', async () => {
-  expect((await sample(dictator('needs-order ordered'), '--servers 3 --walks 40 --steps 40')).status).toBe(0);
+  const options = `--servers 3 --walks 40 --steps 40 ${ACCEPTED_OF_DICTATOR}`;
+  expect((await sample(dictator('needs-order ordered'), options)).status).toBe(0);
 });
 
 test('an accepted sample is never said to hold, and is no error in JUnit', async () => {
   const [junit, markdown] = [join(temporaryFolder(), 'a.xml'), join(temporaryFolder(), 'a.md')];
   const { status, stdout } = await check(
     dictator(),
-    `${SMALL} --accept-sampled --junit ${junit} --markdown ${markdown}`,
+    `${SMALL} --accept-sampled ${ACCEPTED_OF_DICTATOR} --junit ${junit} --markdown ${markdown}`,
   );
   expect(status).toBe(0);
   for (const text of [stdout, readFileSync(markdown, 'utf8')]) {
@@ -81,8 +85,8 @@ test('a sample that stops before its first walk says nothing about the length of
   expect([report.walked, report.scope?.sampled]).toEqual([0, []]);
 });
 
-test('a stall fails strict mode, and is a violation that replays if recovers is selected', async () => {
-  expect(await sample(dictator(), `${SMALL} --strict`)).toMatchObject({
+test('a stall fails the sample, and is a violation that replays if recovers is selected', async () => {
+  expect(await sample(dictator())).toMatchObject({
     status: 3,
     warnings: ['no-recovery', 'no-restart'],
   });

@@ -34,8 +34,8 @@ test('a search without a decision is no evidence', async () => {
   ]);
 });
 
-test('a state that omits the disk voids the searches, and fails strict mode', python, async () => {
-  const { status, report, warnings } = await sample(variant('correct HiddenDisk'), `${SMALL} --strict`);
+test('a state that omits the disk voids the searches, and fails the sample', python, async () => {
+  const { status, report, warnings } = await sample(variant('correct HiddenDisk'), SMALL);
   expect([status, warnings]).toEqual([3, ['incomplete-state']]);
   expect(report.covers.join()).not.toContain('search');
 });

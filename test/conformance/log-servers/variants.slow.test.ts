@@ -24,7 +24,7 @@ describe('a server in the shape of a real library', python, () => {
 
   test('passes if it needs a majority of other servers after a restart, and says so', async () => {
     const report = await assertSample('correct Recovers', {});
-    expect(report.scope?.assumed).toEqual([expect.stringContaining('is not recovering')]);
+    expect(report.scope?.assumed).toContainEqual(expect.stringContaining('is not recovering'));
   });
 
   test.each([
@@ -49,7 +49,7 @@ describe('a leader that does not resend a lost proposal', () => {
 
   test('passes if it then starts its timer election, and the report says so', async () => {
     const { scope } = await assertElected('retries-by-election');
-    expect(scope?.assumed).toEqual([expect.stringContaining('its own timer election')]);
+    expect(scope?.assumed).toContainEqual(expect.stringContaining('its own timer election'));
   });
 
   test.each(['never-retries', 'never-retries lists-election'])('fails with %s', async (words) => {

@@ -24,9 +24,9 @@ async function checkLeader(command: string, ...properties: string[]) {
   return { status, xml: readFileSync(junit, 'utf8') };
 }
 
-test('JUnit skips a property that was not exercised, and has the scope', async () => {
+test('a selected property that was not exercised fails the check, and JUnit has the scope', async () => {
   const { status, xml } = await checkLeader(mistaken('none'), 'confirms-reads', 'agreement');
-  expect(status).toBe(0);
+  expect([status, xml]).toEqual([3, expect.stringContaining('confirms-reads is selected, but not checked')]);
   expect(xml).toMatch(/name="confirms-reads"[^>]*><skipped/);
   expect(xml).toMatch(/<system-out>.*searched:.*sampled:.*not checked:.*confirms-reads, which no run/s);
 });

@@ -23,6 +23,7 @@ describe('an acceptor whose rounds have 32 bits', () => {
     expect(verdict).toBe('holds');
     expect(scope?.assumed).toEqual([
       'no round exceeds 134,217,727, and no other number exceeds 2,147,483,647, the declared maxInteger',
+      expect.stringContaining('no overlapping handlers'),
     ]);
     expect(covers.join()).toContain('rounds above 2^24');
   });

@@ -7,9 +7,9 @@ import { fixturePath } from '../../fixtures.ts';
 const acceptor = `node '${fixturePath('programs/memory-only-acceptor.mjs')}'`;
 
 test.each([[['--acceptors', '1']], [['--acceptors', '1', '--crashes', '1', '--quick']]])(
-  'an acceptor without restart fails --strict %j, and no line claims its crash',
+  'an acceptor without restart is incomplete with %j, and no line claims its crash',
   async (bounds) => {
-    const found = await report('paxos', '--acceptor', `${acceptor} silent`, '--strict', ...bounds);
+    const found = await report('paxos', '--acceptor', `${acceptor} silent`, ...bounds);
     expect(found.verdict).toBe('incomplete');
     expect(found.namedWarnings?.map(({ name }) => name)).toContain('no-restart');
     const claims = found.covers.flatMap(

@@ -35,7 +35,7 @@ synod.stateless(lambda me: with_calls(raft.initial(me)), step, failingCalls=True
   test('claims no crash, and warns, if the wrapper does not announce restarts', async () => {
     const server = python(`-c 'import raft, synod; synod.stateless(raft.initial, raft.step)'`);
     const { verdict, covers, warnings } = await checkServer(server, '--quick --walks 4');
-    expect(verdict).toBe('holds');
+    expect(verdict).toBe('incomplete');
     expect(covers.join('\n')).not.toContain('crashes 1');
     expect(warnings).toContainEqual(expect.stringContaining('"restart":true'));
   });

@@ -113,7 +113,7 @@ import raft_callbacks, synod
 raft_callbacks.Wrapper.state = lambda self: {**self.node.state, "timers": ["${timer}"]}
 synod.raft_server(raft_callbacks.Wrapper)'`);
     const { verdict, namedWarnings } = await checkServer(server, '--campaigns 1,0,0 --entries 0');
-    expect([verdict, namedWarnings?.[0]?.name]).toEqual(['holds', warning]);
+    expect([verdict, namedWarnings?.[0]?.name]).toEqual([warning ? 'incomplete' : 'holds', warning]);
   });
 
   test.each([

@@ -52,16 +52,18 @@ describe('the variants of the example server', needsTool('python3'), () => {
     expect(counterexample?.property).toBe('restart-adds-nothing');
   });
 
-  test.each([
-    ['the term of a response is not adopted', '--campaigns 1,1,0 --entries 0', 'stays leader'],
-    [
-      "count_copy: message['term'] != server['term'] => False",
-      '--campaigns 2,0,0 --entries 1 --crashes 1',
-      'a response of a past term',
-    ],
-  ])('%s: holds with a warning', async (name, flags, warning) => {
-    const { verdict, warnings } = await checkServer(commandOf(name), flags);
-    expect([verdict, warnings]).toEqual(['holds', [expect.stringContaining(warning)]]);
+  test('a leader that ignores the term of a response holds, with an assumption', async () => {
+    const server = commandOf('the term of a response is not adopted');
+    const { verdict, scope } = await checkServer(server, '--campaigns 1,1,0 --entries 0');
+    expect([verdict, scope?.assumed.join()]).toEqual(['holds', expect.stringContaining('stays leader')]);
+  });
+
+  test('a leader that counts a response of a past term does not pass', async () => {
+    const server = commandOf("count_copy: message['term'] != server['term'] => False");
+    expect(await checkServer(server, '--campaigns 2,0,0 --entries 1 --crashes 1')).toMatchObject({
+      verdict: 'incomplete',
+      namedWarnings: [{ name: 'counted-old-response' }],
+    });
   });
 
   test.each([

@@ -63,7 +63,9 @@ function toJudgement(report: Report): Judgement {
   if (verdict === 'incomplete')
     return { outcome: frontier > 0 ? 'undecided' : 'incomplete', detail: `${stopped}` };
   // A variant that is listed as harmless is safe, but need not recover.
-  if (namedWarnings.some(({ name }) => name !== 'no-recovery')) return { outcome: 'warned', detail: '' };
+  const ignoresTerms = report.scope?.assumed.some((line) => line.includes('stays leader'));
+  if (ignoresTerms || namedWarnings.some(({ name }) => name !== 'no-recovery'))
+    return { outcome: 'warned', detail: '' };
   return { outcome: lock?.unchanged ? 'unchanged' : 'holds', detail: '' };
 }
 
@@ -94,6 +96,8 @@ export async function judgeVariant(
       '--server',
       `PYTHONPATH='${EXAMPLES}' python3 '${file}'`,
       '--json',
+      // The judgement tells a warning from an incomplete search.
+      '--no-strict',
       '--workers',
       '1',
       '--time-limit',

@@ -18,7 +18,7 @@ import { toVectorLine } from '../vectors/write.ts';
 import { toCluster } from './cluster.ts';
 import { Judge } from './judge.ts';
 import { Ledger } from './ledger.ts';
-import { listMisaddressedProposals } from './misaddressed.ts';
+import { hasOnlyExtraRecipients, listMisaddressedProposals } from './misaddressed.ts';
 import { startRecorder } from './recorders.ts';
 import {
   type Cause,
@@ -116,15 +116,30 @@ export function withCause(
   const ledger = new Ledger(setup.selves.find((self) => self.role === 'proposer' || self.role === 'leader')!);
   const steps = restoreSteps(counterexample.steps, setup, roleByActor);
   const judge = new Judge(ledger, steps, toCluster(setup.selves).acceptors);
-  const causes = steps.flatMap((step) => judge.observe(step)).flatMap(({ cause }) => cause ?? []);
+  const breaches = steps.flatMap((step) => judge.observe(step));
+  // This list is empty if a replica has misled the leader, and then the counterexample stands.
+  const misaddressed = listMisaddressedProposals(steps, ledger);
+  const isHarmless = breaches.length === 0 && hasOnlyExtraRecipients(steps, ledger);
+  if (misaddressed.length > 0 && isHarmless) return withoutVerdict(report);
+  const causes = breaches.flatMap(({ cause }) => cause ?? []);
   // A broken duty comes first, because a wrong decision can mislead a correct leader about the acceptors.
-  causes.push(...listMisaddressedProposals(steps, ledger));
+  causes.push(...misaddressed);
   const cause = causes.find(({ step }) => roleByActor.has(step.actor));
   if (!cause) return report;
   // The comparison with our roles finds a guilty restart by itself, and does so more exactly.
   const since = report.guiltyAnswers ? undefined : cause.since;
   const judged = describeCause({ ...cause, since }, steps, setup.selves, setup.labels);
   return { ...report, guiltyAnswers: report.guiltyAnswers ? reword(report.guiltyAnswers, judged) : judged };
+}
+
+/** Withdraws a counterexample that is due to the way in which a search counts votes. The walks still judge the leader. */
+function withoutVerdict({ counterexample: _, properties, ...report }: ConformanceDraft): ConformanceDraft {
+  return {
+    ...report,
+    verdict: 'incomplete',
+    stopped: { kind: 'extra-recipients' },
+    properties: properties.map(({ length: __, ...each }) => ({ ...each, verdict: 'incomplete' })),
+  };
 }
 
 function reword(compared: WrongResponses, judged: WrongResponses): WrongResponses {

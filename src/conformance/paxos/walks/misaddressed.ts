@@ -10,7 +10,15 @@ import { selectByType } from '../../../../spec/verification/random/run.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { describeMembers } from './advice.ts';
 import type { Ledger } from './ledger.ts';
-import { type Cause, listReceived, type MessageOf, type Step, showMessages, slotOf } from './step.ts';
+import {
+  type Cause,
+  listReceived,
+  listSent,
+  type MessageOf,
+  type Step,
+  showMessages,
+  slotOf,
+} from './step.ts';
 
 /**
  * Returns a cause for each step that sends a proposal whose votes the search and the judge count differently, unless
@@ -36,6 +44,15 @@ export function listMisaddressedProposals(steps: readonly Step[], ledger: Ledger
       should: `send the accept request to exactly the acceptors of its slot${condition} (${describeMembers(slot, ledger)})`,
     };
   });
+}
+
+/** Returns whether each proposal that the search has miscounted has gone to the acceptors of their slot and to more. */
+export function hasOnlyExtraRecipients(steps: readonly Step[], ledger: Ledger): boolean {
+  if (!ledger.membership.changesAfter) return false;
+  const miscounted = selectByType(listSent(steps), 'accept').filter((each) => isMiscounted(each, ledger));
+  const reachesMembers = (proposal: MessageOf<'accept'>) =>
+    ledger.membersAt(slotOf(proposal)).acceptors.every((id) => proposal.to.includes(id));
+  return miscounted.every(reachesMembers);
 }
 
 /** Returns whether the wrong recipients of a proposal make the search and the judge disagree on whether it is chosen. */

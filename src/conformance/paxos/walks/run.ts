@@ -239,6 +239,8 @@ export class PortRun {
     // A timer that starts a new ballot would hide a stall, and one that deposes the leader would cause a stall.
     if (LEADER_TIMERS.includes(type))
       return isTolerated && !programs.get(id)?.endsBallotOn?.includes(feature);
+    // A replica without snapshots could not catch up with a peer that has truncated its log.
+    if (type === 'truncate') return this.supports(feature, cluster.learners);
     // A replica may catch up in a way that the probe does not recognize.
     return feature === 'catch-up' ? isTolerated : this.supports(feature, [id]);
   }

@@ -14,6 +14,7 @@ import { toStopReason } from './players.ts';
 import type { Processes } from './processes.ts';
 import { toCounterexample } from './report.ts';
 import type { PortRun } from './run.ts';
+import { isRefusal, listScripts, playScript, type Script } from './scripted-runs.ts';
 import { findSpares, type Spares } from './spares.ts';
 
 /** Limits the work of Synod's own roles, if a program plays few actors. */
@@ -45,7 +46,11 @@ export interface Sample {
   readonly onServers: LargeRuns;
   /** The walks in which a change has come into force, and its acceptors have chosen a value. */
   readonly withChanges: LargeRuns;
+  /** The number of walks that have had spare acceptors. */
+  readonly walksWithSpares: number;
   readonly refusalOfSpares: Spares['refusal'];
+  /** The `refusable` inputs of the scripts on which a program has failed at once. */
+  readonly refusedInputs: readonly string[];
   /** The names of the properties that have had something to judge. */
   readonly exercised: ReadonlySet<string>;
   readonly hasUnsafeAsk: boolean;
@@ -85,7 +90,9 @@ export class Sampler {
   private reached = NO_RUNS;
   private onServers = NO_RUNS;
   private withChanges = NO_RUNS;
+  private walksWithSpares = 0;
   private refusalOfSpares: Spares['refusal'];
+  private readonly refusedInputs: string[] = [];
   private hasUnsafeAsk = false;
   private failure: Failure | undefined;
 
@@ -111,7 +118,9 @@ export class Sampler {
       reached,
       onServers,
       withChanges,
+      walksWithSpares: this.walksWithSpares,
       refusalOfSpares,
+      refusedInputs: this.refusedInputs,
       exercised,
       hasUnsafeAsk,
       failure,
@@ -123,7 +132,11 @@ export class Sampler {
   private async takeRuns(options: RunOptions, skips: boolean): Promise<void> {
     await this.takeRandomRuns((walk) => withLabels(options, walk), MAIN_SHARE);
     await this.takeRunsWithEqualRounds(options);
-    if (!options.isLog) return;
+    if (options.isLog) await this.takeRunsOfLog(options, skips);
+    for (const script of listScripts(options)) await this.takeScript(options, script);
+  }
+
+  private async takeRunsOfLog(options: RunOptions, skips: boolean): Promise<void> {
     await this.takeShortOutages(options, skips);
     await this.takeRandomRuns((walk) => asServers(options, walk, skips), SERVER_SHARE);
     await this.takeLongOutage(options);
@@ -175,6 +188,7 @@ export class Sampler {
   private record(run: PortRun): void {
     const { ledger } = run;
     if (ledger.membership.changesAfter) {
+      this.walksWithSpares += 1;
       if (ledger.membersAt(ledger.chosenUpTo).since > 0) this.withChanges = withRun(this.withChanges, run);
     } else if (run.settings.cluster.hasServers) this.onServers = withRun(this.onServers, run);
     else this.reached = withRun(this.reached, run);
@@ -189,6 +203,16 @@ export class Sampler {
     const { run, violation } = await playOutage(processes, options, outage);
     this.record(run);
     this.failure = violation && (await withoutInnocentRestarts(processes, { run, violation }));
+  }
+
+  private async takeScript(options: RunOptions, script: Script): Promise<void> {
+    if (this.isOver || (await this.sampling.pause())) return;
+    const { processes } = this;
+    processes.activity = 'scripted run';
+    const played = playScript(processes, options, script);
+    const { run, violation } = played;
+    if (script.refusable && isRefusal(played)) this.refusedInputs.push(script.refusable);
+    else this.failure = violation && (await withoutInnocentRestarts(processes, { run, violation }));
   }
 
   private async takeRandomRuns(getOptions: (walk: number) => RunOptions, share: number): Promise<void> {

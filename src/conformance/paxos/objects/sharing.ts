@@ -1,0 +1,70 @@
+/**
+ * A real disk shares no object with the memory. If a step changes an object that a state has in two places, one of the
+ * places may be a fake disk, which then gets the change without a write.
+ */
+import { types } from 'node:util';
+import { listObjects } from './constants.ts';
+import { isData } from './describe.ts';
+import { areSame, createEmptyLike, read, write } from './entries.ts';
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/** A fake disk that holds only text may be known to both the role and its wrapper. */
+const holdsOnlyText = (object: object) => read(object).every(([, value]) => typeof value === 'string');
+
+interface Place {
+  readonly owner: object;
+  readonly key: unknown;
+  readonly shared: object;
+}
+
+/** Lists each place of a plain object but the first, unless that place is inside the object itself. */
+function listFurtherPlaces(state: unknown): Place[] {
+  const places: Place[] = [];
+  const seen = new Set<object>();
+  const ancestors = new Set<object>();
+  function visit(owner: object): void {
+    seen.add(owner);
+    ancestors.add(owner);
+    for (const [key, value] of read(owner)) {
+      if (!isObject(value) || ancestors.has(value)) continue;
+      if (!seen.has(value)) visit(value);
+      else if (isData(value)) places.push({ owner, key, shared: value });
+    }
+    ancestors.delete(owner);
+  }
+  if (isObject(state)) visit(state);
+  return places;
+}
+
+/** Returns a function that tells whether a shared object of the state has changed since. */
+export function watchSharedObjects(state: unknown): () => boolean {
+  const watched = listFurtherPlaces(state)
+    .flatMap(({ shared }) => [...listObjects(shared, (each) => !isData(each))])
+    .map((object) => ({ object, before: read(object) }));
+  return () => watched.some(({ object, before }) => !areSame(read(object), before) && !holdsOnlyText(object));
+}
+
+/** Gives each place of a shared object a copy of its own. */
+export function separateSharedObjects(state: unknown): void {
+  for (const { owner, key, shared } of listFurtherPlaces(state)) {
+    if (holdsOnlyText(shared) || types.isSet(owner)) continue;
+    const entries = read(owner).map((entry) =>
+      entry[0] === key ? ([key, copyData(shared)] as const) : entry,
+    );
+    if (!Object.isFrozen(owner)) write(owner, entries);
+  }
+}
+
+/** Copies an object deeply, but keeps the instances and functions in it, which `structuredClone` would not. */
+function copyData(root: object): object {
+  const originals = [...listObjects(root, (each) => !isData(each))];
+  const copies = new Map<unknown, object>(originals.map((each) => [each, createEmptyLike(each)]));
+  const replace = (value: unknown) => copies.get(value) ?? value;
+  for (const original of originals)
+    write(
+      copies.get(original)!,
+      read(original).map(([key, value]) => [types.isSet(original) ? replace(key) : key, replace(value)]),
+    );
+  return copies.get(root)!;
+}
