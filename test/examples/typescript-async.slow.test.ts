@@ -55,11 +55,8 @@ test('a proposer that awaits one acceptor after another is told of the limit', a
     'for (const call of this.peers) all.push(await call(request).catch(() => undefined));',
   );
   const { status, stderr } = await runExample([inTurn], 'passes the proposer');
-  expect([status, stderr]).toEqual([
-    1,
-    expect.stringContaining('only a proposer that calls them in parallel'),
-  ]);
-  expect(stderr).toMatch(/is asked to propose v1\.\s+p1 then sends its prepare request only to a1/);
+  expect([status, stderr]).toEqual([1, expect.stringContaining('Send "prepare" to all acceptors at once')]);
+  expect(stderr).not.toContain('violated');
 });
 
 test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
