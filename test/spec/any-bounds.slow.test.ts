@@ -156,15 +156,18 @@ describe('decision-in-reach', () => {
     ]);
   });
 
-  test('is explained in the replay of a run that an earlier release has blamed', async () => {
+  test('is not confirmed by the replay of a run that an earlier release has blamed', async () => {
     const configuration = { acceptors: 1, election: 'timely', leaders: 1, window: 1 };
     const system = timely(configuration);
     const report = await check({
       ...system,
       properties: [{ ...findInReach(system), notApplicable: undefined }],
     });
-    const { stdout } = await synod('replay', temporaryFile('run.json', { ...report, configuration }));
-    expect(stdout).toContain('but correct roles violate it too within these bounds (needs --replicas 1');
+    const { status, stderr } = await synod('replay', temporaryFile('run.json', { ...report, configuration }));
+    expect([status, stderr]).toEqual([
+      2,
+      expect.stringContaining('too within these bounds (needs --replicas 1'),
+    ]);
   });
 
   test('is checked without nacks if only the last leader has a further ballot', async () => {

@@ -114,10 +114,12 @@ export async function runReplay(file: string, options: Record<string, unknown>):
     }
     const { property, length, facts } = replayed;
     const declared = system.properties.find(({ name }) => name === property);
-    const remark = declared?.alwaysReachable?.isSkipped
-      ? `, but correct roles violate it too within these bounds (${declared.notApplicable})`
-      : '';
-    const summary = `replayed ${formatCount(length, 'step')} on the current ${subject}: ${property} is violated${remark}`;
+    // A check skips such a property, but the saved report may come from a release that did not.
+    if (declared?.notApplicable && (declared.eventually || declared.alwaysReachable?.isSkipped))
+      throw new InputError(
+        `${locate(['counterexample'])}: cannot confirm the violation: correct roles violate ${property} too within these bounds (${declared.notApplicable})`,
+      );
+    const summary = `replayed ${formatCount(length, 'step')} on the current ${subject}: ${property} is violated`;
     if (run.json) printJson({ replayed: length, violated: property, facts });
     else print(formatCounterexampleLines(replayed, system, /* lengthRemark */ ''), '', summary);
     return 1;
