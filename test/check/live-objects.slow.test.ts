@@ -204,7 +204,7 @@ describe("a copied role's schema", () => {
   const withoutNack = spec.Message.options.filter((each) => each !== spec.Nack) as Any;
   const checkProposerFor = (message: Any, policy = {}) => {
     const event = z.union([spec.ProposerEvent.options[0], spec.Receive.extend({ message })]);
-    return assertRoles('paxos', { proposer: { ...spec.proposer, event } }, { quick: true, ...policy });
+    return assertRoles('paxos', { proposer: { ...spec.proposer, event } as Any }, { quick: true, ...policy });
   };
 
   test.each([
