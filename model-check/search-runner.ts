@@ -1,5 +1,5 @@
 /** Runs a search in short batches, between which it enforces limits, saves checkpoints and reports progress. */
-import type { CheckOptions, InternalCheckOptions } from './check-options.ts';
+import type { InternalCheckOptions } from './check-options.ts';
 import type { Recordings } from './gateway/fresh-realm.ts';
 import type { TrackedProperty } from './properties/property-checker.ts';
 import type { StopReason } from './report/stop-reason.ts';
@@ -152,7 +152,10 @@ export class SearchRunner<S, M extends Envelope, E> {
   }
 }
 
-export function selectedPropertyNames({ resume, properties }: CheckOptions): readonly string[] | undefined {
+export function selectedPropertyNames({
+  resume,
+  properties,
+}: InternalCheckOptions): readonly string[] | undefined {
   return resume ? resume.position.properties : properties;
 }
 

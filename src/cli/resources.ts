@@ -1,7 +1,7 @@
 /** Turns the options of a request into those of the checker, with threads, a disk, progress and signals. */
 
 import { availableParallelism, totalmem } from 'node:os';
-import type { CheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
+import type { InternalCheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
 import type { Status } from '../conformance/programs/limits.ts';
 import type { WalkThreads } from '../conformance/servers/walk-pool.ts';
 import { describeWalkProgress, withInterruptibleProgress } from '../report/progress.ts';
@@ -64,7 +64,7 @@ const MANY_INITIAL_STATES = 50_000;
 export async function withSearchOptions<T>(
   built: BuiltSystem,
   request: CheckRequest,
-  search: (options: CheckOptions, status: Status) => Promise<T>,
+  search: (options: InternalCheckOptions, status: Status) => Promise<T>,
 ): Promise<T> {
   const { workers, reduce, symmetry, deriveReceiveOnly, memory, maxStates, ...runOptions } = request.run;
   const disk = new TemporaryDisk();
@@ -146,7 +146,7 @@ export function getCommonOptions(
   { configuration }: Pick<BuiltSystem, 'configuration'>,
   { run, recipe }: CheckRequest,
 ): Pick<
-  CheckOptions & SimulationOptions,
+  InternalCheckOptions & SimulationOptions,
   'properties' | 'timeLimit' | 'since' | 'peakMemory' | 'configuration' | 'mutant'
 > {
   return {

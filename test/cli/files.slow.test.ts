@@ -101,7 +101,7 @@ describe('conflicts between an output and other files of the command', () => {
 });
 
 describe('--checkpoint', () => {
-  const states = (name: string) => openBuiltInCheckpoint(at(name)).run.position.states;
+  const states = (name: string) => openBuiltInCheckpoint(at(name)).run!.position.states;
 
   test('renames an earlier checkpoint instead of overwriting it', async () => {
     const run = (most: string) => synod('check', '--max-states', most, '--checkpoint', at('run'));

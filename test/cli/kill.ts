@@ -42,7 +42,7 @@ export async function killedAndResumed(asked: string, { seed, kills }: { seed: n
       status: null,
       stderr: '',
     });
-    const { cursor } = openBuiltInCheckpoint(file).run.position;
+    const { cursor } = openBuiltInCheckpoint(file).run!.position;
     expect(cursor).toBeGreaterThan(expanded);
     expanded = cursor;
   }

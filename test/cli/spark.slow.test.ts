@@ -116,7 +116,7 @@ describe('--engine spark', needsTool('spark-submit'), () => {
     const { check, warehouse } = spark();
     const file = join(temporaryFolder(), 'run.checkpoint');
     const levels = () =>
-      existsSync(file) ? ClusterPosition.loose().parse(openAnyCheckpoint(file).run.position).levels : [];
+      existsSync(file) ? ClusterPosition.loose().parse(openAnyCheckpoint(file).run!.position).levels : [];
     const { child, ended } = check(...args, '--engine', 'spark', '--checkpoint', file);
     while (levels().length < 3 && child.exitCode === null) await sleep(200);
     child.kill('SIGINT');

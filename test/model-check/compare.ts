@@ -1,7 +1,7 @@
 /** The harness of the differential test: a system explored by the engine and by the reference checker, and what they differ in. */
 
 import { check, checkDraft } from '../../model-check/check.ts';
-import type { CheckOptions } from '../../model-check/check-options.ts';
+import type { InternalCheckOptions } from '../../model-check/check-options.ts';
 import { canonical } from '../../model-check/json/canonical.ts';
 import { exploreByReferenceUnvalidated, type ReferenceResult } from '../../model-check/reference/search.ts';
 import { finishReport } from '../../model-check/report/draft-report.ts';
@@ -29,7 +29,7 @@ export interface Counts {
 export async function checkTuned<S, M extends Envelope, E>(
   system: System<S, M, E>,
   tuning: Partial<Tuning> | undefined,
-  options: CheckOptions = {},
+  options: InternalCheckOptions = {},
 ): Promise<Report> {
   return tuning
     ? finishReport(await checkDraft(system, { ...options, tuning }))

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { check, simulate } from '../../../model-check/index.ts';
 import type { Checkpoint } from '../../../model-check/internal.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { type Copy, copyOf, savedRun } from '../saved.ts';
 import type { Any, AnySystem, Handler, Holds, Options } from '../untyped.ts';
 import {
@@ -191,8 +192,8 @@ describe('a dealer who chooses a player, who chooses a card', () => {
     test('a check that is resumed from a checkpoint has the same result', async () => {
       let saved!: Copy;
       const checkpoints = { every: 1000, save: (checkpoint: Checkpoint) => (saved = copyOf(checkpoint)) };
-      expect((await check(game(network), { maxStates: 4, checkpoints })).verdict).toBe('incomplete');
-      expect(await check(game(network), { resume: savedRun(saved) })).toMatchObject({
+      expect((await searchSystem(game(network), { maxStates: 4, checkpoints })).verdict).toBe('incomplete');
+      expect(await searchSystem(game(network), { resume: savedRun(saved) })).toMatchObject({
         verdict: 'holds',
         distinctStates: 7,
         transitions: 6,

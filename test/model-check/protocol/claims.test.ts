@@ -1,6 +1,8 @@
 /** Deadlock freedom, properties of steps, constraints, scripted runs and designs. */
+
 import { describe, expect, test } from 'vitest';
 import { check, design, simulate } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import type {
   Any,
   AnyBehaviour,
@@ -175,7 +177,7 @@ describe('constraint', () => {
 
   test('is refused with checkpoints', async () => {
     const checkpoints = { every: 1000, save() {} };
-    await expect(check(bounded(atMost(3)), { checkpoints })).rejects.toThrow('state constraints');
+    await expect(searchSystem(bounded(atMost(3)), { checkpoints })).rejects.toThrow('state constraints');
   });
 
   test('is refused with symmetry if it favours an actor', async () => {

@@ -1,6 +1,8 @@
 /** Crash handlers that meet an empty `choose`, that change nothing, or whose actor writes behind or crashes in a group. */
+
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { ChangedSystem, type Checkpoint } from '../../../model-check/search/checkpoint.ts';
 import { type Copy, copyOf, savedRun } from '../saved.ts';
 import type { Any, AnySystem, Options } from '../untyped.ts';
@@ -64,8 +66,8 @@ describe('an empty choose in a crash handler', () => {
       );
     let saved!: Copy;
     const checkpoints = { every: 1000, save: (checkpoint: Checkpoint) => (saved = copyOf(checkpoint)) };
-    expect((await check(create(), { maxStates: 50, checkpoints })).verdict).toBe('incomplete');
-    const { namedWarnings } = await check(create(), { resume: savedRun(saved) });
+    expect((await searchSystem(create(), { maxStates: 50, checkpoints })).verdict).toBe('incomplete');
+    const { namedWarnings } = await searchSystem(create(), { resume: savedRun(saved) });
     expect(namedWarnings).toMatchObject([{ name: 'disabled-crash' }]);
   });
 
@@ -146,8 +148,8 @@ test.each([1, 2])(
       );
     let saved!: Copy;
     const checkpoints = { every: 1000, save: (checkpoint: Checkpoint) => (saved = copyOf(checkpoint)) };
-    await check(create(count), { maxStates: 50, checkpoints });
-    expect((await check(create(count), { resume: savedRun(saved) })).verdict).toBe('holds');
-    await expect(check(create(count + 1), { resume: savedRun(saved) })).rejects.toThrow(ChangedSystem);
+    await searchSystem(create(count), { maxStates: 50, checkpoints });
+    expect((await searchSystem(create(count), { resume: savedRun(saved) })).verdict).toBe('holds');
+    await expect(searchSystem(create(count + 1), { resume: savedRun(saved) })).rejects.toThrow(ChangedSystem);
   },
 );

@@ -1,8 +1,8 @@
 /** Every way to expand states counts the same states without a successor. */
 
 import { expect, test } from 'vitest';
-import { check } from '../../../model-check/index.ts';
 import type { Checkpoint } from '../../../model-check/internal.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { checkTuned } from '../compare.ts';
 import { kernelWork, little, noKernel, roundWork, shared } from '../kernel/kernels.ts';
 import { type Copy, copyOf, savedRun } from '../saved.ts';
@@ -50,13 +50,13 @@ test.each(blocks)('with threads and %j', async (sizes) => {
 test('after a checkpoint, unless the checkpoint lacks the count', async () => {
   let saved!: Copy;
   const checkpoints = { every: 1000, save: (checkpoint: Checkpoint) => (saved = copyOf(checkpoint)) };
-  const { verdict, deadEnds } = await check(game(), { maxStates: 250, checkpoints });
+  const { verdict, deadEnds } = await searchSystem(game(), { maxStates: 250, checkpoints });
   expect(verdict).toBe('incomplete');
   expect(deadEnds?.states).toBeGreaterThan(0);
-  expect(await check(game(), { resume: savedRun(saved) })).toMatchObject(expected);
+  expect(await searchSystem(game(), { resume: savedRun(saved) })).toMatchObject(expected);
 
   const { deadEnds: _, ...position } = saved.position;
-  const resumed = await check(game(), { resume: savedRun({ ...saved, position }) });
+  const resumed = await searchSystem(game(), { resume: savedRun({ ...saved, position }) });
   expect(resumed.distinctStates).toBe(expected.distinctStates);
   expect(resumed.deadEnds).toBeUndefined();
 });

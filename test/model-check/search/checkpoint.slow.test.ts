@@ -1,8 +1,10 @@
 /** A saved and resumed search must end like an uninterrupted one. Corrupted checkpoints must be detected. */
+
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { EntryKind, ReplayLog } from '../../../model-check/gateway/replay-log.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import type { Report } from '../../../model-check/report/report.ts';
 import type { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
 import { type Checkpoint, createCheckpoint, resumeSearch } from '../../../model-check/search/checkpoint.ts';
@@ -216,11 +218,11 @@ describe('check', () => {
       const copies: Copy[] = [];
       const save = (saved: Checkpoint) => copies.push(copyOf(saved));
       const maxStates = straight.distinctStates - back;
-      const first = await check(system, { maxStates, checkpoints: { every: 1e9, save } });
+      const first = await searchSystem(system, { maxStates, checkpoints: { every: 1e9, save } });
       if (first.stopped === 'a violation was found') continue;
       expect(copies.length).toBe(1);
       if (first.verdict === 'violated') found += 1;
-      const rest = await check(system, { resume: savedRun(copies[0] as Copy) });
+      const rest = await searchSystem(system, { resume: savedRun(copies[0] as Copy) });
       expect(timeless(rest)).toEqual(timeless(straight));
     }
     expect(found).toBeGreaterThan(0);
@@ -229,7 +231,7 @@ describe('check', () => {
   test('saves at the given interval, and not at the end', async () => {
     const saved: number[] = [];
     const save = ({ position }: Checkpoint) => saved.push(position.cursor);
-    const report = await check(four(9, 10), { checkpoints: { every: 0, save } });
+    const report = await searchSystem(four(9, 10), { checkpoints: { every: 0, save } });
     expect(saved.length).toBeGreaterThan(30);
     expect(saved).toEqual([...new Set(saved)].sort((a, b) => a - b));
     expect(saved.at(-1)).toBeLessThan(report.distinctStates);

@@ -1,8 +1,10 @@
 /** What is always reachable, and what is not: decided exactly, reported with a shortest counterexample, and never claimed of unexplored states. */
+
 import { describe, expect, test } from 'vitest';
 import twoPhaseCommit from '../../../docs/examples/two-phase-commit.ts';
 import unrepaired from '../../../docs/examples/two-phase-commit-unrepaired.ts';
 import { check } from '../../../model-check/check.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import type { Fact, Property, System } from '../../../model-check/system/system.ts';
 import { simulate } from '../../../model-check/walks/simulate.ts';
 import { compareBallots } from '../../../spec/ballot.ts';
@@ -292,7 +294,7 @@ test('an interrupt leaves alwaysReachable incomplete, and resuming gives the ful
   const whole = await check(system);
   const search = new AbortController();
   let saved: { position: unknown; words: Int32Array } | undefined;
-  const interrupted = await check(system, {
+  const interrupted = await searchSystem(system, {
     signal: search.signal,
     checkpoints: {
       every: 0,
@@ -306,7 +308,7 @@ test('an interrupt leaves alwaysReachable incomplete, and resuming gives the ful
   expect(interrupted).toMatchObject({ verdict: 'incomplete', frontier: 0, stopped: 'an interrupt' });
   expect(interrupted.properties).toMatchObject([{ verdict: 'incomplete' }]);
   let from = 0;
-  const resumedSearch = await check(system, {
+  const resumedSearch = await searchSystem(system, {
     resume: {
       position: saved?.position as never,
       read: (into) => {

@@ -1,10 +1,12 @@
 /**
  * Impure functions, which depend on more than their arguments or mutate them. Such a system must never pass.
  */
+
 import fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { asKnownPure, CallLog } from '../../../model-check/gateway/call-log.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import type { Envelope, System } from '../../../model-check/system/system.ts';
 import { SystemError } from '../../../model-check/system/system-error.ts';
 import { simulate } from '../../../model-check/walks/simulate.ts';
@@ -243,7 +245,7 @@ describe('the purity check', () => {
     ['random walks', () => simulate(only('transition', transition), { walks: 3 })],
     [
       'checkpoints',
-      () => check(only('transition', transition), { checkpoints: { every: 1, save: () => {} } }),
+      () => searchSystem(only('transition', transition), { checkpoints: { every: 1, save: () => {} } }),
     ],
     ['a limit', () => check(only('transition', transition), { maxStates: 3 })],
     ['passive actors apart', () => check(alone, { passive: true })],
