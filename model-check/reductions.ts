@@ -7,7 +7,7 @@ import { isHandlerException } from './gateway/exceptions.ts';
 import type { DraftReport } from './report/draft-report.ts';
 import { linksOf } from './system/links.ts';
 import type { Envelope, System } from './system/system.ts';
-import { NotSymmetric, SystemError } from './system/system-error.ts';
+import { ImpureFunction, NotSymmetric, SystemError } from './system/system-error.ts';
 import { DEFAULT_TUNING } from './tables/tuning.ts';
 
 const SWITCHED_OFF = 'it is switched off';
@@ -37,7 +37,9 @@ export async function checkWithReductions<S, M extends Envelope, E>(
   const tuning = { ...DEFAULT_TUNING, ...options.tuning };
   const runBreadthFirst = (whyNoCovering: string, shouldAbandon?: LevelListener<boolean>) => {
     const onLevel: LevelListener<void> = (search) => {
-      if (shouldAbandon?.(search)) throw new SearchAbandoned();
+      if (!shouldAbandon?.(search)) return;
+      search.gateway.callLog.repeatBeforeAbandoning();
+      throw new SearchAbandoned();
     };
     return checkBreadthFirst(system, { ...options, onLevel }, checkWith, whyNoCovering);
   };
@@ -106,7 +108,7 @@ async function checkBreadthFirst<S, M extends Envelope, E>(
 
   const { passive, ...report } = await run().catch((error: unknown) => {
     // The declared symmetry may be false. If the mistake lies elsewhere, the second search throws again.
-    const canDropSymmetry = !whyNoSymmetry && !isSymmetryRequired;
+    const canDropSymmetry = !whyNoSymmetry && !isSymmetryRequired && !(error instanceof ImpureFunction);
     if (!canDropSymmetry || !(error instanceof SystemError) || isHandlerException(error)) throw error;
     whyNoSymmetry = error instanceof NotSymmetric ? error.reason : error.message;
     return run();

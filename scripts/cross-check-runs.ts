@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { check } from '../model-check/index.ts';
+import { searchSystem } from '../model-check/internal.ts';
 import { AbstractConfiguration, lamportPaxos, PaxosConfiguration, paxos } from '../spec/index.ts';
 import { type Bounds, findMutant, type Mutant, mutated, sizeOf } from '../spec/mutants/index.ts';
 import { subsets } from '../spec/quorum.ts';
@@ -120,8 +120,8 @@ export async function countWithSynod(configuration: CrossCheckConfiguration): Pr
   const options = { properties: ['agreement'], enough: () => false };
   const { distinctStates, transitions, diameter, properties } =
     configuration.level === 'lamport'
-      ? await check(buildLamportSystem(configuration.bounds), options)
-      : await check(buildRoleSystem(configuration), options);
+      ? await searchSystem(buildLamportSystem(configuration.bounds), options)
+      : await searchSystem(buildRoleSystem(configuration), options);
   return { distinctStates, transitions, diameter, shortest: properties[0]?.length ?? null };
 }
 

@@ -4,8 +4,8 @@ import {
   type Crash,
   canonical,
   canonicalSet,
-  check,
   type Report,
+  searchSystem,
 } from '../model-check/internal.ts';
 import type { AnySystem } from '../src/systems/registry.ts';
 import type { GalleryStory } from './gallery-entry.ts';
@@ -32,7 +32,7 @@ export async function buildStory(
     report.properties.some((property) => property.name === name && property.verdict === 'violated'),
   );
   const needsOtherRun = telling !== undefined && telling !== report.counterexample?.property;
-  const { counterexample } = needsOtherRun ? await check(searched, { properties: [telling] }) : report;
+  const { counterexample } = needsOtherRun ? await searchSystem(searched, { properties: [telling] }) : report;
   const { property, steps, facts } = counterexample as Counterexample;
   return {
     property,

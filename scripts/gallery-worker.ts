@@ -1,6 +1,8 @@
 /** The worker thread of `npm run gallery`. Each job computes one field of a mutant's gallery entry. */
+
 import { parentPort } from 'node:worker_threads';
-import { check, type Report } from '../model-check/index.ts';
+import type { Report } from '../model-check/index.ts';
+import { searchSystem } from '../model-check/internal.ts';
 import { listReducedSizes, listSmallerSizes, sizeOf, totalSize } from '../spec/mutants/index.ts';
 import { InputError } from '../src/support/input-error.ts';
 import {
@@ -58,7 +60,7 @@ async function explore(
   versions: Versions,
   configuration: Configuration,
 ): Promise<GalleryResult> {
-  const report = await check(system, { enough: () => false, maxStates: MAX_STATES.usual });
+  const report = await searchSystem(system, { enough: () => false, maxStates: MAX_STATES.usual });
   const run = summarizeReport(configuration, report);
   // The gallery of single-decree Paxos shows no counterexamples.
   if (!report.counterexample || system.name === 'paxos') return run;
@@ -67,7 +69,7 @@ async function explore(
 
 /** Checks only whether a requirement is violated. */
 async function exploreLarge(system: AnySystem, configuration: Configuration): Promise<GalleryResult> {
-  const report = await check(system, {
+  const report = await searchSystem(system, {
     properties: getRequirementNames(system),
     maxStates: MAX_STATES.large,
   });
@@ -110,7 +112,7 @@ async function searchSmaller({ name, smallest, build }: NamedMutant): Promise<Sm
   const smallerSizes = (searchesAll ? listSmallerSizes : listReducedSizes)(smallest);
   for (const size of smallerSizes) {
     const system = build(size);
-    const report = await check(system, {
+    const report = await searchSystem(system, {
       properties: getRequirementNames(system),
       maxStates: MAX_STATES.smaller,
     });
@@ -140,7 +142,7 @@ async function reduceConfiguration(
     if (typeof value !== 'number') continue;
     const smallerConfiguration = { ...configuration, [name]: value - 1 };
     if (!system.configuration.safeParse(smallerConfiguration).success) continue;
-    const report = await check(mutant.build(smallerConfiguration), { maxStates: MAX_STATES.reduced });
+    const report = await searchSystem(mutant.build(smallerConfiguration), { maxStates: MAX_STATES.reduced });
     if (listViolations(report, 'requirement').length > 0)
       return await reduceConfiguration(system, mutant, smallerConfiguration);
     (report.frontier === 0 ? safe : undecided).push(name);

@@ -4,7 +4,8 @@
  * every assignment of versions to acceptors and proposers. For each pair that violates a requirement, it
  * prints the length of the shortest counterexample and the options that reproduce it.
  */
-import { check } from '../model-check/index.ts';
+
+import { searchSystem } from '../model-check/internal.ts';
 import { type Mutant, mutants, PaxosConfiguration, topologyOf } from '../spec/index.ts';
 import { listMutatedRoles } from '../src/conformance/paxos/known-mistakes.ts';
 import { findMutant } from '../src/systems/registry.ts';
@@ -90,7 +91,10 @@ async function findViolation(
   const system = findMutant('paxos', mutant)?.build(configuration);
   if (!system) throw new Error(`no such mixture: ${mutant}`);
   const properties = system.properties.filter(({ kind }) => kind === 'requirement').map(({ name }) => name);
-  const { counterexample, verdict, distinctStates } = await check(system, { properties, symmetry: true });
+  const { counterexample, verdict, distinctStates } = await searchSystem(system, {
+    properties,
+    symmetry: true,
+  });
   if (verdict === 'incomplete') throw new Error(`the check of ${command} did not finish`);
 
   mixtureCount += 1;

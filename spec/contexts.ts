@@ -1,6 +1,6 @@
 /**
- * The schemas of the roles' contexts. `transition` and `fire` trust their context, because comparing all quorums
- * would take far longer than a step. A program therefore parses each context once, when it starts.
+ * The schemas of the roles' contexts. `transition` refuses only a context that is unsafe, and `fire` trusts its context.
+ * The schemas also find a missing or misspelt setting, so a program parses each context once, when it starts.
  */
 import { z } from 'zod';
 import { ActorId } from './ballot.ts';

@@ -1,5 +1,8 @@
+/** Validates the arguments of a role's step, with caches that keep the validation fast. */
+
 import { z } from 'zod';
 import { describeZodError } from './issues.ts';
+import { disjointPair, type QuorumSystem } from './quorum.ts';
 
 /** Compiling a schema takes time, which pays off only for a schema that is used about this many times. */
 const COMPILE_AFTER_USES = 300;
@@ -31,4 +34,35 @@ export function parse<T>(schema: z.ZodType<T>, value: unknown): T {
     }
     throw error;
   }
+}
+
+/** The settings on which safety depends. A context may lack them, and may have further fields. */
+interface SafetySettings {
+  readonly quorums?: QuorumSystem;
+  readonly window?: number;
+  readonly changesAfter?: number;
+}
+
+/** Comparing all quorums takes far longer than a step, so safe systems are remembered, by identity and by content. */
+const safeQuorums = { objects: new WeakSet<QuorumSystem>(), texts: new Set<string>() };
+const MAX_REMEMBERED_TEXTS = 100;
+
+/** @throws RangeError if roles with this context could let two values be chosen */
+export function refuseUnsafeContext(context: object): void {
+  const { quorums, window = 1, changesAfter = window }: SafetySettings = context;
+  if (window > changesAfter)
+    throw new RangeError(`window: ${window}: expected at most changesAfter, which is ${changesAfter}`);
+
+  const { objects, texts } = safeQuorums;
+  // A role of the user's own may give its quorums another form.
+  if (!quorums || objects.has(quorums) || !Array.isArray(quorums.phase1?.[0])) return;
+  const text = JSON.stringify(quorums);
+  const pair = texts.has(text) ? undefined : disjointPair(quorums);
+  if (pair)
+    throw new RangeError(
+      `quorums: {${pair[0]}} and {${pair[1]}}: expected every phase 1 quorum to meet every phase 2 quorum`,
+    );
+  if (texts.size >= MAX_REMEMBERED_TEXTS) texts.clear();
+  texts.add(text);
+  objects.add(quorums);
 }

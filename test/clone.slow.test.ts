@@ -13,7 +13,7 @@ test('a build runs only while its sources are unchanged, unless it is installed'
   symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));
   const run = (...command: [string, ...string[]]) => start(command, { cwd: clone }).ended;
   // Like npx, this executes the file itself.
-  const runCommand = () => run(join(clone, 'dist/cli/main.js'), 'check', 'paxos');
+  const runCommand = () => run(join(clone, 'dist/cli/main.js'), 'check', 'paxos', '--acceptors', '3');
   const importLibrary = (name = 'synod') =>
     run(process.execPath, '--input-type=module', '-e', `import "${name}"`);
   expect(await run(process.execPath, 'scripts/prepare.mjs')).toMatchObject({ status: 0 });

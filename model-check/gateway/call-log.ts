@@ -1,7 +1,7 @@
 import { assertJson, frozenCopy, hasOwnKey, partsOf, WritableCopies } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { isLostInCopy } from '../json/plain-data.ts';
-import { SystemError, toSystemError } from '../system/system-error.ts';
+import { ImpureFunction, SystemError, toSystemError } from '../system/system-error.ts';
 
 /**
  * A function of the system, as it is passed to the call log and to `ValidatingGateway`, which makes and
@@ -168,6 +168,15 @@ export class CallLog {
     this.calls = [];
   }
 
+  /**
+   * Repeats the calls of the transition functions of a search that is abandoned. These calls have filled any hidden
+   * state, so a handler with such state could seem pure to the next search.
+   */
+  repeatBeforeAbandoning(): void {
+    this.calls = this.calls.filter((_, index) => this.callAt(Math.floor(index / 3))[0].isTransition);
+    for (const _ of this.repeat());
+  }
+
   /** Returns up to `maxCalls` evenly spaced calls, newest first. Skips calls whose arguments are not JSON. */
   sample(maxCalls: number): RecordedCall[] {
     const count = this.calls.length / 3;
@@ -222,7 +231,7 @@ export class CallLog {
       throw new SystemError(
         `${description}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns`,
       );
-    throw new SystemError(
+    throw new ImpureFunction(
       `${description}: a repeated call returned a different result; the function must be pure and depend only on its arguments`,
     );
   }

@@ -3,9 +3,9 @@
 import { assertJson } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { getOwn } from '../json/get-own.ts';
-import type { System } from '../system/system.ts';
+import { captureSite, setOrigin } from '../system/origin.ts';
+import type { Labels, System } from '../system/system.ts';
 import { SystemError, withErrorContext } from '../system/system-error.ts';
-import { captureSite, setOrigin } from './origin.ts';
 import { expectFields, expectFunction, expectThat, isRecord, preview } from './parts/misuse.ts';
 import type { Any } from './parts/types.ts';
 
@@ -71,6 +71,14 @@ export function design<P extends Parameters>(declaration: {
   }
 
   const site = captureSite(design);
+  const listLabels = (parameters: Partial<P>): Labels => {
+    const values = { ...defaults, ...parameters };
+    const isBuilt = (name: string) => isSameJson({ ...defaults, ...variants[name]?.parameters }, values);
+    return {
+      configuration: { ...values, parameters: values },
+      mutants: Object.keys(variants).filter(isBuilt),
+    };
+  };
   const build = (parameters: Partial<P>) => {
     validateParameters('design', defaults, allowed, parameters);
     const values = new Proxy(
@@ -86,7 +94,7 @@ export function design<P extends Parameters>(declaration: {
     );
     const built = system(values);
     expectThat(Array.isArray(built?.actors), 'design: the result of system', built, 'the result of system()');
-    return setOrigin(built, { site, parameters });
+    return setOrigin(built, { site, parameters, labels: listLabels(parameters) });
   };
   const firstBuild: Selection | undefined = Reflect.get(globalThis, FIRST_BUILD);
   const variant = getOwn(variants, firstBuild?.mutant ?? '');
@@ -97,7 +105,10 @@ export function design<P extends Parameters>(declaration: {
       // The parameters may be meant for another design of the module.
     }
   }
-  return setOrigin({ ...build({}), parameters: defaults, variants, with: build }, { site });
+  return setOrigin(
+    { ...build({}), parameters: defaults, variants, with: build },
+    { site, labels: listLabels({}) },
+  );
 }
 
 /** Says which of a module's systems to check. */

@@ -1,9 +1,10 @@
+import { ValidatingGateway } from '../gateway/gateway.ts';
 import { getOwn } from '../json/get-own.ts';
 import type { Tally } from '../properties/tally.ts';
 import type { DraftReport } from '../report/draft-report.ts';
 import type { Report } from '../report/report.ts';
 import type { Envelope, Permutation, System } from '../system/system.ts';
-import { SystemError } from '../system/system-error.ts';
+import { ImpureFunction, SystemError } from '../system/system-error.ts';
 import { NotReceiveOnly, type ReceiveOnlyActor, TooLargeToDerive } from './receive-only-actor.ts';
 import { findExclusionReasons, type Reduction, reduceSystem, type Weight } from './reduction.ts';
 
@@ -53,6 +54,7 @@ export async function checkReduced<S, M extends Envelope, E>(
     const reduction = reduceSystem(system, candidates);
     const result = await searches.searchReduced(reduction.system).catch(catchSystemError);
     if (result instanceof NotReceiveOnly) {
+      ValidatingGateway.of(reduction.system)?.callLog.repeatBeforeAbandoning();
       for (const name of findSymmetricActors(system, result.actor)) exploredActors.set(name, result.reason);
       if (result instanceof TooLargeToDerive)
         tooLarge = `${result.actor} is explored, because ${result.reason}`;
@@ -77,7 +79,7 @@ export async function checkReduced<S, M extends Envelope, E>(
 
 /** Returns a `SystemError` as a value, and rethrows any other error. */
 function catchSystemError(error: unknown): SystemError {
-  if (error instanceof SystemError) return error;
+  if (error instanceof SystemError && !(error instanceof ImpureFunction)) return error;
   throw error;
 }
 

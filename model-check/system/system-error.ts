@@ -28,6 +28,9 @@ export function toSystemError(describeContext: () => string, error: unknown): Sy
   return new SystemError(`${describeContext()}: ${message.replaceAll(/\s*\n\s*/g, ' ')}`, { cause: error });
 }
 
+/** Says that a function is not pure. A second search must not follow, because hidden state may look pure by then. */
+export class ImpureFunction extends SystemError {}
+
 /** Says that symmetry reduction cannot be used for a system. `reason` is the message without the advice. */
 export class NotSymmetric extends SystemError {
   readonly reason: string;

@@ -10,8 +10,10 @@ import {
   startRecordings,
   verifyPurity,
 } from '../gateway/fresh-realm.ts';
+import { refuseFalseLabels } from '../gateway/labels.ts';
 import { refuseUnknownOptions, WALK_OPTIONS } from '../gateway/options.ts';
 import { selectProperties } from '../gateway/select-properties.ts';
+import { refuseUnknownFields } from '../gateway/wrap-system.ts';
 import type { Counterexample } from '../report/report.ts';
 import { createAdaptiveBatchSize, createThrottledYield } from '../search/pacing.ts';
 import { describePath } from '../search/path.ts';
@@ -49,11 +51,13 @@ const MAX_EPISODE_LOCAL_STATES = 20_000;
  *
  * @throws SystemError if the system is invalid
  */
-export function simulate<S, M extends Envelope, E>(
+export async function simulate<S, M extends Envelope, E>(
   system: System<S, M, E>,
   options: SimulationOptions = {},
 ): Promise<SimulationReport> {
-  return simulateWithHooks(system, options, {});
+  refuseUnknownFields(system);
+  refuseFalseLabels('simulate', system, Object(options));
+  return await simulateWithHooks(system, options, {});
 }
 
 export async function simulateWithHooks<S, M extends Envelope, E>(

@@ -50,11 +50,12 @@ export function withMutantQuorums(configuration: PaxosConfiguration, mutant: Mut
  * ones.
  */
 export function mutated(configuration: Bounds, mutant: Mutant): PaxosSystem {
-  const bounds = withMutantQuorums(parse(PaxosConfiguration, configuration), mutant);
+  const given = parse(PaxosConfiguration, configuration);
+  const bounds = withMutantQuorums(given, mutant);
   const topology = topologyOf(bounds);
   const system = paxos(bounds, mutant.roles?.(paxosRoles, topology) ?? paxosRoles);
   return {
-    ...asMutant(system, mutant),
+    ...asMutant({ ...system, labels: { configuration: given } }, mutant),
     properties: [...system.properties, ...(mutant.statements?.(topology) ?? [])],
   };
 }

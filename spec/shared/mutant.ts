@@ -43,7 +43,8 @@ export function asMutant<S, M extends Envelope, E>(
   system: System<S, M, E>,
   { name, breaks }: Pick<MutantOf<unknown>, 'name' | 'breaks'>,
 ): System<S, M, E> {
-  return { ...system, covers: [...system.covers, `mutant ${name}: ${breaks}`] };
+  const labels = { ...system.labels, mutants: [name] };
+  return { ...system, labels, covers: [...system.covers, `mutant ${name}: ${breaks}`] };
 }
 
 /**

@@ -6,7 +6,13 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
-import { type Design, type SystemError, SystemSchema, toPlainSystem } from '../../model-check/internal.ts';
+import {
+  type Design,
+  refuseUnknownFields,
+  type SystemError,
+  SystemSchema,
+  toPlainSystem,
+} from '../../model-check/internal.ts';
 import { rememberSurroundings } from '../check/realm/fresh-realm.ts';
 import type { Source } from '../check/realm/source.ts';
 import {
@@ -125,6 +131,7 @@ function validateSystem(system: unknown, path: string): AnySystem {
     throw new InputError(`${zodToInputError(parsed.error, system, placeInFile(path)).message}${hint}`);
   }
 
+  refuseUnknownFields(system as AnySystem);
   const plain = toPlainSystem(system as AnySystem);
   const hasPrograms = filterProgramActors(plain.actors).length > 0;
   if (plain.crashes?.budget && !hasPrograms && !plain.actors.some(({ restart }) => restart))

@@ -11,8 +11,12 @@ function printAboveProgress(lines: readonly string[]): void {
 }
 
 /** Returns a listener that prints the first warning of each name. The report has all warnings again. */
-export function createWarningListener({ quiet, json }: RunOptions): (warning: Warning) => void {
-  const printed = new Set<string>();
+export function createWarningListener({
+  quiet,
+  json,
+  acceptWarning,
+}: RunOptions): (warning: Warning) => void {
+  const printed = new Set<string>(acceptWarning);
   return ({ name, text }) => {
     if (!quiet && !json && !printed.has(name)) printAboveProgress([`warning: ${text} [${name}]`]);
     printed.add(name);

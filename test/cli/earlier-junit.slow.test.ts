@@ -19,7 +19,8 @@ test.each([
   'suite --unknown --junit FILE',
 ])('the refused command "%s" replaces the file by an error', async (line) => {
   const junit = temporaryFile('out.xml', GREEN);
-  const config = temporaryFile('config.json', { junit });
+  // Editors on Windows save a file with a byte-order mark.
+  const config = temporaryFile('config.json', `\ufeff${JSON.stringify({ junit })}`);
   const args = line
     .split(' ')
     .map((word) => word.replace(/FILE|CONFIG/, (name) => (name === 'FILE' ? junit : config)));

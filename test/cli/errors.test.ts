@@ -229,7 +229,7 @@ test('an internal error exits with 70, not with the status of a verdict or of ba
     option?.argParser(() => {
       throw new TypeError('a mistake of ours');
     });
-    const { status, stdout, stderr } = await synod('check', '--property', 'agreement');
+    const { status, stdout, stderr } = await synod('check', '--acceptors', '3', '--property', 'agreement');
     expect({ status, stdout }).toEqual({ status: 70, stdout: '' });
     expect(stderr).toMatch(
       /^synod: internal error: this is a bug in Synod, not a verdict; .*\nTypeError: a mistake of ours\n {4}at /,

@@ -90,7 +90,7 @@ describe('in a browser', needsLinux, () => {
 });
 
 test('nothing is opened without a counterexample', async () => {
-  const ended = await synod('check', 'paxos', '--open', '--json', '--quiet');
+  const ended = await synod('check', 'paxos', '--acceptors', '3', '--open', '--json', '--quiet');
   expect(ended).toMatchObject({ status: 0, stderr: '--open: there is no counterexample to open\n' });
   expect(reportIn(ended).verdict).toBe('holds');
   expect(existsSync(noted)).toBe(false);

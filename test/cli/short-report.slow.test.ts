@@ -12,8 +12,8 @@ const SMALL = ['--acceptors', '1', '--proposers', '1'];
 
 describe('a report', () => {
   test('has the tables and the cost only with --verbose, and ends the same way', async () => {
-    const short = (await synod('check', 'paxos')).stdout;
-    const verbose = (await synod('check', 'paxos', '--verbose')).stdout;
+    const short = (await synod('check', 'paxos', '--acceptors', '3')).stdout;
+    const verbose = (await synod('check', 'paxos', '--acceptors', '3', '--verbose')).stdout;
     for (const part of ['\nproperties\n', '\ncoverage\n', '\nrules\n', 'peak memory']) {
       expect(verbose).toContain(part);
       expect(short).not.toContain(part);
@@ -95,8 +95,8 @@ describe('a report', () => {
     },
   );
 
-  test("with the default bounds, gives a command that checks all three of the paper's requirements", async () => {
-    const { stdout } = await synod('check', 'paxos');
+  test("with bounds that have their defaults, gives a command that checks all three of the paper's requirements", async () => {
+    const { stdout } = await synod('check', 'paxos', '--acceptors', '3');
     expect(stdout).toMatch(/^paxos {2}acceptors 3, proposers 2, learners 0, ballots 1, crashes 0\n/);
     const [, command = ''] = /^to check all three .*: synod (.*)$/m.exec(stdout) ?? [];
     expect(await synod(...command.split(' '))).toMatchObject({
@@ -106,8 +106,18 @@ describe('a report', () => {
     expect((await synod('check', ...SMALL)).stdout).not.toContain('to check all three');
   });
 
+  test.each([
+    ['paxos', { ballots: [1, 2], learners: 1, crashes: 1 }],
+    ['multi-paxos', { replicas: 1, crashes: 1 }],
+    ['paxos --acceptors 3', { ballots: 1, learners: 0, crashes: 0 }],
+    ['paxos --mutant own-value', { ballots: 1, learners: 0, crashes: 0 }],
+  ])('of %s has the bounds %o', async (line, configuration) => {
+    const { stdout } = await synod('check', ...line.split(' '), '--max-states', '1', '--json');
+    expect(JSON.parse(stdout)).toMatchObject({ configuration });
+  });
+
   test('lists the goals that an incomplete search has missed, and no other goal', async () => {
-    const { stdout } = await synod('check', 'paxos', '--max-states', '1500');
+    const { stdout } = await synod('check', 'paxos', '--acceptors', '3', '--max-states', '1500');
     expect(stdout).toMatch(/\n {2}\? chosen-twice +not reached so far/);
     expect(stdout).not.toMatch(/ chosen /);
   });

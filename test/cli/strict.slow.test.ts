@@ -1,4 +1,4 @@
-/** Strict mode, on the command line and in the assertions: mistakes fail, and Synod's own examples pass. */
+/** Warnings, on the command line and in the assertions: mistakes fail, and Synod's own examples pass. */
 
 import { mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,25 +37,38 @@ const lock = (server: string) => `import { design, protocol } from 'synod';
 const CORRECT = lock("if ((self.owner ??= from) === from) send(from, { type: 'grant' });");
 const HIDDEN_STATE = lock("if ((owner ??= from) === from) send(from, { type: 'grant' });");
 
-test('a warning changes the exit status only with --strict', async () => {
+const run = (options: string) => spawnSynod(['check', ...options.split(' ')], { cwd: project });
+
+test('a warning makes a check incomplete, and the report says how to accept it', async () => {
   const file = save('idle.mjs', lock(''));
-  expect((await spawnSynod(['check', file], { cwd: project })).status).toBe(0);
-  const strict = await spawnSynod(['check', file, '--strict'], { cwd: project });
-  expect([strict.status, strict.stdout]).toEqual([
-    3,
-    expect.stringMatching(/strict mode does not allow.*\[unfired-rule\]/s),
-  ]);
-  const json = await spawnSynod(['check', file, '--strict', '--json'], { cwd: project });
-  expect(reportIn(json)).toMatchObject({ verdict: 'incomplete', failedByWarnings: true });
-  expect((await spawnSynod(['check', file, '--strict', '--variants'], { cwd: project })).status).toBe(3);
+  expect(await run(file)).toMatchObject({
+    status: 3,
+    stdout: expect.stringMatching(/the check has warnings.*\[unfired-rule\].*add --accept-warning/s),
+  });
+  expect(reportIn(await run(`${file} --json`))).toMatchObject({
+    verdict: 'incomplete',
+    failedByWarnings: true,
+  });
+  expect((await run(`${file} --variants`)).status).toBe(3);
 });
 
-test('a resumed check stays strict, and JUnit names the warning that fails it', async () => {
-  const check = (options: string) => spawnSynod(['check', ...options.split(' ')], { cwd: project });
-  await check(`${save('resumed.mjs', lock(''))} --max-states 1 --checkpoint lax`);
-  await check('--resume lax --strict --max-states 2 --checkpoint strict');
-  expect((await check('--resume lax')).status).toBe(0);
-  expect((await check('--resume strict --junit resumed.xml')).status).toBe(3);
+test.each([
+  [3, '--accept-warning unfired-rule'],
+  [0, '--accept-warning unfired-rule --accept-warning trivial-property'],
+  [0, '--variants --accept-warning unfired-rule --accept-warning trivial-property'],
+  [2, '--accept-warning unfired'],
+  [0, '--no-strict'],
+  [0, '--config draft.json'],
+  [3, '--config draft.json --strict'],
+])('the status is %i with %s', async (status, options) => {
+  save('draft.json', '{"strict":false}');
+  expect((await run(`${save('idle.mjs', lock(''))} ${options}`)).status).toBe(status);
+});
+
+test('a resumed check is strict too, and JUnit names the warning that fails it', async () => {
+  await run(`${save('resumed.mjs', lock(''))} --max-states 1 --checkpoint draft --no-strict`);
+  expect((await run('--resume draft --no-strict')).status).toBe(0);
+  expect((await run('--resume draft --junit resumed.xml')).status).toBe(3);
   expect(readFileSync(join(project, 'resumed.xml'), 'utf8')).toMatch(/<error message="[^"]*\[unfired-rule\]/);
 });
 
@@ -66,7 +79,7 @@ describe('assertHolds', () => {
       `import { assertHolds } from 'synod';
       import correct, { configuration } from './${save('correct.mjs', CORRECT)}';
       import hidden from './${save('hidden.mjs', HIDDEN_STATE)}';
-      const outcome = (system) => assertHolds(system, { strict: true }).then(() => 'holds', ({ message }) => message.slice(-400));
+      const outcome = (system) => assertHolds(system).then(() => 'holds', ({ message }) => message.slice(-400));
       const outcomes = [await outcome(correct), await outcome(hidden.with({ names: ['c', 'd'] }))];
       configuration.limit = 2;
       console.log(JSON.stringify([...outcomes, await outcome(correct)]));`,
@@ -83,7 +96,7 @@ describe('assertHolds', () => {
       import { assertHolds } from 'synod';
       appendFileSync('runs', 'x');
       ${CORRECT.replace('export default', 'const lock =')}
-      await assertHolds(lock, { strict: true });`;
+      await assertHolds(lock);`;
     expect(await runScript('inline.mjs', source)).toMatchObject({ status: 0, stderr: '' });
     expect(readFileSync(join(project, 'runs'), 'utf8')).toBe('x');
   });
@@ -101,7 +114,7 @@ describe('assertHolds', () => {
       import correct from './${typed('correct.mts', CORRECT)}';
       import hidden from './${typed('hidden (1).mts', HIDDEN_STATE)}';
       test('locks', { timeout: 600_000 }, async () => {
-        await assertHolds(correct, { strict: true });
+        await assertHolds(correct);
         await expect(assertHolds(hidden)).rejects.toThrow('after the module is loaded again');
       });`,
     );
@@ -119,7 +132,7 @@ describe('the sample of', () => {
   const listSamples = (folder: string, extension: string) =>
     readdirSync(fixturePath(folder)).filter((name) => name.endsWith(extension));
 
-  test('mistakes fails every strict check, each for its own reason', async () => {
+  test('mistakes fails every check, each for its own reason', async () => {
     const files = listSamples('designs/mistakes', '.ts').map((name) => {
       const source = readFileSync(fixturePath('designs/mistakes', name), 'utf8');
       const { outputText } = ts.transpileModule(source, {
@@ -132,7 +145,7 @@ describe('the sample of', () => {
       'mistakes.mjs',
       `import { assertHolds } from 'synod';
       for (const file of ${JSON.stringify(files)})
-        await assertHolds((await import('./' + file)).default, { strict: true }).then(() => console.log('passes:', file), (error) => console.log('#', file + '\\n' + error.message + '\\n'));`,
+        await assertHolds((await import('./' + file)).default).then(() => console.log('passes:', file), (error) => console.log('#', file + '\\n' + error.message + '\\n'));`,
     );
     expect(stdout).not.toContain('passes:');
     const lines = normalised(stdout.replaceAll(`${realpathSync(project)}/`, '').split('\n'));

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
-import { check, checkDraft } from '../../model-check/check.ts';
+import { checkDraft } from '../../model-check/check.ts';
+import { searchSystem } from '../../model-check/internal.ts';
 import type { Envelope, System } from '../../model-check/system/system.ts';
 import { flaw, leastShortest, pathOf, statesOf } from './shortest.ts';
 
@@ -10,7 +11,9 @@ import { flaw, leastShortest, pathOf, statesOf } from './shortest.ts';
 export async function compareCounterexamples<S, M extends Envelope, E>(system: System<S, M, E>) {
   let longest = -1;
   for (const property of system.properties) {
-    const { verdict, counterexample, distinctStates } = await check(system, { properties: [property.name] });
+    const { verdict, counterexample, distinctStates } = await searchSystem(system, {
+      properties: [property.name],
+    });
     if (!counterexample) {
       // That it holds is for the differential test to compare.
       expect(verdict).toBe('holds');

@@ -1,7 +1,8 @@
 /** The harness of the differential test: a system explored by the engine and by the reference checker, and what they differ in. */
 
-import { check, checkDraft } from '../../model-check/check.ts';
+import { checkDraft } from '../../model-check/check.ts';
 import type { InternalCheckOptions } from '../../model-check/check-options.ts';
+import { searchSystem } from '../../model-check/internal.ts';
 import { canonical } from '../../model-check/json/canonical.ts';
 import { exploreByReferenceUnvalidated, type ReferenceResult } from '../../model-check/reference/search.ts';
 import { finishReport } from '../../model-check/report/draft-report.ts';
@@ -33,7 +34,7 @@ export async function checkTuned<S, M extends Envelope, E>(
 ): Promise<Report> {
   return tuning
     ? finishReport(await checkDraft(system, { ...options, tuning }))
-    : await check(system, options);
+    : await searchSystem(system, options);
 }
 
 /** The engine's counts, from a run to the end. */

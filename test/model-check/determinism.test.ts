@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { check } from '../../model-check/check.ts';
+import { searchSystem } from '../../model-check/internal.ts';
 import type { Envelope, System } from '../../model-check/system/system.ts';
 import { PaxosConfiguration } from '../../spec/model/configuration.ts';
 import { findMutant, mutated } from '../../spec/mutants/index.ts';
@@ -10,7 +10,7 @@ import { build, Spec } from './random-system.ts';
 
 /** A report without what depends on the clock. */
 async function timeless<S, M extends Envelope, E>(system: System<S, M, E>) {
-  const { seconds, statesPerSecond, ...rest } = await check(system);
+  const { seconds, statesPerSecond, ...rest } = await searchSystem(system);
   expect(seconds).toBeGreaterThanOrEqual(0);
   expect(statesPerSecond).toBeGreaterThanOrEqual(0);
   return rest;

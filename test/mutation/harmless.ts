@@ -89,12 +89,12 @@ const editsByReason: Readonly<Record<string, readonly string[]>> = {
     'spec/multi-paxos/full/replica.ts isSameSlotProposal: a.slot === b.slot && compareBallots(a.ballot, b.ballot) === 0 && a.value === b.value -> a.slot === b.slot && compareBallots(a.ballot, b.ballot) === 0',
   ],
   'If no rule fires, the step returns its input state, which has already been validated.': [
-    'spec/role.ts step: rule === null -> false',
-    'spec/role.ts step: rule === null -> rule !== null',
+    'spec/role.ts stepInAnyContext: rule === null -> false',
+    'spec/role.ts stepInAnyContext: rule === null -> rule !== null',
   ],
   'The schemas only guard against a rule that returns malformed data, and no correct rule does.': [
-    'spec/role.ts step: parse(role.state, after) -> after',
-    'spec/role.ts step: parse(role.message, message) -> message',
+    'spec/role.ts stepInAnyContext: parse(role.state, after) -> after',
+    'spec/role.ts stepInAnyContext: parse(role.message, message) -> message',
     'spec/role.ts restart: parse(role.state, { ...role.initial, ...durable }) -> { ...role.initial, ...durable }',
   ],
   'A nack only saves time, and the paper does not require one: a proposer that gets no response times out.': [

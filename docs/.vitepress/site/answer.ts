@@ -1,11 +1,12 @@
 import {
   type CheckOptions,
   type CoverageGoal,
-  check,
+  concludeCheck,
   type Envelope,
   type Property,
   type Report,
-} from '../../../model-check/index.ts';
+  searchSystem,
+} from '../../../model-check/internal.ts';
 import { topologyOf } from '../../../spec/model/configuration.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
@@ -27,12 +28,13 @@ export interface Answer {
 export async function answer(question: CheckSpec, options: CheckOptions = {}): Promise<Answer> {
   const { system, configuration } = systemOf(question);
   const asked = question.goal === undefined ? system : heading(system, question.goal);
-  const fullReport = await check(asked, {
+  const searched = await searchSystem(asked, {
     ...options,
     ...(question.properties ? { properties: question.properties } : {}),
     configuration: configuration as Report['configuration'],
     mutant: question.mutant ?? null,
   });
+  const fullReport = concludeCheck(searched, options);
   const { counterexample, ...report } = fullReport;
   const caveats = collectCaveats(fullReport, asked);
   if (!counterexample) return { report, caveats };

@@ -1,7 +1,9 @@
 /** The acceptor's rules as a reader writes them, checked in place of the specification's. */
+
 import { parse } from 'acorn';
 import { z } from 'zod';
-import { type CheckOptions, check, type Report, SystemError } from '../../../model-check/index.ts';
+import { type CheckOptions, type Report, SystemError } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { type AcceptorRule, AcceptorState } from '../../../spec/acceptor.ts';
 import { compareBallots, showBallot } from '../../../spec/ballot.ts';
 import { findInnermostIssue } from '../../../spec/issues.ts';
@@ -94,7 +96,7 @@ async function searchRules(code: string, search: Search, options: SearchOptions)
   const system = { ...whole, properties: [...whole.properties, notStuck] };
   const goal = (wanted: string) => (whole.coverageGoals ?? []).filter(({ name }) => name === wanted);
   const explore = (properties: PaxosProperty[]) =>
-    check({ ...system, properties, coverageGoals: goal('chosen') }, { ...options, maxStates });
+    searchSystem({ ...system, properties, coverageGoals: goal('chosen') }, { ...options, maxStates });
   const report = await explore([...whole.properties.filter(({ kind }) => kind === 'requirement'), notStuck]);
   const needsExample = report.verdict === 'holds' && search === SMALL_SEARCH;
   const { counterexample: run } = needsExample ? await explore(goal('chosen-twice').map(asProperty)) : report;

@@ -1,5 +1,5 @@
 import { assertMultiPaxosSample, assertRaftSample } from 'synod';
 
 // Each call starts your server's command, and rejects unless the sample passes.
-await assertMultiPaxosSample('./my-multi-paxos', { servers: 3, strict: true });
-await assertRaftSample('./my-raft', { seed: 1, strict: true });
+await assertMultiPaxosSample('./my-multi-paxos', { servers: 3 });
+await assertRaftSample('./my-raft', { seed: 1 });

@@ -9,7 +9,7 @@ import { describePaxosStep } from '../../model/describe.ts';
 import type { PaxosStep } from '../../model/properties.ts';
 import { paxosRoles, type Roles } from '../../model/system.ts';
 import { nextRound, type ProposerState } from '../../proposer.ts';
-import { type Identity, type Role, restart, step } from '../../role.ts';
+import { type Identity, type Role, restart, stepInAnyContext } from '../../role.ts';
 import { quorumSymmetries } from '../../shared/symmetry.ts';
 import type { Slot } from '../entry.ts';
 import { createBallotsFact, isHighestBallotLost } from '../model/ballots.ts';
@@ -51,7 +51,11 @@ function createMultiInstanceActor<C extends Identity, S extends object, E>(
     transition: (state, event) => {
       const { instances } = state as Instances<S>;
       const slot = slotOf(event);
-      const { rule, state: after, send } = step(role, context, instances[slot - 1], withoutSlot(event));
+      const {
+        rule,
+        state: after,
+        send,
+      } = stepInAnyContext(role, context, instances[slot - 1], withoutSlot(event));
       return {
         rule,
         state: { instances: instances.with(slot - 1, after) },

@@ -22,7 +22,7 @@ import { paxosRoles, type Roles } from '../../model/system.ts';
 import { highest, type Proposal } from '../../proposal.ts';
 import type { Start } from '../../proposer.ts';
 import { powerSet } from '../../quorum.ts';
-import { actorOf, step } from '../../role.ts';
+import { actorOf, stepInAnyContext } from '../../role.ts';
 import { clause, viewOf } from '../../shared/clause.ts';
 
 /** The event in which a leader proposes, given the promises of a quorum. */
@@ -66,7 +66,7 @@ function leader(
   id: ActorId,
 ): Actor<RoleState, Message, Event> {
   const context = { id, acceptors, quorums };
-  const start = (value: string) => step(role, context, role.initial, { type: 'start', value });
+  const start = (value: string) => stepInAnyContext(role, context, role.initial, { type: 'start', value });
   return {
     name: id,
     role: 'leader',
@@ -77,7 +77,7 @@ function leader(
       const started = start(event.value);
       if (event.type === 'start') return { ...started, state };
       const last = event.promises.reduce(
-        (outcome, message) => step(role, context, outcome.state, { type: 'receive', message }),
+        (outcome, message) => stepInAnyContext(role, context, outcome.state, { type: 'receive', message }),
         started,
       );
       return { ...last, state };

@@ -1,4 +1,4 @@
-import { addWarnings, type Report, withFreshRealm } from '../../../model-check/internal.ts';
+import { addWarnings, findHostCalls, type Report, withFreshRealm } from '../../../model-check/internal.ts';
 import type { ExternalRole } from '../../conformance/programs/role.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { type RealmOutcome, repeatInNewProcess } from './fresh-realm.ts';
@@ -21,14 +21,17 @@ export class RealmTest {
   /** @param roles the running programs that the system contains */
   readonly attachTo = (system: AnySystem, roles: readonly ExternalRole[] = []): AnySystem => {
     const { source } = this;
-    if (source.kind !== 'module') return system;
     return withFreshRealm(system, async (recordings) => {
+      // A call of an external program reads the clock for its timeout.
+      const testInThisProcess = () => (roles.length === 0 ? findHostCalls(system, recordings) : []);
+      if (source.kind !== 'module') return testInThisProcess();
       // Such a check cannot hold, and it hides steps from the properties, which the realm would not do.
       if (roles.some(({ findings, kind }) => findings.length > 0 || kind === 'history')) return [];
       const programs = roles.flatMap(({ actors, hello }) =>
         actors.map((name) => ({ name, canRestart: !!hello.restart })),
       );
       this.outcome = await repeatInNewProcess({ ...source.target, recordings, programs }, source.label);
+      if (this.outcome.kind === 'omitted') return testInThisProcess();
       // `addResultTo` adds the warnings, because Spark's engine would drop them.
       return [];
     });

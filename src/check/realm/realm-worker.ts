@@ -1,4 +1,5 @@
 import {
+  IMPURITIES,
   prepareRepetition,
   type Recordings,
   type System,
@@ -15,21 +16,6 @@ import { HostTraps } from './host-traps.ts';
 import { findViteOfTest, importWithVite } from './vitest.ts';
 
 type ModuleExports = Readonly<Record<string, unknown>>;
-
-const IMPURITIES = [
-  {
-    feature: 'clock',
-    name: 'reads-clock',
-    use: 'reads the clock',
-    advice: 'the checker has no time, so model a timeout as a step that may happen at any moment',
-  },
-  {
-    feature: 'randomness',
-    name: 'uses-randomness',
-    use: 'calls Math.random',
-    advice: 'call choose, which tries every alternative',
-  },
-] as const;
 
 const traps = new HostTraps();
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { check, simulate } from '../../../model-check/index.ts';
+import { simulate } from '../../../model-check/index.ts';
 import type { Checkpoint } from '../../../model-check/internal.ts';
 import { searchSystem } from '../../../model-check/internal.ts';
 import { type Copy, copyOf, savedRun } from '../saved.ts';
@@ -49,7 +49,7 @@ describe.each(places)('in %s', (_, stepsBefore, build) => {
     if (self.value === 0) self.value = compute();
   };
   const countResults = async (compute: () => unknown) =>
-    (await check(build(setOnce(compute), () => true))).distinctStates - stepsBefore - 1;
+    (await searchSystem(build(setOnce(compute), () => true))).distinctStates - stepsBefore - 1;
 
   test('every option is explored, and a later choice may depend on an earlier one', async () => {
     expect(await countResults(() => choose([1, 2, 3]))).toBe(3);
@@ -64,7 +64,7 @@ describe.each(places)('in %s', (_, stepsBefore, build) => {
       self.value = 1;
       choose([]);
     };
-    expect((await check(build(handle, ({ value }) => value === 0))).verdict).toBe('holds');
+    expect((await searchSystem(build(handle, ({ value }) => value === 0))).verdict).toBe('holds');
   });
 
   test.each([
@@ -79,7 +79,7 @@ describe.each(places)('in %s', (_, stepsBefore, build) => {
         recover(self);
       }
     };
-    expect((await check(build(handle, ({ value }) => value === 0))).verdict).toBe('holds');
+    expect((await searchSystem(build(handle, ({ value }) => value === 0))).verdict).toBe('holds');
   });
 
   test('equal options are distinct objects', async () => {
@@ -95,7 +95,7 @@ describe.each(places)('in %s', (_, stepsBefore, build) => {
       setOnce(() => 10 * choose([1, 2]) + choose([1, 2])),
       ({ value }) => value !== 21,
     );
-    for (const report of [await check(design), await simulate(design, { walks: 100, steps: 5 })]) {
+    for (const report of [await searchSystem(design), await simulate(design, { walks: 100, steps: 5 })]) {
       expect(report.counterexample?.length).toBe(stepsBefore + 1);
       expectReplay(design, report);
     }
@@ -106,7 +106,7 @@ describe.each(places)('in %s', (_, stepsBefore, build) => {
     ['one alternative', () => (choose([1, 2, 3]) === 2 ? JSON.parse('{') : 1)],
   ])('an exception in %s is a violation that replays', async (_name, compute) => {
     const design = build(setOnce(compute), () => true);
-    const report = await check(design);
+    const report = await searchSystem(design);
     expect(report.counterexample).toMatchObject({
       property: 'no handler throws',
       length: stepsBefore + 1,
@@ -124,7 +124,7 @@ test('an exception in a crash handler is a violation, whatever is thrown', async
   const design = alone({ state, steps: { write: (self) => (self.value = 1) }, crash }, undefined, {
     crashes: 1,
   });
-  const report = await check(design);
+  const report = await searchSystem(design);
   expect(textsOf(report)).toEqual(['node: write', 'node crashes']);
   expect(report.counterexample?.facts).toBe('node throws an exception: torn write');
   expectReplay(design, report);
@@ -132,7 +132,7 @@ test('an exception in a crash handler is a violation, whatever is thrown', async
 
 test('a counterexample shows the choices', async () => {
   const go = (self: Any) => (self.value = `${choose(['a', 'b'])}${choose([1, 2])}`);
-  const report = await check(alone({ state, steps: { go } }, ({ value }) => value !== 'b1'));
+  const report = await searchSystem(alone({ state, steps: { go } }, ({ value }) => value !== 'b1'));
   expect(textsOf(report)).toEqual(['node: go, choosing "b", 1']);
 });
 
@@ -144,7 +144,7 @@ test('one alternative of an action does not change the result of another', async
     else from.data.version = 1;
   });
   const properties = [always('no old backup', [backup], ({ data }) => data?.version !== 0)];
-  const report = await check(system('s', { actors: [source, backup], actions: [step], properties }));
+  const report = await searchSystem(system('s', { actors: [source, backup], actions: [step], properties }));
   expect(lengthsOf(report)).toEqual({ 'no old backup': 1 });
 });
 
@@ -170,7 +170,7 @@ describe('a dealer who chooses a player, who chooses a card', () => {
 
   describe.each<Options>([{}, { links: 'ordered' }])('with %j', (network) => {
     test('symmetry halves the states after the first', async () => {
-      expect(await check(game(network), { symmetry: true })).toMatchObject({
+      expect(await searchSystem(game(network), { symmetry: true })).toMatchObject({
         verdict: 'holds',
         distinctStates: 4,
         symmetry: { represented: 7 },
@@ -184,7 +184,7 @@ describe('a dealer who chooses a player, who chooses a card', () => {
         { cardsOf: (name) => (name === favourite ? [1, 2] : []) },
       ];
       for (const asymmetry of asymmetries)
-        await expect(check(game({ ...network, ...asymmetry }), { symmetry: true })).rejects.toThrow(
+        await expect(searchSystem(game({ ...network, ...asymmetry }), { symmetry: true })).rejects.toThrow(
           /symmetr/,
         );
     });
@@ -202,7 +202,10 @@ describe('a dealer who chooses a player, who chooses a card', () => {
   });
 
   test('the reduction of receive-only actors keeps their choices', async () => {
-    expect(await check(game(), { passive: true })).toMatchObject({ verdict: 'holds', distinctStates: 7 });
+    expect(await searchSystem(game(), { passive: true })).toMatchObject({
+      verdict: 'holds',
+      distinctStates: 7,
+    });
     expect(lengthsOf(await checkAll(game({ highest: 1 }), { passive: true }))).toEqual({ low: 2 });
   });
 });

@@ -1,7 +1,7 @@
 /** Deadlock freedom, properties of steps, constraints, scripted runs and designs. */
 
 import { describe, expect, test } from 'vitest';
-import { check, design, simulate } from '../../../model-check/index.ts';
+import { design, simulate } from '../../../model-check/index.ts';
 import { searchSystem } from '../../../model-check/internal.ts';
 import type {
   Any,
@@ -47,7 +47,7 @@ const claiming = (createProperty: CreateClaim) => clocks((a, b) => ({ properties
 
 /** Expects that the search and random walks both find a violation, and that both runs replay. */
 async function expectViolation(built: AnySystem, length: number) {
-  const report = await check(built);
+  const report = await searchSystem(built);
   expect(report.counterexample?.length).toBe(length);
   expectReplay(built, report);
   const simulation = await simulate(built, WALKS);
@@ -56,7 +56,7 @@ async function expectViolation(built: AnySystem, length: number) {
 }
 
 async function expectNoViolation(built: AnySystem) {
-  expect((await check(built)).verdict).toBe('holds');
+  expect((await searchSystem(built)).verdict).toBe('holds');
   expect((await simulate(built, WALKS)).verdict).toBe('incomplete');
 }
 
@@ -117,7 +117,7 @@ describe('everyStep', () => {
       everyStep('p', [a, b], ([a1, b1], [a2]) => a1.count === a2.count || b1.count < 2 || 'a moves late'),
     );
     await expectViolation(built, 3);
-    const report = await check(built);
+    const report = await searchSystem(built);
     expect(textsOf(report)).toEqual(['b: tick', 'b: tick', 'a: tick']);
     expect(report.counterexample?.facts).toBe('a moves late');
   });
@@ -161,10 +161,10 @@ describe('constraint', () => {
 
   test('bounds an infinite system, and the verdict says so', async () => {
     await expectNoViolation(bounded(atMost(3)));
-    const report = await check(bounded(atMost(3)));
+    const report = await searchSystem(bounded(atMost(3)));
     expect(report).toMatchObject({ distinctStates: 6, beyondConstraints: 4, deadEnds: { states: 0 } });
     expect(report.covers).toContain('only runs within the constraint: small');
-    expect(await check(bounded(atMost(3)), { symmetry: true })).toMatchObject({
+    expect(await searchSystem(bounded(atMost(3)), { symmetry: true })).toMatchObject({
       distinctStates: 4,
       symmetry: { represented: 6 },
     });
@@ -186,7 +186,7 @@ describe('constraint', () => {
       (a, b) => a.count <= 2 && b.count <= 1,
     ];
     for (const isWithin of lopsided)
-      await expect(check(bounded(atMost(9), isWithin), { symmetry: true })).rejects.toThrow(/symmetr/);
+      await expect(searchSystem(bounded(atMost(9), isWithin), { symmetry: true })).rejects.toThrow(/symmetr/);
   });
 });
 
@@ -205,7 +205,7 @@ describe('possible', () => {
     );
 
   test('holds if a run starts with the steps, and ends as expected', async () => {
-    expect((await check(script(['a: tick', 'b', 'a'], 2))).verdict).toBe('holds');
+    expect((await searchSystem(script(['a: tick', 'b', 'a'], 2))).verdict).toBe('holds');
   });
 
   test.each([
@@ -214,7 +214,7 @@ describe('possible', () => {
     [['a: tick', 'b: tick'], 2, 2, /does not end in the expected state/],
   ])('is violated by %j', async (steps, count, length, facts) => {
     const built = script(steps, count);
-    const report = await check(built);
+    const report = await searchSystem(built);
     expect(report.counterexample).toMatchObject({ length, facts: expect.stringMatching(facts) });
     expectReplay(built, report);
   });
@@ -236,8 +236,10 @@ describe('design', () => {
       ...declaration,
       variants: { high: { parameters: { limit: 2 }, violates: 'low' } },
     });
-    expect(await check(family)).toMatchObject({ verdict: 'holds', distinctStates: 4 });
-    expect(lengthsOf(await check(family.with(family.variants['high']!.parameters)))).toEqual({ low: 2 });
+    expect(await searchSystem(family)).toMatchObject({ verdict: 'holds', distinctStates: 4 });
+    expect(lengthsOf(await searchSystem(family.with(family.variants['high']!.parameters)))).toEqual({
+      low: 2,
+    });
   });
 
   const declare: (declaration: object) => Any = design as Any;

@@ -1,12 +1,8 @@
 /** Actors that stay down, choices in a crash, actions that send, and the verdicts at the edge of a constraint. */
+
 import { describe, expect, test } from 'vitest';
-import {
-  check,
-  type FairnessOptions,
-  type Operation,
-  type Send,
-  type SequentialModel,
-} from '../../../model-check/index.ts';
+import type { FairnessOptions, Operation, Send, SequentialModel } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import type { Any, AnySystem, Claim, Options } from '../untyped.ts';
 import {
   action,
@@ -27,7 +23,7 @@ import {
   view,
 } from './helpers.ts';
 
-const verdictOf = async (design: AnySystem) => (await check(design)).verdict;
+const verdictOf = async (design: AnySystem) => (await searchSystem(design)).verdict;
 
 describe('a crash handler', () => {
   test('is tried with every choice, and the run replays', async () => {
@@ -37,7 +33,7 @@ describe('a crash handler', () => {
       { crashes: 1 },
     );
     for (const reduce of [false, true]) {
-      const report = await check(design, { reduce });
+      const report = await searchSystem(design, { reduce });
       expect(textsOf(report)).toEqual(['node crashes, choosing 1']);
       expectReplay(design, report);
     }
@@ -45,14 +41,14 @@ describe('a crash handler', () => {
 
   test('without an option keeps its actor from crashing', async () => {
     expect(
-      (await check(alone({ state: {}, crash: () => void choose([]) }, () => true, { crashes: 1 })))
+      (await searchSystem(alone({ state: {}, crash: () => void choose([]) }, () => true, { crashes: 1 })))
         .distinctStates,
     ).toBe(1);
   });
 
   test('that throws in one alternative violates a property', async () => {
     const crash = () => void (choose([true, false]) && JSON.parse('{'));
-    const { counterexample } = await check(alone({ state: {}, crash }, () => true, { crashes: 1 }));
+    const { counterexample } = await searchSystem(alone({ state: {}, crash }, () => true, { crashes: 1 }));
     expect(counterexample).toMatchObject({ property: 'no handler throws', length: 1 });
   });
 });
@@ -97,7 +93,7 @@ describe('an actor that stays down', () => {
       action('foreign', [other, node], (_, state) => state.isDown && state.count++),
     ];
     const properties = [always('still', [node, other], (a, b) => a.count + b.count === 0)];
-    const report = await check(
+    const report = await searchSystem(
       system('s', { actors: [node, other], actions, properties, crashes: 2, restarts: 'never' }),
     );
     expect(report).toMatchObject({ verdict: 'holds', distinctStates: 2 });
@@ -129,7 +125,7 @@ describe('an action that sends', () => {
       (_, state, send: Send<Any>) => send('b', { type: 'm' }) ?? state.count++,
     );
     const properties = [everyStep('once', [gate], (_, [after]) => after.count < 2)];
-    const report = await check(
+    const report = await searchSystem(
       system('s', { actors: [a, b, gate], actions: [post, count], links: { capacity: 1 }, properties }),
     );
     expect(report).toMatchObject({ verdict: 'holds', distinctStates: 3 });
@@ -219,7 +215,7 @@ describe('a delivery that would send into a full link', () => {
         eventually('done', [worker], ({ isDone }) => isDone, { weak: ['submit'], delivery: 'fair-loss' }),
       ],
     });
-    expect(await check(design)).toMatchObject({
+    expect(await searchSystem(design)).toMatchObject({
       verdict: 'incomplete',
       stopped: expect.stringContaining('cannot be met'),
     });

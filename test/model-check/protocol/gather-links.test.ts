@@ -1,6 +1,8 @@
 /** The simple checker shares the events of `gather`, so these tests compare it with a design that uses `receive`. */
+
 import { expect, test } from 'vitest';
-import { check, type Send } from '../../../model-check/index.ts';
+import type { Send } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { type Any, type Options, untypedProtocol } from '../untyped.ts';
 
 const { actor, always, system } = untypedProtocol();
@@ -70,7 +72,8 @@ test.each<[string, Forward, Partial<Options>, number]>([
   async (_, forward, options, count) => {
     const gathering = createDesign('gather', forward, options);
     const receiving = createDesign('receive', forward, options);
-    for (const { design } of [gathering, receiving]) expect((await check(design)).verdict).toBe('holds');
+    for (const { design } of [gathering, receiving])
+      expect((await searchSystem(design)).verdict).toBe('holds');
     expect(gathering.logs).toEqual(receiving.logs);
     expect(gathering.logs.size).toBe(count);
   },
@@ -78,12 +81,15 @@ test.each<[string, Forward, Partial<Options>, number]>([
 
 test('a step that is not told of the link misses orders', async () => {
   const { design, logs } = createDesign('gather', inOrder, { links: ORDERED });
-  await check({ ...design, jointSteps: createBatcher('gather', inOrder).gathers } as Any);
+  await searchSystem({ ...design, jointSteps: createBatcher('gather', inOrder).gathers } as Any);
   expect(logs.size).toBe(1);
 });
 
 test('a loop of sends into an unordered link is still symmetric', async () => {
   const links = [{ from: 'batcher', to: 'disk', ordered: false }];
   const { design } = createDesign('gather', inOrder, { links, interchangeable: NAMES });
-  expect(await check(design, { symmetry: true })).toMatchObject({ verdict: 'holds', symmetry: { order: 6 } });
+  expect(await searchSystem(design, { symmetry: true })).toMatchObject({
+    verdict: 'holds',
+    symmetry: { order: 6 },
+  });
 });

@@ -1,6 +1,8 @@
 /** The functions of `protocol`, and what the tests of designs share. */
+
 import { expect } from 'vitest';
-import { type CheckOptions, check, type Report } from '../../../model-check/index.ts';
+import type { CheckOptions, Report } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { replayCounterexample } from '../../../src/cli/commands/replay.ts';
 import { type AnyBehaviour, type AnySystem, type Holds, type Options, untypedProtocol } from '../untyped.ts';
 
@@ -23,7 +25,7 @@ export const {
 
 /** Explores all states, also after a violation. */
 export const checkAll = (design: AnySystem, options: CheckOptions = {}) =>
-  check(design, { enough: () => false, ...options });
+  searchSystem(design, { enough: () => false, ...options });
 
 export const textsOf = ({ counterexample }: Pick<Report, 'counterexample'>) =>
   counterexample?.steps.map(({ text }) => text);

@@ -1,6 +1,8 @@
 /** Designs that once got a wrong or misleading verdict. */
+
 import { describe, expect, test } from 'vitest';
-import { check, type Delivery, type FairnessOptions, unreached } from '../../../model-check/index.ts';
+import { type Delivery, type FairnessOptions, unreached } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import type {
   Any,
   AnyBehaviour,
@@ -62,13 +64,13 @@ describe('a letter that is sent once', () => {
 
   test.each<Options>([{}, { links: 'ordered' }])('may arrive too early, with %j', async (options) => {
     const design = office('closed', options);
-    const report = await check(design);
+    const report = await searchSystem(design);
     expect(textsOf(report)).toEqual(['writer: post', 'clerk receives letter from writer', 'clerk: open']);
     expectReplay(design, report);
   });
 
   test('may be forgotten in a crash', async () => {
-    expect(textsOf(await check(office('open', { crashes: 1 })))).toEqual([
+    expect(textsOf(await searchSystem(office('open', { crashes: 1 })))).toEqual([
       'writer: post',
       'clerk receives letter from writer',
       'clerk crashes',
@@ -76,8 +78,8 @@ describe('a letter that is sent once', () => {
   });
 
   test('is filed if the clerk is ready, or if the letter is retransmitted', async () => {
-    expect((await check(office('open'))).verdict).toBe('holds');
-    const { verdict, properties } = await check(office('closed', { crashes: 1 }, 'retransmitted'));
+    expect((await searchSystem(office('open'))).verdict).toBe('holds');
+    const { verdict, properties } = await searchSystem(office('closed', { crashes: 1 }, 'retransmitted'));
     expect(verdict).toBe('holds');
     expect(properties[0]?.assumptions).toContain('each message is retransmitted forever');
   });
@@ -100,13 +102,13 @@ describe('fairness', () => {
   const steps = ['ann leaves', 'ben enters'];
 
   test('a plain list is strong fairness, and the verdict says so', async () => {
-    const { verdict, properties } = await check(turnstile(steps));
+    const { verdict, properties } = await searchSystem(turnstile(steps));
     expect(verdict).toBe('holds');
     expect(properties[0]?.assumptions).toContain('strong fairness for ann leaves, ben enters');
   });
 
   test('weak fairness lets a contender starve', async () => {
-    const { counterexample } = await check(turnstile({ weak: steps }));
+    const { counterexample } = await searchSystem(turnstile({ weak: steps }));
     expect(counterexample).toMatchObject({ length: 2, repeated: 2 });
   });
 
@@ -122,7 +124,7 @@ describe('fairness', () => {
       'wake',
       'doze',
     ]);
-    const report = await check(
+    const report = await searchSystem(
       system('room', { actors: [room], actions: [wake, doze], properties: [isWoken] }),
     );
     expect(report.counterexample).toMatchObject({ length: 2, repeated: 2 });
@@ -140,7 +142,9 @@ describe('two diners who take their forks in opposite order', () => {
         else if (forks[second] === name) Object.assign(forks, { left: '', right: '' });
       });
     const actions = [diner('ann', 'left', 'right'), diner('ben', 'right', 'left')];
-    return check(system('dinner', { actors: [table], actions, properties: [createProperty([table])] }));
+    return searchSystem(
+      system('dinner', { actors: [table], actions, properties: [createProperty([table])] }),
+    );
   }
   const isFree: Holds = ({ left }) => left !== 'ann';
   const fairness = { weak: ['ann', 'ben'] };
@@ -192,7 +196,7 @@ describe('a desk that forgets in a crash who has the key', () => {
       }),
     );
     const properties = [always('one key', guests, (ann, ben) => !(ann.hasKey && ben.hasKey))];
-    return check(system('hotel', { actors: [desk, ...guests], crashes, properties }));
+    return searchSystem(system('hotel', { actors: [desk, ...guests], crashes, properties }));
   }
   const forget = (self: Any) => (self.isGiven = false);
 
@@ -212,7 +216,7 @@ describe('a desk that forgets in a crash who has the key', () => {
 describe('mistakes that passed in silence', () => {
   const claim = (createClaims: (clock: ProtocolActor[]) => Claim[]) => {
     const clock = counter('clock', 1);
-    return check(system('clock', { actors: [clock], properties: createClaims([clock]) }));
+    return searchSystem(system('clock', { actors: [clock], properties: createClaims([clock]) }));
   };
   const isLate: Holds = ({ count }) => count === 9 || 'it is early';
 
@@ -266,7 +270,7 @@ describe('mistakes that passed in silence', () => {
 
     test('is refused in a step', async () => {
       const design = alone({ state, steps: { tick: handler } });
-      await expect(check(design)).rejects.toThrow(message);
+      await expect(searchSystem(design)).rejects.toThrow(message);
     });
 
     test('is refused in an action', async () => {
@@ -276,7 +280,7 @@ describe('mistakes that passed in silence', () => {
         actions: [action('tick', [node], handler)],
         properties: [always('bounded', [node], ({ count }) => count <= 300)],
       });
-      await expect(check(design)).rejects.toThrow(message);
+      await expect(searchSystem(design)).rejects.toThrow(message);
     });
   });
 
@@ -294,7 +298,7 @@ describe('mistakes that passed in silence', () => {
       },
       ({ winner }) => winner !== 'ben',
     );
-    await expect(check(design)).rejects.toThrow("depends on the order of an object's keys");
+    await expect(searchSystem(design)).rejects.toThrow("depends on the order of an object's keys");
   });
 
   test('receive as one function is refused', () => {
@@ -319,7 +323,7 @@ describe('mistakes that passed in silence', () => {
       gather: { score: { from: [['judge']], handle } },
     });
     const properties = [always('a zero fails', [board], ({ hasPassed }) => !hasPassed)];
-    expect(textsOf(await check(system('contest', { actors: [judge, board], properties })))).toEqual([
+    expect(textsOf(await searchSystem(system('contest', { actors: [judge, board], properties })))).toEqual([
       'judge: score',
       'judge: score',
       'board has received score from judge: {"points":1}',
@@ -330,7 +334,7 @@ describe('mistakes that passed in silence', () => {
     const lamp = actor('lamp', { state: { isOn: false } });
     action('switch', [lamp], (self) => (self.isOn = true));
     const properties = [always('dark', [lamp], ({ isOn }) => !isOn)];
-    expect((await check(system('lamp', { actors: [lamp], properties }))).warnings).toEqual(
+    expect((await searchSystem(system('lamp', { actors: [lamp], properties }))).warnings).toEqual(
       expect.arrayContaining([
         'nothing can happen: no step or action is enabled in an initial state',
         `the action "switch" is defined, but is not in the system's "actions"`,
@@ -341,13 +345,13 @@ describe('mistakes that passed in silence', () => {
   const ringing = { state: { hasSent: false }, steps: { ring: sendOnce('node', { type: 'bell' }) } };
 
   test('a message without a handler gets a warning', async () => {
-    expect((await check(alone(ringing))).warnings).toEqual([
+    expect((await searchSystem(alone(ringing))).warnings).toEqual([
       'node has no handler for the message "bell", and ignores it',
     ]);
   });
 
   test('accepts without links is refused', async () => {
-    await expect(check(alone({ ...ringing, accepts: () => false }))).rejects.toThrow(
+    await expect(searchSystem(alone({ ...ringing, accepts: () => false }))).rejects.toThrow(
       '"accepts", which needs links',
     );
   });
@@ -367,7 +371,7 @@ describe('designs that were refused although nothing is wrong', () => {
       properties: [always('at most three', [door], ({ heard }) => heard <= 3)],
     });
     // After k knocks, the door has heard between 0 and k of them.
-    expect(await check(design, { symmetry: true })).toMatchObject({
+    expect(await searchSystem(design, { symmetry: true })).toMatchObject({
       verdict: 'holds',
       distinctStates: 1 + 2 + 3 + 4,
       symmetry: { represented: 1 + 3 * 2 + 3 * 3 + 4 },
@@ -381,7 +385,7 @@ describe('designs that were refused although nothing is wrong', () => {
     });
     const sale = view(seat, ({ price, owner }) => ({ price, owner }));
     const properties = [always('paid', [sale], ({ price, owner }) => price > 0 || owner === undefined)];
-    expect((await check(system('sale', { actors: [seat], properties }))).verdict).toBe('holds');
+    expect((await searchSystem(system('sale', { actors: [seat], properties }))).verdict).toBe('holds');
   });
 
   test.each(['action', 'receive', 'crash', 'break', 'step'])('a step may be named %s', async (name) => {
@@ -390,7 +394,7 @@ describe('designs that were refused although nothing is wrong', () => {
       steps: { [name]: (self) => (self.isOn = true) },
     };
     const design = alone(behaviour, ({ isOn }) => !isOn, { links: 'ordered' });
-    const report = await check(design);
+    const report = await searchSystem(design);
     expect(textsOf(report)).toEqual([`node: ${name}`]);
     expectReplay(design, report);
   });
@@ -405,7 +409,7 @@ describe('designs that were refused although nothing is wrong', () => {
         },
       },
     });
-    expect((await check(design)).counterexample).toMatchObject({
+    expect((await searchSystem(design)).counterexample).toMatchObject({
       length: 3,
       facts: expect.stringContaining('node throws an exception: sold out'),
     });
@@ -419,7 +423,7 @@ test('a link that grows is named, and a capacity bounds it', async () => {
     receive: { nag() {} },
   };
   const nagging = (links: NonNullable<Options['links']>) =>
-    check(alone(behaviour, undefined, { links }), { maxStates: 30 });
+    searchSystem(alone(behaviour, undefined, { links }), { maxStates: 30 });
   const { verdict, growing } = await nagging('ordered');
   expect(verdict).toBe('incomplete');
   expect(growing).toContainEqual(expect.objectContaining({ actor: 'node->node', field: 'sent' }));

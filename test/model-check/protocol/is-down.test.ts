@@ -22,7 +22,6 @@ function checkLink(behaviour: Partial<AnyBehaviour>, options: Options = {}) {
       restarts: 'sometimes',
       ...options,
     }),
-    { strict: true },
   );
 }
 
@@ -34,6 +33,9 @@ test.each<[string, Partial<AnyBehaviour>, Options]>([
   expect([verdict, warnings]).toEqual(['violated', undefined]);
 });
 
-test.each([0, 1])('the field stops an actor with a crash handler, with a budget of %i', async (crashes) => {
-  expect((await checkLink({ crash() {} }, { crashes })).verdict).toBe('holds');
-});
+test.each([0, 1])(
+  'the field is refused in an actor with a crash handler, with a budget of %i',
+  async (crashes) => {
+    await expect(checkLink({ crash() {} }, { crashes })).rejects.toThrow('the action "toggle" sets isDown');
+  },
+);

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
-import { check, exploreByReference, protocol, type System } from '../../../model-check/index.ts';
+import { exploreByReference, protocol, type System } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 
 type Message = { type: 'ping'; n: number } | { type: 'pong' };
 const { actor, always, eventually, sometimes, system, view } = protocol<Message>();
 
 /** What the engine finds, compared with the reference checker. */
 async function states(of: System) {
-  const { distinctStates, transitions, verdict } = await check(of);
+  const { distinctStates, transitions, verdict } = await searchSystem(of);
   const reference = exploreByReference(of);
   // A violation ends the search.
   if (verdict === 'holds')
@@ -53,7 +54,7 @@ test('messages arrive in any order and repeatedly, and over ordered links in ord
 
 test('a crash resets what is not on disk', async () => {
   const forgets = sometimes('pongs are lost', [pinger], ({ sent, pongs }) => sent === 2 && pongs === 0);
-  const found = await check(
+  const found = await searchSystem(
     system('crash', {
       actors: [pinger, ponger],
       properties: [forgets, always('x', [pinger], () => true)],
@@ -71,7 +72,9 @@ test('a property may read an actor in several ways', async () => {
     expect([typeof s, Array.isArray(o), typeof p]).toEqual(['number', true, 'number']);
     return p <= s || `${p} pongs to ${s} pings`;
   });
-  const { counterexample } = await check(system('views', { actors: [pinger, ponger], properties: [few] }));
+  const { counterexample } = await searchSystem(
+    system('views', { actors: [pinger, ponger], properties: [few] }),
+  );
   expect(counterexample?.facts).toBe('2 pongs to 1 pings');
   expect(JSON.stringify(counterexample)).toContain(
     JSON.stringify('ponger receives ping from pinger: {"n":1}'),
@@ -80,13 +83,15 @@ test('a property may read an actor in several ways', async () => {
 
 test('an "eventually" property holds if its goal is true from the start', async () => {
   const properties = [eventually('nothing is sent', [pinger], ({ sent }) => sent === 0)];
-  expect((await check(system('start', { actors: [pinger, ponger], properties }))).verdict).toBe('holds');
+  expect((await searchSystem(system('start', { actors: [pinger, ponger], properties }))).verdict).toBe(
+    'holds',
+  );
 });
 
 test('a fair run delivers every message, but may postpone a step that is not declared fair', async () => {
   const checkWithFairSteps = (fair: readonly string[]) => {
     const properties = [eventually('a pong arrives', [pinger], ({ pongs }) => pongs > 0, fair)];
-    return check(system('pong', { actors: [pinger, ponger], properties }));
+    return searchSystem(system('pong', { actors: [pinger, ponger], properties }));
   };
   expect(await checkWithFairSteps([])).toMatchObject({
     verdict: 'violated',
@@ -123,5 +128,5 @@ test('actions on shared variables, and two initial states: Peterson’s mutual e
     return make('Peterson', { actors: [...processes, turn], actions, properties: [exclusion] });
   };
   expect(await states(peterson(true) as never)).toEqual({ distinctStates: 10, verdict: 'holds' });
-  expect((await check(peterson(false))).verdict).toBe('violated');
+  expect((await searchSystem(peterson(false))).verdict).toBe('violated');
 });

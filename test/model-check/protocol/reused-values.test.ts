@@ -1,6 +1,7 @@
 /** The checker reuses copies and results to save time. Nothing that a system does may expose that. */
+
 import { describe, expect, test } from 'vitest';
-import { check } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import type { Any, AnyActor, AnyFact, GatherHandler, Holds } from '../untyped.ts';
 import { actor, always, checkAll, range, system } from './helpers.ts';
 
@@ -37,7 +38,7 @@ describe('gather with more messages than are tried in every order', () => {
       },
       (self) => !self.sawMark,
     );
-    expect((await check(design)).verdict).toBe('holds');
+    expect((await searchSystem(design)).verdict).toBe('holds');
   });
 
   test('keeps a stored message apart from the message that a later call modifies', async () => {
@@ -49,7 +50,7 @@ describe('gather with more messages than are tried in every order', () => {
       },
       (self) => !self.first?.marks.length,
     );
-    expect(await check(design)).toMatchObject({ verdict: 'holds', distinctStates: 8 });
+    expect(await searchSystem(design)).toMatchObject({ verdict: 'holds', distinctStates: 8 });
   });
 
   test('refuses a handler that is impure on one subset only, also in a second check', async () => {
@@ -58,9 +59,9 @@ describe('gather with more messages than are tried in every order', () => {
     const design = election({ isDone: false }, (self, votes) => {
       if (votes.length === 1 && votes[0].id === 3 && !isPure && callCount++ > 0) self.isDone = true;
     });
-    expect((await check(design)).verdict).toBe('holds');
+    expect((await searchSystem(design)).verdict).toBe('holds');
     isPure = false;
-    await expect(check(design)).rejects.toThrow(/must be pure|must give the same result/);
+    await expect(searchSystem(design)).rejects.toThrow(/must be pure|must give the same result/);
   });
 });
 

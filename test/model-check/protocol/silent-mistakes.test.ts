@@ -54,7 +54,7 @@ async function expectRefusal(design: AnySystem, message: string) {
 
 async function warningsOf(design: AnySystem) {
   const { verdict, warnings = [] } = await check(design);
-  expect(verdict).toBe('holds');
+  expect(verdict).toBe(warnings.length > 0 ? 'incomplete' : 'holds');
   return warnings;
 }
 

@@ -25,7 +25,8 @@ import {
   view,
 } from './helpers.ts';
 
-const warningsOf = async (design: AnySystem) => (await check(design)).warnings;
+/** A lenient report leaves out the warnings that follow from its tables, such as `unfired-rule`. */
+const warningsOf = async (design: AnySystem) => (await check(design, { strict: false })).warnings;
 const yes = () => true;
 
 describe('a warning names', () => {
@@ -137,7 +138,8 @@ describe('a warning names', () => {
 describe('a warning', () => {
   const step = (self: Any) => (self.count = 1);
   const base = { state: { count: 0 }, steps: { step } };
-  const namesOf = async (design: AnySystem) => (await check(design)).namedWarnings?.map(({ name }) => name);
+  const namesOf = async (design: AnySystem) =>
+    (await check(design, { strict: false })).namedWarnings?.map(({ name }) => name);
 
   test.each([
     ['unused-crash-handler', alone({ ...base, crash() {} })],
@@ -217,22 +219,30 @@ describe('a warning', () => {
   const withIdleStep = (options: Options = {}) =>
     alone({ ...base, steps: { step, never: (self) => self.count }, crash() {} }, yes, options);
 
-  test('fails only a strict check', async () => {
-    expect((await check(withIdleStep())).verdict).toBe('holds');
-    expect(await check(withIdleStep(), { strict: true })).toMatchObject({
+  test('fails every check but that of a draft', async () => {
+    expect((await check(withIdleStep(), { strict: false })).verdict).toBe('holds');
+    expect(await check(withIdleStep())).toMatchObject({
       verdict: 'incomplete',
       failedByWarnings: true,
       namedWarnings: [{ name: 'unused-crash-handler' }, { name: 'unfired-rule' }],
     });
   });
 
-  test('can be accepted by its name, which leaves the other warnings in force', async () => {
-    const verdictWith = async (acceptedWarnings: Any[]) =>
-      (await check(withIdleStep({ acceptedWarnings }), { strict: true })).verdict;
+  test.each<[string, (accepted: Any) => ReturnType<typeof check>]>([
+    ['the design', (accepted) => check(withIdleStep(accepted))],
+    ['the options', (accepted) => check(withIdleStep(), accepted)],
+  ])('can be accepted by its name in %s, which leaves the other warnings in force', async (_, run) => {
+    const verdictWith = async (acceptedWarnings: Any[]) => (await run({ acceptedWarnings })).verdict;
     expect(await verdictWith(['unfired-rule'])).toBe('incomplete');
     expect(await verdictWith(['unused-crash-handler'])).toBe('incomplete');
     expect(await verdictWith(['unfired-rule', 'unused-crash-handler'])).toBe('holds');
-    await expect(verdictWith(['unfired'])).rejects.toThrow('unfired: expected the name of a warning');
+    await expect(verdictWith(['unfired'])).rejects.toThrow('expected the name of a warning');
+  });
+
+  test('is not given for the field isDown, which the checker writes', async () => {
+    const crash = (self: Any) => void Object.assign(self, { count: 0 });
+    const node = { state: { count: 0, isDone: false }, steps: { step }, crash };
+    expect(await namesOf(alone(node, yes, { crashes: 1, restarts: 'never' }))).toBeUndefined();
   });
 
   test('is explained in the manual under each name', () => {

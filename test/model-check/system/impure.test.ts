@@ -213,7 +213,7 @@ describe('the purity check', () => {
       };
       const initial = { n: 0, log: [] };
       const actors = [{ name: 'a', role: 'a', initial, internal: () => [{ type: 'count' }], transition }];
-      await check(mark({ name: 'counter', covers: [], actors, properties: [] }));
+      await searchSystem(mark({ name: 'counter', covers: [], actors, properties: [] }));
       return calls;
     };
     expect(await countCalls((system) => system)).toBe(2 * 2000);

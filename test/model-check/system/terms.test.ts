@@ -1,13 +1,16 @@
 /** What a system is allowed to do, and how often its functions are called. */
+
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { canonical } from '../../../model-check/json/canonical.ts';
 import { message, systemOf } from './pair.ts';
 
 describe('a system under the checker’s contract', () => {
-  test('may have fields of its own', async () => {
-    const own = { ...systemOf({}), author: 'ann', limit: 3, roles: ['actor'], rules: [] };
-    expect(await check(own)).toMatchObject({ verdict: 'holds' });
+  test('may have methods of its own, but no other unknown field', async () => {
+    const own = { ...systemOf({}), toText: () => 'pair', rules: [] };
+    expect(await check(own, { strict: false })).toMatchObject({ verdict: 'holds' });
+    await expect(check({ ...own, limit: 3 } as typeof own)).rejects.toThrow('unknown field "limit"');
   });
 
   test('may return the same mutated object from every call', async () => {
@@ -19,20 +22,20 @@ describe('a system under the checker’s contract', () => {
         return { rule: 'go', state, send: [] };
       },
     });
-    expect(await check(system)).toMatchObject({ verdict: 'holds', distinctStates: 4 });
+    expect(await searchSystem(system)).toMatchObject({ verdict: 'holds', distinctStates: 4 });
   });
 
   test('may use all of JSON', async () => {
     const states = [0, 'text', null, true, [1, [2]], { a: { b: [] } }, -1.5, Object.create(null) as object];
     for (const initial of states) {
-      const report = await check(systemOf({ initial }));
+      const report = await searchSystem(systemOf({ initial }));
       expect(report).toMatchObject({ verdict: 'holds', distinctStates: 1, questions: 1 });
     }
   });
 
   test('may declare a property as not applicable', async () => {
     const silent = { name: 'p', kind: 'lemma', statement: 's', notApplicable: 'needs three' } as const;
-    const report = await check(systemOf({}, { properties: [silent] }));
+    const report = await searchSystem(systemOf({}, { properties: [silent] }));
     expect(report.properties).toMatchObject([{ verdict: 'holds', notApplicable: 'needs three' }]);
   });
 
@@ -51,7 +54,7 @@ describe('a system under the checker’s contract', () => {
         };
       },
     });
-    const report = await check(system);
+    const report = await searchSystem(system);
     const { size } = new Set(asked);
     expect(new Set(asked.slice(0, size)).size).toBe(size);
     expect(asked.slice(size, 2 * size)).toEqual(asked.slice(0, size).reverse());
@@ -70,6 +73,6 @@ describe('a system under the checker’s contract', () => {
         return { rule: 'push', state, send: [] };
       },
     });
-    await expect(check(system)).rejects.toThrow(/^ann throws on .*not extensible/);
+    await expect(searchSystem(system)).rejects.toThrow(/^ann throws on .*not extensible/);
   });
 });

@@ -171,8 +171,8 @@ describe('merging rejects', () => {
     ['another number of shards', shardOf(1, 4), 'shards.of: 4: expected 3'],
     [
       'other bounds',
-      shardOf(1, 3, { configuration: { ballots: 2 } }),
-      'configuration: {"ballots":2}: expected {}',
+      shardOf(1, 3, { configuration: { ballots: 1 } }),
+      'configuration: {"ballots":1}: expected {}',
     ],
     ['another mutant', shardOf(1, 3, { mutant: 'own-value' }), 'mutant: "own-value": expected null'],
     [

@@ -1,6 +1,7 @@
 /** Single steps of a server, mainly in clusters of five, which have too many runs to search. */
+
 import { describe, expect, test } from 'vitest';
-import { check } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { type RaftMutant, raftMutants, raftMutated } from '../../../spec/index.ts';
 import { isUpToDate } from '../../../spec/raft/election.ts';
 import { merged } from '../../../spec/raft/replication.ts';
@@ -86,6 +87,6 @@ test('a server restarts as a follower with its term, vote and log', () => {
 
 test('a leader that ignores refusals is still safe', async () => {
   const mutant = raftMutants.find(({ name }) => name === 'refusal-ignored') as RaftMutant;
-  const report = await check(raftMutated({ servers: 3, campaigns: [1, 1, 0], entries: 2 }, mutant));
+  const report = await searchSystem(raftMutated({ servers: 3, campaigns: [1, 1, 0], entries: 2 }, mutant));
   expect(report.verdict).toBe('holds');
 });

@@ -1,10 +1,13 @@
 /** Remembers where a system was created, so that `assertHolds` can load the system's module in a fresh realm. */
+import type { Labels } from './system.ts';
 
 interface Origin {
   /** Has a stack trace that starts in the user's call of `system` or `design`. Engines other than V8 leave it out. */
   readonly site: { readonly stack?: string };
   /** The parameters that were passed to the function `with` of a design. */
   readonly parameters?: Readonly<Record<string, unknown>>;
+  /** The parameters and the variants of the design that has built the system. */
+  readonly labels?: Labels;
 }
 
 /** The field is not enumerable, because a changed copy of a system is not what the module exports. */

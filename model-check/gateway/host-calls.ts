@@ -1,0 +1,87 @@
+/** Finds the clock and random numbers in a system that no fresh realm can load, such as one in a test file. */
+import type { Envelope, System } from '../system/system.ts';
+import type { Warning } from '../system/warning.ts';
+import { prepareRepetition, type Recordings } from './fresh-realm.ts';
+
+export const IMPURITIES = [
+  {
+    feature: 'clock',
+    name: 'reads-clock',
+    use: 'reads the clock',
+    advice: 'the checker has no time, so model a timeout as a step that may happen at any moment',
+  },
+  {
+    feature: 'randomness',
+    name: 'uses-randomness',
+    use: 'calls Math.random',
+    advice: 'call choose, which tries every alternative',
+  },
+] as const;
+
+type Impurity = (typeof IMPURITIES)[number];
+type StandIn = readonly [owner: object, name: string, value: unknown];
+
+/** Repeats the recorded calls, and warns of each function that uses the clock or random numbers. */
+export function findHostCalls<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  { searches }: Recordings,
+): Warning[] {
+  const warnings = new Map<string, Warning>();
+  const used = new Set<Impurity>();
+  for (const search of searches) {
+    const callLog = prepareRepetition(system, search);
+    withStandIns(createStandIns(used), () => {
+      for (const call of search.calls) {
+        used.clear();
+        callLog.respondsAsRecorded(call);
+        for (const { name, use, advice } of used) {
+          if (warnings.has(name)) continue;
+          warnings.set(name, { name, text: `${callLog.describeCall(call)}: the function ${use}; ${advice}` });
+        }
+      }
+    });
+  }
+  return [...warnings.values()];
+}
+
+/** The stand-ins give the real results, and only note that they were called. */
+function createStandIns(used: Set<Impurity>): StandIn[] {
+  const [clock, randomness] = IMPURITIES;
+  const watch = <F extends () => unknown>(real: F, impurity: Impurity, traps: ProxyHandler<F> = {}): F =>
+    new Proxy(real, {
+      ...traps,
+      apply(target, self, args) {
+        used.add(impurity);
+        return Reflect.apply(target, self, args);
+      },
+    });
+  const date = watch(Date, clock, {
+    construct(target, args, newTarget) {
+      if (args.length === 0) used.add(clock);
+      return Reflect.construct(target, args, newTarget);
+    },
+  });
+  const { performance } = globalThis;
+  return [
+    [Math, 'random', watch(Math.random, randomness)],
+    [performance, 'now', watch(performance.now, clock)],
+    [Date, 'now', watch(Date.now, clock)],
+    [globalThis, 'Date', date],
+  ];
+}
+
+/** The task is synchronous, so the originals are back before any other code of the user's process runs. */
+function withStandIns(standIns: readonly StandIn[], task: () => void): void {
+  const originals = standIns.map(([owner, name]) => Object.getOwnPropertyDescriptor(owner, name));
+  try {
+    for (const [owner, name, value] of standIns)
+      Reflect.defineProperty(owner, name, { value, configurable: true, writable: true });
+    task();
+  } finally {
+    for (const [index, [owner, name]] of standIns.entries()) {
+      const original = originals[index];
+      if (original) Reflect.defineProperty(owner, name, original);
+      else Reflect.deleteProperty(owner, name);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+/** Keeps a test of Vitest from passing before the end of an assertion that the test does not await. */
+
+interface RunningTest {
+  readonly context?: { onTestFinished?(hook: () => unknown, timeoutMs: number): void };
+}
+
+/** `await` calls the method `then` of any promise that is not a plain one. */
+class WatchedPromise<T> extends Promise<T> {
+  static override readonly [Symbol.species] = Promise;
+  isAwaited = false;
+
+  // biome-ignore lint/suspicious/noThenProperty: this class is a promise
+  override then<A = T, B = never>(
+    onFulfilled?: ((value: T) => A | PromiseLike<A>) | null,
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    this.isAwaited = true;
+    return super.then(onFulfilled, onRejected);
+  }
+}
+
+/** If nobody has awaited the assertion when the running test ends, the test waits for the assertion and its verdict. */
+export function awaitedByTest<T>(assertion: Promise<T>): Promise<T> {
+  // Vitest documents no way to the running test without an import of Vitest, which would come too late.
+  // test/check/accidents.slow.test.ts notices if this field changes.
+  const test: RunningTest | undefined = Reflect.get(globalThis, '__vitest_worker__')?.current;
+  if (!test?.context?.onTestFinished) return assertion;
+  const watched = new WatchedPromise<T>((resolve, reject) => assertion.then(resolve, reject));
+  test.context.onTestFinished(() => watched.isAwaited || assertion, /* no timeout */ 0);
+  // The hook reports the rejection, so the rejection is not unhandled.
+  Promise.prototype.then.call(watched, undefined, () => {});
+  return watched;
+}

@@ -1,0 +1,192 @@
+/** Without any option, a test is not green by accident. */
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { design, simulate } from '../../model-check/index.ts';
+import { logRoles } from '../../spec/index.ts';
+import {
+  assertHolds,
+  check,
+  learner,
+  multiPaxos,
+  mutants,
+  mutated,
+  PaxosConfiguration,
+  paxos,
+  paxosRoles,
+  voting,
+} from '../../src/index.ts';
+import { built, root, start, temporaryFolder } from '../cli/run.ts';
+import { type Any, type AnyBehaviour, untypedProtocol } from '../model-check/untyped.ts';
+
+test('Vitest fails a test that does not await a failing assertion, and only that test', async () => {
+  const project = temporaryFolder();
+  mkdirSync(join(project, 'node_modules'));
+  symlinkSync(built, join(project, 'node_modules/synod'), 'junction');
+  symlinkSync(join(root, 'node_modules/vitest'), join(project, 'node_modules/vitest'), 'junction');
+  writeFileSync(
+    join(project, 'vitest.config.mjs'),
+    "export default { cacheDir: '.cache', test: { testTimeout: 600000, server: { deps: { external: [/dist/] } } } };",
+  );
+  writeFileSync(
+    join(project, 'await.test.mjs'),
+    `import { assertHolds, assertRoles, acceptor, mutants, mutated, paxos } from 'synod';
+    import { expect, test } from 'vitest';
+    const broken = mutated({ acceptors: 1 }, mutants.find(({ name }) => name === 'own-value'));
+    test('a wrong system', () => { assertHolds(broken); });
+    test('a wrong role', () => { assertRoles('paxos', { acceptor: { ...acceptor, rules: {} } }, { quick: true }); });
+    test('a right system', () => { assertHolds(paxos({ acceptors: 1 })); });
+    test('an expected failure', () => expect(assertHolds(broken)).rejects.toThrow('violated'));`,
+  );
+  const vitest = join(root, 'node_modules/vitest/vitest.mjs');
+  const { stdout } = await start([process.execPath, vitest, 'run', '--reporter=json'], { cwd: project })
+    .ended;
+  const statuses = JSON.parse(stdout).testResults[0].assertionResults.map(({ status }: Any) => status);
+  expect(statuses).toEqual(['failed', 'failed', 'passed', 'passed']);
+});
+
+function counter(behaviour: Partial<AnyBehaviour>, options = {}) {
+  const { actor, always, system } = untypedProtocol();
+  const count = (self: Any) => {
+    if (self.n < 2) self.n += 1;
+  };
+  const a = actor('a', { state: { n: 0 }, steps: { count }, ...behaviour });
+  return system('counter', {
+    actors: [a],
+    properties: [always('small', [a], ({ n }: Any) => n <= 2)],
+    ...options,
+  });
+}
+
+describe('a design in the test file', () => {
+  const later = Date.now() + 3_600_000;
+  test.each([
+    ['reads-clock', () => Date.now() < later],
+    ['reads-clock', () => new Date().getFullYear() > 2000],
+    ['reads-clock', () => performance.now() > 0],
+    ['uses-randomness', () => Math.random() > 1e-12],
+  ])('gets the warning %s for %s', async (name, isEnabled) => {
+    const globals = () => [Date, Date.now, Math.random, performance.now];
+    const before = globals();
+    const count = (self: Any) => {
+      if (self.n < 2 && isEnabled()) self.n += 1;
+    };
+    await expect(assertHolds(counter({ steps: { count } }))).rejects.toThrow(`[${name}]`);
+    expect(await check(counter({ steps: { count } }))).toMatchObject({ verdict: 'incomplete' });
+    expect(globals()).toEqual(before);
+  });
+
+  test('passes if it only computes with a given date', async () => {
+    const count = (self: Any) => {
+      if (self.n < 2 && new Date(0).getTime() === 0) self.n += 1;
+    };
+    expect((await assertHolds(counter({ steps: { count } }))).verdict).toBe('holds');
+  });
+
+  test.each([false, true])('is refused if it has hidden state, with reduce: %s', async (reduce) => {
+    const { actor, always, system } = untypedProtocol();
+    const seen = new Set();
+    const client = actor('client', {
+      state: { paid: 0 },
+      steps: {
+        pay(self, send) {
+          if (self.paid < 1) send('bank', { type: 'charge', id: ++self.paid });
+        },
+      },
+      receive: { receipt: (self: Any) => void Object.assign(self, { paid: 2 }) },
+    });
+    const bank = actor('bank', {
+      state: { total: 0 },
+      receive: {
+        charge(self: Any, { id }: Any, send: Any) {
+          if (!seen.has(id)) self.total += 10;
+          seen.add(id);
+          send('client', { type: 'receipt' });
+        },
+      },
+    });
+    const properties = [always('limit', [client, bank], (c: Any, b: Any) => b.total <= 5 * c.paid)];
+    const payments = system('payments', { actors: [client, bank], properties });
+    await expect(assertHolds(payments, { reduce })).rejects.toThrow(/must be pure|violated/);
+  });
+});
+
+test('a constant invariant other than () => true gets a warning', async () => {
+  const { actor, always, system } = untypedProtocol();
+  const state = { n: 0 };
+  const a = actor('a', { state, steps: { set: (self) => void Object.assign(self, { n: 1 }) } });
+  const checkClaim = (holds: () => boolean) =>
+    check(system('s', { actors: [a], properties: [always('zero', [a], holds)] }));
+  expect((await checkClaim(() => state.n === 0)).namedWarnings).toMatchObject([{ name: 'never-false' }]);
+  expect((await checkClaim(() => true)).verdict).toBe('holds');
+});
+
+describe('the reserved field isDown', () => {
+  const options = { crashes: 1, restarts: 'sometimes' };
+  const reset = (self: Any) => void Object.assign(self, { n: 0 });
+  const goDown = (self: Any) => void Object.assign(self, { isDown: true });
+
+  test.each<[string, Partial<AnyBehaviour>]>([
+    ['the handler "goDown"', { steps: { goDown }, crash: reset }],
+    ['the crash handler', { crash: goDown }],
+    ['an initial state', { state: { n: 0, isDown: true }, crash: reset }],
+  ])('cannot be set by %s', async (culprit, behaviour) => {
+    await expect(async () => check(counter(behaviour, options))).rejects.toThrow(`${culprit} sets isDown`);
+  });
+});
+
+test('a role that is misspelt or never runs is refused', async () => {
+  expect(() => paxos({}, { ...paxosRoles, learners: learner } as Any)).toThrow('the role "learners"');
+  expect(() => paxos({}, { ...paxosRoles, learner: { ...learner } })).toThrow('set learners');
+  expect(() => multiPaxos({}, { ...logRoles, replica: { ...logRoles.replica } })).toThrow('set replicas');
+  await assertHolds(paxos({ acceptors: 1, learners: 1 }, { ...paxosRoles, learner: { ...learner } }));
+});
+
+test.each([
+  [{ faults: { budget: 1 } }, 'unknown field "faults"'],
+  [{ crashes: { budget: 1, group: [['a1']] } }, 'group'],
+])('a system with the unknown field in %o is refused', async (fields, message) => {
+  const system: Any = { ...paxos({ acceptors: 1 }), ...fields };
+  for (const run of [check, simulate, assertHolds]) await expect(run(system)).rejects.toThrow(message);
+});
+
+describe('the labels of a report', () => {
+  const counters = design({
+    parameters: { size: 1 },
+    system: () => counter({}),
+    variants: { large: { parameters: { size: 2 } } },
+  });
+
+  test.each<[string, Any, Any]>([
+    ['configuration: crashes: 1: expected 0', paxos({}), { configuration: { crashes: 1 } }],
+    ['configuration: crash: 1: expected a bound', paxos({}), { configuration: { crash: 1 } }],
+    ['mutant: "own-value": expected null', paxos({}), { mutant: 'own-value' }],
+    ['mutant: "large": expected null', counters, { mutant: 'large' }],
+    ['configuration: size: 2: expected 1', counters, { configuration: { size: 2 } }],
+  ])('are refused if the system lacks them: %s', async (message, system, labels) => {
+    await expect(check(system, labels)).rejects.toThrow(message);
+    await expect(simulate(system, labels)).rejects.toThrow(message);
+  });
+
+  test('are accepted if they match', async () => {
+    const matching: [Any, Any][] = [
+      [voting({ acceptors: 2 }), { configuration: { acceptors: 2 } }],
+      [counters.with({ size: 2 }), { configuration: { size: 2 }, mutant: 'large' }],
+      ...mutants.map((mutant): [Any, Any] => {
+        const configuration = PaxosConfiguration.parse(mutant.smallest);
+        return [mutated(configuration, mutant), { configuration, mutant: mutant.name }];
+      }),
+    ];
+    for (const [system, labels] of matching)
+      expect(await check(system, { ...labels, maxStates: 1 })).toMatchObject(labels);
+  });
+});
+
+test('a selected property or a feature that goes unchecked makes the check incomplete', async () => {
+  const unchecked = { verdict: 'incomplete', namedWarnings: [{ name: 'unchecked-property' }] };
+  const properties = ['agreement', 'learned-is-chosen'];
+  expect(await check(paxos({ acceptors: 1 }), { properties })).toMatchObject(unchecked);
+  const skipped = paxos({ acceptors: 1, distinguishedProposer: true, learners: 0, ballots: 1 });
+  expect(await check(skipped)).toMatchObject(unchecked);
+  expect((await check(skipped, { acceptedWarnings: ['unchecked-property'] })).verdict).toBe('holds');
+});
