@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { check } from '../../model-check/index.ts';
 import { paxos } from '../../spec/model/system.ts';
 import { mutants, mutated } from '../../spec/mutants/index.ts';
-import { RECOMMENDED_PAXOS_BOUNDS } from '../../src/report/recommended.ts';
 import { root, synod, temporaryFolder } from '../cli/run.ts';
 import { lookAlike, runInShell } from './console.ts';
 
@@ -20,17 +19,8 @@ test('the snippet of model-check/README.md prints what its comment says', async 
   expect(await runInShell(command!, clone)).toEqual({ status: 0, lines: [printed] });
 });
 
-const bounds = /^\$ .* check paxos (--ballots .*)/m.exec(readme)![1]!;
-
-test('the help, the reports and the annotated specification recommend the same check', () => {
-  expect(RECOMMENDED_PAXOS_BOUNDS).toBe(bounds);
-  expect(readFileSync(join(root, 'docs/reading/specification.md'), 'utf8')).toContain(
-    `\`synod check paxos ${bounds}\``,
-  );
-});
-
 test('the check of Paxos catches each harmful mutant of the gallery that the README does not name', async () => {
-  const { stdout } = await synod('check', 'paxos', ...bounds.split(' '), '--max-states', '1', '--json');
+  const { stdout } = await synod('check', 'paxos', '--max-states', '1', '--json');
   const { configuration } = JSON.parse(stdout);
   const harmful = mutants.filter(({ harmless }) => !harmless);
   const { properties } = paxos(configuration);

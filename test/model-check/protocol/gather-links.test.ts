@@ -72,8 +72,9 @@ test.each<[string, Forward, Partial<Options>, number]>([
   async (_, forward, options, count) => {
     const gathering = createDesign('gather', forward, options);
     const receiving = createDesign('receive', forward, options);
+    // The review would also call the invariant, which notes the logs, on invented states.
     for (const { design } of [gathering, receiving])
-      expect((await searchSystem(design)).verdict).toBe('holds');
+      expect((await searchSystem({ ...design, reviewExploration: () => ({ covers: [], warnings: [] }) })).verdict).toBe('holds');
     expect(gathering.logs).toEqual(receiving.logs);
     expect(gathering.logs.size).toBe(count);
   },

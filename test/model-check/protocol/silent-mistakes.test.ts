@@ -109,6 +109,7 @@ describe('an assignment to a parameter', () => {
   test('gives a warning in an action', async () => {
     expect(await warningsOf(pingTo({}, fromText(['a', 'b'], 'b = { count: 9 };')))).toEqual([
       expect.stringContaining('the action "change" assigns to its parameter "b"'),
+      expect.stringContaining('rule "change" never fires'),
     ]);
   });
 
