@@ -32,7 +32,10 @@ const cases = [
   createCase<spec.PlainReplicaContext>('plain replica', spec.PlainReplicaContextSchema, plainReplica),
   createCase<spec.LogAcceptorContext>('full acceptor', spec.LogAcceptorContextSchema, acceptor),
   createCase<spec.LeaderContext>('full leader', spec.LeaderContextSchema, leader),
-  createCase<spec.ReplicaContext>('full replica', spec.ReplicaContextSchema, replica),
+  createCase<spec.ReplicaContext>('full replica', spec.ReplicaContextSchema, {
+    ...replica,
+    snapshots: false,
+  }),
   createCase<spec.ClientContext>('client', spec.ClientContextSchema, client),
 ];
 
@@ -89,4 +92,13 @@ test.each<[string, z.ZodType, object, string]>([
   ['a name that no command can carry', spec.ClientContextSchema, { ...client, id: 'host:1' }, 'id'],
 ])('%s is refused', (_, schema, context, field) => {
   expect(findFaultyField(schema, context)).toBe(field);
+});
+
+test('`snapshots` is true by default if it is harmless, and must otherwise be given', () => {
+  const { ReplicaContextSchema: schema } = spec;
+  expect(schema.parse({ ...replica, announcesTo: ['p1'] }).snapshots).toBe(true);
+  for (const announcesTo of [['p1', 'p2'], ['a1'], ['a2'], [replica.id]]) {
+    expect(findFaultyField(schema, { ...replica, announcesTo })).toBe('snapshots');
+    expect(schema.parse({ ...replica, announcesTo, snapshots: false }).snapshots).toBe(false);
+  }
 });
