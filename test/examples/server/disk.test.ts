@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { openDisk } from '../../../examples/server/disk.ts';
+import { digestReply, openDisk } from '../../../examples/server/disk.ts';
 import { decide, plainReplicaOf, type Replicated, restart, type StateMachine } from '../../../spec/index.ts';
 import { temporaryFolder } from '../../cli/run.ts';
 
@@ -24,4 +24,13 @@ test('the file restores the state that `decide` has built, despite gaps, retries
     const expected = log.reduce<Replicated>((state, next) => decide(text, state, next).state, role.initial);
     expect(restart(role, openDisk(path, text, 3).replica)).toEqual(expected);
   }
+});
+
+test('a machine that gives a stored command another reply does not start', () => {
+  const path = join(temporaryFolder(), '1.jsonl');
+  const disk = openDisk(path, text, 3);
+  disk.append({ decided: { slot: 1, value: 'ann:1:a' }, reply: digestReply('') });
+  disk.sync();
+  expect(openDisk(path, text, 3).replica.machine).toBe('a');
+  expect(() => openDisk(path, { ...text, initial: 'other' }, 3)).toThrow('slot 1 now gets another reply');
 });
