@@ -1,4 +1,5 @@
 /** Connects a runtime to a real disk, clock and network, and closes them again. */
+import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { InputError } from '../support/input-error.ts';
 import { type Clock, type Log, NodeId, StorageError } from './contracts/interfaces.ts';
@@ -21,6 +22,9 @@ export const clock: Clock = {
     return () => clearTimeout(timer);
   },
 };
+
+/** Returns a `NodeEnvironment.nonce`. A user's program may have replaced `Math.random` by a seeded generator. */
+export const drawNonce = (): number => randomInt(2 ** 32) / 2 ** 32;
 
 const WARNING_INTERVAL_MS = 60_000;
 

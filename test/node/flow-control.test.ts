@@ -63,3 +63,18 @@ test('a leader that hears nobody stops calling itself the leader, and lets the o
   advance(2000);
   expect(await settle(send(followers[0], 'small'))).toEqual(['ok']);
 });
+
+test('neither end counts a link that swallows one direction, until the link works again', async () => {
+  const { network, followers, advance } = await startCluster();
+  const [first, second] = followers;
+  const listLinks = () =>
+    [first.runtime?.selectEchoing([second.id]), second.runtime?.selectEchoing([first.id])].flat();
+  advance(10_000);
+  expect(listLinks()).toHaveLength(2);
+  network.changeCutCount(first.id, second.id, 1);
+  advance(3000);
+  expect(listLinks()).toEqual([]);
+  network.heal();
+  advance(1000);
+  expect(listLinks()).toHaveLength(2);
+});

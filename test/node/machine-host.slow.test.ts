@@ -35,8 +35,8 @@ function hostOf(machine: Any, isTurnOver = () => false) {
       saved = state;
       return JSON.parse(reply);
     },
-    restart(next = machine) {
-      host = new MachineHost(next, new Warnings(() => {}));
+    restart(next = machine, allowChangedReplies = false) {
+      host = new MachineHost(next, new Warnings(() => {}), undefined, allowChangedReplies);
       saved = host.withChanges(host.initial, [...rows].sort());
       host.load(saved);
     },
@@ -170,10 +170,12 @@ test('a query cannot change the state, even inside a frozen object', () => {
   expect(host.read()).toBe('2,1');
 });
 
-test('a changed machine gets a warning for another reply, and is refused if it fails a stored command', () => {
+test('a changed machine is refused if it fails a stored command, or gives another reply unless that is allowed', () => {
   const host = hostOf(list);
   host.submit(LONG, 'kept');
-  host.restart({ ...list, apply: (state: unknown) => ({ state, reply: 'other' }) });
+  const reworded = { ...list, apply: (state: unknown) => ({ state, reply: 'other' }) };
+  expect(() => host.restart(reworded)).toThrow('allowChangedReplies');
+  host.restart(reworded, true);
   expect(host.warnings()).toEqual([expect.stringContaining('is not deterministic')]);
   expect(() => host.restart({ ...list, apply: () => null })).toThrow('the data is intact');
   host.restart();

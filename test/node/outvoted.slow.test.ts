@@ -7,7 +7,6 @@ import { temporaryFolder } from '../cli/run.ts';
 import { clusterOf } from './cluster.ts';
 
 const OUTVOTED = 'the state of n3 differs from that of a majority';
-const SPREAD = 'n1 takes the state of n3, which differs from that of a majority';
 
 const machineWith = (bonus: number) => ({
   initial: 0,
@@ -26,9 +25,11 @@ async function startDiffering(bonuses: Record<'n1' | 'n2' | 'n3', number>) {
   return { n1, n2, n3, restart, file: join(temporaryFolder(), 'state.json') };
 }
 
-test('an outvoted node gives no backup, running or stopped, until its state is right again', async () => {
+test('an outvoted node gives no answer and no backup, running or stopped, until its state is right again', async () => {
   const { n1, n3, restart, file } = await startDiffering({ n1: 1000, n2: 1000, n3: 1 });
   await expect(backup(n3, file)).rejects.toThrow(OUTVOTED);
+  for (const request of [n3.read, n3.submit])
+    await expect(request('reset')).rejects.toMatchObject({ reason: 'outvoted', mayHaveBeenApplied: false });
   await backup(n1, file);
   await n3.stop();
   const stopped = { machine: machineWith(1), folder: n3.folder };
@@ -39,45 +40,43 @@ test('an outvoted node gives no backup, running or stopped, until its state is r
   expect(readFileSync(file, 'utf8')).toBe('1\n');
   const restarted = await restart('n3');
   await expect.poll(() => restarted.status().warnings.join()).toContain(OUTVOTED);
-  expect(restarted.status().warnings.join()).toContain('back up another node before you stop any node');
-  await restarted.submit('reset');
+  expect(restarted.status().warnings.join()).toContain('call replace on another node');
+  await n1.submit('reset');
   await expect.poll(() => restarted.status().warnings).toEqual([]);
+  expect(await restarted.read('')).toBe('7');
   await restarted.stop();
   await backup(stopped, file);
   expect(readFileSync(file, 'utf8')).toBe('7\n');
 });
 
-/** Leaves n1 behind, and stops all nodes. Only n2 and the outvoted n3 are up to date. */
-async function strandFirstNode() {
+test('with allowOutvoted, a backup has the state in the memory of a running node', async () => {
+  const { startPeer } = await clusterOf(3);
+  let calls = 0;
+  const machineOf = (id: string) => ({
+    initial: { padding: 'x'.repeat(5000), last: 0 },
+    apply: (state: object) => ({
+      state: { ...state, last: id === 'n3' ? ++calls : 0 },
+      reply: id === 'n3' ? `${calls}` : '',
+    }),
+  });
+  const [n1, , n3] = await Promise.all(
+    ['n1', 'n2', 'n3'].map((id) => startPeer(id, { machine: machineOf(id) })),
+  );
+  await n1!.submit('draw');
+  await expect.poll(() => n3!.status().warnings.join()).toContain(OUTVOTED);
+  const file = join(temporaryFolder(), 'state.json');
+  await backup(n3!, file, { allowOutvoted: true });
+  expect(JSON.parse(readFileSync(file, 'utf8')).last).toBe(1);
+});
+
+test('a node that is behind catches up from the log of an outvoted node, and gets the right state', async () => {
   const { n1, n2, n3, restart } = await startDiffering({ n1: 1000, n2: 1000, n3: 1 });
   await expect.poll(() => n3.status().warnings.join()).toContain(OUTVOTED);
   await n1.stop();
-  for (let count = 0; count < 60; count++) await n3.submit('ping');
+  for (let count = 0; count < 60; count++) await n2.submit('ping');
   await Promise.all([n2.stop(), n3.stop()]);
-  return restart;
-}
-
-test('an outvoted node waits for a better source, even after a restart without its peers', async () => {
-  const restart = await strandFirstNode();
-  // The wait grows with `resend`, and must outlast the restarts on a slow machine.
-  const outvoted = await restart('n3', { settings: { timeout: 60_000, keptSlots: 5, resend: 5000 } });
-  const behind = await restart('n1');
-  await outvoted.submit('ping');
-  const total = behind.read('');
-  await restart('n2');
-  expect(await total).toBe('1000');
-});
-
-test('if only the outvoted node is up to date, a node takes its state, and both warn', async () => {
-  const restart = await strandFirstNode();
-  const nodes = [await restart('n1'), await restart('n3')];
-  await expect.poll(() => nodes[0]!.status().warnings.join()).toContain('n1 is behind n3');
-  for (const node of nodes) {
-    expect(await node.read('')).toBe('1');
-    await expect.poll(() => node.status().warnings).toEqual([expect.stringContaining(SPREAD)]);
-    expect(node.logged.join()).toContain(SPREAD);
-    await backup(node, join(temporaryFolder(), 'state.json'));
-  }
+  const [behind] = [await restart('n1'), await restart('n3')];
+  expect(await behind.read('')).toBe('1000');
 });
 
 test('without a majority that agrees, nodes warn, and give snapshots and backups', async () => {

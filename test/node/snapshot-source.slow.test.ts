@@ -1,9 +1,11 @@
 /** From which node does a node that is behind take its snapshot, if some nodes are outvoted? */
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { SavedState } from '../../src/node/embedded/saved-state.ts';
 import { budget } from '../budget.ts';
 import { startCluster } from './simulated-cluster.ts';
 
+/** More slots than even an outvoted node keeps. */
+const PINGS = 120;
 const SEEDS = Array.from({ length: budget({ ci: 4, night: 40 }) }, (_, index) => index + 1);
 
 /**
@@ -33,7 +35,7 @@ async function startWithNodesBehind(options: { size?: number; seed: number }, pa
   advance(1000);
   expect(hosts.filter(({ runtime }) => runtime?.isOutvoted)).toHaveLength(outvoted.length);
   for (const host of behind) host.crash(1);
-  for (let count = 0; count < 30; count++) await settle(send(leader, 'ping'));
+  for (let count = 0; count < PINGS; count++) await settle(send(leader, 'ping'));
 
   type Node = typeof leader;
   return {
@@ -61,7 +63,6 @@ describe.each(CLUSTERS)('%j', (options) => {
   test('a node that agrees with the majority is preferred', async () => {
     const cluster = await startWithNodesBehind(options);
     for (const host of cluster.behind) expect(await cluster.catchUp(host)).toMatchObject({ total: '1000' });
-    expect(cluster.listWarners('takes the state')).toEqual([]);
   });
 
   test('a node on a slow link is still preferred', async () => {
@@ -80,75 +81,16 @@ describe.each(CLUSTERS)('%j', (options) => {
     expect(await catchUp(behind[0])).toMatchObject({ total: '1000' });
   });
 
-  test('without such a node, an outvoted node gives its state, and both warn', async () => {
+  test('without such a node, the nodes that are behind warn, and wait for its return', async () => {
     const { right, behind, start, catchUp, listWarners } = await startWithNodesBehind(options);
     right.crash(1);
     for (const host of behind) await start(host);
-    const { ms, total } = await catchUp(behind[0]);
-    expect(total).toBe('1');
-    expect(ms).toBeGreaterThanOrEqual(14_900);
-    expect(ms).toBeLessThan(25_000);
+    expect(await catchUp(behind[0])).toEqual({ ms: 120_000, total: '1000' });
     expect(listWarners('is behind')).toContain(behind[0].id);
-    // Among five nodes, the first to take the state makes it that of a majority.
-    const taker = listWarners('takes the state').find((id) => behind.some((host) => host.id === id));
-    expect(listWarners(`${taker} takes the state`)).toEqual([expect.any(String), taker]);
-  });
-
-  test.each([2500, 20_000])(
-    'a node that is blocked for %i ms again and again catches up',
-    async (pauseMs) => {
-      const { right, behind, scheduler, start, advance, catchUp } = await startWithNodesBehind(options);
-      right.crash(1);
-      for (const host of behind) await start(host);
-      for (let count = 0; count < 20; count++) {
-        behind[0].pause(scheduler.now + pauseMs);
-        advance(pauseMs + 2500);
-      }
-      expect(await catchUp(behind[0])).toEqual({ ms: 0, total: '1' });
-    },
-  );
-
-  test('a node that only the outvoted nodes can reach does not delay the snapshot for good', async () => {
-    const { right, behind, network, catchUp } = await startWithNodesBehind(options);
-    network.changeCutCount(behind[0].id, right.id, 1);
+    await start(right);
     const { ms, total } = await catchUp(behind[0]);
-    expect(total).toBe('1');
-    expect(ms).toBeGreaterThanOrEqual(15_000);
-    expect(ms).toBeLessThan(25_000);
+    expect([total, ms < 20_000]).toEqual(['1000', true]);
   });
-});
-
-test.each(SEEDS)('time without a majority does not count as waiting, with seed %i', async (seed) => {
-  const cluster = await startWithNodesBehind({ size: 5, seed });
-  const { hosts, leader, right, behind, start, advance, catchUp, listWarners } = cluster;
-  for (const host of hosts) if (host !== leader) host.crash(1);
-  await start(behind[0]);
-  advance(60_000);
-  await start(behind[1]!);
-  advance(5000);
-  await start(right);
-  expect(await catchUp(behind[0])).toMatchObject({ total: '1000' });
-  expect(listWarners('is behind')).toContain(behind[0].id);
-});
-
-test.each(SEEDS)('a node catches up although no leader can be elected, with seed %i', async (seed) => {
-  const { leader, right, behind, network, start, advance, send, catchUp } = await startWithNodesBehind({
-    seed,
-  });
-  right.crash(1);
-  // A candidate that is behind cannot be elected, but its ballots can defeat those of the outvoted node for minutes.
-  const { send: deliver } = network;
-  vi.spyOn(network, 'send').mockImplementation((from, to, text) => {
-    if (from !== leader.id || !/"(prepare|heartbeat)"/.test(text)) deliver.call(network, from, to, text);
-  });
-  await start(behind[0]);
-  advance(3000);
-  void send(leader, 'ping');
-  advance(1000);
-  expect([leader, behind[0]].map(({ runtime }) => runtime?.status().leads)).toEqual([false, false]);
-  const { ms, total } = await catchUp(behind[0]);
-  expect(total).toBe('1');
-  expect(ms).toBeLessThan(20_000);
 });
 
 test('a slow transfer of the right state survives the truncations of a busy log', async () => {
@@ -163,25 +105,5 @@ test('a slow transfer of the right state survives the truncations of a busy log'
   }
   expect(behind[0].runtime!.status().applied).toBeGreaterThanOrEqual(applied);
   expect(await catchUp(behind[0])).toMatchObject({ total: '1000' });
-  expect([...listWarners('takes the state'), ...listWarners('is behind')]).toEqual([]);
-});
-
-test('a node that has taken an outvoted state is outvoted too, until a majority has that state', async () => {
-  const cluster = await startWithNodesBehind({ size: 5, seed: 1 });
-  const { hosts, leader, behind, network, start, advance, catchUp } = cluster;
-  const [first, second] = behind;
-  for (const host of hosts) if (host !== leader) host.crash(1);
-  await start(second!);
-  // The second node completes the majority, but can get no snapshot yet.
-  const { send: deliver } = network;
-  const spy = vi.spyOn(network, 'send').mockImplementation((from, to, text) => {
-    if (to !== second!.id || !text.includes('snapshot-offer')) deliver.call(network, from, to, text);
-  });
-  await catchUp(first);
-  advance(1000);
-  expect(first.runtime?.isOutvoted).toBe(true);
-  spy.mockRestore();
-  await catchUp(second!);
-  advance(1000);
-  expect([leader, first, second!].map(({ runtime }) => runtime?.isOutvoted)).toEqual([false, false, false]);
+  expect(listWarners('is behind')).toEqual([]);
 });

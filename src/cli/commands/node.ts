@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import { StorageError, StorageUnavailable } from '../../node/contracts/interfaces.ts';
 import { AddressError } from '../../node/net/listen.ts';
+import { OlderCopyError } from '../../node/runtime/older-copy.ts';
 import { isWorldReadable } from '../../node/storage/permissions.ts';
 import { readConfig } from '../../store/node/config.ts';
 import { type RunningNode, runNode } from '../../store/server.ts';
@@ -76,7 +77,7 @@ export async function runNodeCommand({
 
   const error = await node.stopped;
   if (error === undefined) return 0;
-  return error instanceof InputError ? 2 : 1;
+  return error instanceof InputError || error instanceof OlderCopyError ? 2 : 1;
 }
 
 /** Writes one line of the diagnostic log to standard error, and drops the line if the write fails. */

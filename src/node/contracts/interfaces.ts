@@ -5,6 +5,7 @@
  */
 import { z } from 'zod';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
+import type { MarkExchange } from './marks.ts';
 import type { Probe } from './probe.ts';
 import type { Pulse } from './pulse.ts';
 import type { TransferMessage } from './snapshot-messages.ts';
@@ -92,6 +93,8 @@ export interface Transport {
     onDisconnect: (peer: NodeId) => void,
     onPartial: (peer: NodeId, completedBytes?: number) => void,
   ): void;
+  /** Called before `start`. A node whose transport lacks this method does not wait for the marks of its peers. */
+  exchangeMarks?(exchange: MarkExchange): void;
   /** Sends messages without ever blocking. Messages to a peer that is too slow are lost. */
   send(to: NodeId, messages: readonly PeerMessage[]): void;
   /** The approximate number of bytes of a snapshot to put into one message. */
@@ -125,6 +128,8 @@ export interface NodeEnvironment {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
+  /** A random number in [0, 1) that tells this start from others, even from a start on a copy of the same disk. */
+  readonly nonce: number;
 }
 
 /**

@@ -21,8 +21,15 @@ const TURN_MS = 10;
 /** Peers that are down never send the digests for which a backup waits. */
 const MAX_COMPARISON_TURNS = 200;
 
+interface RunningNode {
+  readonly machine: Machine<unknown>;
+  readonly folder: string;
+  readonly runtime: MachineRuntime;
+  readonly host: MachineHost<unknown>;
+}
+
 /** The state of a replica after a slot. */
-export interface BackupSource {
+interface BackupSource {
   readonly machine: Machine<unknown>;
   readonly folder: string;
   readonly saved: SavedState;
@@ -31,24 +38,44 @@ export interface BackupSource {
   readonly announceWork?: (chars: number) => void;
 }
 
-/** @throws StorageError if the node is outvoted */
-export async function readRunningNode(
-  machine: Machine<unknown>,
-  folder: string,
-  runtime: MachineRuntime,
-): Promise<BackupSource> {
-  await sendRequest(runtime, { kind: 'query', text: null });
+/**
+ * Saves the state of a running node, and returns its slot.
+ *
+ * @throws StorageError if the node is outvoted, unless that is allowed
+ */
+export async function backUpRunningNode(
+  { machine, folder, runtime, host }: RunningNode,
+  file: string,
+  allowOutvoted: boolean,
+): Promise<number> {
+  // The backup of an outvoted node promises no commands, and so needs no majority.
+  if (!runtime.isOutvoted) await sendRequest(runtime, { kind: 'query', text: null });
   const { replica } = runtime.states();
   const saved = replica.machine as unknown as SavedState;
   const slot = replica.applied;
   // The last command may have made this node differ, and the peers' digests of its slot are still to come.
   for (let turn = 0; turn < MAX_COMPARISON_TURNS && runtime.awaitsDigests(slot); turn++) await sleep(TURN_MS);
-  if (runtime.isOutvoted)
-    throw new StorageError(
-      `backup: the state of ${runtime.id} differs from that of a majority: back up another node`,
+  if (!runtime.isOutvoted) {
+    await writeBackup(
+      { machine, folder, saved, slot, announceWork: (chars) => runtime.announceWork(chars) },
+      file,
     );
-  return { machine, folder, saved, slot, announceWork: (chars) => runtime.announceWork(chars) };
+    return slot;
+  }
+  if (!allowOutvoted) throw createOutvotedError(runtime.id);
+
+  // The commands of a machine that is not deterministic would give another state, so the file gets the state in memory.
+  while (runtime.isApplying) await yieldToEventLoop();
+  const latest = runtime.states().replica;
+  host.beginStep(() => false, /* isRepeated */ false);
+  await writeState(host.load(latest.machine as unknown as SavedState).state, folder, file);
+  return latest.applied;
 }
+
+const createOutvotedError = (id: string) =>
+  new StorageError(
+    `backup: the state of ${id} differs from that of a majority: back up another node, or pass { allowOutvoted: true } to save this state anyway`,
+  );
 
 /** @throws StorageError if the folder is in use, is damaged, or belongs to another machine or an outvoted node */
 export async function readStoppedNode(
@@ -65,10 +92,7 @@ export async function readStoppedNode(
       explainOtherInitialState(folder, identity.cluster, name) ??
         `${folder}: data of cluster ${identity.cluster}; expected ${name}`,
     );
-  if (isMarkedOutvoted(folder) && !allowOutvoted)
-    throw new StorageError(
-      `backup: the state of ${identity.node} differs from that of a majority: back up another node, or add allowOutvoted: true next to folder to save this state anyway`,
-    );
+  if (isMarkedOutvoted(folder) && !allowOutvoted) throw createOutvotedError(identity.node);
   const storage = await openStorage({
     folder,
     cluster: identity.cluster,
@@ -92,7 +116,7 @@ export async function writeBackup(
 ): Promise<void> {
   const initialJson = serializeInitialState(folder, machine.initial);
   const warnings = new Warnings(() => {});
-  const host = new MachineHost(machine, warnings, initialJson);
+  const host = new MachineHost(machine, warnings, initialJson, /* allowChangedReplies */ true);
   const chars = saved.base.reduce((sum, { length }) => sum + length, 0) || initialJson.length;
 
   announceWork?.(chars);
@@ -102,6 +126,10 @@ export async function writeBackup(
       'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command',
     );
   announceWork?.(chars);
+  await writeState(state, folder, file);
+}
+
+async function writeState(state: unknown, folder: string, file: string): Promise<void> {
   const { notJson } = findJsonProblems(state, 'state');
   if (notJson) throw new InputError(`backup: ${notJson}`);
   await writeBackupFile(file, folder, JSON.stringify(state));

@@ -52,6 +52,9 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   readonly warnings: Warnings;
   private readonly machine: StateMachine<State>;
   private readonly initialJson: string;
+  private readonly allowChangedReplies: boolean;
+  /** The base whose commands this process has applied or checked. Repeating them, as an undo does, never stops the node. */
+  private checkedBase: SavedState['base'] | undefined;
   private live: Live<State> | undefined;
   private batches: BatchProgress[] = [];
   private isTurnOver = () => false;
@@ -61,9 +64,11 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
     machine: StateMachine<State>,
     warnings: Warnings,
     initialJson = JSON.stringify(machine.initial),
+    allowChangedReplies = false,
   ) {
     this.machine = machine;
     this.initialJson = initialJson;
+    this.allowChangedReplies = allowChangedReplies;
     this.warnings = warnings;
     this.warnOfChange(findJsonProblems(machine.initial, 'machine.initial').changed);
   }
@@ -105,7 +110,7 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   /**
    * Returns the user's state, and first repeats the commands since the base if that state is not in memory.
    *
-   * @throws UnsupportedVersion if an acknowledged command fails, since skipping the command would lose it
+   * @throws UnsupportedVersion if an acknowledged command fails or gets another reply, since going on would lose it
    */
   load(saved: SavedState): Live<State> {
     const live = this.live?.saved === saved ? this.live : this.parseBase(saved);
@@ -120,14 +125,22 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
           `a command that was applied before now fails (${reply.text}): the data is intact, so start the node with a machine that accepts the command`,
         );
       }
-      if (digestOf(reply) !== digest)
-        this.warnings.add(
-          'not-deterministic',
-          'a command got another reply when it was repeated: the machine has changed or is not deterministic, so the nodes may have different states',
-        );
+      if (digestOf(reply) !== digest) this.handleChangedReply(saved);
       addWeight(live, row);
     }
+    this.checkedBase = saved.base;
     return live;
+  }
+
+  private handleChangedReply({ base }: SavedState): void {
+    if (!this.allowChangedReplies && base !== this.checkedBase)
+      throw new UnsupportedVersion(
+        'a command that was applied before now gets another reply: the data is intact, so start the node with the machine that has applied the command, or with allowChangedReplies: true if the command still has the same effect',
+      );
+    this.warnings.add(
+      'not-deterministic',
+      'a command got another reply when it was repeated: the machine has changed or is not deterministic, so the nodes may have different states',
+    );
   }
 
   private parseBase(saved: SavedState): Live<State> {

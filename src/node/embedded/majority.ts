@@ -1,11 +1,14 @@
 /**
- * A node is *outvoted* if a majority of the voters agree on a state that differs from its own, or if it has taken its
- * state from such a node. It stays outvoted while those voters are down, because they will then need a snapshot.
+ * A node is *outvoted* if a majority of the voters agree on a state that differs from its own. It stays outvoted
+ * while those voters are down.
  */
 import { getOrAdd } from '../../support/collections.ts';
 import type { NodeId } from '../contracts/interfaces.ts';
 
 const MAX_OPEN_SLOTS = 8192;
+
+export const describeOutvoted = (id: NodeId): string =>
+  `the state of ${id} differs from that of a majority, so the node answers no request: use another node. To get a serving node back, save this state with backup(node, file, { allowOutvoted: true }), in case the majority is wrong; then stop ${id}, and call replace on another node`;
 
 export class MajorityTally {
   isOutvoted: boolean;
@@ -31,7 +34,7 @@ export class MajorityTally {
   }
 
   /** Only the digests of a later slot can change the verdict again. */
-  recordVerdict(slot: number, isOutvoted: boolean): void {
+  private recordVerdict(slot: number, isOutvoted: boolean): void {
     this.judgedSlot = slot;
     for (const open of this.openSlots.keys()) {
       if (open > slot) break;

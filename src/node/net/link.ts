@@ -1,6 +1,7 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { NodeId, PeerMessage } from '../contracts/interfaces.ts';
+import type { Marks } from '../contracts/marks.ts';
 import { describeOutdatedPeer, PROTOCOL } from '../contracts/node-protocol.ts';
 import {
   type Address,
@@ -10,6 +11,7 @@ import {
   MAX_HANDSHAKE_FRAME_BYTES,
   readFrames,
   type TransportOptions,
+  toClientTls,
 } from './connection.ts';
 import { encodeFrame, encodeJsonFrame, FrameReader } from './frames.ts';
 import {
@@ -48,6 +50,14 @@ export interface MessageCounts {
   lost: number;
 }
 
+interface LinkHooks {
+  getMarks(): Marks;
+  /** Called when a connection ends that had completed its handshake. */
+  onDisconnect(): void;
+  /** Called when an attempt to connect has failed, unless the peer is only starting. */
+  onUnreachable(): void;
+}
+
 /**
  * The outgoing connection to one peer. A link dials the peer, performs the dialing side of the handshake
  * (handshake.ts), and reconnects with exponential backoff until the link is closed. It only sends messages:
@@ -64,8 +74,7 @@ export class Link {
   private readonly peer: NodeId;
   private readonly address: Address;
   private readonly counts: MessageCounts;
-  /** Called when a connection ends that had completed its handshake. */
-  private readonly onDisconnect: () => void;
+  private readonly hooks: LinkHooks;
   private socket: Socket | null = null;
   private authenticator: FrameAuthenticator | null = null;
   private reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
@@ -80,9 +89,9 @@ export class Link {
     peer: NodeId,
     address: Address,
     counts: MessageCounts,
-    onDisconnect: () => void,
+    hooks: LinkHooks,
   ) {
-    this.onDisconnect = onDisconnect;
+    this.hooks = hooks;
     this.options = options;
     this.peer = peer;
     this.address = address;
@@ -120,10 +129,10 @@ export class Link {
     };
 
     const sendHello = () => socket.write(encodeJsonFrame(hello));
-    // The handshake identifies the peer, so its certificate does not need to name the host.
     const socket: Socket = tls
-      ? connectTls({ host, port, ...tls, ...tls.latest?.(), checkServerIdentity: () => undefined }, sendHello)
+      ? connectTls({ host, port, ...toClientTls(tls) }, sendHello)
       : connectTcp({ host, port }, sendHello);
+    let isPeerStarting = false;
     this.socket = socket;
     socket.setNoDelay(true).on('error', ({ message }) => {
       // A peer that is still starting is no reason to warn, so wait until the backoff has reached its
@@ -146,8 +155,8 @@ export class Link {
       this.authenticator = null;
       if (wasOpen) {
         warn?.('the connection to a peer has ended', { peer: this.peer });
-        this.onDisconnect();
-      }
+        this.hooks.onDisconnect();
+      } else if (!isPeerStarting) this.hooks.onUnreachable();
       this.scheduleReconnect();
     });
 
@@ -168,7 +177,8 @@ export class Link {
         if ('refused' in welcome) {
           const isPeerOutdated = (parseUnsupportedProtocol(welcome.refused) ?? PROTOCOL) < PROTOCOL;
           const reason = isPeerOutdated ? describeOutdatedPeer(this.peer) : welcome.refused;
-          if (reason !== STARTING_REFUSAL) this.refusal = reason;
+          isPeerStarting = reason === STARTING_REFUSAL;
+          if (!isPeerStarting) this.refusal = reason;
           // A valid proof marks the refusal as permanent, and shows that it comes from a node of the cluster.
           if (isSameProof(welcome.proof ?? '', computeRefusalProof(key, hello, welcome.refused)))
             this.options.onRefused?.(this.peer, welcome.refused);
@@ -185,7 +195,8 @@ export class Link {
         socket.write(encodeJsonFrame({ proof: computeKeyProof(key, 'caller', transcript) }));
         this.authenticator = new FrameAuthenticator(key, transcript);
         // The first authenticated frame holds this node's records of its peers.
-        socket.write(encodeFrame(this.authenticator.sign(Buffer.from(JSON.stringify(records)))));
+        const recordsText = records.encodeForPeer(this.hooks.getMarks());
+        socket.write(encodeFrame(this.authenticator.sign(Buffer.from(recordsText))));
         this.isOpen = true;
         this.reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
         log?.('connected to a peer', { peer: this.peer });

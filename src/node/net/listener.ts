@@ -38,6 +38,11 @@ export class Listener {
     return listen(this.server, address, warn);
   }
 
+  /** Takes over a connection that another server has accepted. */
+  adopt(socket: Socket): void {
+    this.server.emit('connection', socket);
+  }
+
   /** Stops accepting connections. The promise resolves when all open connections have ended. */
   close(): Promise<void> {
     return new Promise((resolve) => this.server.close(() => resolve()));

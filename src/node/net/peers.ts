@@ -9,8 +9,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { mapValues } from '../../support/collections.ts';
 import { toStorageError } from '../contracts/disk-error.ts';
 import { NodeId, StorageError } from '../contracts/interfaces.ts';
+import { Mark, type Marks } from '../contracts/marks.ts';
 import { PROTOCOL } from '../contracts/node-protocol.ts';
 import { replaceFile } from '../storage/replace-file.ts';
 
@@ -27,6 +29,9 @@ const isLegacyFolder = (folder: FolderId) => folder.startsWith('0');
 /** Nodes of 0.11.0 require `protocol`, the version that the peer spoke last. */
 const RecordsByPeer = z.record(NodeId, z.object({ protocol: z.int().min(1), folder: FolderId.optional() }));
 type RecordsByPeer = z.infer<typeof RecordsByPeer>;
+
+/** The marks travel inside the records, where nodes of 0.11.0 ignore them. */
+const MarksInRecords = z.record(NodeId, z.object({ mark: Mark.default({}) }));
 
 export class PeerRecords {
   /** The id of this node's data folder. */
@@ -87,15 +92,18 @@ export class PeerRecords {
     this.update({ [peer]: { ...this.peers[peer], protocol: PROTOCOL, folder } });
   }
 
-  /** Returns the records in the form in which they are sent to a peer. */
-  toJSON(): RecordsByPeer {
-    return this.peers;
+  /** Returns the records and the marks as the text that is sent to a peer. */
+  encodeForPeer(marks: Marks): string {
+    const entries = Object.entries(this.peers).map(([id, record]) => [id, { ...record, mark: marks[id] }]);
+    return JSON.stringify(Object.fromEntries(entries));
   }
 
-  /** Adds the records that a peer has sent as JSON. Where both nodes have a value, this node's value wins. */
-  mergeFromPeer(text: string): void {
-    const peerEntries = Object.entries(RecordsByPeer.parse(JSON.parse(text)));
+  /** Adds the records that a peer has sent, and returns its marks. Where both nodes have a value, this node's value wins. */
+  mergeFromPeer(text: string): Marks {
+    const sent = JSON.parse(text);
+    const peerEntries = Object.entries(RecordsByPeer.parse(sent));
     this.update(Object.fromEntries(peerEntries.map(([id, peer]) => [id, { ...peer, ...this.peers[id] }])));
+    return mapValues(MarksInRecords.parse(sent), ({ mark }) => mark);
   }
 
   /** Replaces the records of some peers, and saves the file if anything has changed. */

@@ -30,8 +30,7 @@ export class Liveness {
     return this.parts.roles.leader.state.phase === 'lead' && !this.doesMajorityRun;
   }
 
-  /** A majority may run without a leader, because a candidate that is behind cannot be elected before it catches up. */
-  get doesMajorityRun(): boolean {
+  private get doesMajorityRun(): boolean {
     return this.holdsForMajority((id) => this.parts.flow.isInReach(id));
   }
 

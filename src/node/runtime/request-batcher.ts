@@ -51,6 +51,20 @@ const LONG_REPLY_CHARS = 2 ** 20;
 /** The size of the range of sequence numbers that each start of a node reserves for a session's batches. */
 const SEQUENCE_NUMBERS_PER_START = 2 ** 32;
 
+/**
+ * A node that starts from an older copy of its disk counts a start twice. If it repeated a sequence number, its command
+ * would get the stored reply of another command. So each start begins at a random place in its range, and moves on to a
+ * later range when it learns of a higher number, below which the replicas and the leader would ignore its requests.
+ */
+export interface Numbering {
+  /** How often the node has started, including this start. */
+  readonly starts: number;
+  /** See `NodeEnvironment.nonce`. */
+  readonly nonce: number;
+  /** Returns the highest sequence number that a client of this node is known to have used. */
+  readonly findUsedNumber: (client: string) => number;
+}
+
 /** While the cluster is slow for a known reason, a batch may take this many times `settings.timeout`. */
 const SLOW_TIMEOUT_FACTOR = 12;
 
@@ -76,6 +90,7 @@ export interface BatchLimits<C, F> {
  */
 export class RequestBatcher<C, R, F> {
   private readonly format: BatchFormat<C, R>;
+  private readonly numbering: Numbering;
   private readonly settings: Settings;
   private readonly limits: BatchLimits<C, F>;
   private readonly clock: Clock;
@@ -88,13 +103,14 @@ export class RequestBatcher<C, R, F> {
   private unfinished = { commands: 0, bytes: 0 };
   /** The time of the last reply of each kind. Queued requests do not time out while replies keep coming. */
   private readonly lastReplyAt = { command: Number.NEGATIVE_INFINITY, query: Number.NEGATIVE_INFINITY };
+  /** Each session skips to this sequence number when it sends its next batch. */
+  private lowestNumber = 0;
   private lastTickAt = Number.POSITIVE_INFINITY;
 
-  /** @param starts how often the node has started, including this start; keeps sequence numbers unique */
   constructor(
     format: BatchFormat<C, R>,
     actors: ClusterActors,
-    starts: number,
+    numbering: Numbering,
     settings: Settings,
     limits: BatchLimits<C, F>,
     clock: Clock,
@@ -102,6 +118,7 @@ export class RequestBatcher<C, R, F> {
     observe?: RoleTransitionListener,
   ) {
     this.format = format;
+    this.numbering = numbering;
     this.settings = settings;
     this.limits = limits;
     this.clock = clock;
@@ -113,7 +130,7 @@ export class RequestBatcher<C, R, F> {
       kind,
       context: { id: clientOf(actors.self, name), leaders: actors.leaders },
       // `number` is the last sequence number used, and `pending` the operation that awaits a reply.
-      state: { number: starts * SEQUENCE_NUMBERS_PER_START, pending: null },
+      state: { number: this.firstNumberOf(numbering.starts), pending: null },
       batch: [],
       sent: [],
       inFlightBytes: 0,
@@ -297,8 +314,17 @@ export class RequestBatcher<C, R, F> {
     if (session.batch.length > 0) this.invoke(session);
   }
 
+  private firstNumberOf(range: number): number {
+    return Math.floor((range + this.numbering.nonce / 2) * SEQUENCE_NUMBERS_PER_START);
+  }
+
   /** Sends the session's batch as one operation with a new sequence number. */
   private invoke(session: Session<C, R, F>): void {
+    const used = this.numbering.findUsedNumber(session.context.id);
+    if (this.sessions.every(({ state }) => state.number < used))
+      this.lowestNumber = this.firstNumberOf(Math.floor(used / SEQUENCE_NUMBERS_PER_START) + 1);
+    if (session.state.number < this.lowestNumber)
+      session.state = { ...session.state, number: this.lowestNumber };
     const operation = this.format.encodeCommands(session.batch.flatMap(({ commands }) => commands));
     session.sent = this.fireClient(session, { type: 'invoke', kind: session.kind, operation }).send;
     session.inFlightBytes = session.batch.reduce(

@@ -11,6 +11,7 @@ interface WriterParts {
   readonly machine: StoredMachine<DurableState['replica']['machine']>;
   /** How often the node has started, including this start. */
   readonly starts: number;
+  readonly getMarks: () => DurableState['marks'];
   readonly storage: Storage;
   readonly clock: Clock;
   readonly recorder?: TraceRecorder | undefined;
@@ -54,6 +55,13 @@ export class StateWriter {
     this.writeIf((role) => role.hasHeldMessages || (isIdle && role.isDirty));
   }
 
+  /** Makes the last write of a node that has to stop, unless a write is in progress. */
+  writeLast(done: () => void): void {
+    if (this.isWriting) return;
+    this.isWriting = true;
+    this.writeNow(done);
+  }
+
   /** Prevents further writes. The completion of a write in progress is ignored. */
   stop(): void {
     this.isStopped = true;
@@ -77,7 +85,7 @@ export class StateWriter {
   /** Writes all changes unconditionally. A starting node calls this to store its number of starts. */
   writeNow(done: (error?: Error) => void): void {
     const { roles, machine, starts, storage, recorder } = this.parts;
-    const durable = roles.durableState(starts);
+    const durable = { ...roles.durableState(starts), marks: this.parts.getMarks() };
     storage.write(diffDurableState(machine, this.stored, durable), (error) => {
       if (!error && !this.isStopped) {
         this.stored = durable;

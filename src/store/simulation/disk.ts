@@ -64,6 +64,15 @@ export class Disk {
     return { lost: unsynced.length - Math.floor(keptCount), torn: isTorn ? 1 : 0 };
   }
 
+  /** Takes a snapshot of the synced records. Returns a function that puts the snapshot back. */
+  takeSnapshot(): () => void {
+    const records = this.records.slice(0, this.syncedCount);
+    return () => {
+      this.records = records;
+      this.syncedCount = records.length;
+    };
+  }
+
   /** Replaces the disk with an empty one. */
   wipe(): void {
     this.records = [];

@@ -14,6 +14,7 @@ export const EFFECT_LABELS = {
   unsynced: 'unsynced writes lost',
   torn: 'writes torn',
   refused: 'damaged disks refused',
+  outdated: 'older copies of a disk refused',
   full: 'writes to a full disk',
   slow: 'writes to a slow disk',
   waited: 'events delayed by a paused node',

@@ -2,6 +2,7 @@ import type { NodeId } from '../../node/contracts/interfaces.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import type { Host } from './host.ts';
 import type { Network } from './network.ts';
+import type { OlderDisks } from './older-disks.ts';
 import type { Fault, FaultTarget, SimulationPlan } from './plan.ts';
 
 /** The parts of a simulation that faults affect. */
@@ -10,6 +11,7 @@ interface FaultEnvironment {
   readonly scheduler: Scheduler;
   readonly network: Network;
   readonly hosts: ReadonlyMap<NodeId, Host>;
+  readonly olderDisks: OlderDisks;
   /**
    * Adds an event to the simulation's digest, the hash of all events that shows whether two runs are equal.
    */
@@ -57,6 +59,9 @@ export class FaultInjector {
     switch (fault.type) {
       case 'crash':
         this.crash(fault);
+        break;
+      case 'older-disk':
+        atFaultEnd(this.environment.olderDisks.copyDisk(host!));
         break;
       case 'pause':
         host!.pause(fault.at + fault.lasts);

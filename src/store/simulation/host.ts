@@ -4,6 +4,8 @@ import {
   type PeerMessage,
   StorageError,
 } from '../../node/contracts/interfaces.ts';
+import type { MarkExchange } from '../../node/contracts/marks.ts';
+import { OlderCopyError } from '../../node/runtime/older-copy.ts';
 import type { NodeOptions, Runtime } from '../node/runtime.ts';
 import type { Scheduler } from '../node/scheduler.ts';
 import { Chance } from './chance.ts';
@@ -17,6 +19,8 @@ import type { CountEffect } from './effects.ts';
  */
 export type SyncMode = 'right' | 'late' | 'never';
 
+const NONCE_STREAMS = 1_000_000;
+
 /** The settings and services that a simulation provides to its hosts, the simulated machines of the nodes. */
 export interface HostEnvironment {
   readonly scheduler: Scheduler;
@@ -29,6 +33,8 @@ export interface HostEnvironment {
   /** Returns the options with which a node starts. Called again for each restart. */
   getNodeOptions(node: NodeId): Omit<NodeOptions, 'id' | 'failed'>;
   send(from: NodeId, to: NodeId, messages: readonly PeerMessage[]): void;
+  /** Called when a node has started, and waits for the marks of its peers. Without this method, nodes exchange none. */
+  connect?(node: NodeId): void;
   /** See `Transport.countTraffic`. Only a network of limited bandwidth needs to count. */
   countTraffic?(node: NodeId, peer: NodeId): number;
   /**
@@ -60,7 +66,11 @@ export class Host<Node = Runtime> {
   private isUp = false;
   /** The running node, or null while the node is down or still reading its disk. */
   runtime: Node | null = null;
-  /** Whether the node has found its disk damaged, and therefore refuses to start again. */
+  /** The side of the running node in the exchange of marks. */
+  exchange: MarkExchange | null = null;
+  /** Whether the disk has been replaced by an older copy. */
+  hasOlderDisk = false;
+  /** Whether the node has found its disk damaged or outdated, and therefore refuses to start again. */
   isDiskRefused = false;
   /** The speed of the node's clock, as a multiple of simulated time. */
   rate = 1;
@@ -199,6 +209,7 @@ export class Host<Node = Runtime> {
     this.isUp = false;
     this.pendingCrash = null;
     this.runtime = null;
+    this.exchange = null;
     this.onReceive = null;
     this.onPeerLost = null;
     this.onPartial = null;
@@ -211,13 +222,14 @@ export class Host<Node = Runtime> {
    */
   private handleFailure(incarnation: number, error: unknown): void {
     if (!this.isAlive(incarnation)) return;
-    if (!(error instanceof StorageError)) {
+    const isOlderCopy = error instanceof OlderCopyError;
+    if (!(error instanceof StorageError) || (isOlderCopy && !this.hasOlderDisk)) {
       this.environment.onDefect(this.id, error);
       return;
     }
     this.die('stop');
-    this.isDiskRefused = error instanceof DamagedRecordError;
-    if (this.isDiskRefused) this.environment.countEffect('refused');
+    this.isDiskRefused = isOlderCopy || error instanceof DamagedRecordError;
+    if (this.isDiskRefused) this.environment.countEffect(isOlderCopy ? 'outdated' : 'refused');
     else this.environment.scheduler.scheduleAfter(100, () => this.start());
   }
 
@@ -225,7 +237,8 @@ export class Host<Node = Runtime> {
   private createWorld(incarnation: number): NodeEnvironment {
     const { scheduler, seed, syncMs, syncMode, countEffect } = this.environment;
     // Each incarnation of each node has its own random stream. Node ids are `n1`, `n2` and so on.
-    const random = new Chance(seed, 1000 * Number(this.id.slice(1)) + this.incarnation);
+    const stream = 1000 * Number(this.id.slice(1)) + this.incarnation;
+    const random = new Chance(seed, stream);
     const { disk } = this;
     const runAfter = (milliseconds: number, action: () => void) =>
       scheduler.scheduleAfter(milliseconds, () => this.runInNode(incarnation, action));
@@ -241,6 +254,7 @@ export class Host<Node = Runtime> {
 
     return {
       random: () => random.fraction(),
+      nonce: new Chance(seed, NONCE_STREAMS + stream).fraction(),
       clock: {
         now,
         after: (milliseconds, action) => {
@@ -258,6 +272,12 @@ export class Host<Node = Runtime> {
           this.onReceive = receive;
           this.onPeerLost = lost;
         },
+        ...(this.environment.connect && {
+          exchangeMarks: (exchange) => {
+            this.exchange = exchange;
+            this.environment.connect?.(this.id);
+          },
+        }),
         // The simulated network needs no addresses.
         setNodes: () => {},
         pieceBytes: this.environment.pieceBytes ?? 300,

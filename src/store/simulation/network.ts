@@ -111,7 +111,7 @@ export class Network {
     return this.charsPerMsByDirection.get(direction) ?? this.charsPerMs;
   }
 
-  private isCut(from: NodeId, to: NodeId): boolean {
+  isCut(from: NodeId, to: NodeId): boolean {
     return (this.cutCounts.get(`${from} ${to}`) ?? 0) > 0;
   }
 

@@ -43,6 +43,11 @@ type FaultKind =
       /** Whether a synced record on the disk of the first node is damaged as well. */
       readonly damages: boolean;
     }
+  /**
+   * The node's disk is copied, and `lasts` milliseconds later the node restarts from the copy. The restart is left out
+   * unless a running peer within reach has seen a later vote, because otherwise no node could know.
+   */
+  | { readonly type: 'older-disk'; readonly node: NodeId }
   /** The node is suspended. */
   | { readonly type: 'pause'; readonly node: FaultTarget }
   /** The nodes in `side` are cut off from the other nodes. */
@@ -109,11 +114,11 @@ const MAX_RECONFIGURATIONS = 5;
 
 /**
  * Generates the plan for a seed. Odd seeds have membership changes, every third seed has lock clients, every fifth
- * seed has slow links for a while, and by default every fourth seed has five nodes instead of three. `operations` is the number of requests of all
+ * seed has slow links for a while, the seeds 6, 12, 18 and so on restart a node from an older disk, and by default every fourth seed has five nodes instead of three. `operations` is the number of requests of all
  * clients together.
  *
- * Random streams 1, 2, 4 and 6 are used here, for requests, faults, membership changes and slow links. simulate.ts uses
- * stream 3 for the network and stream 5 for the lock clients.
+ * Random streams 1, 2, 4, 6 and 7 are used here, for requests, faults, membership changes, slow links and the older disk.
+ * simulate.ts uses stream 3 for the network, stream 5 for the lock clients and stream 8 for connections.
  */
 export function generatePlan(
   seed: number,
@@ -156,8 +161,22 @@ export function generatePlan(
     syncMs: syncDurationMs,
     hasLockClients: withLocks,
     requests,
-    faults: seed % 5 === 0 ? [...faults, drawSlowLinks(new Chance(seed, /* stream */ 6))] : faults,
+    faults: [
+      ...faults,
+      ...(seed % 5 === 0 ? [drawSlowLinks(new Chance(seed, /* stream */ 6))] : []),
+      ...(seed % 6 === 0 ? drawOlderDisk(new Chance(seed, /* stream */ 7), nodes) : []),
+    ],
   };
+}
+
+/** Only the disks of a fixed minority of the nodes may be lost, because such a node never returns. */
+const selectExpendable = (nodes: readonly NodeId[]) => nodes.slice(Math.floor(nodes.length / 2) + 1);
+
+function drawOlderDisk(chance: Chance, nodes: readonly NodeId[]): Fault[] {
+  const timing = { at: chance.between(0, FAULT_PERIOD_MS), lasts: chance.between(10, FAULT_PERIOD_MS / 2) };
+  return selectExpendable(nodes)
+    .slice(-1)
+    .map((node) => ({ type: 'older-disk', ...timing, node }));
 }
 
 function drawSlowLinks(chance: Chance): Fault {
@@ -250,7 +269,7 @@ function drawWrite(chance: Chance, value: string, withExpiry: boolean): StoreCom
   };
 }
 
-type WeightedFaultType = Exclude<Fault['type'], 'slow-links'>;
+type WeightedFaultType = Exclude<Fault['type'], 'slow-links' | 'older-disk'>;
 
 /** The types of faults. A type is repeated to make it more likely. */
 const WEIGHTED_FAULT_TYPES: readonly WeightedFaultType[] = [
@@ -274,8 +293,7 @@ const WEIGHTED_FAULT_TYPES: readonly WeightedFaultType[] = [
 
 /**
  * Draws the faults of a plan. Each seed enables only some types, so that some runs have many faults of one
- * type. Only the disks of a fixed minority of the nodes may be damaged, because a node with a damaged disk
- * never returns.
+ * type.
  */
 function drawFaults(chance: Chance, nodes: readonly NodeId[]): Fault[] {
   const enabledTypes = WEIGHTED_FAULT_TYPES.filter(() => chance.happens(0.4));
@@ -285,7 +303,7 @@ function drawFaults(chance: Chance, nodes: readonly NodeId[]): Fault[] {
     const type = chance.oneOf(enabledTypes);
     return { type, ...timing, ...createDetailGenerators(chance, nodes)[type]() } as Fault;
   });
-  const mayBeDamaged = nodes.slice(Math.floor(nodes.length / 2) + 1);
+  const mayBeDamaged = selectExpendable(nodes);
   return faults.map((fault) =>
     fault.type === 'crash' && !mayBeDamaged.includes(fault.nodes[0]!) ? { ...fault, damages: false } : fault,
   );

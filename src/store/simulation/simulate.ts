@@ -15,6 +15,7 @@
 import { createHash } from 'node:crypto';
 import { changesIn } from '../../../spec/multi-paxos/reconfiguration.ts';
 import type { NodeId } from '../../node/contracts/interfaces.ts';
+import { nodeOf } from '../../node/runtime/actors.ts';
 import type { Transition } from '../../node/runtime/observe.ts';
 import { Settings } from '../../node/runtime/settings.ts';
 import { checkHistory } from '../histories/check.ts';
@@ -31,6 +32,7 @@ import { Host, type HostEnvironment } from './host.ts';
 import { LockClients } from './locks.ts';
 import type { RuntimeMutant } from './mutants.ts';
 import { Network } from './network.ts';
+import { OlderDisks } from './older-disks.ts';
 import type { ClientRequest, SimulationPlan } from './plan.ts';
 
 /**
@@ -105,6 +107,7 @@ class Simulation {
   private readonly hosts: ReadonlyMap<NodeId, Host>;
   private readonly clients: SimulatedClients;
   private readonly locks: LockClients;
+  private readonly olderDisks: OlderDisks;
   private readonly faults: FaultInjector;
   private readonly effects = createEffectCounts(() => 0);
   /** A running hash of all events, which becomes the result's `digest`. */
@@ -143,10 +146,15 @@ class Simulation {
         // The nodes that may join later. Listing the initial nodes again does no harm.
         others: this.allNodes,
         settings: SETTINGS,
-        observe: (transition) => this.checkAgreement(transition),
+        observe: (transition) => {
+          this.checkAgreement(transition);
+          this.checkOlderDisk(transition);
+        },
         ...(mutant?.roles ? { roles: mutant.roles } : {}),
       }),
       send: (from, to, messages) => this.network.send(from, to, JSON.stringify(messages)),
+      // The marks would stop a mutant that loses votes before its mistake has any consequence.
+      ...(!mutant && { connect: (node) => this.olderDisks.connect(node) }),
       countTraffic: (node, peer) => this.network.countTraffic(node, peer),
       recordEvent: hashEvent,
       countEffect: count,
@@ -171,8 +179,16 @@ class Simulation {
       this.hosts.get(to)?.deliver(from, text);
     };
     this.network = new Network(scheduler, new Chance(plan.seed, /* stream */ 3), deliver, count);
+    const { network, hosts } = this;
+    this.olderDisks = new OlderDisks({
+      scheduler,
+      network,
+      hosts,
+      chance: new Chance(plan.seed, /* stream */ 8),
+    });
     this.faults = new FaultInjector({
-      plan,
+      plan: mutant ? { ...plan, faults: plan.faults.filter(({ type }) => type !== 'older-disk') } : plan,
+      olderDisks: this.olderDisks,
       scheduler,
       network: this.network,
       hosts: this.hosts,
@@ -349,6 +365,17 @@ class Simulation {
         'agreement',
         `${actor} learned ${value} in slot ${slot}, but another replica learned ${earlierValue}`,
       );
+  }
+
+  /** Checks that a node on an older disk neither promises nor votes. */
+  private checkOlderDisk(transition: Transition): void {
+    this.olderDisks.observe(transition);
+    const { actor, send } = transition;
+    const takesPart = send.some(
+      ({ type }) => type === 'prepare' || type === 'promise' || type === 'accepted',
+    );
+    if (takesPart && this.hosts.get(nodeOf(actor)!)?.hasOlderDisk)
+      this.fail('defect', `${actor} takes part although its disk is an older copy`);
   }
 
   private checkLinearizability(): void {

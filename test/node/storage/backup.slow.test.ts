@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fetchWithPermit } from '../../../src/store/http/permit.ts';
 import { entriesOf, type StringMap, withValue } from '../../../src/store/machine/map.ts';
+import { isReservedKey } from '../../../src/store/machine/reserved-keys.ts';
 import { checkBackup, readBackupEntries, streamBackup } from '../../../src/store/node/backup.ts';
 import { runNode } from '../../../src/store/server.ts';
 import { synod, temporaryFolder } from '../../cli/run.ts';
@@ -37,7 +38,7 @@ describe('a backup', () => {
       fc.asyncProperty(fc.array(fc.tuple(bytes, bytes), { maxLength: 60 }), async (entries) => {
         const map = mapOf(entries);
         const file = await saved(map);
-        expect(await checkBackup(file)).toEqual({
+        expect((await checkBackup(file)).header).toEqual({
           ...{ synodBackup: 1, cluster: 'test', slot: 7 },
           keys: [...entriesOf(map)].length,
         });
@@ -89,7 +90,7 @@ describe('a backup', () => {
     );
     await refused(text.replace('"hello"', '"h\u20acllo"'), /line \d: 1: "h\u20acllo": expected bytes/);
     writeFileSync(file, gzipSync(text.replaceAll('\n', '\r\n')));
-    expect((await checkBackup(file)).keys).toBe(3);
+    expect((await checkBackup(file)).header.keys).toBe(3);
   });
 });
 
@@ -138,13 +139,12 @@ test('a backup taken during writes is consistent, and can be restored into anoth
   expect(await synod('restore', file, '--config', config)).toMatchObject({ status: 0 });
   const again = await synod('restore', file, '--config', config);
   expect(again.stdout).toMatch(/^✓ 2,003 keys .*: restored\n$/);
-  expect([...entriesOf(nodes[3]?.runtime.states().replica.machine as StringMap)].sort()).toEqual(
-    [...kept].sort(),
-  );
+  const machine = nodes[3]?.runtime.states().replica.machine as StringMap;
+  expect([...entriesOf(machine)].filter(([key]) => !isReservedKey(key)).sort()).toEqual([...kept].sort());
 
   const other = await connect(to.configs[0]?.nodes['n1']?.client);
   await other.set('first', 'another');
-  const conflict = await synod('restore', file, '--config', config, '--json');
+  const conflict = await synod('restore', file, '--config', config, '--merge', '--json');
   expect(JSON.parse(conflict.stdout)).toEqual({
     done: false,
     text: expect.stringContaining('a different value for "first"'),

@@ -21,7 +21,7 @@ test('records learned from a peer fill gaps, but never overwrite existing values
   const records = new PeerRecords(own, null);
   records.record('n2', own);
   records.mergeFromPeer(JSON.stringify({ n2: { protocol: 3, folder: theirs }, n3: { protocol: 3 } }));
-  expect(JSON.parse(JSON.stringify(records))).toEqual({
+  expect(JSON.parse(records.encodeForPeer({}))).toEqual({
     n2: { protocol: 6, folder: own },
     n3: { protocol: 3 },
   });

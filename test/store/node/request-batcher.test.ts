@@ -47,6 +47,8 @@ describe('a command of the log', () => {
   });
 });
 
+const NUMBERING = { starts: 1, nonce: 0, findUsedNumber: () => 0 };
+
 /** A gateway whose reads are answered by a replica that has applied everything. */
 function gatewayOn(replica: typeof state) {
   const messages: LogMessage[] = [];
@@ -56,7 +58,7 @@ function gatewayOn(replica: typeof state) {
   const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>(
     storeBatches,
     clusterActors('n1', ['n1']),
-    1,
+    NUMBERING,
     Settings.parse({}),
     UNLIMITED,
     clock,
@@ -92,7 +94,7 @@ describe('a gateway', () => {
     const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>(
       storeBatches,
       cast,
-      1,
+      NUMBERING,
       Settings.parse({}),
       UNLIMITED,
       clock,
