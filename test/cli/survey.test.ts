@@ -106,18 +106,14 @@ test.each([
   expect(changes).toMatchObject([{ voters: ['n1', 'n2'], after: 0 }]);
 });
 
-test.each([
-  [['n3'], true],
-  [['n1', 'n2'], true],
-  [NAMES, false],
-])(
-  'if %j refuse the key, a node of a cluster with the same name is noticed: %s',
-  async (refusing, isNoticed) => {
+test.each([[['n3']], [['n1', 'n2']], [NAMES]])(
+  'if %j refuse the key, a node of a cluster with the same name is noticed',
+  async (refusing) => {
     const { run } = await startNodes((id) => {
       if (id === 'n3') return statusOf(id, NAMES, 50);
       return statusOf(id, NAMES, 0, { connected: [id === 'n1' ? 'n2' : 'n1'] });
     }, refusing);
-    expect((await run('status')).stdout.includes('has a different "key"')).toBe(isNoticed);
+    expect((await run('status')).stdout).toContain('has a different "key"');
   },
 );
 

@@ -1,11 +1,15 @@
+import { once } from 'node:events';
 import { request } from 'node:http';
 import { Readable } from 'node:stream';
+import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 
 interface FetchOptions {
   readonly method?: 'GET' | 'HEAD' | 'POST';
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   readonly signal?: AbortSignal;
+  /** If set, the request travels over TLS, inside a tunnel (server.ts). */
+  readonly tls?: ConnectionOptions | undefined;
 }
 
 /** A request fails after this time without any data. */
@@ -15,9 +19,14 @@ const IDLE_TIMEOUT_MS = 300_000;
  * Sends an HTTP request to a node, like the global `fetch`. The global function cannot be used because it
  * refuses some ports, such as 6000 (https://fetch.spec.whatwg.org/#port-blocking).
  */
-export function fetchFromNode(url: string, { body, ...options }: FetchOptions = {}): Promise<Response> {
-  return new Promise((resolve, reject) => {
-    const outgoing = request(url, { ...options, agent: false, timeout: IDLE_TIMEOUT_MS }, (incoming) => {
+export async function fetchFromNode(
+  url: string,
+  { body, tls, ...options }: FetchOptions = {},
+): Promise<Response> {
+  const tunnel = tls && (await openTunnel(url, tls));
+  const connection = tunnel ? { createConnection: () => tunnel } : { agent: false };
+  return await new Promise((resolve, reject) => {
+    const outgoing = request(url, { ...options, ...connection, timeout: IDLE_TIMEOUT_MS }, (incoming) => {
       const { statusCode: status = 0, headers } = incoming;
       const stream = Readable.toWeb(incoming) as ReadableStream<Uint8Array>;
       resolve(new Response(stream, { status, headers: headers as Record<string, string> }));
@@ -30,4 +39,19 @@ export function fetchFromNode(url: string, { body, ...options }: FetchOptions = 
       )
       .end(body);
   });
+}
+
+async function openTunnel(url: string, tls: ConnectionOptions): Promise<TLSSocket> {
+  const outgoing = request(url, {
+    method: 'CONNECT',
+    path: new URL(url).host,
+    agent: false,
+    timeout: IDLE_TIMEOUT_MS,
+  });
+  outgoing.on('timeout', () => outgoing.destroy(new Error('no response'))).end();
+  const [, socket] = await once(outgoing, 'connect');
+  const secure = connect({ ...tls, socket });
+  secure.setTimeout(IDLE_TIMEOUT_MS, () => secure.destroy(new Error('no response')));
+  await once(secure, 'secureConnect');
+  return secure;
 }

@@ -35,7 +35,7 @@ export async function handleMembershipChange(
   // `isSameProof` compares in constant time.
   if (!isSameProof(request.headers.authorization ?? '', expectedHeader)) return [401, 'not with this permit'];
   const requestedChange = MembershipChange.parse(JSON.parse(body));
-  const status = { ...runtime.status(), connected: transport.connectedPeers() };
+  const status = { ...runtime.status(), connected: runtime.selectEchoing(transport.connectedPeers()) };
   // A node that is starting or cut off cannot tell which nodes run.
   const majorityRefusal = isServing(status)
     ? findMajorityRefusal(requestedChange.voters, status, transport.runningPeers())

@@ -7,6 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ConnectionOptions } from 'node:tls';
 import { computeMac, createNonce, isSameProof } from '../../node/net/handshake.ts';
 import { fetchFromNode } from './fetch.ts';
 
@@ -85,14 +86,16 @@ export async function fetchWithPermit(
   url: string,
   method: 'GET' | 'POST',
   body?: string,
+  tls?: ConnectionOptions,
 ): Promise<Response> {
   for (let attempt = 1; ; attempt++) {
-    const challengeResponse = await fetchFromNode(url, { method: 'HEAD' });
+    const challengeResponse = await fetchFromNode(url, { method: 'HEAD', tls });
     const [, challenge] = /^Synod (\w+)$/.exec(challengeResponse.headers.get('www-authenticate') ?? '') ?? [];
     if (challenge === undefined) return challengeResponse;
     const authorization = createPermit(secret, challenge, method, sha256Hex(body ?? ''));
     const response = await fetchFromNode(url, {
       method,
+      tls,
       headers: { authorization },
       ...(body ? { body } : {}),
     });

@@ -16,6 +16,7 @@ import { createTooLongReply, LEASE_TOO_LONG, NOT_A_NUMBER, OVERFLOW } from './er
 import { isInt64, parseInt64 } from './int64.ts';
 import { lookUp, scanKeys, sizeOf } from './map.ts';
 import { countReplyBytes, type StoreReply } from './reply.ts';
+import { countKeys, isReservedKey } from './reserved-keys.ts';
 import {
   findLeasedKey,
   isWatched,
@@ -111,7 +112,7 @@ export const commands = {
   size: defineCommand({
     isReadOnly: true,
     fields: {},
-    execute: (state) => ({ state, reply: sizeOf(valuesOf(state)) }),
+    execute: (state) => ({ state, reply: countKeys(state) }),
   }),
   /**
    * Reads one page of keys from the position `cursor`, which is 0 for the first page. The page ends once it
@@ -123,7 +124,7 @@ export const commands = {
     fields: { cursor: z.int().min(0), count: z.int().min(1), bytes: z.int().min(1) },
     execute: (state, { cursor, count, bytes }) => {
       const page = scanKeys(valuesOf(state), cursor, count, bytes);
-      return { state, reply: [String(page.cursor), ...page.keys] };
+      return { state, reply: [String(page.cursor), ...page.keys.filter((key) => !isReservedKey(key))] };
     },
   }),
   /**

@@ -16,7 +16,8 @@ import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
 import { InputError, parseInput } from '../../support/input-error.ts';
 import { parseJson } from '../../support/json.ts';
 import { describeInputPath, readNonBlankLines } from '../../support/read-input.ts';
-import { entriesOf, sizeOf } from '../machine/map.ts';
+import { entriesOf, lookUp } from '../machine/map.ts';
+import { countKeys, GENERATION_KEY, isReservedKey } from '../machine/reserved-keys.ts';
 import { leaseClockOf, leaseOf, type StoredLease, type StoreState, valuesOf } from '../machine/state.ts';
 
 const count = z.int().min(0);
@@ -27,6 +28,8 @@ const Header = z.strictObject({
   slot: count,
   /** The number of keys in the backup. */
   keys: count,
+  /** The generation of a store that was itself restored. */
+  generation: count.optional(),
 });
 export type BackupHeader = z.infer<typeof Header>;
 
@@ -53,10 +56,13 @@ export async function* streamBackup(
   const store = machine as StoreState;
   const values = valuesOf(store);
   const checksum = createHash('sha256');
-  const header: BackupHeader = { synodBackup: 1, cluster, slot: applied, keys: sizeOf(values) };
+  const header: BackupHeader = { synodBackup: 1, cluster, slot: applied, keys: countKeys(store) };
+  const generation = count.safeParse(Number(lookUp(values, GENERATION_KEY))).data;
+  if (generation) header.generation = generation;
 
   let chunk = `${JSON.stringify(header)}\n`;
   for (const entry of entriesOf(values)) {
+    if (isReservedKey(entry[0])) continue;
     const lease = leaseOf(store, entry[0]);
     chunk += `${JSON.stringify(lease ? [...entry, getTimeLeftMs(lease, store)] : entry)}\n`;
     if (chunk.length < CHUNK_LENGTH) continue;
@@ -80,11 +86,11 @@ function getTimeLeftMs({ lasts, latestStart }: StoredLease, store: StoreState): 
 }
 
 /**
- * Reads and validates a whole backup, and returns its header.
+ * Reads and validates a whole backup, and returns its header and its checksum.
  *
  * @throws InputError if the backup is invalid or incomplete
  */
-export async function checkBackup(file: string): Promise<BackupHeader> {
+export async function checkBackup(file: string): Promise<{ header: BackupHeader; sha256: string }> {
   const checksum = createHash('sha256');
   let header: BackupHeader | undefined;
   let keyCount = 0;
@@ -110,7 +116,7 @@ export async function checkBackup(file: string): Promise<BackupHeader> {
     throw new InputError(
       `${describeInputPath(file)}: damaged: its content does not match its checksum or key count`,
     );
-  return header;
+  return { header, sha256: storedChecksum };
 }
 
 /** Yields the entries of a backup that `checkBackup` has already validated. */

@@ -6,6 +6,11 @@ import { mapValues } from '../../support/collections.ts';
 import { describeValueType, previewValue, zodToInputError } from '../../support/input-error.ts';
 import { readJson } from '../../support/read-input.ts';
 
+/** Earlier manuals had these texts in place of secrets, so everybody knows them. */
+const PUBLISHED_SECRETS = ['the output of `openssl rand -hex 32`, the same on all three', 'for clients'];
+const isPublished = (value: unknown) => PUBLISHED_SECRETS.some((text) => text === value);
+const OWN_SECRET = { error: 'expected a secret of your own, such as the output of `openssl rand -hex 32`' };
+
 /** The configuration of a node, in the file of `synod node --config`. Paths are relative to the file. */
 export const NodeConfig = z
   .strictObject({
@@ -14,15 +19,24 @@ export const NodeConfig = z
     /** The node's data folder. */
     data: z.string().min(1),
     /** The secret that the nodes of the cluster share. */
-    key: z.string().min(16, { error: 'expected at least 16 characters' }).max(4096),
+    key: z
+      .string()
+      .min(16, { error: 'expected at least 16 characters' })
+      .max(4096)
+      .refine((text) => !isPublished(text), OWN_SECRET),
     /** The addresses of all known nodes of the cluster, this one included. */
     nodes: z.record(NodeId, Addresses),
     /** The initial nodes of the cluster. The default is all of `nodes`. */
     first: z.array(NodeId).min(1).optional(),
     /** The addresses on which the node listens, where they differ from its addresses in `nodes`. */
     listen: Addresses.partial().default({}),
-    /** The password that clients must send with AUTH. */
-    password: z.string().min(1).optional(),
+    /** The password that clients must send with AUTH. Without one, only this machine is served, unless this is false. */
+    password: z
+      .custom<string | false>((value) => value === false || typeof value === 'string', {
+        error: 'expected a string or false',
+      })
+      .refine((value) => value !== '' && !isPublished(value), OWN_SECRET)
+      .optional(),
     tls: z
       .strictObject({
         /** PEM files for connections between nodes, each with a certificate signed by `ca`. */

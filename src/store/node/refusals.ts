@@ -4,6 +4,7 @@ import { computeHeapForStore, describeHeap } from './memory-limits.ts';
 export type Refusal =
   /** The store is larger than its limit. */
   | { readonly kind: 'full'; readonly bytes: number; readonly maxBytes: number }
+  | { readonly kind: 'restoring' }
   /** The node is receiving a large snapshot. */
   | { readonly kind: 'catching-up' };
 
@@ -12,6 +13,8 @@ export function describeRefusal(refusal: Refusal): string {
   switch (refusal.kind) {
     case 'full':
       return `commands that add data are refused: the store takes ${formatMegabytes(refusal.bytes)} of at most ${formatMegabytes(refusal.maxBytes)}, and needs ${describeHeap(computeHeapForStore(refusal.bytes))}`;
+    case 'restoring':
+      return 'clients are refused until a restore has finished: if it was interrupted, run the same command again';
     case 'catching-up':
       return 'all commands are refused until the node has received a snapshot';
   }

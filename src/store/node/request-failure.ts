@@ -24,7 +24,11 @@ export interface TooLarge {
 }
 
 /** Why a request was refused. None of its commands has taken effect, so the client may send it again. */
-export type RequestRefusal = StoreFull | TooLarge | NodeRefusal | { readonly kind: 'no-memory-for-reply' };
+export type RequestRefusal =
+  | StoreFull
+  | TooLarge
+  | NodeRefusal
+  | { readonly kind: 'no-memory-for-reply' | 'restoring' };
 
 /** The result of a request that has no replies. */
 export type RequestFailure = { readonly refused: RequestRefusal } | { readonly unknown: UnknownOutcome };

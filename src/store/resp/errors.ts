@@ -19,12 +19,15 @@ const FIXED_TEXTS = {
   'queue-full': 'TRYAGAIN nothing was done: too many requests are waiting',
   'no-leader': 'TRYAGAIN nothing was done: there is no leader',
   'catching-up': 'TRYAGAIN nothing was done: the node catches up with the others',
+  restoring: 'TRYAGAIN nothing was done: a restore from a backup has not finished',
   stopping: 'TRYAGAIN nothing was done: stopping',
   'no-memory-for-reply': 'TRYAGAIN nothing was done: there is no memory for the reply',
   'no-response': 'UNKNOWN no answer in time; the command may have taken effect, or may yet',
 
   // Connections and authentication.
   'too-many-clients': 'ERR max number of clients reached',
+  'protected-mode':
+    'DENIED this node has no password, so it serves only clients on its own machine: set "password" in its configuration, to false if everybody who can reach the node may read and write the store',
   'not-authenticated': 'NOAUTH Authentication required.',
   'wrong-password': 'WRONGPASS invalid username-password pair or user is disabled.',
   'no-password-configured':

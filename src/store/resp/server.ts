@@ -12,6 +12,7 @@ import { Listener } from '../../node/net/listener.ts';
 import type { Address, TlsCredentials } from '../../node/net/transport.ts';
 import { Connection, type ServerHooks } from './connection.ts';
 import { encodeError } from './errors.ts';
+import { isLoopback } from './loopback.ts';
 import { MemoryBudget } from './memory.ts';
 import { HttpRequestError } from './reader.ts';
 import { ScriptCache } from './scripts.ts';
@@ -19,6 +20,8 @@ import { Session, type SessionOptions } from './session.ts';
 
 export interface ClientServerOptions extends SessionOptions, Pick<ServerHooks, 'execute' | 'replyLengths'> {
   readonly listen: Address;
+  /** Whether clients on other machines are refused, as in the protected mode of Redis. */
+  readonly isProtected?: boolean;
   readonly tls?: Pick<TlsCredentials, 'cert' | 'key'> & Renewable;
   /** The memory budget that all connections share, in bytes. */
   readonly maxMemoryBytes: number;
@@ -29,6 +32,8 @@ export interface ClientServerOptions extends SessionOptions, Pick<ServerHooks, '
 
 const HTTP_REQUEST_WARNING =
   'closed a connection that sent an HTTP request to the client port: a web page may have tried to send commands';
+export const PROTECTED_WARNING =
+  'clients on other machines are refused: set "password" in the configuration, to false if none is needed';
 const EVICTION_WARNING =
   'clients hold more memory than they may (settings.clientBytes, or less with a small heap): a stalled connection is closed';
 const DEFECT_WARNING = 'closed a client connection because of a defect in Synod: please report it';
@@ -114,6 +119,13 @@ export class ClientServer {
     socket.allowHalfOpen = true;
     if (this.connections.size >= this.maxConnections) {
       socket.on('error', () => {}).write(encodeError({ kind: 'too-many-clients' }));
+      socket.destroySoon();
+      return;
+    }
+
+    if (this.options.isProtected && !isLoopback(socket.remoteAddress ?? '')) {
+      this.warn(PROTECTED_WARNING, { remoteAddress: socket.remoteAddress });
+      socket.on('error', () => {}).write(encodeError({ kind: 'protected-mode' }));
       socket.destroySoon();
       return;
     }

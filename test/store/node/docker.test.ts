@@ -55,7 +55,7 @@ interface Compose {
 }
 const composed = (environment: Readonly<Record<string, string>>): Compose =>
   parse(interpolated(textOf('compose.yaml'), environment), { merge: true });
-const environment = { SYNOD_KEY: 'k'.repeat(64) };
+const environment = { SYNOD_KEY: 'k'.repeat(64), SYNOD_PASSWORD: 'p'.repeat(64) };
 
 /** Whether `synod` has this command with these options. */
 async function known([name = '', ...rest]: readonly string[]): Promise<boolean> {
@@ -99,6 +99,7 @@ describe('the compose file', () => {
       const config = NodeConfig.parse(JSON.parse(configs[source]?.content ?? ''));
       expect(config.node).toBe(name);
       expect(config.key).toBe(environment.SYNOD_KEY);
+      expect(config.password).toBe(environment.SYNOD_PASSWORD);
       expect(service.command.trim().split(/\s+/)).toEqual(['node', '--config', target]);
       // Each node keeps its data in its own volume, mounted where the image declares it.
       expect(service.volumes).toEqual([`${name}:${only('VOLUME')}`]);

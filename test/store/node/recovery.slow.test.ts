@@ -1,5 +1,5 @@
 /** The commands of docs/upgrades.md: two of three nodes have lost their data. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
@@ -34,7 +34,13 @@ test('the store of the survivor is restored into a new cluster', async () => {
   expect(status.stdout).toMatch(
     /^✗ not serving: no majority: n2, n3 are unreachable; 2 of 3 nodes are needed$/m,
   );
-  expect((await synod('backup', backup, '--config', config)).stdout).toMatch(/^✓ 21 keys of the cluster/);
+  writeFileSync(backup, '');
+  const refused = await synod('backup', backup, '--config', config);
+  expect([refused.status, refused.stdout]).toEqual([1, expect.stringContaining('--without-majority')]);
+  expect(readFileSync(backup, 'utf8')).toBe('');
+  expect((await synod('backup', backup, '--config', config, '--without-majority')).stdout).toMatch(
+    /^✓ 21 keys of the cluster/,
+  );
   await stop('n1');
 
   const begun = all.map((id) => {
