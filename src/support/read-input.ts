@@ -15,6 +15,8 @@ import { parseJson } from './json.ts';
 const MAX_LINE_CHARACTERS = 2 ** 28;
 const LINE_ENDING = /\r\n?|\n/;
 const MAX_BYTE_ORDER_MARK_BYTES = 3;
+/** Such text is valid UTF-8, so a log would lose the lines that PowerShell's `>>` has appended without any error. */
+const ASCII_IN_UTF16 = /\0[^\0]\0[^\0]\0/;
 
 /** A line of a file, without its line ending. */
 export interface TextLine {
@@ -151,7 +153,6 @@ function createDecoder(path: string, start: Buffer, formatValue = previewValue) 
     if (decoded !== '') endsWithCarriageReturn = decoded.endsWith('\r');
     try {
       strict.decode(chunk, { stream });
-      return text;
     } catch {
       const lines = text.split(LINE_ENDING);
       const index = lines.findIndex((line) => line.includes('\uFFFD'));
@@ -159,6 +160,14 @@ function createDecoder(path: string, start: Buffer, formatValue = previewValue) 
         `${describeInputPath(path)}: line ${lineNumber + index}: ${formatValue(lines[index])}: expected text in UTF-8 or UTF-16`,
       );
     }
+    const unmarkedAt = text.search(ASCII_IN_UTF16);
+    if (unmarkedAt >= 0) {
+      const line = lineNumber + text.slice(0, unmarkedAt).split(LINE_ENDING).length - 1;
+      throw new InputError(
+        `${describeInputPath(path)}: line ${line}: UTF-16 without a byte-order mark at the start of the file: expected UTF-8`,
+      );
+    }
+    return text;
   };
 }
 

@@ -96,6 +96,13 @@ describe('input validation', () => {
     }
   });
 
+  test('rejects UTF-16 that has no byte-order mark, or was appended to UTF-8', async () => {
+    const expected = 'UTF-16 without a byte-order mark';
+    expect(() => readText(saved(utf16be('{"a":1}')), 'text')).toThrow(`line 1: ${expected}`);
+    const appended = Buffer.concat([Buffer.from('first\n'), utf16le('second\r\n')]);
+    await expect(textsIn(saved(appended))).rejects.toThrow(`line 2: ${expected}`);
+  });
+
   test('rejects a file that ends inside a character', async () => {
     await expect(textsIn(saved(Buffer.from('a\n€').subarray(0, -1)))).rejects.toThrow('line 2: ');
   });

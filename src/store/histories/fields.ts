@@ -12,7 +12,7 @@ const ARGUMENT_WORDS = new Set(
    k key keys prefix range register`.split(/\s+/),
 );
 
-/** The last word in the name of a field that says who ran an operation, where or when, or what went wrong. */
+/** The words in the name of a field that says who ran an operation, where or when, or what went wrong. */
 const LABEL_WORDS = new Set(
   `id uuid index idx seq sequence number num tag label comment note description debug meta metadata
    client process pid thread worker session caller user conn connection
@@ -20,6 +20,12 @@ const LABEL_WORDS = new Set(
    time timestamp ts at start end latency duration elapsed timeout deadline ms us ns
    attempt attempts retry retries tries final phase consistency concern isolation
    level logger msg message error errors err exception cause reason trace stack`.split(/\s+/),
+);
+
+/** Words that may precede those, as in `requestId`. Any other word may name a target, as in `lockId`. */
+const QUALIFIER_WORDS = new Set(
+  `op operation request req response rpc call command cmd txn tx transaction correlation span
+   read write log wall test run`.split(/\s+/),
 );
 
 /** The names of fields that say whether an operation has succeeded. */
@@ -33,7 +39,9 @@ type FieldKind = 'argument' | 'label' | 'unknown';
 function classifyField(name: string): FieldKind {
   const words = name.split(/[^a-zA-Z]+|(?<=[a-z])(?=[A-Z])/).flatMap((word) => word.toLowerCase() || []);
   if (words.some((word) => ARGUMENT_WORDS.has(word))) return 'argument';
-  const isLabel = LABEL_WORDS.has(words.at(-1) ?? '') && !/^(prev|old)/.test(words[0]!);
+  const isLabel =
+    LABEL_WORDS.has(words.at(-1) ?? '') &&
+    words.every((word) => LABEL_WORDS.has(word) || QUALIFIER_WORDS.has(word));
   return isLabel ? 'label' : 'unknown';
 }
 
@@ -55,6 +63,17 @@ export class FieldRules {
   isArgument(name: string): boolean {
     return getOrAdd(this.kinds, name, classifyField) === 'argument';
   }
+}
+
+/** Returns whether a field of a completion says that the operation has failed. */
+export function reportsFailure(name: string, value: unknown): boolean {
+  if (SUCCESS_FLAG.test(name) && (value === false || value === 'false')) return true;
+  const isOutcome = /^(status|code|outcome|result)$/i.test(name);
+  return (
+    isOutcome &&
+    typeof value !== 'object' &&
+    /^[45]\d\d$|fail|err|time.?out|timed|abort|refus|reject/i.test(String(value))
+  );
 }
 
 export function createFieldError(place: string, name: string, expected: string): InputError {

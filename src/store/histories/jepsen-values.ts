@@ -111,7 +111,8 @@ export function convertVersioned(
   const versionKey = versionKeyOf(key);
   const versionStep: Step =
     f === 'read' ? { op: 'get', key: versionKey } : { op: 'increment', key: versionKey, by: 1 };
-  const values = ['value' in step ? step.value : toText(argument), toText(version)];
+  // The key of the version is absent until the first write.
+  const values = ['value' in step ? step.value : toText(argument), version === '0' ? null : toText(version)];
   return {
     command: { op: 'all', operations: [step, versionStep] },
     reply: version === null ? DONE : { values },
