@@ -1,6 +1,6 @@
 /** Options with which a check would leave out what the user has asked for. */
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import {
   acceptor,
@@ -20,15 +20,11 @@ describe('a selection in which no property applies', () => {
   const properties = ['learned-is-chosen'];
   const FAILED = { verdict: 'incomplete', namedWarnings: [{ name: 'trivial-property' }] };
 
-  test('fails only a strict check', async () => {
-    expect((await check(system, { properties })).verdict).toBe('holds');
-    expect(await check(system, { properties, strict: true })).toMatchObject(FAILED);
-    expect(await check({ ...system, properties: [], coverageGoals: [] }, { strict: true })).toMatchObject(
-      FAILED,
-    );
-    await expect(assertHolds(system, { properties, strict: true })).rejects.toThrow(
-      'no selected property applies',
-    );
+  test('fails every check but that of a draft', async () => {
+    expect((await check(system, { properties, strict: false })).verdict).toBe('holds');
+    expect(await check(system, { properties })).toMatchObject(FAILED);
+    expect(await check({ ...system, properties: [], coverageGoals: [] })).toMatchObject(FAILED);
+    await expect(assertHolds(system, { properties })).rejects.toThrow('no selected property applies');
   });
 
   test('is still searched for a violation', async () => {
@@ -39,16 +35,14 @@ describe('a selection in which no property applies', () => {
       notApplicable: 'too small',
       step: () => 'a step',
     } as const;
-    expect((await check({ ...system, properties: [never] }, { strict: true })).verdict).toBe('violated');
+    expect((await check({ ...system, properties: [never] })).verdict).toBe('violated');
   });
 
-  test('passes together with a property that applies, and is named', async () => {
-    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
-    await assertHolds(system, { strict: true });
-    expect(write).not.toHaveBeenCalled();
-    await assertHolds(system, { properties: [...properties, 'agreement'], strict: true });
-    expect(write.mock.calls.join()).toContain('not checked: learned-is-chosen');
+  test('also fails together with a property that applies', async () => {
+    await assertHolds(system);
+    await expect(assertHolds(system, { properties: [...properties, 'agreement'] })).rejects.toThrow(
+      'learned-is-chosen is selected, but these bounds leave it unchecked',
+    );
   });
 
   test('fails a search or sample of Raft servers', needsTool('python3'), async () => {

@@ -250,12 +250,15 @@ describe.each(Object.entries(PROGRAMS))('%s', (_, toArguments) => {
     expect(refusal(await synod('check', ...toArguments({}), '--variants'))).toContain('--variants');
   });
 
-  test('meet strict mode after their lock file', needsTool('python3'), async () => {
+  test('fail on a warning after their lock file', needsTool('python3'), async () => {
     const lock = join(temporaryFolder(), 'synod.lock');
     const args = ['check', ...toArguments({ program: 'no-restart' }), '--lock', lock, '--json'];
-    expect((await synod(...args, '--strict')).status).toBe(3);
-    expect(reportIn(await synod(...args))).toMatchObject({ verdict: 'holds', lock: { unchanged: true } });
-    expect((await synod(...args, '--strict')).status).toBe(3);
+    expect((await synod(...args)).status).toBe(3);
+    expect(reportIn(await synod(...args, '--accept-warning', 'no-restart'))).toMatchObject({
+      verdict: 'holds',
+      lock: { unchanged: true },
+    });
+    expect((await synod(...args)).status).toBe(3);
   });
 });
 

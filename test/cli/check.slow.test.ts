@@ -244,7 +244,7 @@ test.each([
 describe('help', () => {
   test.each([
     [[], ['check', 'suite', 'replay', 'list']],
-    [['check'], ['--acceptor', '--server', '--strict', '--json']],
+    [['check'], ['--acceptor', '--server', '--accept-warning', '--json']],
     [['suite'], ['--json', '--quiet']],
     [['replay'], ['<file>', '--json']],
     [['list'], ['--json']],

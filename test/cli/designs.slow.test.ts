@@ -164,10 +164,12 @@ describe('assertHolds', () => {
     await expect(assertVariants(counter, options as never)).rejects.toThrow('expected an object of options');
   });
 
-  test('prints other warnings to standard error', async () => {
+  test('rejects for a warning, which it only prints for a draft', async () => {
+    const idle = { ...counter, rules: [...counter.rules, 'reset'] };
+    await expect(assertHolds(idle)).rejects.toThrow('[unfired-rule]');
     const write = vi.spyOn(process.stderr, 'write').mockImplementation(() => true);
     try {
-      await assertHolds({ ...counter, rules: [...counter.rules, 'reset'] });
+      await assertHolds(idle, { strict: false });
       expect(write.mock.calls.join()).toContain(
         'counter: warning: possibly vacuous: rule "reset" never fires',
       );

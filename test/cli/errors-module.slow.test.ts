@@ -169,7 +169,7 @@ describe('validation of a user-defined module', () => {
       }),
       ['boom'],
     ],
-    ['describe that throws', module({ system: "tell: () => { throw new Error('boom'); }" }), ['boom']],
+    ['describe that throws', module({ system: "describe: () => { throw new Error('boom'); }" }), ['boom']],
     ['show that throws', module({ system: "show: () => { throw new Error('boom'); }" }), ['boom']],
     ['a property that throws what is no error', module({ property: 'step: () => { throw 7; }' }), ['7']],
   ])('refuses: %s', async (_, content, words) => {

@@ -85,7 +85,7 @@ describe('a module that imports synod', () => {
       "import { mkdirSync } from 'node:fs'; mkdirSync(new URL('out', import.meta.url)); const known = new Map();";
     const { status, stdout } = await checkCounter(setUp, 'self.x');
     expect([status, stdout]).toEqual([
-      0,
+      3,
       expect.stringMatching(/warning: .* not tested for .*EEXIST.*not-isolated/),
     ]);
   });
@@ -161,12 +161,12 @@ describe('a module that imports synod', () => {
     ["self.x = new Intl.DateTimeFormat('en', { day: 'numeric', timeZone: 'UTC' }).format(0).length;", false],
   ])('is told whether a handler reads a clock: %s', async (body, readsClock) => {
     const { status, stdout } = await checkStep(body);
-    expect([status, stdout.includes('[reads-clock]')]).toEqual([0, readsClock]);
+    expect([status, stdout.includes('[reads-clock]')]).toEqual([readsClock ? 3 : 0, readsClock]);
   });
 
   test('gets only a warning if a handler logs the time, now or later', async () => {
     const { status, stdout } = await checkStep('const time = Date.now(); later(() => console.error(time));');
-    expect([status, stdout]).toEqual([0, expect.stringContaining('[reads-clock]')]);
+    expect([status, stdout]).toEqual([3, expect.stringContaining('[reads-clock]')]);
   });
 
   const CACHES_LIMIT = `import { design, protocol } from 'synod';

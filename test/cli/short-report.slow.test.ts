@@ -36,10 +36,9 @@ describe('a report', () => {
       /^eventually-chosen \(needs 2 ballots of p1/,
     ],
     ['paxos --acceptors 1 --learners 1 --distinguished-proposer --nacks --ballots 2,1', /^$/],
-    ['multi-paxos', /^learned-is-chosen, .*1 replica\)\nprefix and same-replies .*$/],
+    ['multi-paxos --replicas 0', /^learned-is-chosen, .*1 replica\)\nprefix and same-replies .*$/],
     ['multi-paxos --replicas 2', /^$/],
     ['multi-paxos --replicas 2 --nacks --leaders 1', /refusal-deposes \(needs nacks and at least 2 leaders/],
-    ['multi-paxos --property agreement --property linearizable', /^linearizable \(needs clients/],
     ['multi-paxos --replicas 2 --election timely --random-walks', /^decision-in-reach \(a walk cannot/],
     ['plain-multi-paxos --replicas 2', /^$/],
     ['paxos --learners 1 --distinguished-proposer', /^eventually-chosen \(needs nacks/],
@@ -48,12 +47,21 @@ describe('a report', () => {
     ['raft --servers 2', /^$/],
     ['raft --servers 2 --election timely --crashes 1', /^eventually-committed \(needs more entries/],
     ['raft --entries 0', /^state-machine-safety and applied-once /],
-    ['raft --property applied-once --property snapshot-committed', /^snapshot-committed /],
   ])('of %s names only the skipped properties that were asked for', async (line, expected) => {
     const limit = line.includes('--random-walks') ? '--walks=1' : '--max-states=2000';
     const { stdout } = await synod('check', ...line.split(' '), limit);
     expect(stdout).toContain('\nchecked: ');
     expect(stdout.match(/(?<=^not checked: ).*/gm)?.join('\n') ?? '').toMatch(expected);
+  });
+
+  test.each([
+    [
+      'multi-paxos --property agreement --property linearizable',
+      /linearizable: not applicable.*needs clients/,
+    ],
+    ['raft --property applied-once --property snapshot-committed', /: snapshot-committed: not applicable/],
+  ])('of %s is refused, because a selected property would be skipped', async (line, expected) => {
+    expect(refusal(await synod('check', ...line.split(' ')))).toMatch(expected);
   });
 
   test.each([
@@ -79,15 +87,9 @@ describe('a report', () => {
     needsTool('python3'),
     async () => {
       const [junit, markdown] = [temporaryFile('report.xml', ''), temporaryFile('summary.md', '')];
-      const program = [
-        '--acceptor',
-        'python3 examples/python/acceptor.py',
-        '--quick',
-        '--distinguished-proposer',
-      ];
+      const program = ['--acceptor', 'python3 examples/python/acceptor.py', '--quick'];
       const { stdout } = await synod('check', ...SMALL, ...program, '--junit', junit, '--markdown', markdown);
       expect(stdout).toMatch(/^paxos {2}acceptors 1, proposers 1, (?!.*crashes)/);
-      expect(stdout).toContain('\nnot checked: eventually-chosen (needs nacks');
       expect(readFileSync(markdown, 'utf8')).toMatch(/holds: paxos acceptors 1, proposers 1, (?!.*crashes)/);
       expect(readFileSync(junit, 'utf8')).toContain(
         'name="paxos acceptors 1, proposers 1, learners 0, ballots 1, crashes 0',

@@ -1,7 +1,9 @@
 /** The default suite: its entries, and the failures it reports. The suite itself is run by `npm run check`. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { check, type Report, type System } from '../../model-check/index.ts';
+import type { check, Report, System } from '../../model-check/index.ts';
+import { searchSystem } from '../../model-check/internal.ts';
 import { lockMutants } from '../../spec/leases/locks/mutants.ts';
 import { logMutants } from '../../spec/multi-paxos/mutants/index.ts';
 import { mutants } from '../../spec/mutants/index.ts';
@@ -24,7 +26,7 @@ const key = (entry: SuiteEntry) =>
   JSON.stringify([entry.system, entry.mutant, entry.configuration, entry.hears]);
 
 async function reportOf(entry: SuiteEntry, options: Parameters<typeof check>[1] = {}): Promise<Report> {
-  return await check(buildEntry(entry).system, options);
+  return await searchSystem(buildEntry(entry).system, options);
 }
 
 describe('the suite entries', () => {
@@ -183,7 +185,7 @@ describe('failures()', () => {
       ...system,
       coverageGoals: [{ ...first, state: undefined, step: () => false } as never, ...others],
     };
-    const report = await check(asleep);
+    const report = await searchSystem(asleep);
     expect(report.verdict).toBe('holds');
     expect(findUnexpectedResults(sound, report)).toEqual(['coverage goal "chosen" is not reached']);
   });
@@ -195,20 +197,20 @@ describe('failures()', () => {
     expect(
       findUnexpectedResults(
         sound,
-        await check({ ...system, coverageGoals: [impossible as never, ...others] }),
+        await searchSystem({ ...system, coverageGoals: [impossible as never, ...others] }),
       ),
     ).toEqual([]);
   });
 
   test('reports a rule that never fires, unless it is declared idle', async () => {
     const { system } = buildEntry(sound);
-    const report = await check({ ...system, rules: [...(system.rules ?? []), '3a'] });
+    const report = await searchSystem({ ...system, rules: [...(system.rules ?? []), '3a'] });
     expect(findUnexpectedResults(sound, report)).toEqual(['rule "3a" never fires']);
     const idle = { ...system.idleRules, '3a': 'there is no phase 3' };
     expect(
       findUnexpectedResults(
         sound,
-        await check({ ...system, rules: [...(system.rules ?? []), '3a'], idleRules: idle }),
+        await searchSystem({ ...system, rules: [...(system.rules ?? []), '3a'], idleRules: idle }),
       ),
     ).toEqual([]);
   });
@@ -222,7 +224,7 @@ describe('failures()', () => {
         return outcome.rule === '2b' ? { rule: null, state, send: [] } : outcome;
       },
     }));
-    const found = findUnexpectedResults(sound, await check({ ...system, actors }));
+    const found = findUnexpectedResults(sound, await searchSystem({ ...system, actors }));
     expect(found).toEqual(
       expect.arrayContaining(['rule "2b" never fires', 'coverage goal "chosen" is not reached']),
     );

@@ -96,7 +96,7 @@ export async function replayReport(
   const isSearched = counterexample.isShortest !== false && counterexample.property !== PROGRESS_PROPERTY;
   if ('foreign' in report && !('largeRun' in report || 'covering' in report || isSearched))
     throw new InputError(
-      `${locate(['largeRun'])}: missing: Synod 0.3.0 did not record the actors of such a run; run the check again`,
+      `${locate(['largeRun'])}: missing, so the actors of this run are unknown; run the check again`,
     );
   const schema = system === 'paxos' ? PaxosConfiguration : MultiPaxosConfiguration;
   const { setup } = createScenario(parseBounds(schema, 'largeRun' in report ? {} : configuration));

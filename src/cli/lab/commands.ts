@@ -48,7 +48,10 @@ export async function runLabCheck(
   { withoutPersistence = false, ...options }: Record<string, unknown>,
 ): Promise<number> {
   requirePosix('synod lab check');
-  const request = buildCheckRequest('raft', { ...options, server: [SERVER_COMMAND] });
+  const given = buildCheckRequest('raft', { ...options, server: [SERVER_COMMAND] });
+  // The user has asked for a check without crashes, so their absence needs no warning.
+  const acceptWarning = [...(given.run.acceptWarning ?? []), 'no-restart' as const];
+  const request = withoutPersistence ? { ...given, run: { ...given.run, acceptWarning } } : given;
   const solution = findSolution(path);
   const isQuick = request.run.quick === true;
   const buildOptions = { enableDebug: false, allowCrashes: !withoutPersistence, isQuick };

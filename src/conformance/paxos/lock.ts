@@ -22,7 +22,7 @@ import {
 export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
   const scenarios = [plan.main, ...plan.further];
   return {
-    // This object is stored in the lock file, so its keys must not change. `scenes` are the scenarios. `runs`
+    // This object is stored in the lock file. `scenes` are the scenarios. `runs`
     // is null if all runs are explored. Otherwise it is the mutant's `hears`, which lists the only requests
     // that each acceptor receives, such as `prepare 1.p1`.
     checkInputs: {

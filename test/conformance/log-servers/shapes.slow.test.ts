@@ -41,7 +41,7 @@ const CELLS = SHAPES.flatMap(([shape, without = '', also = '']) =>
   ),
 );
 
-/** 0.10.0 missed these cells with at least one of the seeds 1 to 5. Each has the size of cluster that shows it best. */
+/** These cells are the hardest to catch. Each has the size of cluster that shows it best. */
 const HARD_CELLS = {
   3: {
     announcing: 'vote-is-no-promise counts-old-promises forgets-promise forgets-round accepts-below-promise',

@@ -39,7 +39,7 @@ test.each([
   ['none', 'holds'],
   ['disk-loses-empty', 'reports-votes'],
 ])('a harmless difference in equal rounds takes no walk away: %s gives %s', async (mistake, result) => {
-  // With this seed, 0.6.0 finds the mistake in a walk under the usual labels.
+  // With this seed, a walk under the usual labels can find the mistake.
   const options = ['--quick', '--seed', '3'];
   const report = await reportOfCheck('paxos', '--acceptor', mistaken(`${mistake} ignores-ties`), ...options);
   expect(found(report)).toBe(result);

@@ -1,10 +1,12 @@
 /** The covering search against the reference checker, on random systems and on the mutants. */
+
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { CoveringSearch } from '../../../model-check/covering/covering-search.ts';
 import { Deliveries } from '../../../model-check/covering/deliveries.ts';
 import { MaximalNetworks } from '../../../model-check/covering/maximal-networks.ts';
 import { explainNoCovering } from '../../../model-check/covering/payoff.ts';
-import { check, type Report, selectSent } from '../../../model-check/index.ts';
+import { type Report, selectSent } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { SentHistory } from '../../../model-check/tables/sent-history.ts';
 import { raft } from '../../../spec/index.ts';
 import { buildSystem, systems } from '../../../src/systems/registry.ts';
@@ -116,7 +118,7 @@ const mutants = systems.flatMap(({ name: system, mutants }) =>
 test.each(everyNth(mutants, 12))('$system with $mutant keeps its verdict', async (recipe) => {
   const { system } = buildSystem({ ...recipe, demonstration: true }, String);
   const report = await checkCovering(system);
-  expect(report.verdict).toBe((await check(system, { reduce: true })).verdict);
+  expect(report.verdict).toBe((await searchSystem(system, { reduce: true })).verdict);
   if (report.covering && report.counterexample) expectReplay(system, report);
 });
 
@@ -128,7 +130,7 @@ describe('reduce', () => {
   test('switches to covering if most states differ only in their messages', async () => {
     const options = { reduce: true, symmetry: false };
     const [plain, covering] = [
-      await check(system, options),
+      await searchSystem(system, options),
       await checkTuned(system, { minCoveringStates: 100, minStatesPerCore: 1.5 }, options),
     ];
     expect([skippedIn(plain), skippedIn(covering)]).toEqual(['it would not be faster', undefined]);
@@ -142,7 +144,9 @@ describe('reduce', () => {
       String,
     );
     const { counterexample } = await checkTuned(broken, withShortestRuns, { reduce: true, symmetry: false });
-    expect(counterexample).toEqual((await check(broken, { reduce: true, symmetry: false })).counterexample);
+    expect(counterexample).toEqual(
+      (await searchSystem(broken, { reduce: true, symmetry: false })).counterexample,
+    );
   });
 
   test('does not use covering for a property about steps that are impossible', async () => {

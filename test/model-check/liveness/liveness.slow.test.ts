@@ -1,10 +1,11 @@
 /** Compares the liveness verdicts of `check` on random designs with the independent search in lasso-search.ts. */
+
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Fairness } from '../../../model-check/eventually/fairness.ts';
 import { RunGraph } from '../../../model-check/eventually/run-graph.ts';
 import { ViolationSearch } from '../../../model-check/eventually/violations.ts';
-import { check } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { replayCounterexample } from '../../../src/cli/commands/replay.ts';
 import { budget } from '../../budget.ts';
 import type { Delivery, DesignData } from './design-data.ts';
@@ -138,7 +139,7 @@ test('every verdict agrees with the oracle, and every counterexample replays', a
   for (const { design, verdict } of cases) {
     try {
       const system = buildSystem(design);
-      const { verdict: actual, counterexample } = await check(system);
+      const { verdict: actual, counterexample } = await searchSystem(system);
       expect(actual).toBe(verdict);
       expect(counterexample !== undefined).toBe(verdict === 'violated');
       if (counterexample)
@@ -237,7 +238,7 @@ test.each(FAULTS)('the comparison notices a planted fault: %s', async (_name, co
   // Only the opposite verdict counts, because an exception or `incomplete` would be noticed without an oracle.
   const findWrongVerdict = async () => {
     for (const { design, verdict } of [...(casesByContrast.get(contrast) ?? []), ...cases]) {
-      const report = await check(buildSystem(design));
+      const report = await searchSystem(buildSystem(design));
       if (report.verdict === (verdict === 'holds' ? 'violated' : 'holds')) return design;
     }
     return undefined;

@@ -6,7 +6,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { check, type Delivery, type Report, type Send } from '../../../model-check/index.ts';
+import type { Delivery, Report, Send } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { budget } from '../../budget.ts';
 import {
   type Any,
@@ -131,7 +132,7 @@ async function checkCell({ createProperty, links, feature }: Cell, variation: Va
       properties: [createProperty(p, receiver, sender)],
       ...options,
     });
-    return await check(design, { reduce: feature === 'reduce' });
+    return await searchSystem(design, { reduce: feature === 'reduce' });
   } catch (error) {
     expect((error as Error).message).toMatch(
       /uses gather|gather cannot|cannot be retransmitted|the links lose nothing/,
@@ -340,12 +341,12 @@ test('a claim that covers only some properties names the others', async () => {
   });
   const properties = [createProperty(p, node), p.deadlockFree('moves', [node], isDone)];
   const design = p.system('mixed', { actors: [node], properties });
-  expect((await check(design)).covers.slice(1, -1)).toEqual([
+  expect((await searchSystem(design)).covers.slice(1, -1)).toEqual([
     'every order, delay and duplication of messages',
     'lost messages too, but not for "moves"',
     'for "moves", no message is lost: each can always be delivered, even a second time',
   ]);
-  expect((await check(design, { properties: ['safe'] })).covers.slice(1, -1)).toEqual([
+  expect((await searchSystem(design, { properties: ['safe'] })).covers.slice(1, -1)).toEqual([
     'every order, delay, duplication and loss of messages',
   ]);
 });

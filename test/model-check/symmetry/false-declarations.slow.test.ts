@@ -1,6 +1,8 @@
 /** Random designs whose declared symmetry is sometimes false. A reduction must refuse them, or agree with the full search. */
+
 import { afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { check, type Report, type Send } from '../../../model-check/index.ts';
+import type { Report, Send } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { SymmetricOffers } from '../../../model-check/symmetry/symmetric-offers.ts';
 import { SymmetricSteps } from '../../../model-check/symmetry/symmetric-steps.ts';
 import { Tabulation } from '../../../model-check/tables/tabulation.ts';
@@ -124,7 +126,7 @@ const samples: { design: AnySystem; full: Report; isSymmetric: boolean }[] = [];
 beforeAll(async () => {
   for (const seed of range(SEEDS)) {
     const design = randomDesign(seed);
-    samples.push({ design, full: await check(design), isSymmetric: seed % PLACES.length === 0 });
+    samples.push({ design, full: await searchSystem(design), isSymmetric: seed % PLACES.length === 0 });
   }
 });
 afterEach(() => {
@@ -134,7 +136,7 @@ afterEach(() => {
 async function expectSameVerdicts() {
   for (const { design, full, isSymmetric } of samples)
     for (const options of [{ reduce: true }, { symmetry: true }, { reduce: true, symmetry: true }]) {
-      const report = await check(design, options).catch((error) => {
+      const report = await searchSystem(design, options).catch((error) => {
         expect([isSymmetric, options.symmetry, error.message], design.name).toEqual([
           false,
           true,
