@@ -1,6 +1,7 @@
 /** `linearizable` against a search that tries all orders of each reachable history. */
+import { searchSystem } from '../../../model-check/internal.ts';
 import { expect, test } from 'vitest';
-import { check, type SequentialModel } from '../../../model-check/index.ts';
+import { type SequentialModel } from '../../../model-check/index.ts';
 import { budget } from '../../budget.ts';
 import type { Any } from '../untyped.ts';
 import { action, actor, createPicker, expectReplay, linearizable, range, system, view } from './helpers.ts';
@@ -132,7 +133,7 @@ test('verdicts and lengths equal those of trying all orders', async () => {
       }),
     );
     const design = createSystem(stepsByClient);
-    const report = await check(design);
+    const report = await searchSystem(design);
     expect(report.counterexample?.length, `seed ${seed}`).toBe(findShortestViolation(stepsByClient));
     if (report.counterexample) expectReplay(design, report);
     verdicts.add(report.verdict);
@@ -145,13 +146,13 @@ test.each([
   ['late', 'violated'],
 ])('a write that is aborted %s: %s', async (abort, verdict) => {
   const steps = createSteps({ script: [1, READ, READ], reads: [0], writes: [0], abort });
-  expect((await check(createSystem([steps]))).verdict).toBe(verdict);
+  expect((await searchSystem(createSystem([steps]))).verdict).toBe(verdict);
 });
 
 test('a client that rewrites its history is refused', async () => {
   const { start } = createSteps({ script: [1], reads: [], writes: [], abort: 'never' });
   const forget = (self: Any) => (self.operations = []);
-  await expect(check(createSystem([{ start: start!, forget }]))).rejects.toThrow(
+  await expect(searchSystem(createSystem([{ start: start!, forget }]))).rejects.toThrow(
     'removes or rewrites its operation',
   );
 });
