@@ -27,7 +27,7 @@ test('synod new explains how to load the file in a CommonJS package', async () =
   writeFileSync(join(cwd, 'package.json'), '{"type":"commonjs"}');
   const { stdout } = await start([...command, 'new', 'lock.js'], { cwd }).ended;
   expect(stdout).toMatch(
-    / {2}npm pkg set type=module\n {2}npx synod check lock\.js --strict\n\n.* to \.mjs\.\n$/,
+    / {2}npm pkg set type=module\n {2}npx synod check lock\.js\n\n.* to \.mjs\.\n$/,
   );
 });
 

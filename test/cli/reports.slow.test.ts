@@ -13,8 +13,8 @@ async function expectReport(name: string, expectedStatus: number, args: string[]
 test.each([
   ['paxos', 0, 'paxos --crashes 1'],
   ['paxos-violated', 1, 'paxos --mutant promise-not-durable'],
-  ['paxos-incomplete', 3, 'paxos --max-states 1500'],
-  ['paxos-walks', 3, 'paxos --random-walks --walks 20'],
+  ['paxos-incomplete', 3, 'paxos --acceptors 3 --max-states 1500'],
+  ['paxos-walks', 3, 'paxos --acceptors 3 --random-walks --walks 20'],
   ['multi-paxos', 0, 'multi-paxos --acceptors 1'],
   ['multi-paxos-violated', 1, 'multi-paxos --mutant phase-1-skipped'],
   ['raft-violated', 1, 'raft --mutant votes-twice'],
