@@ -6,12 +6,15 @@ import { logRoles, multiPaxos } from '../../../spec/multi-paxos/model/multi-paxo
 
 type Durable = (typeof logRoles.replica)['durable'];
 
-/** The verdict on all requirements except `decisions-kept`, if replicas keep only `durable` in a crash. */
+/** The verdict on all applicable requirements except `decisions-kept`, if replicas keep only `durable` in a crash. */
 async function verdict(durable: Durable, configuration: object) {
   const roles = { ...logRoles, replica: { ...logRoles.replica, durable } };
   const system = multiPaxos(MultiPaxosConfiguration.parse(configuration), roles);
   const requirements = system.properties
-    .filter(({ kind, name }) => kind === 'requirement' && name !== 'decisions-kept')
+    .filter(
+      ({ kind, name, notApplicable }) =>
+        kind === 'requirement' && !notApplicable && name !== 'decisions-kept',
+    )
     .map(({ name }) => name);
   return (await check(system, { properties: requirements })).verdict;
 }
