@@ -16,7 +16,7 @@ const MAX_LINE_CHARACTERS = 2 ** 28;
 const LINE_ENDING = /\r\n?|\n/;
 const MAX_BYTE_ORDER_MARK_BYTES = 3;
 /** Such text is valid UTF-8, so a log would lose the lines that PowerShell's `>>` has appended without any error. */
-const ASCII_IN_UTF16 = /\0[^\0]\0[^\0]\0/;
+const ASCII_IN_UTF16 = /\0[ -~]\0[ -~]\0/;
 
 /** A line of a file, without its line ending. */
 export interface TextLine {

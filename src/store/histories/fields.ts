@@ -14,7 +14,7 @@ const ARGUMENT_WORDS = new Set(
 
 /** The words in the name of a field that says who ran an operation, where or when, or what went wrong. */
 const LABEL_WORDS = new Set(
-  `id uuid index idx seq sequence number num tag label comment note description debug meta metadata
+  `id uuid index idx seq sequence number num tag label comment note description debug info meta metadata
    client process pid thread worker session caller user conn connection
    node server host hostname addr address peer leader replica shard region endpoint via
    time timestamp ts at start end latency duration elapsed timeout deadline ms us ns
@@ -25,7 +25,7 @@ const LABEL_WORDS = new Set(
 /** Words that may precede those, as in `requestId`. Any other word may name a target, as in `lockId`. */
 const QUALIFIER_WORDS = new Set(
   `op operation request req response rpc call command cmd txn tx transaction correlation span
-   read write log wall test run`.split(/\s+/),
+   read write log wall test run commit raft goroutine coordinator sent received`.split(/\s+/),
 );
 
 /** The names of fields that say whether an operation has succeeded. */
@@ -47,11 +47,18 @@ function classifyField(name: string): FieldKind {
 
 /** The rules for the unknown fields of one history. */
 export class FieldRules {
+  private readonly ignored: readonly string[];
   private readonly kinds: Map<string, FieldKind>;
 
   /** @param ignored the fields that the user has declared harmless */
   constructor(ignored: readonly string[]) {
     this.kinds = new Map(ignored.map((name) => [name, 'label']));
+    this.ignored = ignored;
+  }
+
+  /** Returns whether the user has declared a field harmless. */
+  isIgnored(name: string): boolean {
+    return this.ignored.includes(name);
   }
 
   /** Returns whether a field is known to have no effect on the verdict. */
@@ -64,6 +71,10 @@ export class FieldRules {
     return getOrAdd(this.kinds, name, classifyField) === 'argument';
   }
 }
+
+/** Returns whether a field has the text of an error. Go prints the absence of an error as `<nil>`. */
+export const reportsError = (name: string, value: unknown): boolean =>
+  /^(err|error|exception)([-_]?(message|msg))?$/i.test(name) && Boolean(value) && value !== '<nil>';
 
 /** Returns whether a field of a completion says that the operation has failed. */
 export function reportsFailure(name: string, value: unknown): boolean {

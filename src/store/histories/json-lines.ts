@@ -1,7 +1,14 @@
 /** Validates the lines of a history in Synod's own format (format.ts), including what the schema leaves out. */
 import { isDeepStrictEqual } from 'node:util';
 import { InputError, parseInput, placeWithinLine, previewValue } from '../../support/input-error.ts';
-import { createFieldError, type FieldRules, LOG_POSITION, reportsFailure, SUCCESS_FLAG } from './fields.ts';
+import {
+  createFieldError,
+  type FieldRules,
+  LOG_POSITION,
+  reportsError,
+  reportsFailure,
+  SUCCESS_FLAG,
+} from './fields.ts';
 import { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -79,15 +86,16 @@ export class JsonLineParser {
     // A `return` without `reply` matches any success, so an outcome under another name would go unchecked.
     const alwaysSucceeds = command.op === 'append' || (command.op === 'set' && !command.if);
     const lacksResult = 'done' in reply;
+    const hasWholeOutcome = alwaysSucceeds || (hasNoResult && rawReply !== undefined);
     for (const name in raw) {
       if (Object.hasOwn(line, name) || name === 'command') continue;
-      if (lacksResult && /^(err|error|exception)$/i.test(name) && raw[name])
+      if (lacksResult && reportsError(name, raw[name]))
         throw new InputError(
           `${place}: ${name}: ${previewValue(raw[name])}: expected a "reply", or the type "fail" or "unknown"`,
         );
       if (this.fields.isLabel(name)) continue;
       const isFlag = SUCCESS_FLAG.test(name) && typeof raw[name] === 'boolean';
-      const mightBeReply = name === 'refused' || (lacksResult && !alwaysSucceeds);
+      const mightBeReply = name === 'refused' || (lacksResult && !hasWholeOutcome);
       const contradictsReply = (isFlag || lacksResult) && succeeded && reportsFailure(name, raw[name]);
       if (contradictsReply || (mightBeReply && !isFlag))
         throw createFieldError(place, name, 'the outcome in "reply"');

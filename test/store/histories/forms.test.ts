@@ -117,6 +117,11 @@ describe('the operations of Jepsen', () => {
     ['line 2: the field "result"', op('read', '[1 nil]', '[1 nil] :result 5')],
     ['line 2: the field "result"', op('txn', '[[:r 1 nil]]', '[[:r 1 nil]] :result [[:r 1 5]]')],
     ['line 2: the field "succeeded?"', op('cas', '[1 2]', '[1 2] :succeeded? false')],
+    [
+      'line 2: the field "succeeded?"',
+      op('txn', '[[:r 1 nil] [:w 1 2]]', '[[:r 1 1] [:w 1 2]] :succeeded? false'),
+    ],
+    ['line 2: the field "error"', op('cas', '[1 2]', '[1 2] :error :cas-failed')],
     ['expected the same reads and writes', op('txn', '[[:w 1 2]]', '[[:r 1 1]]')],
     ['line 1: the field "table"', op('write', '1 :table 5')],
     ['line 2: the field "result"', op('read', 'nil', 'nil :result 5')],
@@ -132,7 +137,8 @@ describe('the operations of Jepsen', () => {
 
   test('may have fields that cannot matter', async () => {
     const read = op('read', 'nil :op-index 3 :node "n1" :final? true', 'nil :error :not-found :revision 0');
-    expect(await verdictOn(read, op('write', '1', '1 :response {:code 200}'))).toBe('holds');
+    const readInTidb = op('read', 'nil :coordinator-node "n1"', 'nil :txn-info {:start_ts 1} :commit-ts 2');
+    expect(await verdictOn(read, readInTidb, op('write', '1', '1 :response {:code 200}'))).toBe('holds');
   });
 });
 
@@ -152,6 +158,7 @@ describe('the unknown fields of JSON lines', () => {
     ['line 2: the field "value"', json(get, { reply: { done: true }, value: 2 })],
     ['line 2: the field "status"', json(set, { status: 'failed' })],
     ['line 2: exception: "LockHeld"', json({ op: 'acquire', key: 'x' }, { exception: 'LockHeld' })],
+    ['line 2: error_message: "LockHeld"', json({ op: 'acquire', key: 'x' }, { error_message: 'LockHeld' })],
     ['line 2: the field "got"', json(get, { got: 1 })],
     ['line 2: the field "success"', json(cas, { success: false })],
     ['line 2: the field "swapped"', json(cas, { reply: { value: 1, swapped: false } })],
@@ -163,6 +170,12 @@ describe('the unknown fields of JSON lines', () => {
     ['line 2: reply: {"value":"1"}', json({ ...set, op: 'append' }, { reply: { value: 1 } })],
   ])('are refused: %s', async (expected, text) => {
     await expect(judge([text])).rejects.toThrow(expected);
+  });
+
+  test("may stand next to a lock's explicit reply", async () => {
+    const done = { reply: { done: true }, service: 'kv', status: 200, err: '<nil>', goroutine_id: 4 };
+    const lines = ['acquire', 'release'].map((op) => json({ op, key: 'x' }, done));
+    expect(await verdictOn(...lines)).toBe('holds');
   });
 
   test('are ignored if they cannot matter, or if the user says so', async () => {
