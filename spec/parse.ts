@@ -54,8 +54,9 @@ export function refuseUnsafeContext(context: object): void {
     throw new RangeError(`window: ${window}: expected at most changesAfter, which is ${changesAfter}`);
 
   const { objects, texts } = safeQuorums;
+  if (!quorums || objects.has(quorums)) return;
   // A role of the user's own may give its quorums another form.
-  if (!quorums || objects.has(quorums) || !Array.isArray(quorums.phase1?.[0])) return;
+  if (!Array.isArray(quorums.phase1?.[0]) || !Array.isArray(quorums.phase2?.[0])) return;
   const text = JSON.stringify(quorums);
   const pair = texts.has(text) ? undefined : disjointPair(quorums);
   if (pair)

@@ -18,6 +18,8 @@ export const IMPURITIES = [
   },
 ] as const;
 
+const CONSOLE_METHODS = ['log', 'info', 'debug', 'warn', 'error', 'dir', 'table', 'trace'];
+
 type Impurity = (typeof IMPURITIES)[number];
 type StandIn = readonly [owner: object, name: string, value: unknown];
 
@@ -44,7 +46,7 @@ export function findHostCalls<S, M extends Envelope, E>(
   return [...warnings.values()];
 }
 
-/** The stand-ins give the real results, and only note that they were called. */
+/** The stand-ins of the clock and of `Math.random` give the real results, and only note that they were called. */
 function createStandIns(used: Set<Impurity>): StandIn[] {
   const [clock, randomness] = IMPURITIES;
   const watch = <F extends () => unknown>(real: F, impurity: Impurity, traps: ProxyHandler<F> = {}): F =>
@@ -67,6 +69,8 @@ function createStandIns(used: Set<Impurity>): StandIn[] {
     [performance, 'now', watch(performance.now, clock)],
     [Date, 'now', watch(Date.now, clock)],
     [globalThis, 'Date', date],
+    // The console of a test framework reads the clock for its own timestamps.
+    ...CONSOLE_METHODS.map((name): StandIn => [console, name, () => {}]),
   ];
 }
 

@@ -6,6 +6,8 @@ interface Feature {
   readonly option: string;
   /** By default, a feature is on if its option has a true value. */
   readonly isOn?: (configuration: Configuration) => boolean;
+  /** A bound that no run uses up is no reason for a warning. */
+  readonly isBound?: true;
   readonly requirements: readonly string[];
 }
 
@@ -18,6 +20,7 @@ const LOG_FEATURES: readonly Feature[] = [
   { option: 'nacks', requirements: ['above-refusal', 'refusal-justified', 'refusal-deposes'] },
   {
     option: 'window',
+    isBound: true,
     requirements: ['within-window', 'known-is-chosen', 'decisions-known', 'decisions-announced'],
   },
   { option: 'catchUp', requirements: ['answer-suffices', 'applied-in-reach'] },
@@ -51,6 +54,8 @@ export function listFeatures(
   configuration: Configuration,
 ): Record<string, readonly string[]> {
   const enabled =
-    FEATURES_BY_SYSTEM.get(system)?.filter((feature) => isFeatureOn(feature, configuration)) ?? [];
+    FEATURES_BY_SYSTEM.get(system)?.filter(
+      (feature) => !feature.isBound && isFeatureOn(feature, configuration),
+    ) ?? [];
   return Object.fromEntries(enabled.map(({ option, requirements }) => [option, requirements]));
 }

@@ -1,7 +1,11 @@
 /** Keeps a test of Vitest from passing before the end of an assertion that the test does not await. */
 
 interface RunningTest {
-  readonly context?: { onTestFinished?(hook: () => unknown, timeoutMs: number): void };
+  readonly context?: {
+    /** Is aborted when the test times out. */
+    readonly signal?: AbortSignal;
+    onTestFinished?(hook: () => unknown, timeoutMs: number): void;
+  };
 }
 
 /** `await` calls the method `then` of any promise that is not a plain one. */
@@ -19,14 +23,22 @@ class WatchedPromise<T> extends Promise<T> {
   }
 }
 
-/** If nobody has awaited the assertion when the running test ends, the test waits for the assertion and its verdict. */
+/**
+ * Lets the running test wait for the assertion. If nobody has awaited the assertion, its rejection fails the test.
+ * Otherwise the rejection belongs to the code that awaits it, such as a helper that the test has not awaited in turn.
+ * If that code does not handle the rejection, Vitest fails the run.
+ */
 export function awaitedByTest<T>(assertion: Promise<T>): Promise<T> {
   // Vitest documents no way to the running test without an import of Vitest, which would come too late.
   // test/check/accidents.slow.test.ts notices if this field changes.
-  const test: RunningTest | undefined = Reflect.get(globalThis, '__vitest_worker__')?.current;
-  if (!test?.context?.onTestFinished) return assertion;
+  const { context }: RunningTest = Reflect.get(globalThis, '__vitest_worker__')?.current ?? {};
+  if (!context?.onTestFinished) return assertion;
   const watched = new WatchedPromise<T>((resolve, reject) => assertion.then(resolve, reject));
-  test.context.onTestFinished(() => watched.isAwaited || assertion, /* no timeout */ 0);
+  const waitForVerdict = async () => {
+    if (context.signal?.aborted) return;
+    await (watched.isAwaited ? assertion.catch(() => {}) : assertion);
+  };
+  context.onTestFinished(waitForVerdict, /* no timeout */ 0);
   // The hook reports the rejection, so the rejection is not unhandled.
   Promise.prototype.then.call(watched, undefined, () => {});
   return watched;

@@ -19,7 +19,7 @@ import {
 import { built, root, start, temporaryFolder } from '../cli/run.ts';
 import { type Any, type AnyBehaviour, untypedProtocol } from '../model-check/untyped.ts';
 
-test('Vitest fails a test that does not await a failing assertion, and only that test', async () => {
+async function runVitest(tests: string) {
   const project = temporaryFolder();
   mkdirSync(join(project, 'node_modules'));
   symlinkSync(built, join(project, 'node_modules/synod'), 'junction');
@@ -30,19 +30,38 @@ test('Vitest fails a test that does not await a failing assertion, and only that
   );
   writeFileSync(
     join(project, 'await.test.mjs'),
-    `import { assertHolds, assertRoles, acceptor, mutants, mutated, paxos } from 'synod';
+    `import { assertHolds, assertRoles, acceptor, mutants, mutated, paxos, paxosRoles } from 'synod';
     import { expect, test } from 'vitest';
     const broken = mutated({ acceptors: 1 }, mutants.find(({ name }) => name === 'own-value'));
-    test('a wrong system', () => { assertHolds(broken); });
-    test('a wrong role', () => { assertRoles('paxos', { acceptor: { ...acceptor, rules: {} } }, { quick: true }); });
-    test('a right system', () => { assertHolds(paxos({ acceptors: 1 })); });
-    test('an expected failure', () => expect(assertHolds(broken)).rejects.toThrow('violated'));`,
+    ${tests}`,
   );
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-  const { stdout } = await start([process.execPath, vitest, 'run', '--reporter=json'], { cwd: project })
-    .ended;
-  const statuses = JSON.parse(stdout).testResults[0].assertionResults.map(({ status }: Any) => status);
-  expect(statuses).toEqual(['failed', 'failed', 'passed', 'passed']);
+  const { status, stdout } = await start([process.execPath, vitest, 'run', '--reporter=json'], {
+    cwd: project,
+  }).ended;
+  const [{ assertionResults }] = JSON.parse(stdout.slice(stdout.indexOf('{"num'))).testResults;
+  return { status, tests: assertionResults.map(({ status }: Any) => status) };
+}
+
+test('Vitest fails a test that does not await a failing assertion, and only that test', async () => {
+  const { tests } = await runVitest(`test('a wrong system', () => { assertHolds(broken); });
+    test('a wrong role', () => { assertRoles('paxos', { acceptor: { ...acceptor, rules: {} } }, { quick: true }); });
+    test('a right system', () => { assertHolds(paxos({ acceptors: 1 })); });
+    test('an expected failure', () => expect(assertHolds(broken)).rejects.toThrow('violated'));`);
+  expect(tests).toEqual(['failed', 'failed', 'passed', 'passed']);
+});
+
+test('Vitest fails a run whose test does not await the helper that awaits the assertion', async () => {
+  const { status } = await runVitest(`const verify = async () => { await assertHolds(broken); };
+    test('a wrong system', () => { verify(); });`);
+  expect(status).toBe(1);
+});
+
+test('a role that logs to the console of Vitest does not read the clock', async () => {
+  const result = await runVitest(`const log = () => void console.log('step');
+    const logging = { ...acceptor, rules: { log, ...acceptor.rules } };
+    test('logs', () => assertHolds(paxos({ acceptors: 1 }, { ...paxosRoles, acceptor: logging })));`);
+  expect(result).toEqual({ status: 0, tests: ['passed'] });
 });
 
 function counter(behaviour: Partial<AnyBehaviour>, options = {}) {
@@ -118,7 +137,13 @@ test('a constant invariant other than () => true gets a warning', async () => {
   const checkClaim = (holds: () => boolean) =>
     check(system('s', { actors: [a], properties: [always('zero', [a], holds)] }));
   expect((await checkClaim(() => state.n === 0)).namedWarnings).toMatchObject([{ name: 'never-false' }]);
-  expect((await checkClaim(() => true)).verdict).toBe('holds');
+  for (const placeholder of [
+    () => true,
+    () => {
+      return true;
+    },
+  ])
+    expect((await checkClaim(placeholder)).verdict).toBe('holds');
 });
 
 describe('the reserved field isDown', () => {
@@ -189,4 +214,8 @@ test('a selected property or a feature that goes unchecked makes the check incom
   const skipped = paxos({ acceptors: 1, distinguishedProposer: true, learners: 0, ballots: 1 });
   expect(await check(skipped)).toMatchObject(unchecked);
   expect((await check(skipped, { acceptedWarnings: ['unchecked-property'] })).verdict).toBe('holds');
+});
+
+test('a window that no run uses up gets no warning', async () => {
+  expect((await check(multiPaxos({ acceptors: 1, slots: 1, window: 1 }))).verdict).toBe('holds');
 });

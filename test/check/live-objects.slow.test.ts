@@ -125,6 +125,24 @@ describe('a fake disk', () => {
     return check({ acceptor });
   }
 
+  test('that holds text or null may be known to both the role and its wrapper', async () => {
+    const boot = (disk: Any) => {
+      const memory = { promised: JSON.parse(disk.promised), accepted: JSON.parse(disk.accepted) };
+      return { disk, node: { disk, memory } };
+    };
+    const acceptor = {
+      initial: () => boot({ promised: null, accepted: null }),
+      restart: (_self: Any, { disk }: Any) => boot(disk),
+      step(self: Any, state: Any, event: Any) {
+        const { disk, memory } = state.node;
+        const { send } = vote(self, memory, event);
+        for (const field in memory) if (memory[field]) disk[field] = JSON.stringify(memory[field]);
+        return { state, send };
+      },
+    };
+    expect((await check({ acceptor })).verdict).toBe('holds');
+  });
+
   test.each([
     ['holds text', asText],
     ['holds the record itself', holdsRecord],

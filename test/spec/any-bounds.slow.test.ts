@@ -1,7 +1,9 @@
 /** In any small configuration, the correct roles hold, and the lines `not checked` agree with what the search has seen. */
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { check, type Report } from '../../model-check/index.ts';
+import type { Report } from '../../model-check/index.ts';
+import { searchSystem } from '../../model-check/internal.ts';
 import * as spec from '../../spec/index.ts';
 import { findLastUsableSlot } from '../../spec/multi-paxos/model/unreached.ts';
 import { budget } from '../budget.ts';
@@ -19,7 +21,7 @@ async function search(system: AnySystem): Promise<[Report, Any[]]> {
     return undefined;
   }
   const spy = { name: 'spy', kind: 'lemma' as const, statement: 'Sees each step.', step };
-  const report = await check(
+  const report = await searchSystem(
     { ...system, properties: [...system.properties, spy] },
     { maxStates: MAX_STATES },
   );
@@ -138,19 +140,21 @@ describe('decision-in-reach', () => {
     { leaders: 1, replicas: 1, window: 1, ballots: 2, reconfigure: 'a2' },
   ])('is skipped with %j, where it cannot hold, and its advice works', async (bounds) => {
     const system = timely(bounds);
-    expect((await check(system)).verdict).toBe('holds');
+    expect((await searchSystem(system)).verdict).toBe('holds');
 
     // `notApplicable` alone skips nothing, so a user's own property is still decided.
     const property = findInReach(system);
     const forced = { ...property, alwaysReachable: { ...property.alwaysReachable!, isSkipped: false } };
-    expect((await check({ ...system, properties: [forced] })).verdict).toBe('violated');
+    expect((await searchSystem({ ...system, properties: [forced] })).verdict).toBe('violated');
 
     const isChanged = 'reconfigure' in bounds;
     const advised = timely({
       ...bounds,
       ...(isChanged ? { recovery: true } : parseAdvice(property.notApplicable!)),
     });
-    const { properties } = await check(advised, { properties: [isChanged ? 'recovers' : property.name] });
+    const { properties } = await searchSystem(advised, {
+      properties: [isChanged ? 'recovers' : property.name],
+    });
     expect(properties.map(({ verdict, notApplicable }) => [verdict, notApplicable])).toEqual([
       ['holds', undefined],
     ]);
@@ -159,7 +163,7 @@ describe('decision-in-reach', () => {
   test('is not confirmed by the replay of a run that an earlier release has blamed', async () => {
     const configuration = { acceptors: 1, election: 'timely', leaders: 1, window: 1 };
     const system = timely(configuration);
-    const report = await check({
+    const report = await searchSystem({
       ...system,
       properties: [{ ...findInReach(system), notApplicable: undefined }],
     });
@@ -171,7 +175,7 @@ describe('decision-in-reach', () => {
   });
 
   test('is checked without nacks if only the last leader has a further ballot', async () => {
-    const { properties } = await check(timely({ slots: 1, ballots: [1, 2], crashes: 1 }), {
+    const { properties } = await searchSystem(timely({ slots: 1, ballots: [1, 2], crashes: 1 }), {
       properties: ['decision-in-reach'],
     });
     expect(properties).toMatchObject([{ verdict: 'holds', outOfReach: {} }]);

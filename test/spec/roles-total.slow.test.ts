@@ -14,7 +14,7 @@ import { leader } from '../../spec/multi-paxos/full/leader.ts';
 import { replicaOf } from '../../spec/multi-paxos/full/replica.ts';
 import { journal } from '../../spec/multi-paxos/model/journal.ts';
 import { type ProposerState, proposer } from '../../spec/proposer.ts';
-import { durablePart, type Role, restart, step } from '../../spec/role.ts';
+import { durablePart, type Role, restart, step, stepInAnyContext } from '../../spec/role.ts';
 import { budget } from '../budget.ts';
 import * as effect from './formats-in-effect.ts';
 import { ACCEPTORS, ballot, QUORUMS, start } from './paper.ts';
@@ -234,9 +234,9 @@ describe.each(Object.entries(cases))('%s', (_name, { role, contexts, inputs: giv
       fc.property(given, fc.constantFrom(...contexts), ([state, event], context) => {
         const text = JSON.stringify([state, event]);
         fc.pre(!atTheEnd(text));
-        const outcome = step(role, deepFreeze(context), deepFreeze(state), deepFreeze(event));
+        const outcome = stepInAnyContext(role, deepFreeze(context), deepFreeze(state), deepFreeze(event));
         expect(JSON.stringify([state, event])).toBe(text);
-        expect(step(role, context, state, event)).toEqual(outcome);
+        expect(stepInAnyContext(role, context, state, event)).toEqual(outcome);
         fired.set(outcome.rule, (fired.get(outcome.rule) ?? 0) + 1);
         // The outputs satisfy the schemas of the role.
         expect(role.state.parse(outcome.state)).toEqual(outcome.state);

@@ -31,6 +31,11 @@ test('a safe context may have further fields, and flexible quorums', () => {
   expect(transition(proposer, context, proposer.initial, start).rule).toBe('1a');
 });
 
+test('quorums of another form are left to the role', () => {
+  const context = { id: 'p1', acceptors, quorums: { phase1: [acceptors] } as never };
+  expect(transition(proposer, context, proposer.initial, start).rule).toBe('1a');
+});
+
 test('equal quorums are compared once, even if each call builds them anew', () => {
   const members = ['b1', 'b2', 'b3'];
   const comparisons = [0, 1].map(() => {

@@ -9,8 +9,9 @@ import { areSame, createEmptyLike, read, write } from './entries.ts';
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-/** A fake disk that holds only text may be known to both the role and its wrapper. */
-const holdsOnlyText = (object: object) => read(object).every(([, value]) => typeof value === 'string');
+/** A fake disk that holds only text may be known to both the role and its wrapper. An unwritten entry may be null. */
+const holdsOnlyText = (object: object) =>
+  read(object).every(([, value]) => typeof (value ?? '') === 'string');
 
 interface Place {
   readonly owner: object;
