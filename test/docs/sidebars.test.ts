@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { pageOf, root } from '../../docs/.vitepress/build/paths.ts';
 import { createSidebars } from '../../docs/.vitepress/build/sidebars.ts';
 
-/** The site leaves out the two READMEs, which are tables of contents. */
+/** The two READMEs are tables of contents themselves. */
 const PAGES_WITHOUT_SIDEBAR = ['docs/index.md', 'docs/source.md', 'docs/README.md', 'docs/reading/README.md'];
 
 test('the source viewer has the list of the annotated files', () => {

@@ -5,7 +5,7 @@ import { fillGalleryPage } from '../../../scripts/gallery-page.ts';
 import { type Part, replaceParts } from '../../../scripts/pages/parts.ts';
 import { findSystem } from '../../../src/systems/registry.ts';
 import { galleryText } from './gallery.ts';
-import { root } from './paths.ts';
+import { linkToSource, root } from './paths.ts';
 
 /** Matches text that only the site shows, such as how to operate a figure. */
 const SITE_ONLY_TEXT = /<!-- site: (.+?) -->/g;
@@ -21,10 +21,24 @@ function toSitePart({ kind, argument, content }: Part): string {
   if (kind === 'still') return argument;
   if (kind === 'list' && argument === 'mutants') return galleryText();
   // The first line of an excerpt is the link to its file.
-  if (kind === 'source') return unwrapComments(content).replace('\n', ' {.source-of}\n');
-  if (kind === 'rule') return content.replace('\n\n```ts', ' {.source-of}$&');
+  if (kind === 'source')
+    return unwrapComments(linkToDeclaration(content, argument)).replace('\n', ' {.source-of}\n');
+  if (kind === 'rule')
+    return linkMutants(linkToDeclaration(content, argument)).replace('\n\n```ts', ' {.source-of}$&');
   return content;
 }
+
+/** Points the link to an excerpt's file at the first declaration that the marker names. */
+function linkToDeclaration(content: string, argument: string): string {
+  const [file = '', declaration] = argument.split(' ');
+  return content.replace(/^\[(.+)\]\(.+\)$/gm, (link, label) =>
+    label === file ? `[${file}](${linkToSource(file, declaration)})` : link,
+  );
+}
+
+/** Only the site's gallery has a heading for each mutant. */
+const linkMutants = (content: string): string =>
+  content.replace(/^- \*\*`([\w-]+)`\*\*/gm, '- [**`$1`**](/gallery.md#$1)');
 
 /** Joins the lines of each paragraph of a comment, which the page wraps at its own width. */
 const unwrapComments = (code: string): string => code.replace(/(?<=^ *\* .+)\n *\* (?![@ -])/gm, ' ');

@@ -21,6 +21,11 @@ function boostDocument(id: string, term: string, section?: Record<string, unknow
   const isInTitle = String(section?.['title']).toLowerCase().split(/\W+/).includes(term);
   if (/^invariants?$/.test(term) && id.endsWith('#the-three-invariants')) return 4;
   const isExport = id.includes('/api/synod');
+  // Many mutants have this word in their names, but a reader wants the explanation first.
+  if (/^snapshots?$/.test(term)) {
+    if (id.includes('/reading/')) return 4;
+    if (id.includes('/gallery.html')) return 0.3;
+  }
   // This page is a reference for porters, and its many sections would crowd out the lessons.
   if (id.includes('/reading/full-log')) return 1;
   if (/^(split|brain|partition|quorum|leader|epoch|term|flp|multi)s?$/.test(term)) {
@@ -79,6 +84,8 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
   },
   _render(source, env, md) {
     if (env.relativePath === 'docs/source.md') return renderAnnotatedFiles();
+    // The table of contents only repeats the titles of other pages.
+    if (env.relativePath === 'docs/README.md') return '';
     const html = md.render(source, env);
     const prefix = TITLE_PREFIXES[env.relativePath];
     return prefix ? html.replace(/<h1[^>]*>/, `$&${prefix}: `) : html;

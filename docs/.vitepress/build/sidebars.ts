@@ -37,10 +37,11 @@ const specification: Section = {
 
 const learn: Section = {
   Learn: lessons('index', 'log', 'raft', 'argument', 'questions', 'specification'),
-  'Try it': inDocs('explorer', 'check'),
+  'Try it': inDocs('explorer'),
 };
 
 const check: Section = {
+  'Check in the browser': inDocs('check'),
   'Check Paxos code': inDocs(
     'is-my-code-paxos',
     'your-own-implementation',

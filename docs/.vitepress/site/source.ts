@@ -65,5 +65,9 @@ export function withoutHeading(prose: string, name: string): string {
 
 const sentenceCase = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 
+/** Returns the index of the line that declares a constant or a function, or -1 if there is none. */
+export const findDeclarationLine = (text: string, name: string): number =>
+  text.split('\n').findIndex((line) => /^(?:export )?(?:const|function) (\w+)/.exec(line)?.[1] === name);
+
 /** Returns where on the site the `Source` of a file or a folder is. */
 export const sourceDataPath = (path: string): string => `/sources/${path}.json`;
