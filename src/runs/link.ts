@@ -16,19 +16,32 @@ export interface Link {
    * A run, as `encodeRun` in stepping.ts writes it: the index of each chosen step, and a checksum, such as
    * `0.2.1_k3x9a`.
    */
-  readonly run?: string;
+  readonly run?: string | undefined;
+  readonly claim?: Claim | undefined;
+  /** The number of the selected step, where 0 stands for the initial state. By default, the last step is selected. */
+  readonly step?: number | undefined;
   /** The name of a coverage goal to reach, or of a property to violate, by a shortest run. */
-  readonly goal?: string;
+  readonly goal?: string | undefined;
+}
+
+/** Says that a run is a counterexample. For a property of whole runs, the steps alone do not show that. */
+export interface Claim {
+  readonly property: string;
+  /** The number of final steps that repeat forever. */
+  readonly repeated?: number | undefined;
 }
 
 /** Encodes a link as the fragment of a URL, which is the part after the #. */
-export function formatLink({ check, run, goal }: Link): string {
+export function formatLink({ check, run, claim, step, goal }: Link): string {
   const { system, configuration = {}, mutant } = check;
   const params = new URLSearchParams({ system });
   if (mutant !== undefined) params.set('mutant', mutant);
   for (const [name, value] of Object.entries(configuration)) params.set(name, JSON.stringify(value));
   if (goal !== undefined) params.set('goal', goal);
   if (run) params.set('run', run);
+  if (claim) params.set('violates', claim.property);
+  if (claim?.repeated) params.set('repeated', String(claim.repeated));
+  if (step !== undefined) params.set('step', String(step));
   return params.toString();
 }
 
@@ -41,12 +54,15 @@ export function parseLink(fragment: string): Link {
   if (fragment.length > MAX_LINK_LENGTH)
     throw new InputError(`this link has ${fragment.length} characters, but the limit is ${MAX_LINK_LENGTH}`);
 
-  // Every parameter other than these four is a setting of the configuration.
+  // Every parameter other than these is a setting of the configuration.
   const {
     system = 'paxos',
     mutant,
     run,
     goal,
+    violates,
+    repeated,
+    step,
     ...settings
   } = Object.fromEntries(new URLSearchParams(fragment));
   const configuration = Object.fromEntries(
@@ -64,6 +80,15 @@ export function parseLink(fragment: string): Link {
       ...(mutant === undefined ? {} : { mutant }),
       ...(Object.keys(configuration).length === 0 ? {} : { configuration }),
     },
-    ...withoutUndefined({ run, goal }),
+    ...withoutUndefined({ run, goal, step: parseCount('step', step) }),
+    ...(violates === undefined
+      ? {}
+      : { claim: { property: violates, repeated: parseCount('repeated', repeated) } }),
   };
+}
+
+function parseCount(name: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (!/^\d+$/.test(text)) throw new InputError(`${name}: ${previewValue(text)}: expected a whole number`);
+  return Number(text);
 }

@@ -40,7 +40,15 @@ export interface Moment {
   readonly state: State;
   /** The step that led here; absent in the initial state. */
   readonly step?: CounterexampleStep;
+  /** The same step, as the reference checker has taken it. */
+  readonly referenceStep?: Step;
+  /** The steps that the explorer offers. */
   readonly choices: readonly Choice[];
+  /**
+   * The other enabled steps, which change nothing. A counterexample to liveness may repeat such a step forever. Their
+   * indices follow those of `choices`.
+   */
+  readonly idleChoices: readonly Choice[];
   /**
    * The descriptions of the violations in this state or in the step that led here, keyed by property name.
    */
@@ -59,6 +67,7 @@ export function momentAfter(system: AnySystem, stepNumber: number, { referenceSt
   return {
     ...createMoment(system, referenceStep.next, referenceStep),
     step: describeStep(system, referenceStep, stepNumber),
+    referenceStep,
   };
 }
 
@@ -82,13 +91,21 @@ export function replayChoices(
 }
 
 /**
- * Replays the steps of a report, up to the first step that is not among the choices. Returns the run, and the
- * index of each choice that was taken.
+ * Replays the steps of a report. Returns the run, and the index of each choice that was taken.
+ *
+ * @throws Error if a step is not enabled
  */
-export const replay = (system: AnySystem, steps: readonly Pick<Choice, 'actor' | 'event'>[]) =>
-  buildRun(system, steps, ({ actor, event }, { choices }) =>
-    choices.findIndex((choice) => choice.actor === actor && choice.event === event),
+export function replay(system: AnySystem, steps: readonly Pick<Choice, 'actor' | 'event'>[]) {
+  const built = buildRun(system, steps, ({ actor, event }, moment) =>
+    allChoicesOf(moment).findIndex((choice) => choice.actor === actor && choice.event === event),
   );
+  const takenCount = built.choiceIndices.length;
+  if (takenCount < steps.length)
+    throw new Error(`the explorer cannot take step ${takenCount + 1} of this run of ${steps.length} steps`);
+  return built;
+}
+
+const allChoicesOf = ({ choices, idleChoices }: Moment) => [...choices, ...idleChoices];
 
 /** Builds a run by taking the choice that `pickChoice` selects for each step, until an index is invalid. */
 function buildRun<T>(
@@ -102,7 +119,7 @@ function buildRun<T>(
   for (const step of steps) {
     const choiceIndex = pickChoice(step, moment);
     // Undefined for an invalid index, such as the -1 of `findIndex`.
-    const choice = moment.choices[choiceIndex];
+    const choice = allChoicesOf(moment)[choiceIndex];
     if (!choice) break;
     choiceIndices.push(choiceIndex);
     moment = momentAfter(system, run.length, choice);
@@ -119,28 +136,39 @@ function createMoment(system: AnySystem, state: State, lastStep?: Step): Moment 
   const reachedGoals = (system.coverageGoals ?? []).filter((goal) => isGoalReached(goal, state, lastStep));
   return {
     state,
-    choices: listChoices(system, state),
+    ...listChoices(system, state),
     violations: Object.fromEntries(violations),
     reachedGoals: reachedGoals.map(({ name }) => name),
   };
 }
 
 /**
- * Returns the enabled steps that are worth offering. A step that changes nothing is offered only if it
+ * Returns the enabled steps. A step that changes nothing is offered only if it
  * reaches a coverage goal or violates a property. For example, the refusal of a request can be a coverage
  * goal.
  */
-function listChoices(system: AnySystem, state: State): Choice[] {
+function listChoices(system: AnySystem, state: State): Pick<Moment, 'choices' | 'idleChoices'> {
   const stateJson = canonical(state);
   const describe = system.describe ?? describeStepByDefault;
-  const choices = stepsFromUnvalidated(system, state).flatMap((taken) => {
+  const enabled = stepsFromUnvalidated(system, state).flatMap((taken) => {
     const [first] = taken.steps;
-    if (!first || (canonical(taken.next) === stateJson && !reachesGoalOrViolates(system, taken))) return [];
+    if (!first) return [];
     const text = taken.steps.map((step) => describe(step)).join('; ');
     return [{ actor: first.actor, event: canonical(first.event), text, referenceStep: taken }];
   });
 
-  // Where several choices have the same description, add what tells them apart.
+  const choices = enabled.filter(
+    ({ referenceStep }) =>
+      canonical(referenceStep.next) !== stateJson || reachesGoalOrViolates(system, referenceStep),
+  );
+  return {
+    choices: tellApart(system, choices),
+    idleChoices: enabled.filter((choice) => !choices.includes(choice)),
+  };
+}
+
+/** Where several choices have the same description, adds what tells them apart. */
+function tellApart(system: AnySystem, choices: readonly Choice[]): Choice[] {
   return choices.map((choice) => {
     const lookalikes = choices.filter(({ text }) => text === choice.text);
     return lookalikes.length === 1

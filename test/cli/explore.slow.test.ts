@@ -1,14 +1,15 @@
-/** `synod explore` and `synod check --open`: what is served, where the link leads, and how it ends. */
+/** `synod explore` and the option `--open`: what is served, where the link leads, and how it ends. */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { systemOf } from '../../docs/.vitepress/site/question.ts';
+import type { Report } from '../../model-check/index.ts';
 import { serveFolder } from '../../src/cli/explorer/serve.ts';
 import { parseLink } from '../../src/runs/link.ts';
-import { decodeRun } from '../../src/runs/stepping.ts';
+import { followLink } from '../../src/runs/linked-run.ts';
 import { budget } from '../budget.ts';
-import { needsLinux } from '../needs.ts';
+import { needsLinux, needsTool } from '../needs.ts';
 import { type Ended, refusal, reportIn, synod, temporaryFolder } from './run.ts';
 
 const site = vi.hoisted(() => ({ folder: '' }));
@@ -76,17 +77,77 @@ describe('in a browser', needsLinux, () => {
       night: ['paxos --mutant half-is-a-quorum --nacks --acceptors 2', 'paxos --mutant most-often-reported'],
     }),
     'multi-paxos --mutant applied-twice',
+    'raft --mutant refusal-ignored',
     'replicated-log --decider single-server --crashes 1 --unrepaired',
     'paxos --mutant own-value --random-walks --walks 200',
   ])('check %s opens the counterexample', async (args) => {
     const ended = await serving(['check', ...args.split(' '), '--json', '--open'], opened);
     expect(ended).toMatchObject({ status: 1, stderr: `${await opened()}\n(Ctrl-C to stop)\n` });
-    const { counterexample } = JSON.parse(ended.stdout);
-    const link = parseLink(new URL(await opened()).hash.slice(1));
-    const { run } = decodeRun(systemOf(link.check).system, link.run ?? '');
-    expect(counterexample.steps.length).toBeGreaterThan(0);
-    expect(run.slice(1).map(({ step }) => step)).toEqual(counterexample.steps);
+    await expectOpenedRun(JSON.parse(ended.stdout));
   });
+
+  test.each([
+    'paxos --mutant own-value',
+    'paxos --mutant own-value --random-walks --walks 200',
+    'multi-paxos --mutant applied-twice',
+    'raft --mutant refusal-ignored',
+    'replicated-log --decider single-server --crashes 1 --unrepaired',
+  ])('replay opens the saved counterexample of %s', async (args) => {
+    const { file, report } = await saveReport(...args.split(' '));
+    const ended = await serving(['replay', file, '--open'], opened);
+    expect(ended).toMatchObject({ status: 1, stderr: `${await opened()}\n(Ctrl-C to stop)\n` });
+    await expectOpenedRun(report);
+  });
+
+  /** Returns the page that `replay --open` serves. */
+  async function replayToPage(...args: string[]): Promise<string> {
+    let page = '';
+    const { status } = await serving(['replay', ...args, '--open'], async () => {
+      page = await (await fetch(await opened())).text();
+    });
+    expect(status).toBe(1);
+    return page;
+  }
+
+  test('replay opens the saved counterexample of a design', async () => {
+    const { file } = await saveReport('examples/protocols/lock.ts');
+    expect(await replayToPage(file)).toContain('<b>6</b> alice receives granted from server');
+  });
+
+  test(
+    'replay marks the step that the report of a program names as the cause',
+    needsTool('python3'),
+    async () => {
+      const program = ['--acceptor', 'python3 examples/python/acceptor_forgets.py'];
+      const { file, report } = await saveReport('paxos', ...program);
+      const page = await replayToPage(file, ...program);
+      const marked = [...page.matchAll(/<b>(\d+)<\/b>.*◀ Cause: /g)].map(([, step]) => Number(step));
+      expect(marked).toEqual(report.guiltyAnswers.answers.map(({ step }: { step: number }) => step));
+      expect(marked).not.toEqual([]);
+    },
+  );
+});
+
+async function saveReport(...args: string[]) {
+  const { stdout } = await synod('check', ...args, '--json', '--quiet');
+  const file = join(temporaryFolder(), 'found.json');
+  writeFileSync(file, stdout);
+  return { file, report: JSON.parse(stdout) };
+}
+
+/** Follows the opened link as the explorer does, and compares the run with the report. */
+async function expectOpenedRun({ counterexample }: Report): Promise<void> {
+  const link = parseLink(new URL(await opened()).hash.slice(1));
+  const { run, violation } = followLink(systemOf(link.check).system, link, Infinity);
+  expect(run.length).toBeGreaterThan(1);
+  expect(run.slice(1).map(({ step }) => step)).toEqual(counterexample?.steps);
+  expect(violation?.property).toBe(counterexample?.property);
+}
+
+test('replay --open says that a JSON file is no report', async () => {
+  expect(refusal(await synod('replay', 'package.json', '--open'))).toBe(
+    'package.json is not a report: save one with synod check --json',
+  );
 });
 
 test('nothing is opened without a counterexample', async () => {

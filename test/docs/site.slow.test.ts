@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { experiments } from '../../docs/.vitepress/site/experiments.ts';
 import { needsTool } from '../needs.ts';
+import { testAddresses } from './site/addresses.ts';
 import { testChecks } from './site/checks.ts';
 import { testExplorer } from './site/explorer.ts';
 import { testFastPaxosQuorums } from './site/fast-paxos.ts';
@@ -92,6 +93,7 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
   testPages(open);
   testChecks(open);
   testExplorer(open);
+  testAddresses(open);
   testFastPaxosQuorums(open);
   testFirstSight(open);
   testFigures(open);

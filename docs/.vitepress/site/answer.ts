@@ -10,6 +10,7 @@ import {
 import { topologyOf } from '../../../spec/model/configuration.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
+import { linkToRun, type RunLink } from '../../../src/runs/linked-run.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { type Caveats, collectCaveats } from './caveats.ts';
 import { deviation } from './commentary.ts';
@@ -22,6 +23,8 @@ export interface Answer {
   readonly report: Omit<Report, 'counterexample'>;
   readonly caveats: Caveats;
   readonly broken?: Broken;
+  /** The same run, for the explorer. */
+  readonly link?: RunLink;
 }
 
 /** Asks the checker: the same functions, with the same options, as the command line. */
@@ -34,7 +37,8 @@ export async function answer(question: CheckSpec, options: CheckOptions = {}): P
     configuration: configuration as Report['configuration'],
     mutant: question.mutant ?? null,
   });
-  const fullReport = concludeCheck(searched, options);
+  // A search for a goal leaves out the other properties and goals, so its warnings would be false alarms.
+  const fullReport = question.goal === undefined ? concludeCheck(searched, options) : searched;
   const { counterexample, ...report } = fullReport;
   const caveats = collectCaveats(fullReport, asked);
   if (!counterexample) return { report, caveats };
@@ -45,12 +49,14 @@ export async function answer(question: CheckSpec, options: CheckOptions = {}): P
   // The run to a goal introduces a system, so its diagram also has the actors that do nothing.
   const showsIdleActors = question.goal !== undefined;
   const broken = brokenStory(counterexample, system, correct, showsIdleActors);
-  if (question.system !== 'paxos' || configuration['learners'] !== 0) return { report, caveats, broken };
+  const link = linkToRun(system, counterexample);
+  if (question.system !== 'paxos' || configuration['learners'] !== 0)
+    return { report, caveats, broken, link };
   const { acceptors, quorums } = topologyOf(configuration);
   const { steps } = counterexample;
   const ownQuorums = findMutant(question.mutant ?? '')?.quorums?.(acceptors);
   const board = boardOf(steps, acceptors, ownQuorums ?? quorums, correct && deviation(correct, steps));
-  return { report, caveats, broken: { ...broken, board } };
+  return { report, caveats, broken: { ...broken, board }, link };
 }
 
 /** The system with one property only, which a shortest way to the goal breaks. */

@@ -21,7 +21,7 @@ export function barOf(system: AnySystem, state: State, violation?: string): Bar 
   const decisions = (isRaft ? raftDecisions : paxosDecisions)(system, state);
   const knowledge = decisions ? knowledgeOf(decisions) : '';
   if (violation) return { tone: 'broken', fact: violation, knowledge };
-  if (!decisions) return { tone: 'open', fact: 'Nothing is violated', knowledge };
+  if (!decisions) return { tone: 'open', fact: 'No invariant is violated', knowledge };
   const { chosen } = decisions;
   const verb = isRaft ? 'applied' : 'chosen';
   return chosen.length === 0

@@ -56,7 +56,9 @@ function run() {
 const isSame = computed(
   () => found.value && recorded && JSON.stringify(finding(found.value)) === JSON.stringify(recorded.finding),
 );
-const isComplete = computed(() => found.value && found.value.report.verdict !== 'incomplete');
+const isComplete = computed(
+  () => found.value && (found.value.report.verdict !== 'incomplete' || found.value.report.failedByWarnings),
+);
 
 watch(() => JSON.stringify(question), forget);
 onBeforeUnmount(forget);
@@ -85,6 +87,10 @@ defineExpose({ run });
         Every property holds in all {{ digits(recorded.finding.states) }} states.
         <template v-if="recorded.run && !board">The diagram shows a run in which {{ recorded.run.statement }}.</template>
       </p>
+      <p v-else-if="recorded.finding.verdict === 'incomplete'">
+        No property is violated in {{ digits(recorded.finding.states) }} states, but the check is incomplete.
+        <template v-if="recorded.run && !board">The diagram shows a run in which {{ recorded.run.statement }}.</template>
+      </p>
       <p v-else-if="board">The checker sells the seat twice in {{ steps(recorded.run?.steps.length) }}{{ recorded.caveats.minimality }}.</p>
       <p v-else>The checker finds that <strong>{{ recorded.run?.property }}</strong> is violated in {{ steps(recorded.run?.steps.length) }}{{ recorded.caveats.minimality }}.</p>
       <VerdictCaveats :caveats="recorded.caveats" is-scope-folded />
@@ -92,8 +98,8 @@ defineExpose({ run });
     </div>
     <div aria-live="polite">
       <ReportView v-if="found" :found :board />
-      <p v-if="found?.broken">
-        <a :href="`${withBase('/explorer.html')}#${formatLink({ check: question, goal: found.broken.property })}`">Open this run in the explorer</a>
+      <p v-if="found?.link">
+        <a :href="`${withBase('/explorer.html')}#${formatLink({ check: question, ...found.link })}`">Open this run in the explorer</a>
       </p>
       <p v-if="isSame" class="same">Your browser has found the same result as the build of this page.</p>
       <p v-else-if="recorded && isComplete" class="verdict violated" role="alert">

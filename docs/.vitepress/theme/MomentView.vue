@@ -26,7 +26,9 @@ const states = computed(() =>
 );
 const votes = computed(() => votesIn(moment, system));
 const properties = computed(() =>
-  system.properties.filter(({ notApplicable }) => notApplicable === undefined),
+  system.properties.filter(
+    ({ name, notApplicable }) => notApplicable === undefined || name in moment.violations,
+  ),
 );
 const isProminent = ({ name, kind }: AnySystem['properties'][number]) =>
   kind !== 'lemma' || name in moment.violations;

@@ -20,6 +20,7 @@ const words = { holds: 'holds', violated: 'violated', incomplete: 'not decided' 
     <p :class="['verdict', report.verdict]">
       <template v-if="report.verdict === 'holds'"><strong>✓ Holds</strong> in every reachable state</template>
       <template v-else-if="report.verdict === 'violated'"><strong>✗ Violated:</strong> {{ nameViolations(report).join(', ') }}</template>
+      <template v-else-if="report.failedByWarnings"><strong>? Incomplete:</strong> no property is violated, but the check has warnings.</template>
       <template v-else><strong>? Incomplete:</strong> stopped by {{ report.stopped }}. No violation
         {{ found.caveats.extent }}.</template>
     </p>

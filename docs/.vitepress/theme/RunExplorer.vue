@@ -1,19 +1,14 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
-import type { CounterexampleStep } from '../../../model-check/index.ts';
+import type { Counterexample, CounterexampleStep } from '../../../model-check/index.ts';
+import { findCycle } from '../../../src/report/run-shape.ts';
 import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
-import { formatLink, parseLink } from '../../../src/runs/link.ts';
-import {
-  decodeRun,
-  encodeRun,
-  firstMoment,
-  type Moment,
-  momentAfter,
-  replay,
-} from '../../../src/runs/stepping.ts';
+import { formatLink, type Link, parseLink } from '../../../src/runs/link.ts';
+import { followLink, type LinkedRun } from '../../../src/runs/linked-run.ts';
+import { encodeRun, type Moment, momentAfter } from '../../../src/runs/stepping.ts';
 import { truncateText } from '../../../src/support/brief.ts';
 import { escapeInvisible } from '../../../src/support/escape.ts';
-import type { AnySystem } from '../../../src/systems/registry.ts';
+import type { Answer } from '../site/answer.ts';
 import { barOf } from '../site/bar.ts';
 import { data as openings } from '../site/openings.data.ts';
 import { OPENING_PRESET, presets } from '../site/presets.ts';
@@ -29,28 +24,46 @@ import SystemForm from './SystemForm.vue';
 import VerdictBar from './VerdictBar.vue';
 
 /** A run that the reader makes: every step that can be taken is offered, and the whole run stands in the address. */
-const question = ref<CheckSpec>(presets[OPENING_PRESET]!.check);
-const system = shallowRef<AnySystem>(systemOf(question.value).system);
-const run = shallowRef<readonly Moment[]>([firstMoment(system.value)]);
-const places = shallowRef<readonly number[]>([]);
+const question = shallowRef<CheckSpec>(presets[OPENING_PRESET]!.check);
+const system = computed(() => systemOf(question.value).system);
+/** The checker has made its own links a moment ago, so they get all the time that they need. */
+const NO_TIMEOUT = Infinity;
+const shown = shallowRef<LinkedRun>(followLink(system.value, openings.explorer, NO_TIMEOUT));
 /** The selected step. */
-const at = ref(0);
+const at = ref(shown.value.choiceIndices.length);
 const wrong = ref('');
 /** It may quote a link. */
 const message = computed(() => escapeInvisible(truncateText(wrong.value, 1000)));
+/** A link that could not be opened. It stays in the address, and no other run is shown in its place. */
+const refusedLink = ref('');
 const asking = shallowRef<Asking>();
 const goal = ref('');
 /** The name of the scenario whose run is shown, until the reader changes the run. */
 const scenario = ref(OPENING_PRESET);
 
-const moment = computed(() => run.value[at.value] as Moment);
+const taken = computed(() =>
+  shown.value.run.flatMap(({ step }): CounterexampleStep[] => (step ? [step] : [])),
+);
+/** The violation that the checker has found belongs to the end of its run. */
+const violation = computed(() => (at.value === taken.value.length ? shown.value.violation : undefined));
+const moment = computed((): Moment => {
+  const selected = shown.value.run[at.value]!;
+  if (!violation.value) return selected;
+  return {
+    ...selected,
+    violations: { ...selected.violations, [violation.value.property]: violation.value.facts },
+  };
+});
 const bar = computed(() => {
   const { state, violations } = moment.value;
   const broken = system.value.properties.filter(({ name }) => name in violations);
-  const name = (broken.find(({ kind }) => kind === 'requirement') ?? broken[0])?.name;
+  const name =
+    violation.value?.property ?? (broken.find(({ kind }) => kind === 'requirement') ?? broken[0])?.name;
   return barOf(system.value, state, name && `${name} is violated: ${violations[name]}`);
 });
-const taken = computed(() => run.value.flatMap(({ step }): CounterexampleStep[] => (step ? [step] : [])));
+const cycle = computed(() =>
+  findCycle({ length: taken.value.length, repeated: shown.value.violation?.repeated } as Counterexample),
+);
 const story = computed(() => storyOf(taken.value, system.value, { showsIdleActors: true }));
 const mayBeBroken = computed(
   () => question.value.mutant !== undefined || modulePaths.includes(question.value.system),
@@ -65,31 +78,34 @@ const goals = computed(() => ({
   ),
 }));
 
-function begin() {
-  asking.value?.forget();
-  asking.value = undefined;
-  wrong.value = goal.value = scenario.value = '';
-  system.value = systemOf(question.value).system;
-  run.value = [firstMoment(system.value)];
-  places.value = [];
-  at.value = 0;
+/** Shows a run in place of whatever the explorer was showing or searching for. */
+function show(run: LinkedRun, step = run.choiceIndices.length) {
+  endSearch();
+  wrong.value = refusedLink.value = goal.value = scenario.value = '';
+  shown.value = run;
+  at.value = Math.min(step, run.choiceIndices.length);
 }
+
+const begin = () => show(followLink(system.value, {}));
+
+/** Returns the first steps of the run. They are no counterexample, so they lack the checker's violation. */
+const firstSteps = (count: number): LinkedRun => ({
+  run: shown.value.run.slice(0, count + 1),
+  choiceIndices: shown.value.choiceIndices.slice(0, count),
+});
 
 function take(place: number) {
   const choice = moment.value.choices[place];
   if (!choice) return;
-  scenario.value = '';
-  run.value = [...run.value.slice(0, at.value + 1), momentAfter(system.value, at.value + 1, choice)];
-  places.value = [...places.value.slice(0, at.value), place];
-  at.value += 1;
+  const { run, choiceIndices } = firstSteps(at.value);
+  show({
+    run: [...run, momentAfter(system.value, at.value + 1, choice)],
+    choiceIndices: [...choiceIndices, place],
+  });
 }
 
 function undo() {
-  if (at.value === 0) return;
-  scenario.value = '';
-  at.value -= 1;
-  run.value = run.value.slice(0, at.value + 1);
-  places.value = places.value.slice(0, at.value);
+  if (at.value > 0) show(firstSteps(at.value - 1));
 }
 
 function wander(steps: number) {
@@ -98,90 +114,93 @@ function wander(steps: number) {
   }
 }
 
-function load(found: ReturnType<typeof replay>) {
-  run.value = found.run;
-  places.value = found.choiceIndices;
-  at.value = found.choiceIndices.length;
+function endSearch() {
+  asking.value?.forget();
+  asking.value = undefined;
 }
-
-load(replay(system.value, openings.explorer));
 
 /** Goes the shortest way to a coverage goal, or to where a property is broken. */
 function goTo(name: string) {
-  asking.value?.forget();
-  wrong.value = '';
+  endSearch();
+  wrong.value = refusedLink.value = scenario.value = '';
+  goal.value = name;
   if (name === '') return;
-  scenario.value = '';
   asking.value = ask({ ...question.value, goal: name }, (reply) => {
     if ('progress' in reply) return;
     asking.value = undefined;
     if ('wrong' in reply) wrong.value = reply.wrong;
-    else if (reply.found.broken) load(replay(system.value, reply.found.broken.steps));
-    else if (reply.found.report.verdict === 'holds')
-      wrong.value = `${name}: no run leads there; all were tried`;
-    else wrong.value = `${name}: not found; ended by ${reply.found.report.stopped}`;
+    else attempt(() => showFound(name, reply.found));
   });
 }
 
-function attempt(what: () => void) {
+function showFound(name: string, { link, report }: Answer) {
+  if (link) {
+    shown.value = followLink(system.value, link, NO_TIMEOUT);
+    at.value = taken.value.length;
+  } else if (report.verdict === 'holds') wrong.value = `${name}: no run leads there; all were tried`;
+  else wrong.value = `${name}: not found; ended by ${report.stopped}`;
+}
+
+/** Returns whether the action has succeeded, and shows its error if not. */
+function attempt(action: () => void): boolean {
   try {
-    what();
+    action();
+    return true;
   } catch (error) {
     wrong.value = error instanceof Error ? error.message : String(error);
+    return false;
   }
 }
 
-function change(other: CheckSpec) {
-  attempt(() => {
-    // What cannot be built changes nothing.
-    systemOf(other);
-    question.value = other;
-    begin();
-  });
+/** @throws InputError if the link cannot be followed. Nothing changes then, because its words are those of its author. */
+function open(link: Link) {
+  const run = followLink(systemOf(link.check).system, link);
+  question.value = link.check;
+  show(run, link.step);
+  if (link.goal !== undefined) goTo(link.goal);
 }
 
 /** How many addresses were read: each resets the form. */
 const given = ref(0);
-const open = (text: string) =>
-  attempt(() => {
-    const link = parseLink(text);
-    // What cannot be built is not shown: its words are those of whoever made the link.
-    systemOf(link.check);
-    question.value = link.check;
-    given.value += 1;
-    begin();
-    if (link.run !== undefined) {
-      load(decodeRun(system.value, link.run));
-    } else if (link.goal !== undefined) {
-      goal.value = link.goal;
-      goTo(link.goal);
-    }
-  });
-const write = useAddress(open);
+function openAddress(text: string) {
+  begin();
+  if (attempt(() => open(parseLink(text)))) given.value += 1;
+  else refusedLink.value = text;
+}
+
+const address = computed(() => {
+  const { run, choiceIndices, violation: claim } = shown.value;
+  const link: Link = {
+    check: question.value,
+    run: encodeRun(run, choiceIndices),
+    claim,
+    step: at.value < choiceIndices.length ? at.value : undefined,
+    goal: asking.value && goal.value,
+  };
+  return refusedLink.value || formatLink(link);
+});
+watch(address, useAddress(openAddress));
 
 const isMounted = ref(false);
 onMounted(() => {
   isMounted.value = true;
 });
-onBeforeUnmount(() => asking.value?.forget());
-watch(places, () => {
-  if (isMounted.value) write(formatLink({ check: question.value, run: encodeRun(run.value, places.value) }));
-});
+onBeforeUnmount(endSearch);
 </script>
 
 <template>
   <section class="explorer panel" aria-label="Explorer">
     <div class="presets" role="group" aria-label="Scenarios">
       <button v-for="(link, name) in presets" :key="name" type="button" :aria-pressed="name === scenario"
-        @click="open(formatLink(link)); scenario = name">{{ name }}</button>
+        @click="openAddress(formatLink(link)); scenario = name">{{ name }}</button>
     </div>
     <details class="which">
       <summary>Change the system: <CommandLine :command="formatCheckCommand(question)" /></summary>
-      <SystemForm v-if="isMounted" :key="given" :model-value="question" @update:model-value="change" />
+      <SystemForm v-if="isMounted" :key="given" :model-value="question" @update:model-value="attempt(() => open({ check: $event }))" />
     </details>
     <div class="stepper" role="group" aria-label="The run">
       <button type="button" :aria-disabled="at === 0" @click="undo">Undo</button>
-      <button type="button" :aria-disabled="run.length === 1" @click="begin">Start again</button>
+      <button type="button" :aria-disabled="taken.length === 0 && !refusedLink" @click="begin">Start again</button>
       <button type="button" :aria-disabled="moment.choices.length === 0" @click="wander(1)">Random step</button>
       <button type="button" :aria-disabled="moment.choices.length === 0" @click="wander(10)">Ten random steps</button>
       <label>
@@ -199,16 +218,17 @@ watch(places, () => {
       <button v-if="asking" type="button" @click="asking.stop()">Stop searching</button>
     </div>
     <p v-if="wrong" class="verdict incomplete" role="alert">{{ message }}</p>
-    <div class="standing" role="status">
+    <div v-if="!refusedLink" class="standing" role="status">
       <VerdictBar :bar />
       <small class="visually-hidden">{{ moment.step ? `After step ${at}: ${moment.step.text}` : 'Before the first step' }}</small>
     </div>
-    <div class="explorer-parts">
+    <div v-if="!refusedLink" class="explorer-parts">
       <div class="past">
         <h2 id="the-run">The run</h2>
         <RunRows v-model="at" :story />
         <p v-if="asking" class="hint">The checker is searching for the run…</p>
         <p v-else-if="taken.length === 0" class="hint">Nothing has happened yet. Choose a step under “What can happen next”.</p>
+        <p v-if="cycle" class="hint cycle">{{ cycle.text }}</p>
         <p v-if="at < taken.length" class="hint">
           This is step {{ at }} of {{ taken.length }}. If you take a step from here, it replaces the later steps.
           <button type="button" @click="at = taken.length">To the end</button>

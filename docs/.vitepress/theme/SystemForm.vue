@@ -7,39 +7,35 @@ import { modulePaths } from '../site/question.ts';
 
 /** Which system to look at: its name, its bounds, and a broken rule, if any. */
 const question = defineModel<CheckSpec>({ required: true });
+const emit = defineEmits<{ submit: [] }>();
 
 const name = ref(question.value.system);
 const mutant = ref(question.value.mutant ?? '');
-const bounds = reactive<Record<string, string | boolean>>({});
+/** The bounds that the reader or a link has set. The other bounds follow the mutant. */
+const typed = reactive<Record<string, string | boolean>>({});
 
 const system = computed(() => systems.find((each) => each.name === name.value));
 const fields = computed(() => fieldsOf(name.value, mutant.value));
 
 const toLabel = (field: string) => field.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+const textOf = ({ target }: Event) => (target as HTMLInputElement | HTMLSelectElement).value;
 
 /** What a link gives and no form asks for: quorums, say. */
-const kept = ref(question.value.configuration ?? {});
-
-function fill(given: Readonly<Record<string, unknown>>) {
-  kept.value = Object.fromEntries(
-    Object.entries(given).filter(([field]) => !fields.value.some((each) => each.name === field)),
-  );
-  for (const field of Object.keys(bounds)) delete bounds[field];
-  for (const { name: field, kind, standard } of fields.value) {
-    const value = given[field] ?? standard;
-    bounds[field] = kind === 'switch' ? value === true : String(value);
-  }
+let kept: Record<string, unknown> = {};
+for (const [field, value] of Object.entries(question.value.configuration ?? {})) {
+  const kind = fields.value.find((each) => each.name === field)?.kind;
+  if (kind === undefined) kept[field] = value;
+  else typed[field] = kind === 'switch' ? value === true : String(value);
 }
-fill(question.value.configuration ?? {});
 
 watch(name, () => {
   mutant.value = '';
-  fill({});
+  kept = {};
+  for (const field of Object.keys(typed)) delete typed[field];
 });
-watch(mutant, () => fill({}));
 
-watch([name, mutant, bounds], () => {
-  const configuration = { ...kept.value, ...configurationOf(fields.value, bounds) };
+watch([name, mutant, typed], () => {
+  const configuration = { ...kept, ...configurationOf(fields.value, typed) };
   question.value = {
     system: name.value,
     ...(Object.keys(configuration).length === 0 ? {} : { configuration }),
@@ -64,13 +60,15 @@ watch([name, mutant, bounds], () => {
         <option v-for="each in system.mutants" :key="each.name" :value="each.name">{{ each.name }}</option>
       </select>
     </label>
-    <label v-for="{ name: field, description, kind, options } in fields" :key="field" :title="description">
+    <label v-for="{ name: field, description, kind, options, standard } in fields" :key="field" :title="description">
       <span>{{ toLabel(field) }}</span>
-      <select v-if="kind === 'choice'" v-model="bounds[field]">
+      <select v-if="kind === 'choice'" :value="typed[field] ?? standard" @change="typed[field] = textOf($event)">
         <option v-for="each in options" :key="each" :value="each">{{ each }}</option>
       </select>
-      <input v-else-if="kind === 'switch'" v-model="bounds[field]" type="checkbox">
-      <input v-else v-model="bounds[field]" autocomplete="off" spellcheck="false">
+      <input v-else-if="kind === 'switch'" :checked="(typed[field] ?? standard) === true" type="checkbox"
+        @change="typed[field] = !(typed[field] ?? standard)">
+      <input v-else :value="typed[field] ?? standard" autocomplete="off" spellcheck="false"
+        @input="typed[field] = textOf($event)" @keydown.enter="emit('submit')">
     </label>
   </form>
   <details v-if="system" class="settings">

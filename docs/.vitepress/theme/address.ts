@@ -1,24 +1,45 @@
+import { useRouter } from 'vitepress';
 import { onBeforeUnmount, onMounted } from 'vue';
 
 /**
- * Keeps a text in the address, after the #.
+ * Keeps a component's state in the address, after the #, as parameters such as `system=raft`. An anchor, such as that of
+ * "Skip to content", is no state: the page scrolls to the anchor, and the address gets the state back.
  *
- * @param read is called with a text that the address comes with, and whenever somebody changes it
- * @returns writes a text into the address
+ * @param read is called with the state that the address comes with, and whenever somebody changes that state
+ * @returns a function that writes a state into the address
  */
 export function useAddress(read: (text: string) => void): (text: string) => void {
-  let written = '';
-  const change = () => {
-    const text = location.hash.slice(1);
-    if (text !== written && text !== '') read(text);
-  };
-  onMounted(() => {
-    change();
-    window.addEventListener('hashchange', change);
-  });
-  onBeforeUnmount(() => window.removeEventListener('hashchange', change));
-  return (text) => {
-    written = text;
+  let current = '';
+  function write(text: string) {
+    current = text;
     history.replaceState(history.state, '', text === '' ? location.pathname : `#${text}`);
-  };
+  }
+
+  let page = '';
+  function onChange() {
+    const text = location.hash.slice(1);
+    // After Back, the address may belong to another page, which has not replaced this one yet.
+    if (text === current || nameOfPage() !== page) return;
+    if (text.includes('=')) {
+      current = text;
+      read(text);
+    } else if (current !== '') write(current);
+  }
+
+  const router = useRouter();
+  onMounted(() => {
+    page = nameOfPage();
+    onChange();
+    window.addEventListener('hashchange', onChange);
+    // If the reader opens a hit of the search with Enter, the address changes without a `hashchange`.
+    router.onAfterRouteChange = onChange;
+  });
+  onBeforeUnmount(() => {
+    window.removeEventListener('hashchange', onChange);
+    delete router.onAfterRouteChange;
+  });
+  return write;
 }
+
+/** VitePress adds `.html` to an address that lacks it. */
+const nameOfPage = () => location.pathname.replace(/(index)?(\.html)?$/, '');

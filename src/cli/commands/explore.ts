@@ -1,20 +1,19 @@
 /**
- * `synod explore` and `synod check --open`. Both serve the site on this machine. `--open` shows its explorer, in
- * which the user steps through the runs of a built-in system. For a user's module, `--open` serves a page that shows the
- * counterexample instead.
+ * `synod explore`, and the option `--open` of `check` and `replay`. Both serve the site on this machine. `--open` shows its
+ * explorer, in which the user steps through the runs of a built-in system. For a user's module or programs, `--open`
+ * serves a page that shows the counterexample instead.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { canonical, type Report } from '../../../model-check/internal.ts';
+import type { Counterexample } from '../../../model-check/internal.ts';
 import type { AnyReport } from '../../report/rows.ts';
 import { print, printToStderr } from '../../report/terminal.ts';
-import { formatLink, type Link } from '../../runs/link.ts';
-import { encodeRun, replay } from '../../runs/stepping.ts';
 import { InputError, previewValue } from '../../support/input-error.ts';
 import type { AnySystem, Recipe } from '../../systems/registry.ts';
+import { createExplorerLink } from '../explorer/link.ts';
 import { siteFolder } from '../explorer/site.ts';
 import { isModulePath } from '../module.ts';
 import type { CheckRequest } from '../request.ts';
@@ -51,49 +50,63 @@ export function rejectUnsupportedOpenOption({ run, recipe }: CheckRequest): void
 export async function openInExplorer(report: AnyReport, system: AnySystem, recipe: Recipe): Promise<void> {
   const { counterexample } = report;
   if (!counterexample) return printToStderr('--open: there is no counterexample to open');
-  const open = (folder: string, page: string, fragment = '') =>
-    servePage(folder, page, /* any free port */ 0, (url) => {
-      printToStderr(url + fragment, '(Ctrl-C to stop)');
-      openInBrowser(url + fragment);
-    });
-  if (!isModulePath(recipe.system)) {
-    const link = formatLink(createLink(counterexample.steps, system, recipe));
-    return await open(siteFolder(), EXPLORER_PAGE, `#${link}`);
-  }
+  if (isModulePath(recipe.system)) await openRunPage(report, counterexample, system);
+  else await openBuiltInRun(counterexample, system, recipe);
+}
 
+/** Opens a counterexample of a built-in system in the site's explorer, which rebuilds the system from the recipe. */
+export async function openBuiltInRun(
+  counterexample: Counterexample,
+  system: AnySystem,
+  recipe: Recipe,
+): Promise<void> {
+  const link = createExplorerLink(counterexample, system, recipe);
+  await openPage(siteFolder(), `${EXPLORER_PAGE}#${link}`);
+}
+
+/** Opens a page that only shows a counterexample, because the explorer cannot run a user's code. */
+export async function openRunPage(
+  report: AnyReport,
+  counterexample: Counterexample,
+  system: AnySystem,
+): Promise<void> {
   const { renderRunPage } = await import('../../report/page.ts');
   const folder = mkdtempSync(join(tmpdir(), 'synod-page-'));
   try {
-    writeFileSync(join(folder, RUN_PAGE), renderRunPage(report, counterexample, system));
-    await open(folder, RUN_PAGE);
+    const page = renderRunPage(
+      report,
+      markCauses(counterexample, report),
+      withActorsOf(counterexample, system),
+    );
+    writeFileSync(join(folder, RUN_PAGE), page);
+    await openPage(folder, RUN_PAGE);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** Creates the link from which the explorer rebuilds a system and replays the steps of a counterexample. */
-function createLink(
-  steps: NonNullable<Report['counterexample']>['steps'],
-  system: AnySystem,
-  { system: name, configuration, mutant, demonstration = false }: Recipe,
-): Link {
-  // `replay` identifies a step by its actor and the canonical JSON of its event. It stops at a step that the
-  // explorer does not offer.
-  const events = steps.map(({ actor, event }) => ({ actor, event: canonical(event) }));
-  // A link encodes each step as its index among the steps that the explorer offers in that state.
-  const { run, choiceIndices: stepIndexes } = replay(system, events);
-  if (stepIndexes.length < steps.length)
-    throw new Error(`the explorer does not offer step ${stepIndexes.length + 1} of the counterexample`);
+/** Adds each cause that a report names to the text of its step. */
+function markCauses(counterexample: Counterexample, report: AnyReport): Counterexample {
+  const causes = ('guiltyAnswers' in report && report.guiltyAnswers?.answers) || [];
+  const steps = counterexample.steps.map((step) => {
+    const marks = causes.filter((cause) => cause.step === step.number).map(({ text }) => ` ◀ Cause: ${text}`);
+    return { ...step, text: step.text + marks.join('') };
+  });
+  return { ...counterexample, steps };
+}
 
-  return {
-    check: {
-      system: name,
-      ...(mutant === null ? {} : { mutant }),
-      // Without a configuration, the explorer builds the mutant's demonstration.
-      ...(demonstration ? {} : { configuration }),
-    },
-    run: encodeRun(run, stepIndexes),
-  };
+/** A sampled run of external programs may have another cluster than the system that describes its steps. */
+function withActorsOf({ steps }: Counterexample, system: AnySystem): AnySystem {
+  const names = [...new Set(steps.map(({ actor }) => actor))];
+  if (names.every((name) => system.actors.some((actor) => actor.name === name))) return system;
+  return { ...system, actors: names.sort().map((name) => ({ ...system.actors[0]!, name })) };
+}
+
+function openPage(folder: string, page: string): Promise<void> {
+  return servePage(folder, page, /* any free port */ 0, (url) => {
+    printToStderr(url, '(Ctrl-C to stop)');
+    openInBrowser(url);
+  });
 }
 
 /** Serves a folder until SIGINT or SIGTERM. Calls `onListening` with the URL of the page. */

@@ -9,15 +9,7 @@ import {
   type CounterexampleStep,
   describeStep,
   type Envelope,
-  findDeadlock,
-  findGlobalStepViolation,
-  findImpossibleStep,
-  isOfKindUnvalidated,
-  leadsToUnvalidated,
   NO_EXCEPTION,
-  OUT_OF_REACH,
-  type Property,
-  type ReferenceState,
   type ReferenceStep,
   Report,
   SimulationReport,
@@ -30,13 +22,8 @@ import type { Replay } from '../../conformance/programs/replay.ts';
 import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
 import { formatCounterexampleLines } from '../../report/counterexample.ts';
 import { print, printJson } from '../../report/terminal.ts';
-import {
-  findRecordedInitialState,
-  findViolationAfterStep,
-  followRecordedSteps,
-  toComparisonKey,
-} from '../../runs/follow.ts';
-import { confirmLivenessViolation } from '../../runs/liveness.ts';
+import { findRecordedInitialState, followRecordedSteps, toComparisonKey } from '../../runs/follow.ts';
+import { findViolationOfRun, TOO_MANY_STATES } from '../../runs/violation.ts';
 import {
   InputError,
   LimitError,
@@ -71,6 +58,8 @@ const ReportWithoutViolation = ReplayableReport.pick({ format: true }).extend({
   counterexample: z.null().optional(),
 });
 
+const WithFormat = z.object({ format: z.string() });
+
 type ReportedSystem = Omit<ReplayableReport, 'format' | 'counterexample'>;
 
 /** Returns the options that can name the programs of a report about a built-in system. */
@@ -89,6 +78,9 @@ function listProgramOptions({ system, configuration, properties }: ReportedSyste
 export async function runReplay(file: string, options: Record<string, unknown>): Promise<number> {
   const content = readJson(file);
   const locate = placeInFile(describeInputPath(file));
+  const run = parseInput(RunOptions, options, ([name]) => toFlagName(String(name)));
+  if (run.open && !WithFormat.safeParse(content).success)
+    throw new InputError(`${describeInputPath(file)} is not a report: save one with synod check --json`);
   if (ReportWithoutViolation.safeParse(content).success)
     throw new InputError(
       `${describeInputPath(file)}: the check found no violation, so there is no run to replay`,
@@ -97,13 +89,12 @@ export async function runReplay(file: string, options: Record<string, unknown>):
   // Use the original JSON rather than the parsed copy, because Zod drops keys named `__proto__`.
   const report = content as ReplayableReport;
   const { counterexample, configuration } = report;
-  const run = parseInput(RunOptions, options, ([name]) => toFlagName(String(name)));
   const given = EXTERNAL_PROGRAM_ROLES.filter((role) => run[role] !== undefined);
   const expected = listProgramOptions(report);
   const unexpected = given.find((role) => !expected.includes(role));
   if (unexpected) throw new InputError(`--${unexpected}: requires a report of a check with --${unexpected}`);
 
-  const confirm = ({ replayed, system, impossibleStep }: Replay, subject: string) => {
+  const confirm = async ({ replayed, system, impossibleStep }: Replay, subject: string) => {
     if (!replayed) {
       const reason = impossibleStep
         ? `step ${impossibleStep} is not possible`
@@ -122,6 +113,7 @@ export async function runReplay(file: string, options: Record<string, unknown>):
     const summary = `replayed ${formatCount(length, 'step')} on the current ${subject}: ${property} is violated`;
     if (run.json) printJson({ replayed: length, violated: property, facts });
     else print(formatCounterexampleLines(replayed, system, /* lengthRemark */ ''), '', summary);
+    if (run.open) await openReport(report, system, locate, /* hasPrograms */ given.length > 0);
     return 1;
   };
 
@@ -152,6 +144,27 @@ export async function runReplay(file: string, options: Record<string, unknown>):
     );
     return confirm(replay, 'programs');
   });
+}
+
+/** Opens a confirmed counterexample in the browser, and serves the page until Ctrl-C. */
+async function openReport(
+  saved: ReplayableReport,
+  system: AnySystem,
+  locate: PlaceFormatter,
+  hasPrograms: boolean,
+): Promise<void> {
+  const { openBuiltInRun, openRunPage } = await import('./explore.ts');
+  const { counterexample, configuration, mutant, restricted } = saved;
+  // The explorer can run only Synod's own roles.
+  if (!hasPrograms && !('module' in configuration)) {
+    const recipe = { system: saved.system, configuration, mutant, demonstration: restricted !== undefined };
+    return await openBuiltInRun(counterexample, system, recipe);
+  }
+  const report =
+    saved.format === Report.shape.format.value
+      ? parseInput(Report, saved, locate)
+      : parseInput(SimulationReport, saved, locate);
+  await openRunPage(report, counterexample, system);
 }
 
 /**
@@ -185,6 +198,9 @@ export async function rebuildReportedSystem(
   };
   return await loadModuleFromReport(module, locate(['configuration', 'module']), selection);
 }
+
+/** The most states that a replay explores to confirm that a goal is unreachable. */
+const MAX_LATER_STATES = 20_000;
 
 /**
  * Replays a counterexample, and checks that it still violates its property.
@@ -235,26 +251,23 @@ export function replayCounterexample<S, M extends Envelope, E>(
       `${locateField('steps', takenSteps.length)}: ${previewValue(disabledStep.text)}: expected a step that is enabled in that state`,
     );
 
-  // `facts` describes the violation, and is undefined if there is none. For a liveness property, `repeated` is the
-  // number of final steps that form the cycle.
-  const states = [initialState, ...takenSteps.map(({ next }) => next)];
-  const finalState = states.at(-1) as ReferenceState<S, M>;
-  const { alwaysReachable, eventually } = property;
-  let facts: string | undefined;
-  if (alwaysReachable) facts = confirmUnreachable(system, alwaysReachable, finalState, locateField);
-  else if (eventually) facts = confirmLivenessViolation(system, eventually, states, takenSteps, repeated);
-  else if (property.possibleRun) facts = findImpossibleStep(system, property)?.facts;
-  else if (property.finalStates) facts = findDeadlock(system, property, finalState);
-  else if (property.globalStep)
-    facts = findGlobalStepViolation(property, states.at(-2) ?? finalState, finalState);
-  else facts = findViolationAfterStep(property, finalState, takenSteps.at(-1));
+  const facts = findViolationOfRun(
+    system,
+    property,
+    { initialState, steps: takenSteps, repeated },
+    MAX_LATER_STATES,
+  );
+  if (facts === TOO_MANY_STATES)
+    throw new LimitError(
+      `${locateField()}: cannot confirm the violation: more than ${MAX_LATER_STATES} states can follow the last step, too many for a replay to explore`,
+    );
   if (facts === undefined) {
     throw new InputError(
       `${locateField()}: cannot confirm the violation: ${propertyName} is not violated after ${length} steps`,
     );
   }
 
-  const { statement } = property;
+  const { statement, eventually } = property;
   return {
     property: propertyName,
     statement,
@@ -288,36 +301,4 @@ function requireSameStep(
       `${locateField(field)}: ${previewValue(recordedValue)}: expected ${previewValue(actualValue)}, which is what the current system produces`,
     );
   }
-}
-
-/** The most states that a replay explores to confirm that a goal is unreachable. */
-const MAX_EXPLORED_STATES = 20_000;
-
-/**
- * Confirms that the goal of an `alwaysReachable` property cannot be reached from a state, by exploring all
- * later states.
- *
- * @returns a description of the violation, or undefined if the goal is reachable, or if the property's
- *   condition `unless` exempts the state
- */
-function confirmUnreachable<S, M extends Envelope, E>(
-  system: System<S, M, E>,
-  goal: NonNullable<Property<S, M, E>['alwaysReachable']>,
-  state: ReferenceState<S, M>,
-  locateCounterexample: () => string,
-): string | undefined {
-  // `isOfKindUnvalidated` tests whether a state satisfies a condition. Like `leadsToUnvalidated`, it belongs
-  // to the reference checker, and does not validate the system first.
-  if (goal.unless && isOfKindUnvalidated(goal.unless, state)) return undefined;
-
-  // There is no result if the limit is exceeded.
-  const result = leadsToUnvalidated(system, state, goal, MAX_EXPLORED_STATES);
-  if (!result)
-    throw new LimitError(
-      `${locateCounterexample()}: cannot confirm the violation: more than ${MAX_EXPLORED_STATES} states can follow the last step, too many for a replay to explore`,
-    );
-  const { leads: canReachGoal, met: exploredCount } = result;
-  return canReachGoal
-    ? undefined
-    : `${OUT_OF_REACH} (all later states explored: ${exploredCount} ${exploredCount === 1 ? 'state' : 'states'}, this one included)`;
 }

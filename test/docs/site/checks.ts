@@ -114,6 +114,8 @@ export function testChecks(open: OpenSite): void {
     await box.locator('button.primary').click();
     await box.getByText('Open this run in the explorer').click();
     await page.locator('.past li', { hasText: 'crashes, and is never repaired' }).waitFor();
+    expect(await page.locator('.watched .violated strong').allInnerTexts()).toEqual(['decision-in-reach']);
+    await page.getByRole('button', { name: 'Undo' }).click();
     expect(await page.locator('.watched .silent').allInnerTexts()).toEqual([
       expect.stringMatching(/^–\s*decision-in-reach is about all that can follow/),
     ]);
