@@ -26,9 +26,7 @@ test('synod new explains how to load the file in a CommonJS package', async () =
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'package.json'), '{"type":"commonjs"}');
   const { stdout } = await start([...command, 'new', 'lock.js'], { cwd }).ended;
-  expect(stdout).toMatch(
-    / {2}npm pkg set type=module\n {2}npx synod check lock\.js\n\n.* to \.mjs\.\n$/,
-  );
+  expect(stdout).toMatch(/ {2}npm pkg set type=module\n {2}npx synod check lock\.js\n\n.* to \.mjs\.\n$/);
 });
 
 test('--mutant selects a variant of an example protocol', async () => {

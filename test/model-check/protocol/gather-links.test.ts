@@ -74,7 +74,9 @@ test.each<[string, Forward, Partial<Options>, number]>([
     const receiving = createDesign('receive', forward, options);
     // The review would also call the invariant, which notes the logs, on invented states.
     for (const { design } of [gathering, receiving])
-      expect((await searchSystem({ ...design, reviewExploration: () => ({ covers: [], warnings: [] }) })).verdict).toBe('holds');
+      expect(
+        (await searchSystem({ ...design, reviewExploration: () => ({ covers: [], warnings: [] }) })).verdict,
+      ).toBe('holds');
     expect(gathering.logs).toEqual(receiving.logs);
     expect(gathering.logs.size).toBe(count);
   },

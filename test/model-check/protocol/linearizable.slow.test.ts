@@ -1,7 +1,8 @@
 /** `linearizable` against a search that tries all orders of each reachable history. */
-import { searchSystem } from '../../../model-check/internal.ts';
+
 import { expect, test } from 'vitest';
-import { type SequentialModel } from '../../../model-check/index.ts';
+import type { SequentialModel } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { budget } from '../../budget.ts';
 import type { Any } from '../untyped.ts';
 import { action, actor, createPicker, expectReplay, linearizable, range, system, view } from './helpers.ts';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import viewstampedReplication from '../../../examples/protocols/since-2001/viewstamped-replication.ts';
 import { check, type Design, SystemError, unreached } from '../../../model-check/index.ts';
-import { searchSystem, listWarnings } from '../../../model-check/internal.ts';
+import { listWarnings, searchSystem } from '../../../model-check/internal.ts';
 import { listExpectations, nameVariant } from '../../../src/check/variants.ts';
 
 const folder = new URL('../../../examples/protocols/since-2001/', import.meta.url);
@@ -31,7 +31,9 @@ test('the lesson describes exactly the files of the folder', () => {
 });
 
 test('Viewstamped Replication holds with four views', async () => {
-  const report = await searchSystem(viewstampedReplication.with({ views: 4, operations: 1 }), { reduce: true });
+  const report = await searchSystem(viewstampedReplication.with({ views: 4, operations: 1 }), {
+    reduce: true,
+  });
   expect(report.verdict).toBe('holds');
   expect(unreached(report)).toHaveLength(2);
 });
