@@ -1,4 +1,3 @@
-import { RECOMMENDED_BOUNDS } from '../report/recommended.ts';
 import { quoteForPosix } from '../support/shell-quote.ts';
 
 /**
@@ -30,10 +29,7 @@ export function formatCheckCommand({
   mutant,
   properties = [],
 }: CheckSpec): string {
-  // Without any bound, the command would check the larger recommended bounds instead of the defaults.
-  const isBare = Object.keys(configuration).length === 0 && mutant === undefined;
-  const bounds = isBare && RECOMMENDED_BOUNDS.has(system) ? { crashes: 0 } : configuration;
-  const flags = Object.entries(bounds).map(([name, value]) => {
+  const flags = Object.entries(configuration).map(([name, value]) => {
     // Convert the setting's name from camelCase to kebab-case.
     const flag = quoteForPosix(`--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`);
     if (value === true) return flag;

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue';
-import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
+import type { CheckSpec } from '../../../src/runs/check-spec.ts';
 import { formatLink, parseLink } from '../../../src/runs/link.ts';
 import { truncateText } from '../../../src/support/brief.ts';
 import { escapeInvisible } from '../../../src/support/escape.ts';
+import { commandFor } from '../site/command.ts';
 import { data as openings } from '../site/openings.data.ts';
 import { checkExamples, OPENING_CHECK } from '../site/presets.ts';
 import { systemOf } from '../site/question.ts';
@@ -13,8 +14,8 @@ import SystemForm from './SystemForm.vue';
 
 /** Checks any built-in system or mutant, within any bounds. */
 const question = ref<CheckSpec>(OPENING_CHECK);
-const command = computed(() => formatCheckCommand(question.value));
-const isAsked = (example: CheckSpec) => formatCheckCommand(example) === command.value;
+const command = computed(() => commandFor(question.value));
+const isAsked = (example: CheckSpec) => commandFor(example) === command.value;
 
 /** Each example and each link creates the form anew, so that the form shows their bounds. */
 const formKey = ref(0);

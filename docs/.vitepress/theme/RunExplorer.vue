@@ -2,7 +2,7 @@
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, watch } from 'vue';
 import type { Counterexample, CounterexampleStep } from '../../../model-check/index.ts';
 import { findCycle } from '../../../src/report/run-shape.ts';
-import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
+import type { CheckSpec } from '../../../src/runs/check-spec.ts';
 import { formatLink, type Link, parseLink } from '../../../src/runs/link.ts';
 import { followLink, type LinkedRun } from '../../../src/runs/linked-run.ts';
 import { encodeRun, type Moment, momentAfter } from '../../../src/runs/stepping.ts';
@@ -10,6 +10,7 @@ import { truncateText } from '../../../src/support/brief.ts';
 import { escapeInvisible } from '../../../src/support/escape.ts';
 import type { Answer } from '../site/answer.ts';
 import { barOf } from '../site/bar.ts';
+import { commandFor } from '../site/command.ts';
 import { data as openings } from '../site/openings.data.ts';
 import { OPENING_PRESET, presets } from '../site/presets.ts';
 import { modulePaths, systemOf } from '../site/question.ts';
@@ -195,7 +196,7 @@ onBeforeUnmount(endSearch);
         @click="openAddress(formatLink(link)); scenario = name">{{ name }}</button>
     </div>
     <details class="which">
-      <summary>Change the system: <CommandLine :command="formatCheckCommand(question)" /></summary>
+      <summary>Change the system: <CommandLine :command="commandFor(question)" /></summary>
       <SystemForm v-if="isMounted" :key="given" :model-value="question" @update:model-value="attempt(() => open({ check: $event }))" />
     </details>
     <div class="stepper" role="group" aria-label="The run">
