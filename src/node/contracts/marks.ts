@@ -12,6 +12,8 @@ export const Mark = z.object({
   vote: z.object({ ballot: Ballot, slot: z.int() }).optional(),
   /** The highest sequence number of a read. It proves nothing, but the node must continue above it. */
   read: z.int().optional(),
+  /** Set by a node in its own mark, so that a restart does not clear the node. */
+  isOlderCopy: z.boolean().optional(),
 });
 export type Mark = z.infer<typeof Mark>;
 

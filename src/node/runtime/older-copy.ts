@@ -14,23 +14,33 @@ export class OlderCopyError extends StorageError {
 
   constructor(id: NodeId) {
     super(
-      `${id} runs on an older copy of its data folder, which lacks votes that its peers have seen: start the node with its latest folder, or replace it by a node with a new name`,
+      `${id} runs on an older copy of its data folder, which lacks votes that its peers have seen: start the node with its latest folder, or replace it by a node with a new name; if it has served on this copy, the nodes may differ, so restore a backup into a new cluster`,
     );
   }
 }
 
 export class OlderCopyGuard {
-  /** The marks are stored with the node's other data. They include its own mark, so a restart does not clear the node. */
+  /** The marks are stored with the node's other data. */
   marks: Marks | undefined;
-  isOlderCopy = false;
+  isOlderCopy: boolean;
   private readonly id: NodeId;
   private readonly roles: HostedRoles;
+  /** The votes at the start. Later votes in higher ballots would hide that a vote was missing. */
+  private readonly atStart: {
+    readonly truncated: number;
+    readonly ballotBySlot: ReadonlyMap<number, Ballot>;
+  };
+  /** For each ballot, the highest slot in which the node has been asked to vote since its start. */
+  private readonly askedUpTo = new Map<string, number>();
   private awaitedPeers = new Set<NodeId>();
 
   constructor(id: NodeId, roles: HostedRoles, stored: Marks | undefined) {
     this.id = id;
     this.roles = roles;
-    this.merge(stored ?? {});
+    const { accepted, truncated } = roles.acceptor.state;
+    this.atStart = { truncated, ballotBySlot: new Map(accepted.map(({ slot, ballot }) => [slot, ballot])) };
+    this.marks = stored;
+    this.isOlderCopy = stored?.[id]?.isOlderCopy === true;
   }
 
   /** Whether the node may handle messages and timers. The first peer to connect may be one that has missed the votes. */
@@ -49,7 +59,15 @@ export class OlderCopyGuard {
 
   merge(marks: Marks): void {
     for (const [id, mark] of Object.entries(marks)) this.raise(id, mark);
-    this.isOlderCopy ||= !this.remembers(this.marks?.[this.id] ?? {});
+    if (this.remembers(marks[this.id] ?? {})) return;
+    this.isOlderCopy = true;
+    this.marks = { ...this.marks, [this.id]: { isOlderCopy: true } };
+  }
+
+  /** Called for each accept request to this node, including those of its own leader. */
+  noteProposal({ ballot, slot }: NonNullable<Mark['vote']>): void {
+    const key = keyOf(ballot);
+    if (slot > (this.askedUpTo.get(key) ?? 0)) this.askedUpTo.set(key, slot);
   }
 
   observe(from: NodeId, message: LogMessage): void {
@@ -77,12 +95,15 @@ export class OlderCopyGuard {
   }
 
   private remembers({ ballot, vote }: Mark): boolean {
-    const { promised, accepted, truncated } = this.roles.acceptor.state;
+    const { promised } = this.roles.acceptor.state;
     if (isAbove(ballot, promised) && isAbove(ballot, this.roles.leader.state.ballot)) return false;
-    if (!vote || vote.slot <= truncated) return true;
-    return !isAbove(vote.ballot, accepted.find(({ slot }) => slot === vote.slot)?.ballot);
+    if (!vote || vote.slot <= Math.max(this.atStart.truncated, this.askedUpTo.get(keyOf(vote.ballot)) ?? 0))
+      return true;
+    return !isAbove(vote.ballot, this.atStart.ballotBySlot.get(vote.slot));
   }
 }
+
+const keyOf = ({ round, proposer }: Ballot): string => `${round} ${proposer}`;
 
 const isAbove = (ballot: Ballot | undefined, other: Ballot | null | undefined): boolean =>
   compareBallots(ballot ?? null, other ?? null) > 0;
