@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { backup } from '../../src/node/index.ts';
 import { temporaryFolder } from '../cli/run.ts';
-import { clusterOf } from './cluster.ts';
+import { clusterOf, start } from './cluster.ts';
 
 const OUTVOTED = 'the state of n3 differs from that of a majority';
 
@@ -87,4 +87,54 @@ test('without a majority that agrees, nodes warn, and give snapshots and backups
   await n1.stop();
   for (let count = 0; count < 60; count++) await n2.submit('ping');
   expect(await (await restart('n1')).read('')).toMatch(/^[23]$/);
+});
+
+test('a reworded reply needs allowChangedReplies, for the start and for a backup', async () => {
+  const folder = temporaryFolder();
+  const replying = (reply: string) => ({
+    initial: { padding: 'x'.repeat(5000), count: 0 },
+    apply: (state: { count: number }) => ({ state: { ...state, count: state.count + 1 }, reply }),
+  });
+  const earlier = await start({ folder, machine: replying('ok') });
+  await earlier.submit('');
+  await earlier.stop();
+  const machine = replying('done');
+  await expect(start({ folder, machine })).rejects.toThrow('allowChangedReplies');
+  const file = join(temporaryFolder(), 'state.json');
+  await backup(await start({ folder, machine, allowChangedReplies: true }), file);
+  expect(JSON.parse(readFileSync(file, 'utf8')).count).toBe(1);
+});
+
+test('a rolling deploy that rewords a reply outvotes no node, and every node gives a backup', async () => {
+  const { startPeer } = await clusterOf(3);
+  const replying = (reply: string) => ({
+    initial: { padding: 'x'.repeat(50_000), count: 0 },
+    apply: (state: { count: number }) => ({ state: { ...state, count: state.count + 1 }, reply }),
+  });
+  const ids = ['n1', 'n2', 'n3'];
+  const nodes = await Promise.all(ids.map((id) => startPeer(id, { machine: replying('ok') })));
+  await nodes[0]!.submit('');
+  const deployed = { machine: replying('done'), allowChangedReplies: true, firstStart: false };
+  const file = join(temporaryFolder(), 'state.json');
+  for (const [index, id] of ids.entries()) {
+    await nodes[index]!.stop();
+    nodes[index] = await startPeer(id, deployed);
+    expect(await nodes[index].submit('')).toBe('done');
+    if (id !== 'n3')
+      await expect.poll(() => nodes[index]!.status().warnings.join()).toContain('not compared');
+  }
+  for (const node of nodes) {
+    await backup(node, file);
+    expect(JSON.parse(readFileSync(file, 'utf8')).count).toBe(4);
+    await expect.poll(() => node.status().warnings.join()).not.toMatch(/not compared|the state of/);
+  }
+});
+
+test('with allowChangedReplies, a node whose state differs is still outvoted', async () => {
+  const { startPeer } = await clusterOf(3);
+  const start = (id: string, bonus: number) =>
+    startPeer(id, { machine: machineWith(bonus), allowChangedReplies: true });
+  const [n1, , n3] = await Promise.all([start('n1', 1000), start('n2', 1000), start('n3', 1)]);
+  await n1.submit('bonus');
+  await expect.poll(() => n3.status().warnings.join()).toContain(OUTVOTED);
 });

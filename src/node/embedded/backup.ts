@@ -59,6 +59,7 @@ export async function backUpRunningNode(
     await writeBackup(
       { machine, folder, saved, slot, announceWork: (chars) => runtime.announceWork(chars) },
       file,
+      host.allowChangedReplies,
     );
     return slot;
   }
@@ -113,6 +114,7 @@ export async function readStoppedNode(
 export async function writeBackup(
   { machine, folder, saved, announceWork }: BackupSource,
   file: string,
+  allowChangedReplies: boolean,
 ): Promise<void> {
   const initialJson = serializeInitialState(folder, machine.initial);
   const warnings = new Warnings(() => {});
@@ -121,9 +123,9 @@ export async function writeBackup(
 
   announceWork?.(chars);
   const state = await loadInTurns(host, saved);
-  if (warnings.has('not-deterministic'))
+  if (warnings.has('not-deterministic') && !allowChangedReplies)
     throw new InputError(
-      'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command',
+      'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command, or allowChangedReplies: true if the command still has the same effect',
     );
   announceWork?.(chars);
   await writeState(state, folder, file);

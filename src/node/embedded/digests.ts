@@ -16,6 +16,12 @@ const LATEST_SLOTS_PER_MESSAGE = 64;
 const SAMPLED_SLOT_INTERVAL = 7;
 const DIGEST_CHARS = 12;
 
+/** Begins the state digest of a node with `allowChangedReplies`. That digest omits the replies, which a deploy rewords. */
+const WITHOUT_REPLIES = '~';
+
+export const areComparable = (digest: string, other: string): boolean =>
+  digest.startsWith(WITHOUT_REPLIES) === other.startsWith(WITHOUT_REPLIES);
+
 /** `replies` is null if the node has applied several slots in one step, or has not applied this slot itself. */
 const SlotDigest = z.strictObject({
   slot: z.int().min(0),
@@ -40,6 +46,7 @@ type Applied = Pick<ReplicaState, 'applied' | 'machine' | 'sessions'>;
 
 export class DigestHistory {
   private readonly warnings: Warnings;
+  private readonly omitsReplies: boolean;
   private readonly bySlot = new Map<number, SlotDigest>();
   private unsent: SlotDigest[] = [];
   private previous: Applied | undefined;
@@ -48,8 +55,9 @@ export class DigestHistory {
   /** The latest slot at which each peer's state was compared. */
   private readonly comparedUpTo = new Map<NodeId, number>();
 
-  constructor(warnings: Warnings) {
+  constructor(warnings: Warnings, omitsReplies = false) {
     this.warnings = warnings;
+    this.omitsReplies = omitsReplies;
   }
 
   record(replica: Applied): SlotDigest {
@@ -86,6 +94,14 @@ export class DigestHistory {
       const own = this.bySlot.get(slot);
       if (!own || slot < (this.comparedUpTo.get(peer) ?? 0)) continue;
       this.comparedUpTo.set(peer, slot);
+      if (!areComparable(own.state, state)) {
+        this.warnings.add(
+          `option of ${peer}`,
+          `the states of ${peer} and ${self} are not compared until both nodes or neither have allowChangedReplies`,
+        );
+        continue;
+      }
+      this.warnings.delete(`option of ${peer}`);
       const cause = 'the nodes run different code, or the machine is not deterministic';
       if (own.state !== state) {
         this.warnings.add(
@@ -106,16 +122,18 @@ export class DigestHistory {
   /** Drops the warnings about nodes that have left the cluster. */
   forgetPeers(hasLeft: (peer: NodeId) => boolean): void {
     for (const peer of [...this.comparedUpTo.keys()].filter(hasLeft))
-      for (const subject of ['state', 'replies']) this.warnings.delete(`${subject} of ${peer}`);
+      for (const subject of ['option', 'state', 'replies']) this.warnings.delete(`${subject} of ${peer}`);
   }
 
   /** All replicas renew the base at the same command, so equal replicas have equal saved states. */
   private digestState(saved: SavedState): string {
     const known = this.hashed?.saved.base === saved.base ? this.hashed : undefined;
     const running = known?.hash ?? saved.base.reduce((sum, piece) => sum.update(piece), createHash('sha256'));
-    for (const row of saved.commands.slice(known?.saved.count ?? 0, saved.count)) running.update(row);
+    for (const row of saved.commands.slice(known?.saved.count ?? 0, saved.count))
+      running.update(this.omitsReplies ? JSON.stringify(JSON.parse(row)[0]) : row);
     this.hashed = { saved, hash: running };
-    return running.copy().digest('base64').slice(0, DIGEST_CHARS);
+    const digest = running.copy().digest('base64').slice(0, DIGEST_CHARS);
+    return this.omitsReplies ? WITHOUT_REPLIES + digest : digest;
   }
 }
 

@@ -50,9 +50,9 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   readonly changes = diffRows;
   readonly withChanges = withRows;
   readonly warnings: Warnings;
+  readonly allowChangedReplies: boolean;
   private readonly machine: StateMachine<State>;
   private readonly initialJson: string;
-  private readonly allowChangedReplies: boolean;
   /** The base whose commands this process has applied or checked. Repeating them, as an undo does, never stops the node. */
   private checkedBase: SavedState['base'] | undefined;
   private live: Live<State> | undefined;

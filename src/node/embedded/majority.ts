@@ -4,6 +4,7 @@
  */
 import { getOrAdd } from '../../support/collections.ts';
 import type { NodeId } from '../contracts/interfaces.ts';
+import { areComparable } from './digests.ts';
 
 const MAX_OPEN_SLOTS = 8192;
 
@@ -49,7 +50,9 @@ export class MajorityTally {
   private judge(digests: ReadonlyMap<NodeId, string>, voters: readonly NodeId[]): boolean | undefined {
     const own = digests.get(this.self);
     if (own === undefined) return undefined;
-    const votes = voters.map((voter) => digests.get(voter));
+    const votes = voters
+      .map((voter) => digests.get(voter))
+      .map((vote) => (vote !== undefined && areComparable(own, vote) ? vote : undefined));
     const countVotes = (digest: string | undefined) => votes.filter((vote) => vote === digest).length;
     const isMajority = (count: number) => 2 * count > voters.length;
     if (isMajority(countVotes(own))) return false;
