@@ -59,8 +59,8 @@ export function runRestore(file: string, options: RestoreOptions): Promise<numbe
     const before = await takeStep(client, { step: 'compare', entries: [] });
     const isEmptyOrOwn = before.restoring === null ? before.keys === 0 : before.restoring === sha256;
     if (isEmptyOrOwn) await reserveStore(client, sha256, before);
-    else if (options.merge) await assertNoConflict(client, file);
     else if (before.restoring !== null) throw new TransferError(OTHER_RESTORE);
+    else if (options.merge) await assertNoConflict(client, file);
     // The command may have been interrupted after its last step.
     else if (before.keys === header.keys && (await hasAllEntries(client, file))) return restored;
     else throw new TransferError(OTHER_DATA);
@@ -168,9 +168,10 @@ async function takeStep(
     const results = await client.survey();
     const node = pickMostUpToDateNode(results);
     let problem = node ? explainTimeout(node.status) : `no node responds${describeStranger(results)}`;
-    if (node && node.status.encryptsBackups === undefined)
+    const outdated = results.find(({ status }) => status && status.encryptsBackups === undefined);
+    if (outdated)
       throw new TransferError(
-        `${node.id} runs an earlier release of Synod: upgrade the cluster before the restore`,
+        `${outdated.id} runs an earlier release of Synod: upgrade the cluster before the restore`,
       );
     const response =
       node &&

@@ -1,6 +1,6 @@
 /**
- * The keys that `synod restore` writes. A client can read them by name, but they are not counted, listed or backed up.
- * They are ordinary keys in the log, so that a node of any release can apply a restore.
+ * The keys that `synod restore` writes. A client can read them by name, but cannot write them. They are not counted,
+ * listed or backed up. They are ordinary keys in the log, so that a node of any release can apply a restore.
  */
 import { lookUp, sizeOf } from './map.ts';
 import { type StoreState, valuesOf } from './state.ts';

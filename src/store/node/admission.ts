@@ -1,8 +1,9 @@
 /** Decides whether a node has the memory for a request. */
 
 import { MAX_JSON_CHARS_PER_BYTE } from '../../support/json.ts';
-import { executeCommands, mayAddData, type StoreCommand } from '../machine/commands.ts';
+import { executeCommands, isQuery, mayAddData, type StoreCommand } from '../machine/commands.ts';
 import { lookUp } from '../machine/map.ts';
+import { isReservedKey } from '../machine/reserved-keys.ts';
 import {
   countEncodedReplyBytes,
   estimateCommandBytes,
@@ -60,4 +61,11 @@ export function refuseIfTooLarge(
   let bytes = 0;
   for (const { reply } of executeCommands(state, commands)) bytes += countEncodedReplyBytes(reply);
   return bytes > maxBytes ? { kind: 'too-large', part: 'reply', bytes, maxBytes } : undefined;
+}
+
+/** Returns whether a client's command would change a key that only a restore may write. */
+export function writesReservedKey(command: StoreCommand): boolean {
+  if (command.op === 'mset') return command.pairs.some(([key]) => isReservedKey(key));
+  if (command.op === 'del') return command.keys.some(isReservedKey);
+  return 'key' in command && isReservedKey(command.key) && !isQuery(command);
 }

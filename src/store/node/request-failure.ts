@@ -28,7 +28,7 @@ export type RequestRefusal =
   | StoreFull
   | TooLarge
   | NodeRefusal
-  | { readonly kind: 'no-memory-for-reply' | 'restoring' };
+  | { readonly kind: 'no-memory-for-reply' | 'restoring' | 'reserved-key' };
 
 /** The result of a request that has no replies. */
 export type RequestFailure = { readonly refused: RequestRefusal } | { readonly unknown: UnknownOutcome };

@@ -20,6 +20,7 @@ const FIXED_TEXTS = {
   'no-leader': 'TRYAGAIN nothing was done: there is no leader',
   'catching-up': 'TRYAGAIN nothing was done: the node catches up with the others',
   restoring: 'TRYAGAIN nothing was done: a restore from a backup has not finished',
+  'reserved-key': 'ERR nothing was done: only a restore may write synod:generation and synod:restoring',
   stopping: 'TRYAGAIN nothing was done: stopping',
   'no-memory-for-reply': 'TRYAGAIN nothing was done: there is no memory for the reply',
   'no-response': 'UNKNOWN no answer in time; the command may have taken effect, or may yet',

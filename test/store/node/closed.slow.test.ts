@@ -4,9 +4,10 @@ import { connect, createServer, Server } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
+import { parseOptions } from '../../../src/node/embedded/options.ts';
+import { isLoopback } from '../../../src/node/net/loopback.ts';
 import { fetchWithPermit } from '../../../src/store/http/permit.ts';
 import { NodeConfig, readConfig } from '../../../src/store/node/config.ts';
-import { isLoopback } from '../../../src/store/resp/loopback.ts';
 import { runNode } from '../../../src/store/server.ts';
 import { root, synod } from '../../cli/run.ts';
 import { freePorts } from '../../ports.ts';
@@ -145,4 +146,18 @@ test('status takes a cluster with the same name and another key for a stranger',
   const { writeConfig } = await startStore();
   const result = await synod('status', '--config', writeConfig({ key: 'the key of another cluster' }));
   expect(result).toMatchObject({ status: 1, stdout: expect.stringContaining('has a different "key"') });
+});
+
+test("the key of the earlier manual's embedded example is valid only on loopback", () => {
+  const machine = { initial: 0, apply: () => ({ state: 0, reply: '' }) };
+  const parse = (n1: string) =>
+    parseOptions({
+      machine,
+      folder: 'data',
+      id: 'n1',
+      peers: { n1 },
+      key: 'a-secret-of-16-characters-or-more',
+    });
+  expect(parse('127.0.0.1:7101').id).toBe('n1');
+  expect(() => parse('192.0.2.7:7101')).toThrow('a secret of your own');
 });

@@ -78,6 +78,8 @@ test('an interrupted restore keeps clients, backups and other restores away, unt
   );
   expect(await run('restore', await writeBackup(1200, '2'))).toMatchObject(refused('another backup'));
 
+  expect(await run('restore', await writeBackup(1), '--merge')).toMatchObject(refused('another backup'));
+
   expect((await run('restore', file)).status).toBe(0);
   expect([await ask('DBSIZE'), await ask('GET', 'k1')]).toEqual([1200, '1']);
 });
@@ -102,4 +104,22 @@ test('every restore raises the generation, which is not counted, listed or backe
   const spy = vi.spyOn(Date, 'now').mockImplementation(() => now() - 86_400_000);
   onTestFinished(() => spy.mockRestore());
   expect((await restore(later)).generation).toBe(second.generation + 1);
+});
+
+test('the backup of a new, empty cluster does not replace the file that is to be restored', async () => {
+  const [file, { run }] = [await writeBackup(3), await startStore()];
+  expect(await run('backup', file)).toMatchObject(refused('restore that file'));
+  expect((await run('restore', file)).stdout).toMatch(/^✓ 3 keys/);
+});
+
+test('a client cannot write a reserved key', async () => {
+  const { ask } = await startStore();
+  for (const request of [
+    'SET synod:restoring x',
+    'MSET a 1 synod:restoring x',
+    `DEL a ${GENERATION}`,
+    `INCR ${GENERATION}`,
+  ])
+    expect(await ask(...request.split(' '))).toMatch(/^ERR .* only a restore may write/);
+  expect(await ask('SET', 'a', '1')).toBe('OK');
 });
