@@ -1,31 +1,23 @@
 /** Implements `assertMultiPaxosSample` and `assertRaftSample`, which src/index.ts loads on their first call. */
 import { z } from 'zod';
 import { type SimulationReport, WARNING_NAMES } from '../../model-check/internal.ts';
-import {
-  ClusterSize,
-  LOG_SERVER_PROPERTIES,
-  NoCrashes,
-  sampleLogServers,
-} from '../conformance/log-servers/check.ts';
-import { resolveSkippedLemmas } from '../conformance/programs/lemmas.ts';
-import { DEFAULT_CALL_LIMITS } from '../conformance/programs/limits.ts';
-import type { SampleResult } from '../conformance/programs/plan/report.ts';
-import { RAFT_PROPERTIES } from '../conformance/raft/property-names.ts';
-import { sampleRaftServers } from '../conformance/raft/sample.ts';
+import { checkPrograms } from '../conformance/frame.ts';
+import { DEFAULT_CALL_LIMITS, type SampledKind } from '../conformance/index.ts';
+import { ClusterSize, NoCrashes, sampleLogServers } from '../conformance/kinds/log-servers.ts';
+import { sampleRaftServers } from '../conformance/kinds/raft-servers.ts';
 import { formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
 import { printToStderr, renderWithoutColors } from '../report/terminal.ts';
 import { withoutUndefined } from '../support/collections.ts';
-import { parseInput } from '../support/input-error.ts';
+import { type PlaceFormatter, parseInput } from '../support/input-error.ts';
 
-const Options = z
+const Command = z.string().trim().min(1);
+
+const SampleOptions = z
   .strictObject({
-    servers: ClusterSize,
-    crashes: NoCrashes,
     walks: z.int().min(1),
-    steps: z.int().min(1),
     seed: z.int().min(0),
-    properties: z.array(z.enum(LOG_SERVER_PROPERTIES.map(({ name }) => name))).min(1),
+    properties: z.array(z.string()).min(1),
     timeLimit: z.number().positive(),
     strict: z.boolean(),
     acceptedWarnings: z.array(z.enum(WARNING_NAMES)),
@@ -33,56 +25,40 @@ const Options = z
   })
   .partial();
 
-export async function assertMultiPaxosSample(command: unknown, options: unknown): Promise<SimulationReport> {
-  const place = (path: readonly PropertyKey[]) => ['assertMultiPaxosSample', ...path].join(': ');
-  const commands = [parseInput(z.string().trim().min(1), command, () => place(['command']))];
-  const { servers, crashes, skipLemmas, ...walkOptions } = parseInput(Options, options, place);
-  const skippedLemmas = resolveSkippedLemmas(
-    skipLemmas,
-    LOG_SERVER_PROPERTIES,
-    walkOptions.properties,
-    place(['skipLemmas']),
-  );
-  const result = await sampleLogServers(
-    { commands, callOptions: DEFAULT_CALL_LIMITS, crashes, skippedLemmas },
-    { ...withoutUndefined(walkOptions), acceptSampled: true },
-    servers,
-  );
-  return assertAccepted(result);
+const LogOptions = SampleOptions.extend({
+  servers: ClusterSize,
+  crashes: NoCrashes,
+  steps: z.int().min(1),
+}).partial();
+
+export async function assertMultiPaxosSample(command: unknown, given: unknown): Promise<SimulationReport> {
+  const place: PlaceFormatter = (path) => ['assertMultiPaxosSample', ...path].join(': ');
+  const commands = [parseInput(Command, command, () => place(['command']))];
+  const { servers, crashes, ...options } = parseInput(LogOptions, given, place);
+  return await assertSample(sampleLogServers({ commands, servers, crashes }), options, place);
 }
 
-const RaftOptions = Options.pick({
-  walks: true,
-  seed: true,
-  timeLimit: true,
-  strict: true,
-  acceptedWarnings: true,
-  skipLemmas: true,
-}).extend({
-  properties: z
-    .array(z.enum(RAFT_PROPERTIES.map(({ name }) => name)))
-    .min(1)
-    .optional(),
-});
-
-export async function assertRaftSample(command: unknown, options: unknown): Promise<SimulationReport> {
-  const place = (path: readonly PropertyKey[]) => ['assertRaftSample', ...path].join(': ');
-  const commands = [parseInput(z.string().trim().min(1), command, () => place(['command']))];
-  const { skipLemmas, ...walkOptions } = parseInput(RaftOptions, options, place);
-  const skippedLemmas = resolveSkippedLemmas(
-    skipLemmas,
-    RAFT_PROPERTIES,
-    walkOptions.properties,
-    place(['skipLemmas']),
-  );
-  const result = await sampleRaftServers(
-    { commands, callOptions: DEFAULT_CALL_LIMITS, checkOptions: {}, skippedLemmas },
-    { ...withoutUndefined(walkOptions), acceptSampled: true },
-  );
-  return assertAccepted(result);
+export async function assertRaftSample(command: unknown, given: unknown): Promise<SimulationReport> {
+  const place: PlaceFormatter = (path) => ['assertRaftSample', ...path].join(': ');
+  const commands = [parseInput(Command, command, () => place(['command']))];
+  return await assertSample(sampleRaftServers({ commands }), parseInput(SampleOptions, given, place), place);
 }
 
-function assertAccepted({ report, system }: SampleResult): SimulationReport {
+async function assertSample(
+  kind: SampledKind,
+  { strict, acceptedWarnings, skipLemmas, ...options }: z.infer<typeof SampleOptions>,
+  place: PlaceFormatter,
+): Promise<SimulationReport> {
+  const Properties = z.array(z.enum(kind.properties.map(({ name }) => name))).optional();
+  parseInput(Properties, options.properties, (path) => place(['properties', ...path]));
+  const { report, system } = await checkPrograms(kind, {
+    options: withoutUndefined(options),
+    callOptions: DEFAULT_CALL_LIMITS,
+    skipLemmas: { names: skipLemmas, place: place(['skipLemmas']) },
+    acceptSampled: true,
+    strict,
+    acceptedWarnings,
+  });
   if (!report.accepted)
     throw new Error(
       formatReportLines(report, { ...system, foldsRepeats: true })

@@ -1,5 +1,5 @@
 import type { SystemUnderCheck } from '../check/check-system.ts';
-import { filterProgramActors } from '../conformance/programs/program.ts';
+import { filterProgramActors } from '../conformance/index.ts';
 import { InputError, parseInput } from '../support/input-error.ts';
 import { type AnySystem, type BuiltSystem, buildSystem } from '../systems/registry.ts';
 import { isModulePath, loadModule, RecordedParameters } from './module.ts';

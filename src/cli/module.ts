@@ -22,7 +22,7 @@ import {
   type Selection,
   selectSystem,
 } from '../check/select-system.ts';
-import { filterProgramActors } from '../conformance/programs/program.ts';
+import { filterProgramActors } from '../conformance/index.ts';
 import { printToStderr } from '../report/terminal.ts';
 import { describeThrownValue, InputError, previewValue, zodToInputError } from '../support/input-error.ts';
 import type { AnySystem } from '../systems/registry.ts';

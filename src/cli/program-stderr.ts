@@ -1,6 +1,6 @@
 /** Passes on the warnings about external programs, and what they write to standard error, while they work. */
 import type { Warning } from '../../model-check/index.ts';
-import type { StderrListener } from '../conformance/programs/child.ts';
+import type { StderrListener } from '../conformance/index.ts';
 import { createProgressLine } from '../report/progress.ts';
 import { formatStderrLines, printToStderr } from '../report/terminal.ts';
 import type { RunOptions } from './run-options.ts';

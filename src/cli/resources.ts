@@ -2,8 +2,7 @@
 
 import { availableParallelism, totalmem } from 'node:os';
 import type { InternalCheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
-import type { Status } from '../conformance/programs/limits.ts';
-import type { WalkThreads } from '../conformance/servers/walk-pool.ts';
+import type { Status, WalkThreads } from '../conformance/index.ts';
 import { describeWalkProgress, withInterruptibleProgress } from '../report/progress.ts';
 import { printToStderr } from '../report/terminal.ts';
 import { withoutUndefined } from '../support/collections.ts';

@@ -6,7 +6,7 @@ import {
   describeRemarks,
   isDuplicateDelivery,
 } from '../../model-check/internal.ts';
-import { splitQuotedStderr } from '../conformance/programs/stderr.ts';
+import { splitQuotedStderr } from '../conformance/index.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { formatChanges, formatValue } from './changes.ts';
 import { colors as pc } from './colors.ts';

@@ -1,7 +1,6 @@
 /** Formats the results of the roles of a port. */
 import type { Report } from '../../model-check/internal.ts';
-import { type Extent, formatBounds, type SearchScope } from '../conformance/programs/plan/scope.ts';
-import { LONGER_OPERATIONS } from '../conformance/programs/protocol.ts';
+import { type Extent, formatBounds, LONGER_OPERATIONS, type SearchScope } from '../conformance/index.ts';
 import { formatCount, formatList } from '../support/words.ts';
 import { colors } from './colors.ts';
 import type { AnyReport } from './rows.ts';

@@ -3,7 +3,7 @@
  * through this file. Every control character is escaped, except for Synod's own color codes (colors.ts).
  */
 
-import { splitQuotedStderr } from '../conformance/programs/stderr.ts';
+import { splitQuotedStderr } from '../conformance/index.ts';
 import { truncateText } from '../support/brief.ts';
 import { escapeInvisible, toEscapeSequence, toJsonLine } from '../support/escape.ts';
 import { toSingleLine } from '../support/input-error.ts';

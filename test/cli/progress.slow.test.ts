@@ -1,10 +1,9 @@
 import { expect, test, vi } from 'vitest';
 import { PaxosConfiguration } from '../../spec/index.ts';
-import { sampleLogServers } from '../../src/conformance/log-servers/check.ts';
 import { planCheck } from '../../src/conformance/paxos/plan.ts';
-import { checkPlan } from '../../src/conformance/paxos/suite.ts';
 import { createProgressLine, describeProgress } from '../../src/report/progress.ts';
 import { dictator } from '../conformance/log-servers/servers.ts';
+import { checkPlan, sampleLogServers } from '../conformance/parts.ts';
 import { mistaken } from '../conformance/programs/represents.ts';
 
 test('the progress line names the stage and what happens in it', async () => {

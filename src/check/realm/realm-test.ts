@@ -1,5 +1,5 @@
 import { addWarnings, findHostCalls, type Report, withFreshRealm } from '../../../model-check/internal.ts';
-import type { ExternalRole } from '../../conformance/programs/role.ts';
+import type { ExternalRole } from '../../conformance/index.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { type RealmOutcome, repeatInNewProcess } from './fresh-realm.ts';
 import type { Source } from './source.ts';

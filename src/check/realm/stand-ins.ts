@@ -1,7 +1,5 @@
 import type { System } from '../../../model-check/internal.ts';
-import { isWithinBudget } from '../../conformance/programs/budgets.ts';
-import { filterProgramActors } from '../../conformance/programs/program.ts';
-import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
+import { filterProgramActors, isWithinBudget, WELL_BEHAVED_PROPERTY } from '../../conformance/index.ts';
 
 /** An actor that a program has played in the search. */
 export interface PlayedActor {

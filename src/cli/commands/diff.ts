@@ -6,16 +6,13 @@
 import { PaxosConfiguration } from '../../../spec/index.ts';
 import {
   type Comparison,
-  compareWithOurRole,
+  comparePrograms,
   type Difference,
   type DifferenceKind,
-} from '../../conformance/paxos/diff.ts';
-import { describeLabelDifferences } from '../../conformance/paxos/label-check.ts';
-import { createPaxosSetup } from '../../conformance/paxos/setup/setup.ts';
-import { withStartedRoles } from '../../conformance/paxos/startup.ts';
-import { buildMealyMachines } from '../../conformance/paxos/vectors/machine.ts';
-import type { ExternalRole } from '../../conformance/programs/role.ts';
-import { showAnyMessage, showInput } from '../../conformance/programs/show.ts';
+  type ProgramComparison,
+  showAnyMessage,
+  showInput,
+} from '../../conformance/diff.ts';
 import { colors as pc } from '../../report/colors.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { InputError } from '../../support/input-error.ts';
@@ -28,21 +25,7 @@ import {
   getExternalCallLimits,
   hasExternalPrograms,
 } from '../request.ts';
-import { getCommandsByRole } from './external.ts';
-
-/** The result of comparing one external program with Synod's role. `--json` prints these objects. */
-interface ProgramComparison {
-  readonly role: ExternalRole['name'];
-  /** The command line that starts the program. */
-  readonly command: string;
-  /** One comparison for each actor that the program plays. */
-  readonly actors: readonly Comparison[];
-  /**
-   * Descriptions of the responses that depend on the labels that the check happens to use. Each of these
-   * responses changes if other labels are used.
-   */
-  readonly labels: readonly string[];
-}
+import { selectRoles } from './external.ts';
 
 /** The printed severity of each kind of difference. The keys are in printing order, most severe first. */
 const SEVERITY_BY_KIND: Readonly<Record<DifferenceKind, string>> = {
@@ -69,23 +52,10 @@ export async function runDiff({ json = false, ...options }: Record<string, unkno
 
   const built = await loadRequestedSystem(request);
   const configuration = PaxosConfiguration.parse(built.configuration);
-  // For each actor, a table of the states of Synod's role, and of the messages that it sends for each input.
-  const referenceMachines = await buildMealyMachines(configuration);
-  const setup = createPaxosSetup(configuration);
-  const compareProgram = (role: ExternalRole): ProgramComparison => ({
-    role: role.name,
-    command: role.options.command,
-    actors: referenceMachines
-      .filter(({ self }) => role.actors.includes(self.id))
-      .map((machine) => compareWithOurRole(machine, role, configuration.crashes)),
-    labels: describeLabelDifferences(role, setup),
-  });
-  // This starts the programs, and stops them after the callback. Each `role` is one running program.
-  const programs = await withStartedRoles(
-    setup,
-    getCommandsByRole(setup, run),
+  const programs = await comparePrograms(
+    configuration,
+    selectRoles('paxos', run).commands,
     getExternalCallLimits(run),
-    async (roles) => roles.map(compareProgram),
   );
 
   if (json) printJson(programs);

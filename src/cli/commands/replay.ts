@@ -16,10 +16,12 @@ import {
   type System,
   withExceptionsAsViolations,
 } from '../../../model-check/internal.ts';
-import { DEFAULT_CALL_LIMITS } from '../../conformance/programs/limits.ts';
-import { filterProgramActors } from '../../conformance/programs/program.ts';
-import type { Replay } from '../../conformance/programs/replay.ts';
-import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
+import {
+  DEFAULT_CALL_LIMITS,
+  filterProgramActors,
+  type Replay,
+  WELL_BEHAVED_PROPERTY,
+} from '../../conformance/index.ts';
 import { formatCounterexampleLines } from '../../report/counterexample.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { findRecordedInitialState, followRecordedSteps, toComparisonKey } from '../../runs/follow.ts';
@@ -134,8 +136,9 @@ export async function runReplay(file: string, options: Record<string, unknown>):
         { system: declared, replayed: replayCounterexample(declared, counterexample, locate) },
         'specification',
       );
-    const { withDesignPrograms } = await import('../../conformance/designs/check.ts');
-    const { replayOnPrograms } = await import('../../conformance/programs/replay.ts');
+    const { withDesignPrograms, replayOnPrograms } = await import(
+      '../../conformance/kinds/design-programs.ts'
+    );
     const callOptions = { ...DEFAULT_CALL_LIMITS, maxDeliveries: counterexample.steps.length + 1 };
     const replay = await withDesignPrograms(declared, callOptions, async (system, roles) =>
       counterexample.property === WELL_BEHAVED_PROPERTY

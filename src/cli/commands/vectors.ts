@@ -5,12 +5,15 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { PaxosConfiguration, RaftConfiguration } from '../../../spec/index.ts';
-import { generateLogVectors } from '../../conformance/paxos/log-vectors.ts';
-import { VectorLine, VectorManifest } from '../../conformance/paxos/vectors/format.ts';
-import { LogVector } from '../../conformance/paxos/vectors/log-format.ts';
-import { generateVectorFiles } from '../../conformance/paxos/vectors/write.ts';
-import { RaftVector } from '../../conformance/raft/vector-format.ts';
-import { generateRaftVectors } from '../../conformance/raft/vectors.ts';
+import {
+  generateLogVectors,
+  generateRaftVectors,
+  generateVectorFiles,
+  LogVector,
+  RaftVector,
+  VectorLine,
+  VectorManifest,
+} from '../../conformance/vectors.ts';
 import { print } from '../../report/terminal.ts';
 import { InputError, previewValue } from '../../support/input-error.ts';
 import { formatInteger } from '../../support/words.ts';

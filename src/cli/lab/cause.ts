@@ -1,5 +1,5 @@
 /** Finds out from the output of the adapter's process why that process has ended. */
-import { splitQuotedStderr } from '../../conformance/programs/stderr.ts';
+import { splitQuotedStderr } from '../../conformance/index.ts';
 
 /** Matches the line that `reportViolation` in src/lab-adapter/process.go prints. */
 export const VIOLATION_LINE = /\bsynod-violation: (.*)/;

@@ -4,7 +4,7 @@ import {
   DEFAULT_SCENARIOS,
   QUICK_SCENARIOS,
   type WalkPlan,
-} from '../../conformance/raft/scenarios.ts';
+} from '../../conformance/kinds/raft-servers.ts';
 import { printToStderr } from '../../report/terminal.ts';
 import { formatInteger } from '../../support/words.ts';
 import { hasExplicitBounds, runServers } from '../commands/servers.ts';

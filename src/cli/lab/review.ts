@@ -1,11 +1,9 @@
 /** Turns the checker's report on the adapter into a report on the student's solution. */
 
-import { withRemarks } from '../../conformance/programs/plan/scope.ts';
-import { CHANGED_RESPONSE } from '../../conformance/programs/show.ts';
-import { WELL_BEHAVED_PROPERTY } from '../../conformance/programs/well-behaved.ts';
+import { CHANGED_RESPONSE, WELL_BEHAVED_PROPERTY, withRemarks } from '../../conformance/index.ts';
+import type { ProgramFinding } from '../../conformance/kinds/raft-servers.ts';
 import type { AnyReport } from '../../report/rows.ts';
 import { InputError } from '../../support/input-error.ts';
-import type { ProgramFinding } from '../commands/servers.ts';
 import { listChangedFiles } from './adapter.ts';
 import type { ProbeSummary } from './build.ts';
 import { describeCause } from './cause.ts';

@@ -5,66 +5,57 @@
  * responses.
  */
 
-import type { Report, SimulationOptions, SimulationReport } from '../../../model-check/index.ts';
+import type { Report } from '../../../model-check/index.ts';
 import { linksOf } from '../../../model-check/internal.ts';
 import { groupBy } from '../../support/collections.ts';
 import type { AnySystem } from '../../systems/registry.ts';
-import { checkPrograms, type ExploreSystem } from '../programs/check.ts';
+import { type ExploreSystem, searchAndRepeat } from '../programs/check.ts';
 import type { CallOptions, ExternalCheckOptions } from '../programs/limits.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
-import { checkByStages } from '../programs/plan/run.ts';
+import type { Stage } from '../programs/plan/stage.ts';
 import { filterProgramActors } from '../programs/program.ts';
 import { ExternalRole } from '../programs/role.ts';
 import { startProgram, startUseAndStop } from '../programs/startup.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
 import { countFailures, type HostSystem, withPrograms } from '../programs/system.ts';
-import { walkPrograms } from '../programs/walks.ts';
 
 /** The safeguards for the actors and properties beside the programs. They are called while the programs run. */
-interface HostSafeguards {
+export interface HostSafeguards {
   /** Returns the system to explore. */
   readonly prepare: (system: AnySystem, roles: readonly ExternalRole[]) => AnySystem;
   readonly findGrowth: (system: AnySystem) => NonNullable<Report['growing']>;
+  /** Adds what the safeguards have seen to the report of a search. */
+  readonly addResultTo: (report: Report) => Report;
 }
 
-const NO_SAFEGUARDS: HostSafeguards = { prepare: (system) => system, findGrowth: () => [] };
+export const NO_SAFEGUARDS: HostSafeguards = {
+  prepare: (system) => system,
+  findGrowth: () => [],
+  addResultTo: (report) => report,
+};
 
-/** Starts the programs of a system, checks the system, and stops the programs. */
-export async function checkUserSystem(
+/** Returns the stage that starts the programs of a system, searches the system, and stops the programs. */
+export const createDesignStage = (
   system: AnySystem,
   callOptions: CallOptions,
-  options: ExternalCheckOptions,
-  safeguards?: HostSafeguards,
-): Promise<Report> {
-  const run = (chosen: ExternalCheckOptions) =>
+  safeguards: HostSafeguards,
+): Stage => ({
+  run: (options) =>
     startUseAndStop(createRoles(system, callOptions), start, async (roles) => {
-      const search = await checkWithStartedRoles(roles, system, chosen, safeguards);
+      const search = await checkWithStartedRoles(roles, system, options, safeguards);
       return { system, search, stopped: search.stopped, crashable: system.crashes?.budget ? roles : [] };
-    });
-  const { report } = await checkByStages([{ run }], { ...options, since: performance.now() }, callOptions);
-  return report;
-}
-
-/** Starts the programs of a system, takes random walks through the system, and stops the programs. */
-export function walkUserSystem(
-  system: AnySystem,
-  callOptions: CallOptions,
-  options: SimulationOptions,
-  prepare: HostSafeguards['prepare'],
-): Promise<SimulationReport> {
-  return startUseAndStop(createRoles(system, callOptions), start, (roles) =>
-    walkPrograms(withPrograms(createHost(prepare(system, roles)), roles), roles, options),
-  );
-}
+    }),
+});
 
 /** Starts the programs of a system, calls `use` with the system that contains them, and stops the programs. */
 export function withDesignPrograms<T>(
   system: AnySystem,
   callOptions: CallOptions,
   use: (system: OpaqueSystem, roles: readonly ExternalRole[]) => Promise<T>,
+  { prepare }: HostSafeguards = NO_SAFEGUARDS,
 ): Promise<T> {
   return startUseAndStop(createRoles(system, callOptions), start, (roles) =>
-    use(withPrograms(createHost(system), roles), roles),
+    use(withPrograms(createHost(prepare(system, roles)), roles), roles),
   );
 }
 
@@ -113,7 +104,7 @@ export async function checkWithStartedRoles(
     // the system again, which marks those properties as not applicable, and repeat the search.
     return countFailures(roles) > failuresBefore ? await explore(withPrograms(host, roles)) : report;
   };
-  const report = await checkPrograms(roles, runSearch, { ...options, properties });
+  const report = await searchAndRepeat(roles, runSearch, { ...options, properties });
   // A finding, or a program without a state, already explains an incomplete check.
   const isExplained = roles.some(({ findings, kind }) => findings.length > 0 || kind === 'history');
   if (report.verdict !== 'incomplete' || report.growing || isExplained) return report;

@@ -1,12 +1,14 @@
 /** The check behind `synod check multi-paxos --server`. */
+
 import { z } from 'zod';
-import type { SimulationReport, Warning } from '../../../model-check/internal.ts';
+import type { SimulationOptions, SimulationReport, Warning } from '../../../model-check/internal.ts';
 import { InputError } from '../../support/input-error.ts';
 import { formatCount, formatList } from '../../support/words.ts';
+import type { SamplePlan } from '../programs/kind.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { withRemarks } from '../programs/plan/scope.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
-import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
+import { describeWalks, listSampleStages, type SampledClusters } from '../servers/sample.ts';
 import { isLemma, LEMMAS } from './lemmas.ts';
 import {
   DECIDES,
@@ -40,17 +42,15 @@ export const NoCrashes = z.literal(0, { error: 'expected 0, since the walks choo
 
 export const LOG_SERVER_PROPERTIES = [WELL_BEHAVED, ...SAFETY_PROPERTIES, ...LEMMAS, RECOVERS];
 
-/** Takes the planned walks and searches, or only those with the given number of servers. */
-export async function sampleLogServers(
+/** Plans the walks and searches, or only those with the given number of servers. */
+export function planLogSample(
   programs: LogServerPrograms,
-  options: SampleOptions,
+  options: SimulationOptions,
   size?: number,
-): Promise<SampleResult> {
+): SamplePlan {
   let canSearch = false;
-  const kind: SampledKind = {
+  const kind: SampledClusters = {
     parts: PARTS.filter(({ servers }) => servers === (size ?? servers)),
-    goal: DECIDES.name,
-    callOptions: programs.callOptions,
     async walk(servers, walkOptions) {
       // In a small cluster, a single response completes a majority, so a restart may have no count to lose.
       const testsRestart = servers === kind.parts.at(-1)?.servers;
@@ -78,7 +78,11 @@ export async function sampleLogServers(
       },
     ],
   };
-  return summarizeGoals(summarizeLemmas(await sampleServers(kind, options), options.properties));
+  return {
+    stages: listSampleStages(kind, options),
+    goal: DECIDES.name,
+    summarize: (result) => summarizeGoals(summarizeLemmas(result, options.properties)),
+  };
 }
 
 const countWalks = ({ reached }: SimulationReport, goal: string): number =>

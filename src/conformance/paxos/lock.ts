@@ -1,6 +1,6 @@
-import type { Confirmation, Lock, LockableCheck } from '../programs/lock/lock.ts';
+import type { Confirmation, Lock, LockablePart } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
-import { describeScope, listsMissingFeatures } from '../programs/plan/scope.ts';
+import { includesPart } from '../programs/plan/scope.ts';
 import { showAnyMessage, showInput } from '../programs/show.ts';
 import { withPrograms } from '../programs/system.ts';
 import { describeChanges } from './change-scope.ts';
@@ -11,15 +11,15 @@ import { checksLabels, type PaxosPrograms, type Scenario } from './scenario.ts';
 import { withStartedRoles } from './startup.ts';
 import {
   areStillLeftOut,
-  checkPlan,
   describeSample,
   listSampleWarnings,
+  listStages,
   programsIn,
   SAMPLE_WARNINGS,
 } from './suite.ts';
 
-/** Wraps the check of programs in Paxos roles, so that its verdict can be kept in a lock file. */
-export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): LockableCheck {
+/** Returns the check of programs in Paxos roles, whose verdict can be kept in a lock file. */
+export function createPaxosPart(plan: Plan, programs: PaxosPrograms): LockablePart {
   const scenarios = [plan.main, ...plan.further];
   return {
     // This object is stored in the lock file. `scenes` are the scenarios. `runs`
@@ -42,7 +42,9 @@ export function createLockablePaxosCheck(plan: Plan, programs: PaxosPrograms): L
       describeInput: showInput,
       describeResponse: ({ send }) => `sends ${send.map(showAnyMessage).join('; ') || 'nothing'}`,
     },
-    check: () => checkPlan(plan, programs),
+    checkOptions: programs.checkOptions,
+    callOptions: programs.callOptions,
+    withStages: (run) => run(listStages(plan, programs)),
     confirm: (lock) => confirmLock(lock, plan, programs),
   };
 }
@@ -52,24 +54,25 @@ async function confirmLock(
   lock: Lock,
   plan: Plan,
   programs: PaxosPrograms,
-): ReturnType<LockableCheck['confirm']> {
+): ReturnType<LockablePart['confirm']> {
   const { main, further, runs, callsPerRole } = plan;
   programs.callOptions.status?.beginStage('lock file');
   const confirmation = await confirmSearches(lock, [main, ...further], programs);
   if (!confirmation || !runs) return confirmation;
   const probed = await probePrograms(programs, runs);
   const leftOut = further.filter((_, index) => lock.tables[index + 1]?.length === 0);
-  if (!(await areStillLeftOut(leftOut, programs, probed, lock.report.covers))) return undefined;
+  const { scope: locked = [], report } = lock;
+  if (!(await areStillLeftOut(leftOut, programs, probed, locked))) return undefined;
   const sample = await takeLargeRuns(programs, probed, runs, callsPerRole);
-  const lines = describeScope([...describeSample(probed, sample, plan), ...describeChanges(sample, plan)]);
-  const { covers, namedWarnings = [] } = lock.report;
+  const scope = [...describeSample(probed, sample, plan), ...describeChanges(sample, plan)];
+  const { namedWarnings = [] } = report;
   const warnings = listSampleWarnings(probed, sample);
   const isSameWarning = (name: string) =>
     warnings.some((each) => each.name === name) === namedWarnings.some((each) => each.name === name);
   const isSame =
     SAMPLE_WARNINGS.every(isSameWarning) &&
-    lines.every((line) => covers.includes(line)) &&
-    covers.filter(listsMissingFeatures).every((line) => lines.includes(line));
+    scope.every((part) => includesPart(locked, part)) &&
+    locked.every((part) => part.kind !== 'lacks' || includesPart(scope, part));
   return isSame && !sample.failure && !sample.stopped ? confirmation : undefined;
 }
 
@@ -82,7 +85,7 @@ async function confirmSearches(
   { tables }: Lock,
   scenarios: readonly Scenario[],
   programs: PaxosPrograms,
-): ReturnType<LockableCheck['confirm']> {
+): ReturnType<LockablePart['confirm']> {
   let first: Confirmation | undefined;
   for (const [scenarioIndex, scenario] of scenarios.entries()) {
     // The check has left this scenario out.

@@ -1,33 +1,19 @@
 /** Merges the reports of the roles of a port into one. */
 import { addWarnings, listWarnings, type Report, type Warning } from '../../../model-check/internal.ts';
 import { groupBy, sumOf } from '../../support/collections.ts';
+import type { CombinedResult, PortOverview } from '../programs/kind.ts';
 import type { CheckLimits } from '../programs/limits.ts';
-import { type Extent, measureExtent } from '../programs/plan/scope.ts';
-import type { ConformanceResult } from '../programs/plan/stage.ts';
+import { measureExtent } from '../programs/plan/scope.ts';
+import type { CheckResult } from '../programs/plan/stage.ts';
 import type { BuiltInRoleName } from '../programs/protocol.ts';
 import { describeConformanceStop } from '../programs/stop-reason.ts';
 import { optionNameOf } from './startup.ts';
 
-type Result = Omit<ConformanceResult, 'roles'>;
-
-export interface RoleResult extends Result {
+export interface RoleResult extends CheckResult {
   readonly role: BuiltInRoleName;
   readonly missingRules: string[] | undefined;
   /** The properties that read the state of this role. In the check of another role, they read Synod's own. */
   readonly internalProperties: readonly string[];
-}
-
-/** The short form of a port's searches and samples, which the terminal shows unless it is verbose. */
-export interface PortOverview {
-  /** The extent of each role that was checked, in the order of the report's `roles`. */
-  readonly extents: readonly Extent[];
-  /** The lines of the report's `scope.sampled` that the extents cannot stand for. */
-  readonly sampled: readonly string[];
-}
-
-export interface PortResult extends Result {
-  /** Absent if the verdict is `violated`. */
-  readonly overview?: PortOverview;
 }
 
 type Scope = NonNullable<Report['scope']>;
@@ -40,9 +26,9 @@ type Property = Report['properties'][number];
 export function mergeReports(
   roles: readonly BuiltInRoleName[],
   results: readonly RoleResult[],
-  together: Result | undefined,
+  together: CheckResult | undefined,
   limits: CheckLimits,
-): PortResult {
+): CombinedResult {
   const all = [...results, ...(together ? [together] : [])];
   const violated = all.find(({ report }) => report.verdict === 'violated');
   const blamed = together && together === violated ? findBlamedRole(together.report) : undefined;
@@ -106,7 +92,7 @@ function addFigures(results: readonly RoleResult[]) {
   };
 }
 
-function mergeLocks(results: readonly Result[]): Pick<Report, 'lock'> {
+function mergeLocks(results: readonly CheckResult[]): Pick<Report, 'lock'> {
   const locks = results.flatMap(({ report }) => report.lock ?? []);
   if (locks.length === 0) return {};
   const unchanged = results.every(({ report }) => report.lock?.unchanged);
@@ -150,12 +136,12 @@ function mergeLines(
     .map(({ prefix, text }) => prefix + text);
 }
 
-const hasHeld = (result: Result | undefined): boolean => result?.report.verdict === 'holds';
+const hasHeld = (result: CheckResult | undefined): boolean => result?.report.verdict === 'holds';
 
-const describeWalksTogether = (together: Result | undefined): string[] =>
+const describeWalksTogether = (together: CheckResult | undefined): string[] =>
   hasHeld(together) ? ['further random walks with all these roles together'] : [];
 
-function mergeScopes(results: readonly RoleResult[], together: Result | undefined): Scope {
+function mergeScopes(results: readonly RoleResult[], together: CheckResult | undefined): Scope {
   const merge = (heading: keyof Scope) => mergeLines(results, ({ report }) => report.scope?.[heading] ?? []);
   return {
     searched: merge('searched'),
@@ -165,7 +151,7 @@ function mergeScopes(results: readonly RoleResult[], together: Result | undefine
   };
 }
 
-function createOverview(results: readonly RoleResult[], together: Result | undefined): PortOverview {
+function createOverview(results: readonly RoleResult[], together: CheckResult | undefined): PortOverview {
   const measure = ({ scope = [] }: RoleResult) => measureExtent(scope);
   const remarks = mergeLines(results, (result) => measure(result).sampleRemarks);
   return { extents: results.map(measure), sampled: [...remarks, ...describeWalksTogether(together)] };
@@ -173,7 +159,7 @@ function createOverview(results: readonly RoleResult[], together: Result | undef
 
 function listRoleWarnings(
   results: readonly RoleResult[],
-  together: Result | undefined,
+  together: CheckResult | undefined,
   merged: Report,
 ): Warning[] {
   const known = results.flatMap(({ report }) => listWarnings(report).map(({ text }) => text));

@@ -26,7 +26,7 @@ export type ExploreSystem = (system: OpaqueSystem) => Promise<DraftReport>;
  * the repetition produces a finding.
  * @param addCalls makes calls beyond the search, if the programs have passed so far. Those calls are repeated too.
  */
-export async function checkPrograms(
+export async function searchAndRepeat(
   roles: readonly ExternalRole[],
   runSearch: (explore: ExploreSystem) => Promise<DraftReport>,
   options: ExternalCheckOptions,

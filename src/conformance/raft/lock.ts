@@ -1,7 +1,7 @@
 import { uniqueBy } from '../../support/collections.ts';
-import type { LockableCheck } from '../programs/lock/lock.ts';
+import type { LockablePart } from '../programs/lock/lock.ts';
 import { verifyResponseTables } from '../programs/lock/verify.ts';
-import { checkServers } from './check.ts';
+import { runServerStages } from './check.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
 import type { ServerScenario } from './scenarios.ts';
 import { serverWording } from './show.ts';
@@ -10,15 +10,12 @@ import { createExternalRaftSystem } from './system.ts';
 import { listWalkedPrograms, listWalkWarnings, PlannedWalks } from './walks.ts';
 
 /**
- * Wraps the check of Raft servers so that a lock file can store its result (see docs/in-your-ci.md).
+ * Returns the check of Raft servers, whose result a lock file can store (see docs/in-your-ci.md).
  *
- * `check` runs the full search. `confirm` only takes the walks, and repeats the calls that the lock file has recorded for each
+ * `confirm` only takes the walks, and repeats the calls that the lock file has recorded for each
  * size of cluster (`tables`). It returns undefined if a response has changed or the check had to stop.
  */
-export function createLockableServerCheck(
-  scenarios: readonly ServerScenario[],
-  programs: ServerPrograms,
-): LockableCheck {
+export function createRaftPart(scenarios: readonly ServerScenario[], programs: ServerPrograms): LockablePart {
   return {
     checkInputs: {
       system: 'raft',
@@ -29,7 +26,12 @@ export function createLockableServerCheck(
       ...(programs.checkOptions.reduce && { reduce: true }),
     },
     formatter: serverWording,
-    check: () => checkServers(scenarios, programs),
+    checkOptions: programs.checkOptions,
+    callOptions: programs.callOptions,
+    withStages: (run, checkOptions) =>
+      withRunningServers(programs, async (servers) => [
+        await runServerStages(scenarios, { ...programs, checkOptions }, servers, run),
+      ]),
     confirm: ({ report, tables }) =>
       withRunningServers(programs, async (servers) => {
         const programReports = [];

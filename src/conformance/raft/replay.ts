@@ -1,5 +1,6 @@
-import type { Counterexample } from '../../../model-check/internal.ts';
-import type { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
+import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
+import { type PlaceFormatter, parseInput } from '../../support/input-error.ts';
+import type { SavedViolation } from '../programs/kind.ts';
 import { type Replay, replayOnAny, replayOnPrograms } from '../programs/replay.ts';
 import { followSteps } from '../servers/walks.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
@@ -22,9 +23,11 @@ export function findScenario(
 
 export function replayRaftServers(
   programs: ServerPrograms,
-  scenario: ServerScenario,
-  counterexample: Counterexample,
+  { configuration: { skipped: _, ...bounds }, counterexample }: SavedViolation,
+  locate: PlaceFormatter,
 ): Promise<Replay> {
+  const configuration = parseInput(RaftConfiguration, bounds, (path) => locate(['configuration', ...path]));
+  const scenario = findScenario(configuration, !('campaigns' in bounds), counterexample.steps.length);
   const { property, recovery } = counterexample;
   if (recovery)
     return followSteps(counterexample, (signal, hooks) =>

@@ -1,7 +1,7 @@
 /** The check behind `synod check raft --server --accept-sampled`: the default walks, without any search. */
-import type { Warning } from '../../../model-check/internal.ts';
-import type { SampleResult } from '../programs/plan/report.ts';
-import { describeWalks, type SampledKind, type SampleOptions, sampleServers } from '../servers/sample.ts';
+import type { SimulationOptions, Warning } from '../../../model-check/internal.ts';
+import type { SamplePlan } from '../programs/kind.ts';
+import { describeWalks, listSampleStages, type SampledClusters } from '../servers/sample.ts';
 import { createCluster } from './cluster.ts';
 import { describeBounds, describeLimits } from './coverage.ts';
 import type { ServerPrograms } from './programs.ts';
@@ -17,8 +17,8 @@ const PARTS = [
   { servers: 4, walks: 50 },
 ].sort((a, b) => a.servers - b.servers);
 
-export function sampleRaftServers(programs: ServerPrograms, options: SampleOptions): Promise<SampleResult> {
-  const walk: SampledKind['walk'] = async (servers, walkOptions) => {
+export function planRaftSample(programs: ServerPrograms, options: SimulationOptions): SamplePlan {
+  const walk: SampledClusters['walk'] = async (servers, walkOptions) => {
     const scenario = { ...createUnboundedScenario(servers), skippedLemmas: programs.skippedLemmas };
     const result = await walkServers(scenario, programs, walkOptions);
     const { report: sample, system, roles } = result;
@@ -43,5 +43,5 @@ export function sampleRaftServers(programs: ServerPrograms, options: SampleOptio
       ],
     };
   };
-  return sampleServers({ parts: PARTS, goal: 'committed', callOptions: programs.callOptions, walk }, options);
+  return { stages: listSampleStages({ parts: PARTS, walk }, options), goal: 'committed' };
 }

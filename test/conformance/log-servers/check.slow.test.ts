@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { sampleLogServers } from '../../../src/conformance/log-servers/check.ts';
 import { assertMultiPaxosSample } from '../../../src/index.ts';
 import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
+import { sampleLogServers } from '../parts.ts';
 import { check, dictator, node, python, SMALL, sample, variant } from './servers.ts';
 
 test('a violation replays on the same server, and not on the fixed one', python, async () => {

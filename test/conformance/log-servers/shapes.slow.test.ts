@@ -1,11 +1,12 @@
 /** The table of shapes and classic mistakes behind the figures of docs/multi-paxos-server.md. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { sampleLogServers } from '../../../src/conformance/log-servers/check.ts';
 import { budget } from '../../budget.ts';
 import { root } from '../../cli/run.ts';
 import { callAsFunctions } from '../../programs-as-functions.ts';
+import { sampleLogServers } from '../parts.ts';
 import { callOptions, findViolation, SHAPED_SERVERS, sample, shaped } from './servers.ts';
 
 callAsFunctions(SHAPED_SERVERS);

@@ -1,11 +1,12 @@
 /** Each harmful mutant of the gallery, as another program, is caught without options for the bounds. */
+
 import { expect, test } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
 import { mutants } from '../../../spec/mutants/index.ts';
 import { listMutatedRoles } from '../../../src/conformance/paxos/known-mistakes.ts';
 import { planCheck } from '../../../src/conformance/paxos/plan.ts';
-import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import { budget } from '../../budget.ts';
+import { checkPlan } from '../parts.ts';
 import { ours } from './external.ts';
 
 // Skip mutants that change only the quorums: the checker defines the quorums, not the program.

@@ -6,7 +6,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import shop from '../../../docs/examples/shop.ts';
 import { type CheckOptions, check, type Fact, type Report } from '../../../model-check/index.ts';
-import { checkUserSystem, checkWithStartedRoles } from '../../../src/conformance/designs/check.ts';
+import { checkWithStartedRoles } from '../../../src/conformance/designs/check.ts';
 import { ChildProgram } from '../../../src/conformance/programs/child.ts';
 import { inferRule } from '../../../src/conformance/programs/infer-rule.ts';
 import { program } from '../../../src/conformance/programs/program.ts';
@@ -16,6 +16,7 @@ import { InputError } from '../../../src/support/input-error.ts';
 import type { AnySystem } from '../../../src/systems/registry.ts';
 import { refused } from '../../cli/words.ts';
 import { needsTool } from '../../needs.ts';
+import { checkUserSystem } from '../parts.ts';
 import { type Program, transportOf } from './in-process.ts';
 
 const how = { timeout: 60, maxDeliveries: 4 };

@@ -26,7 +26,7 @@ describe('the order of stages', () => {
     const order: string[] = [];
     const stages = outcomes.map(
       (results, index): Stage => ({
-        canWait: true,
+        firstTurn: { maxStates: 1 },
         skipped: { warnings: [] },
         async run({ maxStates }) {
           order.push(`${index}${maxStates ? ' cheap' : ''}`);
@@ -49,6 +49,28 @@ describe('the order of stages', () => {
       order: ['0 cheap', '1 cheap', 'no-restart', '0'],
       stops: [undefined, undefined],
     });
+  });
+
+  test('under a time limit, a stage with a share gets that share, then an equal part, and then the rest', async () => {
+    const turns: [number, number][] = [];
+    const stages = [0, 1].map(
+      (index): Stage => ({
+        firstTurn: { share: 0.1 },
+        async run({ timeLimit = 0 }) {
+          turns.push([index, Math.round(timeLimit / 1e5)]);
+          return timeLimit < 1e6 ? { stopped: { kind: 'time-limit', seconds: timeLimit } } : {};
+        },
+      }),
+    );
+    const evidence = await runStages(stages, { timeLimit: 1e6 }, { timeout: 60, maxDeliveries: 4 });
+    expect(turns.map((turn) => turn.join(' gets '))).toEqual([
+      '0 gets 1',
+      '1 gets 1',
+      '0 gets 5',
+      '1 gets 10',
+      '0 gets 10',
+    ]);
+    expect(evidence.map(({ stopped }) => stopped)).toEqual([null, null]);
   });
 
   test('a limit ends the plan, and is the reason for every unfinished stage', async () => {

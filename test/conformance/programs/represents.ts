@@ -1,9 +1,10 @@
 /** Checks programs that represent ballots, values or names in a way of their own. */
+
 import type { Report } from '../../../model-check/index.ts';
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import { planCheck } from '../../../src/conformance/paxos/plan.ts';
-import { checkPlan } from '../../../src/conformance/paxos/suite.ts';
 import type { BuiltInRoleName } from '../../../src/conformance/programs/protocol.ts';
+import { checkPlan } from '../parts.ts';
 
 const configurationOf = (role: BuiltInRoleName, bounds: object) =>
   role === 'acceptor' || role === 'proposer' || role === 'learner'

@@ -3,9 +3,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { checkWithLock } from '../../../src/cli/lock.ts';
-import { checkServers } from '../../../src/conformance/raft/check.ts';
-import { createLockableServerCheck } from '../../../src/conformance/raft/lock.ts';
+import { openLockFile } from '../../../src/cli/lock.ts';
+import { LockedParts } from '../../../src/conformance/programs/lock/reuse.ts';
+import { createRaftPart } from '../../../src/conformance/raft/lock.ts';
 import {
   createScenario,
   DEFAULT_SCENARIOS,
@@ -15,6 +15,7 @@ import { budget, everyNth } from '../../budget.ts';
 import { root, temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { has } from '../../programs.ts';
+import { checkServers } from '../parts.ts';
 
 const ELECTIONS = createScenario({ campaigns: [1, 1, 0], entries: 0, crashes: 1 });
 const ONE_LEADER = createScenario({ campaigns: [1, 0, 0], entries: 2 });
@@ -117,8 +118,12 @@ test('servers in Python and Go form one cluster', { ...needsTool('python3'), ...
 test('a lock file covers every configuration', needsTool('python3'), async () => {
   const configurations = budget({ ci: QUICK_SCENARIOS.slice(0, 3), night: QUICK_SCENARIOS });
   const file = join(temporaryFolder(), 'raft.lock');
-  const locked = async (command: string) =>
-    (await checkWithLock(file, createLockableServerCheck(configurations, serversOf(command)))).report;
+  const locked = async (command: string) => {
+    const locked = new LockedParts(openLockFile(file));
+    const { report } = await locked.search(createRaftPart(configurations, serversOf(command)));
+    locked.save(report);
+    return report;
+  };
   const { covers } = await locked(python);
   expect(await locked(python)).toMatchObject({ covers, lock: { unchanged: true } });
   // This mistake changes a response in a later configuration, but not in the first.

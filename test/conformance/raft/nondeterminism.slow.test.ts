@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { server } from '../../../spec/raft/server.ts';
-import { checkServers } from '../../../src/conformance/raft/check.ts';
 import { createUnboundedScenario, QUICK_SCENARIOS } from '../../../src/conformance/raft/scenarios.ts';
 import { walkServers } from '../../../src/conformance/raft/walks.ts';
 import { formatReportLines } from '../../../src/report/print.ts';
+import { checkServers } from '../parts.ts';
 import { type Program, transportOf } from '../programs/in-process.ts';
 import { playing } from './in-process.ts';
 

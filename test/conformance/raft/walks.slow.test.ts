@@ -1,12 +1,13 @@
 /** What the default check adds to the searches of Raft servers: walks, `recovers`, and their schedule. */
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { SimulationReport } from '../../../model-check/index.ts';
-import { checkServers } from '../../../src/conformance/raft/check.ts';
 import { createScenario, createUnboundedScenario } from '../../../src/conformance/raft/scenarios.ts';
 import { budget } from '../../budget.ts';
 import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
+import { checkServers } from '../parts.ts';
 import { checkServer, example, python, runCheck, walkServer } from './python.ts';
 
 /** Returns the command of the example server with statements after each step, and with fields for `hello`. */

@@ -1,9 +1,10 @@
 /** Ways to write a system that must not silently mean another one. */
+
 import { expect, test } from 'vitest';
 import { check, protocol } from '../../../model-check/index.ts';
-import { checkUserSystem } from '../../../src/conformance/designs/check.ts';
 import { program } from '../../../src/conformance/programs/program.ts';
 import { root } from '../../cli/run.ts';
+import { checkUserSystem } from '../../conformance/parts.ts';
 import { needsTool } from '../../needs.ts';
 
 type Message =

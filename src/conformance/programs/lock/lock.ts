@@ -6,12 +6,12 @@
  */
 import { canonical, type Report } from '../../../../model-check/internal.ts';
 import { uniqueBy } from '../../../support/collections.ts';
-import type { ConformanceResult } from '../plan/stage.ts';
+import type { CheckResult, ConformanceResult, SearchPart } from '../plan/stage.ts';
 import type { ExternalRole } from '../role.ts';
 import { describeActorChanges, type ResponseFormatter } from './changes.ts';
 import { buildResponseTables, type ResponseTable, restoreLocalStates } from './table.ts';
 
-/** A recorded check. This object is stored as JSON, so its field names are part of the file format. */
+/** A recorded check. This object is stored as JSON, and is valid only for the build that wrote it. */
 export interface Lock {
   /** The version and the code digest of the Synod that wrote the lock. */
   readonly checker: string;
@@ -32,13 +32,11 @@ export interface Lock {
   readonly tables: readonly (readonly ResponseTable[])[];
 }
 
-/** A check of programs whose verdict can be kept in a lock file. */
-export interface LockableCheck {
+/** A part of a plan whose verdict can be kept in a lock file. */
+export interface LockablePart extends SearchPart {
   /** The bounds and the selected properties. A lock applies only if it was written for equal inputs. */
   readonly checkInputs: Lock['question'];
   readonly formatter: ResponseFormatter;
-  /** Runs the full check. */
-  check(): Promise<ConformanceResult>;
   /** Repeats the calls in a lock. Returns undefined if a response has changed. */
   confirm(lock: Lock): Promise<Confirmation | undefined>;
 }
@@ -52,7 +50,7 @@ export interface Confirmation extends Pick<ConformanceResult, 'system'> {
 export function restoreResult(
   { report, scope, systemLines }: Lock,
   { system, foreign }: Confirmation,
-): Omit<ConformanceResult, 'roles'> {
+): CheckResult {
   const covers = [...system.covers, ...report.covers.slice(systemLines)];
   return {
     report: { ...report, covers, foreign, lock: { unchanged: true, changed: [] } },

@@ -81,15 +81,16 @@ export const notChecked = (text: string): ScopePart => ({
   line: `not checked: ${text}`,
 });
 
+/** Compares parts as JSON, since one of them may come from a lock file. */
+export const includesPart = (scope: readonly ScopePart[], part: ScopePart): boolean =>
+  scope.some((each) => JSON.stringify(each) === JSON.stringify(part));
+
 const CAUSES = {
   'own-bounds': 'you gave bounds of your own',
   'single-actors': 'programs are assigned to single actors',
 };
 
 const LACKS = 'does not seem to implement';
-
-/** Returns whether a line of `covers` lists the features that a program lacks. */
-export const listsMissingFeatures = (line: string): boolean => line.includes(`${LACKS} them:`);
 
 const LABEL_VERDICTS = {
   holds: 'with other rounds, values or names, a response differs but violates nothing',

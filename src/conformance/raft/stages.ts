@@ -1,19 +1,12 @@
-/**
- * Decides in which order, and for how long, the check of Raft servers searches its scenarios and takes its walks:
- *
- * 1. the scenarios of `--quick`, and the following ones up to the first that is not cheap;
- * 2. the walks;
- * 3. the other scenarios, as long as they are cheap;
- * 4. the scenarios that have turned out to be large.
- *
- * With a time limit, each part gets a share of the time, and the unfinished parts then get what is left. The limit
- * only cuts work off: a check that finishes within it has explored the same as a check without a limit.
- */
+/** The searches and walks of Raft servers. These stages share their programs and the recorded responses. */
+
 import type { Progress, SimulationProgress, StopReason } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../support/collections.ts';
 import { formatCount } from '../../support/words.ts';
 import { exploreWithinLimits, watchPrograms } from '../programs/check.ts';
 import { type CheckLimits, createCheckLimits, type ExternalCheckOptions } from '../programs/limits.ts';
+import { isEndOfTurn } from '../programs/plan/run.ts';
+import type { Evidence, FirstTurn, Stage } from '../programs/plan/stage.ts';
 import { Repetitions } from '../programs/repetition.ts';
 import { countFailures } from '../programs/system.ts';
 import { createCluster } from './cluster.ts';
@@ -26,16 +19,13 @@ import { describeSize, type SearchResult } from './summary.ts';
 import { createExternalRaftSystem } from './system.ts';
 import { PlannedWalks } from './walks.ts';
 
-/** A scenario with more states than this is large, and waits for the cheap scenarios and the walks. */
-const MAX_CHEAP_STATES = 200_000;
-/** The fractions of the remaining time that a scenario gets while it may be cheap, and that all walks get. */
-const CHEAP_SHARE = 1 / 40;
+/** A scenario that needs more states or time is large, and waits for the cheap scenarios and the walks. */
+const CHEAP_SEARCH: FirstTurn = { maxStates: 200_000, share: 1 / 40 };
+/** The fraction of the remaining time that the first turns of all walks get. */
 const WALKS_SHARE = 0.7;
-/** A shorter share would be spent on starting the programs. */
-const MIN_SHARE_SECONDS = 1;
 const PROGRESS_INTERVAL_SECONDS = 15;
 
-export class ServerSchedule {
+export class ServerStages {
   /** The search of each scenario that has got furthest. */
   readonly searches = new Map<ServerScenario, SearchResult>();
   readonly walks: readonly PlannedWalks[];
@@ -69,24 +59,35 @@ export class ServerSchedule {
     return this.scenarios.filter((scenario) => this.searches.get(scenario)?.report.verdict !== 'holds');
   }
 
-  async run(): Promise<void> {
-    const { scenarios } = this;
-    if (this.walks.length > 0) {
-      for (const [index, scenario] of scenarios.entries())
-        if (index < QUICK_SCENARIOS.length || this.unfinished[0] === scenario)
-          await this.search(scenario, CHEAP_SHARE, MAX_CHEAP_STATES);
-      // Each plan gets an equal part of the walks' share.
-      const part = WALKS_SHARE / this.walks.length;
-      for (const [index, walks] of this.walks.entries()) await this.walk(walks, part / (1 - index * part));
-      await this.repeatCalls();
-      for (const scenario of scenarios.filter((each) => !this.searches.has(each)))
-        await this.search(scenario, CHEAP_SHARE, MAX_CHEAP_STATES);
-    }
-    const large = this.unfinished;
-    for (const [index, scenario] of large.entries()) await this.search(scenario, 1 / (large.length - index));
-    for (const walks of this.walks) await this.walk(walks, /* share */ 1);
-    for (const scenario of this.unfinished) await this.search(scenario, /* share */ 1);
-    await this.repeatCalls();
+  list(): Stage[] {
+    const { scenarios, walks } = this;
+    const createSearch = (scenario: ServerScenario, index: number, isBeforeWalks: boolean): Stage => {
+      let isOwn = false;
+      return {
+        firstTurn: walks.length > 0 ? CHEAP_SEARCH : { share: 1 / (scenarios.length - index) },
+        run: async (options) => {
+          // The walks find most bugs sooner than a large search, so they start after the first scenario that is not cheap.
+          const isEarly = index < QUICK_SCENARIOS.length || this.unfinished[0] === scenario;
+          isOwn ||= isBeforeWalks ? isEarly : !this.searches.has(scenario);
+          return isOwn ? await this.search(scenario, options) : {};
+        },
+      };
+    };
+    const later = scenarios.map((scenario, index) => createSearch(scenario, index, false));
+    if (walks.length === 0) return later;
+    // Each plan gets an equal part of the walks' share.
+    const part = WALKS_SHARE / walks.length;
+    return [
+      ...scenarios.map((scenario, index) => createSearch(scenario, index, true)),
+      ...walks.map(
+        (each, index): Stage => ({
+          firstTurn: { share: part / (1 - index * part) },
+          run: (options) => this.walk(each, options),
+        }),
+      ),
+      { run: () => this.repeatCalls() },
+      ...later,
+    ];
   }
 
   private get isViolated(): boolean {
@@ -96,23 +97,18 @@ export class ServerSchedule {
     );
   }
 
-  /** Returns the `elapsedSeconds` at which a share of the remaining time ends, or undefined without a time limit. */
-  private findDeadline(share: number): number | undefined {
-    const { timeLimit } = this.programs.checkOptions;
-    if (timeLimit === undefined) return undefined;
-    const elapsed = this.limits.elapsedSeconds();
-    return Math.min(timeLimit, elapsed + Math.max(MIN_SHARE_SECONDS, share * (timeLimit - elapsed)));
+  /** check.ts takes the results from this object, so a stage only tells the frame whether to go on. */
+  private conclude(postponedBy: StopReason | null = null): Evidence {
+    return { stopped: this.isViolated ? { kind: 'violation' } : postponedBy };
   }
 
-  private async walk(walks: PlannedWalks, share: number): Promise<void> {
-    if (walks.isFinished || this.isViolated || this.limits.getStopReason() !== null) return;
-    const deadline = this.findDeadline(share) ?? Infinity;
+  private async walk(walks: PlannedWalks, { timeLimit = Infinity }: ExternalCheckOptions): Promise<Evidence> {
     const name = `walks of ${walks.plan.scenario.configuration.servers} servers`;
     const startedAt = this.limits.elapsedSeconds();
     const { status } = this.programs.callOptions;
     status?.beginStage(name);
     await walks.continue(
-      () => this.limits.elapsedSeconds() > deadline,
+      () => this.limits.elapsedSeconds() > timeLimit,
       ({ walked }: SimulationProgress) => {
         const count = `${walks.walked + walked} of ${walks.plan.walks} finished`;
         this.noteProgress(`${name}: ${count}`);
@@ -122,28 +118,26 @@ export class ServerSchedule {
     const outcome = walks.violation ? 'violated' : walks.isFinished ? 'no violation' : 'unfinished';
     const seconds = this.limits.elapsedSeconds() - startedAt;
     this.note(`${name}: ${outcome} (${formatCount(walks.walked, 'walk')}, ${seconds.toFixed(1)} s)`);
+    const isOutOfTime = !walks.isFinished && timeLimit < Infinity;
+    return this.conclude(isOutOfTime ? { kind: 'time-limit', seconds: timeLimit } : null);
   }
 
-  /** Searches a scenario for a share of the remaining time, and postpones it if it has more than `cheapStates` states. */
-  private async search(scenario: ServerScenario, share: number, cheapStates = Infinity): Promise<void> {
-    // A report needs one search, even if the time is up before it starts.
-    const isTimeUp = this.searches.size > 0 && this.limits.getStopReason() !== null;
-    if (this.searchStop || this.isViolated || isTimeUp) return;
-    const { timeLimit, maxStates = Infinity } = this.programs.checkOptions;
-    const deadline = this.findDeadline(share);
-    this.programs.callOptions.status?.beginStage(`configuration ${this.nameOf(scenario)}`);
-    let result = await this.explore(scenario, deadline, cheapStates);
-    // The share has ended while the run to the violation was being built.
-    if (result.report.verdict === 'violated' && !result.report.counterexample && deadline !== timeLimit)
-      result = await this.explore(scenario, timeLimit, cheapStates);
+  /** @param turn the options of the check, with the limits of this turn */
+  private async search(scenario: ServerScenario, turn: ExternalCheckOptions): Promise<Evidence> {
+    if (this.searchStop) return {};
+    const { checkOptions, callOptions } = this.programs;
+    const { timeLimit } = checkOptions;
+    callOptions.status?.beginStage(`configuration ${this.nameOf(scenario)}`);
+    let result = await this.explore(scenario, turn);
+    // The turn has ended while the run to the violation was being built.
+    if (result.report.verdict === 'violated' && !result.report.counterexample && turn.timeLimit !== timeLimit)
+      result = await this.explore(scenario, { ...turn, ...withoutUndefined({ timeLimit }) });
     const { verdict, seconds, stopped, counterexample, distinctStates } = result.report;
-    // An earlier share may have got further than this one.
+    // An earlier turn may have got further than this one.
     const earlierStates = this.searches.get(scenario)?.report.distinctStates ?? 0;
     if (verdict !== 'incomplete' || distinctStates >= earlierStates) this.searches.set(scenario, result);
 
-    const isPostponed =
-      (stopped?.kind === 'time-limit' && deadline !== timeLimit) ||
-      (stopped?.kind === 'state-limit' && cheapStates < maxStates);
+    const isPostponed = isEndOfTurn(stopped, turn, checkOptions);
     const outcome = {
       holds: 'no violation',
       violated: verdict,
@@ -154,12 +148,14 @@ export class ServerSchedule {
     );
     if (verdict === 'incomplete' && !isPostponed) this.searchStop = stopped;
     if (counterexample) await this.withFindings(() => this.repetitions.replay(counterexample, result.roles));
+    return this.conclude(isPostponed ? stopped : null);
   }
 
-  private async repeatCalls(): Promise<void> {
+  async repeatCalls(): Promise<Evidence> {
     this.programs.callOptions.status?.beginStage('test of determinism');
     if (!this.isViolated)
       await this.withFindings(() => this.repetitions.repeatNewCalls(this.servers.started.flat()));
+    return this.conclude();
   }
 
   /** Repeats calls. A finding replaces a recorded response, so the searches are then repeated, for a run to it. */
@@ -174,34 +170,23 @@ export class ServerSchedule {
     for (const [scenario] of affected) this.searches.delete(scenario);
     for (const [scenario] of affected) {
       // The program is no longer called, so these searches stay within the recorded responses.
-      this.searches.set(scenario, await this.explore(scenario, this.programs.checkOptions.timeLimit));
+      this.searches.set(scenario, await this.explore(scenario, this.programs.checkOptions));
       if (this.isViolated) return;
     }
   }
 
   /** Explores a scenario, with the reductions if it is too large without them. */
-  private async explore(
-    scenario: ServerScenario,
-    deadline: number | undefined,
-    cheapStates = Infinity,
-  ): Promise<SearchResult> {
-    const { checkOptions, maxFullStates = Infinity } = this.programs;
-    const { reduce, maxStates = Infinity } = checkOptions;
-    const exploreWith = (options: ExternalCheckOptions) =>
-      this.exploreOnce(scenario, {
-        ...checkOptions,
-        ...withoutUndefined({ timeLimit: deadline }),
-        ...options,
-      });
-    if (cheapStates < maxStates) return await exploreWith({ maxStates: cheapStates });
-    if (reduce !== undefined || maxStates <= maxFullStates) return await exploreWith({});
+  private async explore(scenario: ServerScenario, options: ExternalCheckOptions): Promise<SearchResult> {
+    const { maxFullStates = Infinity } = this.programs;
+    const { reduce, maxStates = Infinity } = options;
+    if (reduce !== undefined || maxStates <= maxFullStates) return await this.exploreOnce(scenario, options);
     if (!this.needsReduction.has(scenario)) {
-      const full = await exploreWith({ maxStates: maxFullStates });
+      const full = await this.exploreOnce(scenario, { ...options, maxStates: maxFullStates });
       if (full.report.verdict !== 'incomplete' || full.report.stopped?.kind !== 'state-limit') return full;
       this.needsReduction.add(scenario);
     }
     // The roles remember the programs' responses, so the second search repeats no call.
-    return await exploreWith({ reduce: true });
+    return await this.exploreOnce(scenario, { ...options, reduce: true });
   }
 
   /** The search stops at the first violated property, even if that is only a lemma. */
