@@ -67,16 +67,16 @@ const MIN_EPISODES = 8;
 const DOUBLING_CHANCE = 0.65;
 
 /** Extends a run by random episodes, until it has at most `maxSteps` steps. Returns false if nothing could happen. */
-export function takeEpisodes<S, M extends Envelope, E>(
+export async function takeEpisodes<S, M extends Envelope, E>(
   run: SteeredRun<S, M, E>,
   random: RandomStream,
   maxSteps: number,
-): boolean {
+): Promise<boolean> {
   let episodeCount = MIN_EPISODES;
   while (episodeCount < maxSteps && random.nextChance(DOUBLING_CHANCE)) episodeCount *= 2;
   const episodes = new Episodes(run, random, maxSteps);
   for (let count = 0; count < episodeCount && !episodes.isOver; count++)
-    if (!episodes.takeOne()) return false;
+    if (!(await episodes.takeOne())) return false;
   return true;
 }
 
@@ -116,26 +116,26 @@ class Episodes<S, M extends Envelope, E> {
   }
 
   /** Takes one episode, and returns false if no actor can act and no message is undelivered. */
-  takeOne(): boolean {
+  async takeOne(): Promise<boolean> {
     const { run, random } = this;
     const firstNewSend = run.sends.length;
-    const keptAct = random.nextChance(this.style.keepsGroup) ? this.act(this.group) : undefined;
+    const keptAct = random.nextChance(this.style.keepsGroup) ? await this.act(this.group) : undefined;
     const leftOut = random.nextChance(this.style.switchesSides)
       ? this.everyone.filter((actor) => !this.group.includes(actor))
       : [];
-    const act = keptAct ?? this.act(leftOut) ?? this.act(this.everyone);
+    const act = keptAct ?? (await this.act(leftOut)) ?? (await this.act(this.everyone));
     // Once the bounds leave no actor anything to start, the remaining messages drive the walk.
     const center = act?.actor ?? random.pick([...run.undelivered])?.to;
     if (center === undefined) return false;
     const isGained = act !== undefined && !this.initialTypes.has(act.type);
-    if (isGained) while (random.nextChance(REPEAT_CHANCE)) this.act([center], act.type);
+    if (isGained) while (random.nextChance(REPEAT_CHANCE)) await this.act([center], act.type);
     if (!keptAct) this.group = this.drawGroup(center, leftOut, isGained);
 
     const catchesUp = act === undefined || this.happens('catchesUp');
-    this.exchange(new Set(catchesUp ? [] : run.sends.slice(0, firstNewSend)));
+    await this.exchange(new Set(catchesUp ? [] : run.sends.slice(0, firstNewSend)));
     if (this.happens('floods')) {
       const target = random.nextChance(0.5) ? center : (random.pick(this.group) as string);
-      for (let count = 0; count < MAX_FLOOD_MESSAGES; count++) this.deliverLate([target]);
+      for (let count = 0; count < MAX_FLOOD_MESSAGES; count++) await this.deliverLate([target]);
     }
     return true;
   }
@@ -145,7 +145,7 @@ class Episodes<S, M extends Envelope, E> {
   }
 
   /** Lets one of some actors act. The type of the event is drawn first, by its weight, unless it is given. */
-  private act(actors: readonly string[], givenType?: string): Act | undefined {
+  private async act(actors: readonly string[], givenType?: string): Promise<Act | undefined> {
     const { run, random } = this;
     const options = actors.flatMap((actor) =>
       run.listOwnEvents(actor).map((event) => ({ actor, event, type: typeOfEvent(event) })),
@@ -157,7 +157,7 @@ class Episodes<S, M extends Envelope, E> {
     const type =
       givenType ?? random.pick(types.sort().flatMap((each) => Array<string>(this.weightOf(each)).fill(each)));
     const chosen = random.pick(options.filter((option) => option.type === type));
-    if (chosen && !this.isOver) run.take(chosen.actor, chosen.event);
+    if (chosen && !this.isOver) await run.take(chosen.actor, chosen.event);
     return chosen;
   }
 
@@ -182,28 +182,30 @@ class Episodes<S, M extends Envelope, E> {
   }
 
   /** Delivers messages within the group, except those that are `held` back. */
-  private exchange(held: ReadonlySet<Send<M, E>>): void {
+  private async exchange(held: ReadonlySet<Send<M, E>>): Promise<void> {
     const { run, random, group } = this;
     for (let count = 0; count < MAX_DELIVERIES_PER_ACTOR * group.length; count++) {
       const ready = [...run.undelivered].filter(
         (send) => !held.has(send) && group.includes(send.to) && group.includes(send.message.from),
       );
       if (ready.length === 0 || this.isOver || this.happens('endsEarly')) return;
-      if (this.happens('interjects')) this.act(group);
-      else if (this.happens('isLate')) this.deliverLate(group);
+      if (this.happens('interjects')) await this.act(group);
+      else if (this.happens('isLate')) await this.deliverLate(group);
       else {
         // Messages from one actor to another stay in order here. Late deliveries reorder them.
         const { to, message } = random.pick(ready) as Send<M, E>;
-        run.deliver(ready.find((send) => send.to === to && send.message.from === message.from) as Send<M, E>);
+        await run.deliver(
+          ready.find((send) => send.to === to && send.message.from === message.from) as Send<M, E>,
+        );
       }
     }
   }
 
   /** Delivers an earlier message from any sender to one of some actors. */
-  private deliverLate(recipients: readonly string[]): void {
+  private async deliverLate(recipients: readonly string[]): Promise<void> {
     const { run, random } = this;
     const sends = random.nextChance(0.5) ? run.sends : [...run.undelivered];
     const send = random.pick(sends.filter(({ to }) => recipients.includes(to)));
-    if (send && !this.isOver) run.deliver(send);
+    if (send && !this.isOver) await run.deliver(send);
   }
 }

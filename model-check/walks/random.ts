@@ -27,8 +27,12 @@ function multiplyHigh(a: number, b: number): number {
 
 /** Replaces the four-word counter in `block` by its Philox hash under a two-word key. */
 export function philox(block: Uint32Array, key: readonly [number, number]): void {
-  let [c0, c1, c2, c3] = block as unknown as [number, number, number, number];
-  let [k0, k1] = key;
+  let c0 = block[0]!;
+  let c1 = block[1]!;
+  let c2 = block[2]!;
+  let c3 = block[3]!;
+  let k0 = key[0];
+  let k1 = key[1];
   for (let round = 0; round < ROUNDS; round++) {
     const high0 = multiplyHigh(MULTIPLIERS[0], c0);
     const high1 = multiplyHigh(MULTIPLIERS[1], c2);
@@ -86,6 +90,11 @@ export class RandomStream {
     return this.nextWord() < probability * 2 ** 32;
   }
 
+  /** Returns a uniformly distributed number that is at least 0 and less than 1. */
+  nextFraction(): number {
+    return this.nextWord() / 2 ** 32;
+  }
+
   /** Returns a random element, or undefined if the list is empty. */
   pick<T>(items: readonly T[]): T | undefined {
     return items.length === 0 ? undefined : items[this.nextIntBelow(items.length)];
@@ -100,8 +109,12 @@ export class RandomStream {
   /** Returns a uniformly distributed integer from 0 to 2^32 - 1. */
   private nextWord(): number {
     if (this.usedWords === 4) {
-      this.block.set([...splitIntoWords(this.blockCount), ...this.stream]);
-      philox(this.block, this.key);
+      const { block, stream } = this;
+      block[0] = this.blockCount;
+      block[1] = this.blockCount / 2 ** 32;
+      block[2] = stream[0];
+      block[3] = stream[1];
+      philox(block, this.key);
       this.blockCount += 1;
       this.usedWords = 0;
     }

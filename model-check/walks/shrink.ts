@@ -10,10 +10,10 @@ import { type Move, type SteeredRun, typeOfEvent } from './steered-run.ts';
  * requests. A delivery is therefore identified by the move that sent the message, and not by its content. Any other
  * event is replaced by one of its type, if that is all that the actor can take.
  */
-export function repeatMoves<S, M extends Envelope, E>(
+export async function repeatMoves<S, M extends Envelope, E>(
   run: SteeredRun<S, M, E>,
   moves: readonly Move<M, E>[],
-): void {
+): Promise<void> {
   const repeated = new Map<Move<M, E>, Move<M, E> | undefined>();
   for (const move of moves) {
     const { actor, event, send } = move;
@@ -25,12 +25,13 @@ export function repeatMoves<S, M extends Envelope, E>(
         candidates.find((other) => other.sentBy === sentBy && other.position === send.position) ??
         candidates.findLast(({ message }) => isSameJson(message, send.message));
       isTaken =
-        match !== undefined && run.deliver(match, { ...(event as Receive<M>), message: match.message });
+        match !== undefined &&
+        (await run.deliver(match, { ...(event as Receive<M>), message: match.message }));
     } else if (!run.isOver) {
       const isAlike = (other: unknown) => typeOfEvent(other) === typeOfEvent(event);
-      isTaken = run.take(actor, event);
+      isTaken = await run.take(actor, event);
       const substitute = isTaken ? undefined : run.listOwnEvents(actor).findLast(isAlike);
-      if (substitute !== undefined) isTaken = run.take(actor, substitute);
+      if (substitute !== undefined) isTaken = await run.take(actor, substitute);
     }
     if (isTaken) repeated.set(move, run.moves.at(-1));
   }

@@ -24,7 +24,10 @@ export interface Send<M, E> {
 
 export const typeOfEvent = (event: unknown): string => String(Object(event).type);
 
-/** A run whose steps the caller chooses one at a time. The run takes no further step once it has violated a property. */
+/**
+ * A run whose steps the caller chooses one at a time. The run takes no further step once it has violated a property.
+ * An actor may respond asynchronously, so the caller must await each step.
+ */
 export interface SteeredRun<S, M extends Envelope, E> {
   readonly actors: readonly { readonly name: string; readonly role: string }[];
   readonly moves: readonly Move<M, E>[];
@@ -44,14 +47,14 @@ export interface SteeredRun<S, M extends Envelope, E> {
   /** Returns the events that an actor can start by itself: all but deliveries and losses on lossy links. */
   listOwnEvents(actor: string): StepEvent<M, E>[];
   /** Takes a step for one of `listOwnEvents`, and returns whether the step was enabled. */
-  take(actor: string, event: StepEvent<M, E>): boolean;
+  take(actor: string, event: StepEvent<M, E>): boolean | Promise<boolean>;
   /**
    * Delivers a message, and returns whether that was possible. The messages ahead of it on an ordered link are
    * lost if the link is lossy, and are otherwise delivered first.
    *
    * @param event a receive event whose `choice` is to be repeated
    */
-  deliver(send: Send<M, E>, event?: StepEvent<M, E>): boolean;
+  deliver(send: Send<M, E>, event?: StepEvent<M, E>): boolean | Promise<boolean>;
   describeSteps(count: number): CounterexampleStep[];
   /** Describes the whole run as a counterexample to one of the `violated` properties. */
   describeViolation(property: string): Counterexample;

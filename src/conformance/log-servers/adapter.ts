@@ -106,7 +106,7 @@ export class ServerAdapter implements LineTransport {
     const own = response.state ?? null;
     const inputs = own === null ? hashInputs(before, call) : '';
     // The history of the votes would multiply the states, so only the walks check the lemmas.
-    this.current = { ...observe(before, call.event, { ...response, votes: null }), own, inputs };
+    this.current = { ...observe(before, call.event, { ...response, votes: null, reads: null }), own, inputs };
     const send = call.type === 'step' ? [...before.unsent, ...(response.send ?? [])] : undefined;
     return JSON.stringify({ id: call.id, state: this.current, send });
   }

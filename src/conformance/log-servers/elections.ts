@@ -17,7 +17,7 @@ export interface Campaign {
   /** Whether the candidate has proposed before, and may still believe that it leads. */
   readonly hasLed: boolean;
   /** Gives the candidate old messages as soon as it has asked for promises, and returns what it then sends. */
-  readonly echo?: (() => Sends) | undefined;
+  readonly echo?: (() => Promise<Sends>) | undefined;
 }
 
 export class Elections {
@@ -30,48 +30,49 @@ export class Elections {
   }
 
   /** Lets a candidate ask for promises, and returns its requests. */
-  bid(candidate: string): Sends {
+  async bid(candidate: string): Promise<Sends> {
     const { nemesis } = this;
-    let bids = nemesis.timeOut(candidate);
-    if (bids.length === 0 && nemesis.run.stateOf(candidate).leads === null) bids = nemesis.submit(candidate);
+    let bids = await nemesis.timeOut(candidate);
+    if (bids.length === 0 && nemesis.run.stateOf(candidate).leads === null)
+      bids = await nemesis.submit(candidate);
     this.bids.push(...bids);
     return bids;
   }
 
   /** Takes phase 1, gives the winner a command, and returns the winner and the messages of phase 2. */
-  startBallot(campaign: Campaign): [leader: string, proposals: Sends] {
+  async startBallot(campaign: Campaign): Promise<[leader: string, proposals: Sends]> {
     const { candidate } = campaign;
     const reportsLeads = this.nemesis.run.stateOf(candidate).leads !== null;
-    return reportsLeads ? this.awaitLeader(campaign) : [candidate, this.awaitProposals(campaign)];
+    return reportsLeads ? await this.awaitLeader(campaign) : [candidate, await this.awaitProposals(campaign)];
   }
 
-  private awaitLeader({ candidate, group, asked, hasLed, echo }: Campaign): [string, Sends] {
+  private async awaitLeader({ candidate, group, asked, hasLed, echo }: Campaign): Promise<[string, Sends]> {
     const { nemesis } = this;
     const { run } = nemesis;
     const leads = () => run.stateOf(candidate).leads;
-    const ask = (sends: Sends) => [
-      ...(echo && sends.length > 0 ? echo() : []),
-      ...nemesis.relay(sends, asked, ROUND_TRIP_HOPS),
+    const ask = async (sends: Sends) => [
+      ...(echo && sends.length > 0 ? await echo() : []),
+      ...(await nemesis.relay(sends, asked, ROUND_TRIP_HOPS)),
     ];
-    if (leads() && hasLed && !this.hasElection(candidate)) this.depose(candidate);
-    let sends = ask(nemesis.fire(candidate, 'start'));
+    if (leads() && hasLed && !this.hasElection(candidate)) await this.depose(candidate);
+    let sends = await ask(await nemesis.fire(candidate, 'start'));
     const timesOut = this.hasElection(candidate) || !leads();
     for (let attempt = 0; timesOut && attempt < MAX_ATTEMPTS; attempt++) {
-      sends = ask(this.bid(candidate));
+      sends = await ask(await this.bid(candidate));
       // An election may have a second round trip, such as a pre-vote.
-      if (leads() === false) sends = ask(sends);
+      if (leads() === false) sends = await ask(sends);
       if (leads() !== false) break;
     }
     if (leads() === false && !this.hasElection(candidate) && !nemesis.isOver) {
       run.undelivered.clear();
-      const winner = new Group(run, group).elect(candidate);
-      return [winner, nemesis.submit(winner)];
+      const winner = await new Group(run, group).elect(candidate);
+      return [winner, await nemesis.submit(winner)];
     }
-    return [candidate, [...sends, ...nemesis.submit(candidate)]];
+    return [candidate, [...sends, ...(await nemesis.submit(candidate))]];
   }
 
   /** Gives a candidate that does not report `leads` commands and timeouts, until it proposes in a new ballot. */
-  private awaitProposals({ candidate, group, asked, hasLed, echo }: Campaign): Sends {
+  private async awaitProposals({ candidate, group, asked, hasLed, echo }: Campaign): Promise<Sends> {
     const { nemesis } = this;
     const { run, guesses } = nemesis;
     let hasCommand = false;
@@ -85,23 +86,25 @@ export class Elections {
       shape
         ? shapeOf(send) === shape
         : send.message.from === candidate && isAnsweredSince(firstMoveOfAttempt);
-    if (guesses.startsWithBallot) for (const follower of group.slice(1)) nemesis.fire(follower, 'start');
+    if (guesses.startsWithBallot)
+      for (const follower of group.slice(1)) await nemesis.fire(follower, 'start');
 
     for (const trigger of this.listTriggers(candidate)) {
       if (trigger === 'timeout' && guesses.timeoutRetries) firstMoveOfAttempt = run.moves.length;
-      let sends = trigger === 'timeout' ? nemesis.timeOut(candidate) : nemesis.fire(candidate, trigger);
+      let sends =
+        trigger === 'timeout' ? await nemesis.timeOut(candidate) : await nemesis.fire(candidate, trigger);
       hasCommand ||= trigger === 'command' && (sends.length > 0 || !guesses.dropsEarlyCommands);
       for (let hop = 0; hop < MAX_HOPS && sends.length > 0; hop++) {
         if (!sends.some(isProposal)) {
           // Phase 1 goes on.
           if (hop === 0) this.bids.push(...sends);
-          sends = [...(echo && hop === 0 ? echo() : []), ...nemesis.relay(sends, asked, 1)];
+          sends = [...(echo && hop === 0 ? await echo() : []), ...(await nemesis.relay(sends, asked, 1))];
         } else if (hasLed && !isAnsweredSince(firstMove)) {
           // Nobody has promised anything in this campaign, so the proposal is from the candidate's earlier ballot.
-          sends = this.refuse(sends, candidate, group);
+          sends = await this.refuse(sends, candidate, group);
         } else {
           // What looks like a proposal may be the empty heartbeat of a new leader.
-          return hasCommand ? sends : [...sends, ...nemesis.fire(candidate, 'command')];
+          return hasCommand ? sends : [...sends, ...(await nemesis.fire(candidate, 'command'))];
         }
       }
     }
@@ -116,18 +119,18 @@ export class Elections {
   }
 
   /** A former leader goes on with its earlier ballot, so its group hears of the rival first, and refuses the proposals. */
-  private refuse(proposals: Sends, leader: string, group: readonly string[]): Sends {
+  private async refuse(proposals: Sends, leader: string, group: readonly string[]): Promise<Sends> {
     const { nemesis } = this;
     const rivalBids = this.bids.filter(({ message }) => message.from !== leader);
-    nemesis.relay(rivalBids.slice(-nemesis.run.actors.length), group, 1);
-    return nemesis.relay(proposals, group, ROUND_TRIP_HOPS);
+    await nemesis.relay(rivalBids.slice(-nemesis.run.actors.length), group, 1);
+    return await nemesis.relay(proposals, group, ROUND_TRIP_HOPS);
   }
 
   /** Makes a former leader step down. A heartbeat would do that too, but would also spread its proposals. */
-  private depose(leader: string): void {
+  private async depose(leader: string): Promise<void> {
     const { nemesis } = this;
-    nemesis.relay(this.bids.filter(({ to }) => to === leader).slice(-1), [leader], 1);
-    if (nemesis.run.stateOf(leader).leads) nemesis.fire(leader, 'crash');
+    await nemesis.relay(this.bids.filter(({ to }) => to === leader).slice(-1), [leader], 1);
+    if (nemesis.run.stateOf(leader).leads) await nemesis.fire(leader, 'crash');
   }
 
   private hasElection(server: string): boolean {

@@ -60,36 +60,36 @@ export class GeneralFaults {
     this.servers = nemesis.random.shuffle(listServers(nemesis.run));
   }
 
-  take(): void {
+  async take(): Promise<void> {
     const { nemesis } = this;
     const turns: string[] = [];
     for (let left = nemesis.random.pick(TURN_COUNTS) as number; left > 0 && !nemesis.isOver; left--) {
       const server = (this.happens('returns') && turns.at(-2)) || nemesis.rank(this.servers)[0]!;
       const maxDecided = left === 1 || this.happens('endsAtDecision') ? nemesis.decidedCount : Infinity;
       turns.push(server);
-      this.takeTurn(server, () => nemesis.isOver || nemesis.decidedCount > maxDecided);
-      if (left > 1 && nemesis.decidedCount > maxDecided) nemesis.upsetUninformed();
+      await this.takeTurn(server, () => nemesis.isOver || nemesis.decidedCount > maxDecided);
+      if (left > 1 && nemesis.decidedCount > maxDecided) await nemesis.upsetUninformed();
     }
   }
 
-  private takeTurn(first: string, isEnded: () => boolean): void {
+  private async takeTurn(first: string, isEnded: () => boolean): Promise<void> {
     const { nemesis, happens } = this;
     const { run, random } = nemesis;
     let server = first;
     let side = this.rewire(server);
-    nemesis.fire(server, 'start');
-    this.exchange(isEnded);
+    await nemesis.fire(server, 'start');
+    await this.exchange(isEnded);
     for (let moves = 0; moves < MAX_MOVES_PER_TURN && !isEnded(); moves++) {
       const isCandidate = !(run.stateOf(server).leads ?? random.nextChance(moves === 0 ? 0.3 : 0.9));
-      if (isCandidate) nemesis.timeOut(server);
-      else if (happens('leaderWaits')) nemesis.fire(server, 'timer');
-      else nemesis.submit(server);
-      this.disturb(server);
-      if (happens('hearsOldInTurn')) nemesis.deliverOld(server);
+      if (isCandidate) await nemesis.timeOut(server);
+      else if (happens('leaderWaits')) await nemesis.fire(server, 'timer');
+      else await nemesis.submit(server);
+      await this.disturb(server);
+      if (happens('hearsOldInTurn')) await nemesis.deliverOld(server);
       if (isCandidate && happens('delaysVotes'))
         for (const from of this.servers) if (from !== server) this.paused.add(nameLink(from, server));
       const start = run.length;
-      this.exchange(isEnded);
+      await this.exchange(isEnded);
       if (run.stateOf(server).leads === false) {
         // A candidate that is refused tries again, and one that gets no response goes on waiting.
         const hasResponse = run.moves
@@ -99,7 +99,7 @@ export class GeneralFaults {
         // Voters that count ticks may refuse or ignore every candidate until their own time has passed.
         const countsTicks = !run.stateOf(server).timers.includes('election');
         if (countsTicks && !isEnded() && (hasResponse || random.nextChance(OTHERS_TICK_CHANCE)))
-          server = new Group(run, side).elect(server);
+          server = await new Group(run, side).elect(server);
         if (run.stateOf(server).leads) continue;
         if (!hasResponse) return;
       } else if (isEnded() || !happens(isCandidate ? 'goesOnAfterElection' : 'goesOnAfterCommand')) return;
@@ -135,7 +135,7 @@ export class GeneralFaults {
     return side;
   }
 
-  private exchange(isEnded: () => boolean): void {
+  private async exchange(isEnded: () => boolean): Promise<void> {
     const { nemesis, happens, paused } = this;
     for (let left = MAX_DELIVERIES_PER_SERVER * this.servers.length; left > 0 && !isEnded(); left--) {
       const ready = [...nemesis.run.undelivered].filter((send) => !paused.has(linkOf(send)));
@@ -143,14 +143,14 @@ export class GeneralFaults {
       if (!send) return;
       if (send.to !== send.message.from && happens('interrupts')) paused.add(linkOf(send));
       else {
-        nemesis.deliver(send);
-        this.disturb(send.to);
+        await nemesis.deliver(send);
+        await this.disturb(send.to);
       }
     }
   }
 
-  private disturb(server: string): void {
-    if (this.happens('hearsOldAfterStep')) this.nemesis.deliverOld(server, 1);
-    if (this.happens('restartsAfterStep')) this.nemesis.fire(server, 'crash');
+  private async disturb(server: string): Promise<void> {
+    if (this.happens('hearsOldAfterStep')) await this.nemesis.deliverOld(server, 1);
+    if (this.happens('restartsAfterStep')) await this.nemesis.fire(server, 'crash');
   }
 }

@@ -8,7 +8,7 @@
 import { isSameJson } from '../../../model-check/internal.ts';
 import { previewValue } from '../../support/input-error.ts';
 import { formatList } from '../../support/words.ts';
-import type { SafetyProperty, ServerView } from './properties.ts';
+import { listSlots, type SafetyProperty, type ServerView } from './properties.ts';
 import { compareBallots, type Vote } from './votes.ts';
 
 /** A value in a ballot, with the servers that have voted for it. */
@@ -17,13 +17,12 @@ interface Tally extends Vote {
 }
 
 interface Slot {
-  readonly slot: string;
   readonly tallies: readonly Tally[];
   /** The tallies that have a majority. */
   readonly chosen: readonly Tally[];
 }
 
-function countVotes(servers: readonly string[], views: readonly ServerView[], slot: string): Slot {
+function countVotes(servers: readonly string[], views: readonly ServerView[], slot: number): Slot {
   const tallies: Tally[] = [];
   for (const [index, { votes }] of views.entries())
     for (const { ballot, value } of votes?.[slot] ?? []) {
@@ -33,30 +32,28 @@ function countVotes(servers: readonly string[], views: readonly ServerView[], sl
       if (same) same.voters.push(servers[index]!);
       else tallies.push({ ballot, value, voters: [servers[index]!] });
     }
-  return { slot, tallies, chosen: tallies.filter(({ voters }) => 2 * voters.length > servers.length) };
-}
-
-function listVotedSlots(servers: readonly string[], views: readonly ServerView[]): Slot[] {
-  const slots = new Set(views.flatMap(({ votes = {} }) => Object.keys(votes)));
-  return [...slots].map((slot) => countVotes(servers, views, slot));
+  return { tallies, chosen: tallies.filter(({ voters }) => 2 * voters.length > servers.length) };
 }
 
 const describeTally = ({ voters, value, ballot }: Tally): string =>
   `${formatList(voters)} voted for ${previewValue(value)} in ballot ${previewValue(ballot)}`;
 
-const findSecondValue: SafetyProperty['check'] = (servers, views) => {
-  for (const { slot, tallies } of listVotedSlots(servers, views))
+const findSecondValue: SafetyProperty['check'] = (servers, views, slots = listSlots(views)) => {
+  for (const slot of slots) {
+    const { tallies } = countVotes(servers, views, slot);
     for (const first of tallies) {
       const second = tallies.find(
         (each) => each !== first && compareBallots(each.ballot, first.ballot) === 0,
       );
       if (second) return `in slot ${slot}, ${describeTally(first)}, but ${describeTally(second)}`;
     }
+  }
   return undefined;
 };
 
-const findOverruledChoice: SafetyProperty['check'] = (servers, views) => {
-  for (const { slot, tallies, chosen } of listVotedSlots(servers, views))
+const findOverruledChoice: SafetyProperty['check'] = (servers, views, slots = listSlots(views)) => {
+  for (const slot of slots) {
+    const { tallies, chosen } = countVotes(servers, views, slot);
     for (const choice of chosen) {
       const rival = tallies.find(
         ({ ballot, value }) => compareBallots(ballot, choice.ballot) > 0 && !isSameJson(value, choice.value),
@@ -64,11 +61,12 @@ const findOverruledChoice: SafetyProperty['check'] = (servers, views) => {
       if (rival)
         return `in slot ${slot}, ${describeTally(choice)}, which is a majority, but ${describeTally(rival)}`;
     }
+  }
   return undefined;
 };
 
-const findUnchosenDecision: SafetyProperty['check'] = (servers, views) => {
-  for (const slot of new Set(views.flatMap(({ decided }) => Object.keys(decided)))) {
+const findUnchosenDecision: SafetyProperty['check'] = (servers, views, slots = listSlots(views)) => {
+  for (const slot of slots) {
     const { tallies, chosen } = countVotes(servers, views, slot);
     const index = views.findIndex(
       ({ decided }) => slot in decided && !chosen.some(({ value }) => isSameJson(value, decided[slot])),

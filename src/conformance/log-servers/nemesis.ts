@@ -92,47 +92,48 @@ export class Nemesis {
   }
 
   /** Takes one of a server's events of some type, if there is one, and returns the messages that it sends. */
-  fire(server: string, type: ServerEvent['type'] | 'crash'): Sends {
+  async fire(server: string, type: ServerEvent['type'] | 'crash'): Promise<Sends> {
     const { run } = this;
     const sendCount = run.sends.length;
     const event = this.random.pick(run.listOwnEvents(server).filter((each) => each.type === type));
-    if (event && !this.isOver && run.take(server, event) && type !== 'crash') this.endWait(server, sendCount);
+    if (event && !this.isOver && (await run.take(server, event)) && type !== 'crash')
+      await this.endWait(server, sendCount);
     return run.sends.slice(sendCount);
   }
 
   /** Lets time pass for one server alone, until it sends something. A follower then usually is a candidate. */
-  timeOut(server: string): Sends {
-    if (this.run.stateOf(server).timers.includes('election')) return this.fire(server, 'election');
+  async timeOut(server: string): Promise<Sends> {
+    if (this.run.stateOf(server).timers.includes('election')) return await this.fire(server, 'election');
     return this.tickUntilSent(server);
   }
 
   /** Gives a server a command. If the command waits in a batch, timers fire until it leaves. */
-  submit(server: string): Sends {
+  async submit(server: string): Promise<Sends> {
     const { run } = this;
     const { timers, commandCount } = run.stateOf(server);
     const sendCount = run.sends.length;
     const isWaiting = () => run.sends.length === sendCount;
-    this.fire(server, 'command');
+    await this.fire(server, 'command');
     if (!isWaiting() || run.stateOf(server).commandCount === commandCount) return run.sends.slice(sendCount);
-    if (this.happens('fillsBatch')) this.fire(server, 'command');
-    if (isWaiting()) this.fireNewTimers(server, timers);
-    if (isWaiting()) this.tickUntilSent(server);
-    if (this.happens('leavesBatch')) this.fire(server, 'command');
+    if (this.happens('fillsBatch')) await this.fire(server, 'command');
+    if (isWaiting()) await this.fireNewTimers(server, timers);
+    if (isWaiting()) await this.tickUntilSent(server);
+    if (this.happens('leavesBatch')) await this.fire(server, 'command');
     return run.sends.slice(sendCount);
   }
 
-  deliver(send: Sends[number]): void {
+  async deliver(send: Sends[number]): Promise<void> {
     if (this.isOver) return;
     const { timers, leads } = this.run.stateOf(send.to);
     const sendCount = this.run.sends.length;
-    if (this.run.deliver(send)) this.endWait(send.to, sendCount);
-    if (this.happens('duplicates')) this.run.deliver(send);
+    if (await this.run.deliver(send)) await this.endWait(send.to, sendCount);
+    if (this.happens('duplicates')) await this.run.deliver(send);
     // A new leader's heartbeat would only repeat its proposals.
     if (this.run.stateOf(send.to).leads === leads && this.happens('firesNewTimer'))
-      this.fireNewTimers(send.to, timers);
+      await this.fireNewTimers(send.to, timers);
     const isSpared =
       this.run.stateOf(send.to).leads ?? (send.to === this.proposer && this.guesses.timerRestartsBallot);
-    if (!isSpared && this.happens('firesTimer')) this.fire(send.to, 'timer');
+    if (!isSpared && this.happens('firesTimer')) await this.fire(send.to, 'timer');
   }
 
   /**
@@ -141,7 +142,12 @@ export class Nemesis {
    * @param recipients the leader comes first
    * @param maxDecided the relay ends as soon as a server has decided more slots
    */
-  relay(sends: Sends, recipients: readonly string[], hops: number, maxDecided = Infinity): Sends {
+  async relay(
+    sends: Sends,
+    recipients: readonly string[],
+    hops: number,
+    maxDecided = Infinity,
+  ): Promise<Sends> {
     const { run, random } = this;
     const isDecided = () => maxDecided < Infinity && this.decidedCount > maxDecided;
     if (hops === 0 || sends.length === 0 || isDecided()) return sends;
@@ -153,7 +159,7 @@ export class Nemesis {
       ...random.shuffle(recipients.slice(firstShuffled)),
     ])
       for (const send of sends)
-        if (send.to === recipient && !(announcesToAll && isDecided())) this.deliver(send);
+        if (send.to === recipient && !(announcesToAll && isDecided())) await this.deliver(send);
     return this.relay(run.sends.slice(sendCount), recipients, hops - 1, maxDecided);
   }
 
@@ -169,44 +175,45 @@ export class Nemesis {
   }
 
   /** Gives a server late messages and duplicates. They are drawn by shape, or heartbeats would crowd out the rest. */
-  deliverOld(server: string, count = MAX_OLD_MESSAGES): void {
+  async deliverOld(server: string, count = MAX_OLD_MESSAGES): Promise<void> {
     const { run, random } = this;
     const received = run.sends.filter(({ to }) => to === server);
     const shapes = [...groupBy(received, shapeOf).values()].map((same) => random.shuffle(same));
     for (let left = Math.min(count, received.length); left > 0; left--)
-      this.deliver(random.pick(shapes.filter(({ length }) => length > 0))?.pop() as Sends[number]);
+      await this.deliver(random.pick(shapes.filter(({ length }) => length > 0))?.pop() as Sends[number]);
   }
 
   /**
    * Starts an *upheaval*: the servers that do not know the latest decision receive old messages, or restart. Whatever
    * they then forget lets them decide otherwise.
    */
-  upsetUninformed(): void {
+  async upsetUninformed(): Promise<void> {
     const { run, decidedCount } = this;
     const uninformed = listServers(run).filter((server) => countDecisions(run, server) < decidedCount);
     for (const server of sortByLastReceipt(run, uninformed)) {
-      if (this.happens('hearsOldMessages')) this.deliverOld(server);
-      if (this.happens('restarts')) this.fire(server, 'crash');
+      if (this.happens('hearsOldMessages')) await this.deliverOld(server);
+      if (this.happens('restarts')) await this.fire(server, 'crash');
     }
   }
 
   /** Fires a server's prompt timers, unless something has been sent since there were `sendCount` sends. */
-  private endWait(server: string, sendCount: number): void {
+  private async endWait(server: string, sendCount: number): Promise<void> {
     const { promptTimers } = this.traits;
     if (promptTimers.length === 0 || !this.guesses.silenceIsWaiting) return;
     for (const name of promptTimers)
-      if (this.run.sends.length === sendCount && !this.isOver) this.run.take(server, { type: 'timer', name });
+      if (this.run.sends.length === sendCount && !this.isOver)
+        await this.run.take(server, { type: 'timer', name });
   }
 
-  private fireNewTimers(server: string, earlier: readonly string[]): void {
+  private async fireNewTimers(server: string, earlier: readonly string[]): Promise<void> {
     for (const name of this.run.stateOf(server).timers)
-      if (!earlier.includes(name) && !this.isOver) this.run.take(server, { type: 'timer', name });
+      if (!earlier.includes(name) && !this.isOver) await this.run.take(server, { type: 'timer', name });
   }
 
-  private tickUntilSent(server: string): Sends {
+  private async tickUntilSent(server: string): Promise<Sends> {
     let sends: Sends = [];
     for (let ticks = 0; ticks < MAX_SILENT_TICKS && sends.length === 0; ticks++)
-      sends = this.fire(server, 'timer');
+      sends = await this.fire(server, 'timer');
     return sends;
   }
 }

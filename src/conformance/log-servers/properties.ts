@@ -9,19 +9,32 @@ export interface SafetyProperty {
   readonly name: string;
   readonly kind: 'requirement' | 'lemma';
   readonly statement: string;
-  /** Describes the violation, if there is one. Both lists are in the order of the servers. */
-  check(servers: readonly string[], views: readonly ServerView[]): string | undefined;
+  /**
+   * Describes the violation, if there is one. `servers` and `views` are in the same order.
+   *
+   * @param slots the only slots that have changed since the last check; by default, all slots are checked
+   */
+  check(
+    servers: readonly string[],
+    views: readonly ServerView[],
+    slots?: readonly number[],
+  ): string | undefined;
 }
 
 /** The commands of the first server are a1, a2 and so on, and those of the second are b1, b2. */
 export const nameCommand = (serverIndex: number, count: number): string =>
   `${String.fromCharCode(97 + serverIndex)}${count}`;
 
-/** Lists the commands of all slots, with those of batches, and without no-ops. */
+/** Lists the commands of a slot, which may hold a batch or a no-op. */
+export const listCommandsOfSlot = (value: unknown): unknown[] =>
+  (Array.isArray(value) ? value : [value]).filter((command) => command !== null);
+
 export const listCommands = (decided: ServerView['decided']): unknown[] =>
-  Object.values(decided)
-    .flat()
-    .filter((command) => command !== null);
+  Object.values(decided).flatMap(listCommandsOfSlot);
+
+/** Lists the slots in which some server has decided or voted. */
+export const listSlots = (views: readonly ServerView[]): number[] =>
+  Object.keys(Object.assign({}, ...views.flatMap(({ decided, votes }) => [decided, votes]))).map(Number);
 
 export const DECIDES = {
   name: 'decides',
@@ -55,7 +68,7 @@ export const GOALS = [
   ...LOG_LENGTHS.map((slots) => ({
     name: nameLengthGoal(slots),
     statement: `A server decides ${slots} slots.`,
-    isReached: ({ decided }: ServerView) => Object.keys(decided).length >= slots,
+    isReached: ({ decidedCount }: ObservedServer) => decidedCount >= slots,
   })),
   {
     name: IS_RECOVERING,
@@ -64,26 +77,32 @@ export const GOALS = [
   },
 ];
 
-const findUnsubmitted: SafetyProperty['check'] = (servers, views) => {
-  const submitted = new Set<unknown>();
-  for (const [server, { commandCount }] of views.entries())
-    for (let count = 1; count <= commandCount; count++) submitted.add(nameCommand(server, count));
-  for (const [index, { decided }] of views.entries())
-    for (const command of listCommands(decided))
-      if (!submitted.has(command))
-        return `${servers[index]} has decided ${previewValue(command)}, which nobody has submitted`;
+function isSubmitted(command: unknown, views: readonly ServerView[]): boolean {
+  if (typeof command !== 'string') return false;
+  const count = Number.parseInt(command.slice(1), 10);
+  return views.some(
+    ({ commandCount }, server) =>
+      count >= 1 && count <= commandCount && command === nameCommand(server, count),
+  );
+}
+
+const findUnsubmitted: SafetyProperty['check'] = (servers, views, slots = listSlots(views)) => {
+  for (const slot of slots)
+    for (const [index, { decided }] of views.entries())
+      for (const command of slot in decided ? listCommandsOfSlot(decided[slot]) : [])
+        if (!isSubmitted(command, views))
+          return `${servers[index]} has decided ${previewValue(command)}, which nobody has submitted`;
   return undefined;
 };
 
-const findDisagreement: SafetyProperty['check'] = (servers, views) => {
-  for (const [index, { decided: log }] of views.entries())
-    for (const slot in log) {
-      const other = views.findIndex(
-        ({ decided }) => slot in decided && !isSameJson(decided[slot], log[slot]),
-      );
-      if (other !== -1)
-        return `in slot ${slot}, ${servers[index]} has decided ${previewValue(log[slot])}, but ${servers[other]} has decided ${previewValue(views[other]?.decided[slot])}`;
-    }
+const findDisagreement: SafetyProperty['check'] = (servers, views, slots = listSlots(views)) => {
+  for (const slot of slots) {
+    const first = views.findIndex(({ decided }) => slot in decided);
+    const value = views[first]?.decided[slot];
+    const other = views.findIndex(({ decided }) => slot in decided && !isSameJson(decided[slot], value));
+    if (other !== -1)
+      return `in slot ${slot}, ${servers[first]} has decided ${previewValue(value)}, but ${servers[other]} has decided ${previewValue(views[other]?.decided[slot])}`;
+  }
   return undefined;
 };
 

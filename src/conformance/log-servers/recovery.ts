@@ -10,7 +10,7 @@ import type {
 import type { CheckLimits } from '../programs/limits.ts';
 import { RECOVERS_PROPERTY } from '../servers/walks.ts';
 import { countDecisions, Group, listServers, majorityOf, sortByLastReceipt } from './group.ts';
-import type { LiveRun } from './live-run.ts';
+import type { LogRun } from './log-run.ts';
 import { listCommands, NEEDS_TIMEOUT } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';
 import { listTimedOut, probeSilentFollowers } from './timeouts.ts';
@@ -53,11 +53,11 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     else this.onStall = selectedProperties.includes(RECOVERS.name) ? 'fail' : 'ignore';
   }
 
-  finishBriefly(run: LiveRun, random: RandomStream): FailedEnding | undefined {
-    return this.finish(run, random, MAX_BRIEF_STEPS);
+  async finishBriefly(run: LogRun, random: RandomStream): Promise<FailedEnding | undefined> {
+    return await this.finish(run, random, MAX_BRIEF_STEPS);
   }
 
-  finish(run: LiveRun, random: RandomStream, maxSteps = MAX_STEPS): FailedEnding | undefined {
+  async finish(run: LogRun, random: RandomStream, maxSteps = MAX_STEPS): Promise<FailedEnding | undefined> {
     const shuffled = random.shuffle(listServers(run));
     const order = random.nextChance(0.7) ? sortByLastReceipt(run, shuffled) : shuffled;
     // If a server has decided too early, the servers that know least may now decide something else.
@@ -80,11 +80,11 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
         return !this.stopReason && round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength);
       });
     };
-    const stall = findStall();
+    const stall = await findStall();
     if (!stall || this.stopReason || this.onStall === 'ignore') return undefined;
     const stalledMoves = run.moves.slice(stall.length);
     const probeStart = run.length;
-    const hasProbeHelped = probeSilentFollowers(run, members, /* stallStart */ stall.length);
+    const hasProbeHelped = await probeSilentFollowers(run, members, /* stallStart */ stall.length);
     // The answers to the probe show that a server follows its leader only if they have led to a decision.
     const countsFrom = hasProbeHelped ? probeStart : run.length;
     if (run.isOver) return undefined;
@@ -96,7 +96,7 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
         [...stalledMoves, ...run.moves.slice(countsFrom)],
         this.traits.mayLeaderTimeOut,
       );
-    if (listCandidates().length > 0 && !findStall(listCandidates)) {
+    if (listCandidates().length > 0 && !(await findStall(listCandidates))) {
       run.reachedGoals.add(NEEDS_TIMEOUT);
       return undefined;
     }
@@ -115,13 +115,13 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
  * @param endWaits fires the timers that messages wait for
  * @param listCandidates returns the servers whose timer `election` may fire although another server leads
  */
-function takeRounds(
-  run: LiveRun,
+async function takeRounds(
+  run: LogRun,
   members: readonly string[],
-  endWaits: (isDone: () => boolean) => void,
+  endWaits: (isDone: () => boolean) => Promise<void>,
   listCandidates: (() => string[]) | undefined,
   mayBegin: (round: number) => boolean,
-): FailedEnding | undefined {
+): Promise<FailedEnding | undefined> {
   const group = new Group(run, members);
   const newCommands = new Set<unknown>();
   const isRecovering = (server: string) => run.stateOf(server).recovering;
@@ -137,17 +137,17 @@ function takeRounds(
     if (listCandidates && round % ROUNDS_PER_ELECTION === 0) {
       const candidates = listCandidates();
       const candidate = candidates[(round / ROUNDS_PER_ELECTION) % candidates.length];
-      if (candidate !== undefined) act(candidate, 'election');
+      if (candidate !== undefined) await act(candidate, 'election');
     }
     for (const server of members) {
-      act(server, 'start');
-      if (!group.hasLeader) act(server, 'election');
+      await act(server, 'start');
+      if (!group.hasLeader) await act(server, 'election');
       if (round < SHOWN_ROUNDS || round % 5 === 0 || newCommands.size === 0) {
         for (const event of run.listOwnEvents(server))
           if (event.type === 'command') newCommands.add(event.command);
-        act(server, 'command');
+        await act(server, 'command');
       }
-      if (members.some(isBehind)) act(server, 'timer');
+      if (members.some(isBehind)) await act(server, 'timer');
       if (run.isOver || !members.some(isBehind)) return undefined;
     }
   }

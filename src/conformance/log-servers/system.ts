@@ -96,6 +96,8 @@ function describeEvent(step: ServerStep): string {
       return `${actor} sends the messages of its start`;
     case 'command':
       return `${actor} gets the command ${event.command}`;
+    case 'read':
+      return `${actor} gets the read ${event.id}`;
     case 'timer':
     case 'election':
       return `${actor} fires its timer ${event.name}`;
@@ -121,5 +123,6 @@ function listEffects({ before: { state: before }, after: { state: after } }: Ser
     ...(!before.leads === !after.leads ? [] : [after.leads ? 'now leads' : 'no longer leads']),
     ...(votes.length > 0 ? [`votes for ${votes.join(', ')}`] : []),
     ...(decisions.length > 0 ? [`decides ${decisions.join(', ')}`] : []),
+    ...(after.answers ?? []).map(([id, slot]) => `answers the read ${previewValue(id)} at slot ${slot}`),
   ];
 }

@@ -5,7 +5,7 @@
 import type { Envelope, Move } from '../../../model-check/internal.ts';
 import { sumOf } from '../../support/collections.ts';
 import { countDecisions, Group, listServers } from './group.ts';
-import type { LiveRun } from './live-run.ts';
+import type { LogRun } from './log-run.ts';
 import type { ServerEvent } from './protocol.ts';
 
 /**
@@ -13,9 +13,9 @@ import type { ServerEvent } from './protocol.ts';
  * Silence alone is no evidence, because a heartbeat needs no answer.
  */
 export function listTimedOut(
-  run: LiveRun,
+  run: LogRun,
   members: readonly string[],
-  stalledMoves: LiveRun['moves'],
+  stalledMoves: LogRun['moves'],
   includesLeaders = false,
 ): string[] {
   const leaders = members.filter((server) => run.stateOf(server).leads);
@@ -40,14 +40,14 @@ export function listTimedOut(
  *
  * @param run a new run, which this function uses up
  */
-export function stopsElectionTimer(run: LiveRun): boolean {
+export async function stopsElectionTimer(run: LogRun): Promise<boolean> {
   const servers = listServers(run);
   const group = new Group(run, servers);
   const leader = servers[0]!;
-  for (const server of servers) group.act(server, 'start');
-  group.act(leader, 'election');
+  for (const server of servers) await group.act(server, 'start');
+  await group.act(leader, 'election');
   const hasStopped = () => run.moves.some(({ after }) => after.leads && !after.timers.includes('election'));
-  if (!hasStopped() && group.hasLeader) group.act(leader, 'timer');
+  if (!hasStopped() && group.hasLeader) await group.act(leader, 'timer');
   return hasStopped();
 }
 
@@ -56,7 +56,11 @@ export function stopsElectionTimer(run: LiveRun): boolean {
  * fail to resend a request. Returns whether some server then decides more. An answer alone shows nothing, because a
  * follower may also tell a deposed leader that a slot is decided.
  */
-export function probeSilentFollowers(run: LiveRun, members: readonly string[], stallStart: number): boolean {
+export async function probeSilentFollowers(
+  run: LogRun,
+  members: readonly string[],
+  stallStart: number,
+): Promise<boolean> {
   const stalledMoves = run.moves.slice(stallStart);
   const followers = listTimedOut(run, members, stalledMoves);
   const isIgnored = (leader: string) =>
@@ -69,9 +73,9 @@ export function probeSilentFollowers(run: LiveRun, members: readonly string[], s
   const countAllDecisions = () => sumOf(members, (server) => countDecisions(run, server));
   const before = countAllDecisions();
   const group = new Group(run, members);
-  for (const probe of probes) if (run.deliver(probe)) group.exchange();
+  for (const probe of probes) if (await run.deliver(probe)) await group.exchange();
   // A leader may count its votes only when a timer fires.
-  if (probes.length > 0) for (const server of members) group.act(server, 'timer');
+  if (probes.length > 0) for (const server of members) await group.act(server, 'timer');
   return countAllDecisions() > before;
 }
 
@@ -79,7 +83,7 @@ export function probeSilentFollowers(run: LiveRun, members: readonly string[], s
  * Returns whether news of another server's ballot may have reached a follower since it helped to elect the leader,
  * or at any time if it did not help. Messages are opaque, so any message may carry what its sender knows.
  */
-function mayKnowRival(run: LiveRun, follower: string, leader: string): boolean {
+function mayKnowRival(run: LogRun, follower: string, leader: string): boolean {
   const promises = findPromises(run, leader);
   const informedServers = new Set<string>();
   const informedMoves = new Set<Move<Envelope, ServerEvent>>();
@@ -95,7 +99,7 @@ function mayKnowRival(run: LiveRun, follower: string, leader: string): boolean {
 }
 
 /** Returns the moves that have answered a leader's latest election, and whose answer arrived before the leader won. */
-function findPromises({ moves }: LiveRun, leader: string): Set<Move<Envelope, ServerEvent>> {
+function findPromises({ moves }: LogRun, leader: string): Set<Move<Envelope, ServerEvent>> {
   const ownMoves = moves.filter(({ actor }) => actor === leader);
   const election = ownMoves.findLast(({ event }) => event.type === 'election');
   const answers = ownMoves.flatMap(({ send, before }) => (send && !before.leads ? send.sentBy : []));

@@ -1,6 +1,8 @@
 /** Learns how a server works from a few runs without faults, before the walks begin. */
+
 import { countDecisions, Group, listServers, majorityOf, type Send, type ServerRun } from './group.ts';
-import type { LiveRun } from './live-run.ts';
+import type { LogRun } from './log-run.ts';
+import { listSlots } from './properties.ts';
 import { FAULT_TIMER } from './protocol.ts';
 import { stopsElectionTimer } from './timeouts.ts';
 
@@ -13,6 +15,8 @@ export interface Traits {
   readonly proposalShape: string | undefined;
   /** Whether a leader that lists the timer `election` has started that timer itself. */
   readonly mayLeaderTimeOut: boolean;
+  /** The slot at which the log begins. */
+  readonly firstSlot: number;
 }
 
 const MAX_ROUNDS = 20;
@@ -26,19 +30,20 @@ export function shapeOf({ message: { from, to, ...content } }: Send): string {
 }
 
 /** @param startRun returns a new run, which ends the use of the one before */
-export function findTraits(startRun: () => LiveRun): Traits {
-  const first = startRun();
-  const mayLeaderTimeOut = stopsElectionTimer(first);
+export async function findTraits(startRun: () => Promise<LogRun>): Promise<Traits> {
+  const first = await startRun();
+  const mayLeaderTimeOut = await stopsElectionTimer(first);
   const unknown = {
     promptTimers: [],
     hasOnlyPromptTimers: false,
     proposalShape: undefined,
+    firstSlot: 1,
     mayLeaderTimeOut,
   };
   // The walks report a program that fails, and each further run with a hanging program would wait for it again.
   if (first.isOver) return unknown;
   const servers = listServers(first);
-  let run = proposeAlone(startRun(), servers[0]!, []);
+  let run = await proposeAlone(await startRun(), servers[0]!, []);
   const timers = [...new Set(run.moves.flatMap(({ after }) => after.timers))].filter(
     (name) => name !== FAULT_TIMER,
   );
@@ -49,26 +54,28 @@ export function findTraits(startRun: () => LiveRun): Traits {
   for (let steps = 0; countDecisions(run, servers[0]!) === 0; steps += run.length) {
     promptTimers = candidates.shift();
     if (!promptTimers || run.isOver || steps > MAX_STEPS.inAllRuns) return unknown;
-    run = proposeAlone(startRun(), servers[0]!, promptTimers);
+    run = await proposeAlone(await startRun(), servers[0]!, promptTimers);
   }
+  const firstSlot = Math.min(...listSlots([run.stateOf(servers[0]!)]));
   const shape = findProposalShape(run, servers[0]!);
   const otherShape = findProposalShape(
-    proposeAlone(startRun(), servers.at(-1)!, promptTimers),
+    await proposeAlone(await startRun(), servers.at(-1)!, promptTimers),
     servers.at(-1)!,
   );
   return {
     promptTimers,
     hasOnlyPromptTimers: promptTimers.length === timers.length,
     proposalShape: shape === otherShape ? shape : undefined,
+    firstSlot,
     mayLeaderTimeOut,
   };
 }
 
 /** Gives one server commands and timers until it decides. Its peers are a bare majority, and fire only prompt timers. */
-function proposeAlone(run: LiveRun, proposer: string, promptTimers: readonly string[]): LiveRun {
+async function proposeAlone(run: LogRun, proposer: string, promptTimers: readonly string[]): Promise<LogRun> {
   const peers = listServers(run).filter((server) => server !== proposer);
   // A peer may start with a ballot of its own, which is lost.
-  for (const peer of peers) run.take(peer, { type: 'start' });
+  for (const peer of peers) await run.take(peer, { type: 'start' });
   run.undelivered.clear();
   const isDone = () => countDecisions(run, proposer) > 0 || run.length > MAX_STEPS.inOneRun;
   const group = new Group(run, [proposer, ...peers.slice(0, majorityOf(run) - 1)]);
@@ -76,21 +83,19 @@ function proposeAlone(run: LiveRun, proposer: string, promptTimers: readonly str
     for (const type of ['start', 'election', 'command', 'timer'] as const) {
       if (isDone()) return run;
       if (type !== 'election' || !run.stateOf(proposer).leads)
-        group.act(proposer, type, () => group.firePromptTimers(promptTimers, isDone));
+        await group.act(proposer, type, () => group.firePromptTimers(promptTimers, isDone));
     }
   }
   return run;
 }
 
 /** Returns the shape of the last request that a peer has answered before the proposer's first decision. */
-function findProposalShape(run: LiveRun, proposer: string): string | undefined {
+function findProposalShape(run: LogRun, proposer: string): string | undefined {
   const { moves, sends }: ServerRun = run;
   const findLastReceipt = (server: string, lastMove: number) =>
     moves.slice(0, lastMove + 1).findLast(({ send }) => send?.to === server && send.message.from !== server)
       ?.send;
-  const decision = run.moves.findIndex(
-    ({ actor, after }) => actor === proposer && Object.keys(after.decided).length > 0,
-  );
+  const decision = run.moves.findIndex(({ actor, after }) => actor === proposer && after.decidedCount > 0);
   const vote = findLastReceipt(proposer, decision)?.sentBy;
   const proposal = vote && findLastReceipt(vote.actor, moves.indexOf(vote));
   const shape = proposal && shapeOf(proposal);

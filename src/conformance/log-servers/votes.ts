@@ -4,6 +4,7 @@ import { isSameJson } from '../../../model-check/internal.ts';
 
 const Ballot = z.union([z.number(), z.array(z.union([z.number(), z.string()])).min(1)]);
 export type Ballot = z.infer<typeof Ballot>;
+type Items = Exclude<Ballot, number>;
 
 export const ReportedVote = z.tuple([z.int().min(0), Ballot, z.unknown().nonoptional()], {
   error: 'expected [slot, ballot, command]',
@@ -20,7 +21,9 @@ export type VotesBySlot = Readonly<Record<string, readonly Vote[]>>;
 /** Compares item by item. A number is lower than a string, and a list is lower than one that continues it. */
 export function compareBallots(first: Ballot, second: Ballot): number {
   if (typeof first === 'number' && typeof second === 'number') return first - second;
-  const [firstItems, secondItems] = [[first].flat(), [second].flat()];
+  const [firstItems, secondItems] = [first, second].map((each) =>
+    typeof each === 'number' ? [each] : each,
+  ) as [Items, Items];
   for (const [index, item] of firstItems.entries()) {
     const other = secondItems[index];
     if (other === undefined) break;
@@ -38,7 +41,7 @@ export function addVotes(known: VotesBySlot, reported: readonly z.infer<typeof R
     if (inSlot.some((vote) => compareBallots(vote.ballot, ballot) === 0 && isSameJson(vote.value, value)))
       continue;
     if (votes === known) votes = { ...known };
-    Object.assign(votes, { [slot]: [...inSlot, { ballot, value }] });
+    (votes as Record<number, readonly Vote[]>)[slot] = [...inSlot, { ballot, value }];
   }
   return votes;
 }

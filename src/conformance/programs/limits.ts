@@ -64,6 +64,10 @@ export interface CallOptions {
   readonly createTransport?: (purpose: {
     readonly isWalked: boolean;
   }) => Pick<ChildProgram, 'exchange' | 'stop'>;
+  /** Makes the function that plays one whole server in this process. A command is then only a name for the report. */
+  readonly createServer?: () => (call: never) => unknown;
+  /** Gets each exception of such a function. */
+  readonly onException?: (error: unknown) => void;
   /** Gets a warning as soon as it is found, if the check goes on. It may get a warning more than once. */
   readonly onWarning?: (warning: Warning) => void;
 }

@@ -1,5 +1,6 @@
-import { canonical, type Link } from '../../../model-check/internal.ts';
+import { canonical, isSameJson, type Link } from '../../../model-check/internal.ts';
 import { compareSlotProposals } from '../../../spec/multi-paxos/entry.ts';
+import { groupBy } from '../../support/collections.ts';
 import type { AnyMessage } from './local-state.ts';
 
 /**
@@ -9,14 +10,21 @@ import type { AnyMessage } from './local-state.ts';
  */
 export function normalizeMessages(messages: readonly AnyMessage[]): AnyMessage[] {
   if (messages.length < 2) return [...messages];
-  const byContent = new Map<string, AnyMessage>();
-  for (const message of messages) {
-    const { to, ...content } = message;
-    const key = canonical(content);
-    const earlierRecipients = byContent.get(key)?.to ?? [];
-    byContent.set(key, { ...content, to: [...new Set([...earlierRecipients, ...to])].sort() } as AnyMessage);
+  const groups: { readonly content: object; readonly to: string[] }[] = [];
+  for (const { to, ...content } of messages) {
+    // Most steps send one message to several recipients, and then need no canonical text.
+    const last = groups.at(-1);
+    if (last && isSameJson(last.content, content)) last.to.push(...to);
+    else groups.push({ content, to: [...to] });
   }
-  return [...byContent.keys()].sort().map((key) => byContent.get(key) as AnyMessage);
+  const merge = (same: typeof groups) =>
+    ({
+      ...same.at(-1)!.content,
+      to: [...new Set(same.flatMap(({ to }) => to))].sort(),
+    }) as unknown as AnyMessage;
+  if (groups.length === 1) return [merge(groups)];
+  const byContent = groupBy(groups, ({ content }) => canonical(content));
+  return [...byContent.keys()].sort().map((key) => merge(byContent.get(key)!));
 }
 
 /**

@@ -82,25 +82,112 @@ export type JsonLine = OutputLine & {
   readonly readStderr: LineResponse['readStderr'];
 };
 
-/**
- * The checker's side of the protocol in protocol.ts. The client starts processes and sends each the opening
- * call `hello`, gives each call an id, and validates the responses. It does not remember responses;
- * `ExternalRole` does that.
- */
-export class ProtocolClient {
-  /** The number of lines sent so far, which is also the id of the next call. */
-  sentLineCount = 0;
-  /** Whether a process is ready for calls. If not, the next call starts a new process. */
-  isOpen = false;
-  private readonly role: ExternalRoleName;
+/** Validates and normalizes the responses of one program, whether it is a process or a function. */
+export class ResponseReader {
+  protected readonly role: ExternalRoleName;
   private readonly allActorIds: readonly string[];
-  private readonly transport: LineTransport;
   private readonly links: readonly Link[];
   /** Whether the transport has validated the responses, so that the role's own format does not apply. */
   private readonly isAdapted: boolean;
   private readonly outbox = new OutboxWatch();
   private helloResponse: HelloResponse | undefined;
   private schemas: ReturnType<typeof createResponseSchemas> | undefined;
+
+  constructor(
+    role: ExternalRoleName,
+    allActorIds: readonly string[],
+    links: readonly Link[] = [],
+    isAdapted = false,
+  ) {
+    this.role = role;
+    this.allActorIds = allActorIds;
+    this.links = links;
+    this.isAdapted = isAdapted;
+  }
+
+  /** The program's response to `hello`. */
+  get hello(): HelloResponse {
+    if (!this.helloResponse) throw new Error('the program has not responded to hello yet');
+    return this.helloResponse;
+  }
+
+  /** @throws ProgramError if the response is invalid, or differs from that of an earlier process */
+  protected acceptHello(line: JsonLine): void {
+    // The id is cleared so that the responses of different processes can be compared.
+    const hello = { ...validateLine(HelloResponse, line, /* callIndex */ 0), id: 0 };
+    if (this.helloResponse && canonical(hello) !== canonical(this.helloResponse))
+      throw new ProgramError(
+        'differs',
+        `responds to hello with ${line.text} in a new process: expected the same response as before`,
+      );
+    const capability = [...SERVER_CAPABILITIES, 'quorums' as const, 'reads' as const].find(
+      (name) => hello[name],
+    );
+    if (this.role !== 'server' && capability)
+      throw new ProgramError('malformed', `announces ${capability}, but is no Raft server`);
+    if (!usesBuiltInMessages(this.role) && (hello.features || hello.needsProposers))
+      throw new ProgramError('malformed', 'announces features or needsProposers, but is no role of Paxos');
+    this.helloResponse = hello;
+  }
+
+  parseResponse({ call, self }: ActorCall, line: JsonLine, callIndex = 0): ParsedResponse {
+    this.schemas ??= createResponseSchemas(this.isAdapted ? 'actor' : this.role, this.hello);
+    // The schema `start` is for `init`, `reset` and `restart`, whose responses have no messages.
+    const response = validateLine(
+      call.type === 'step' ? this.schemas.step : this.schemas.start,
+      line,
+      callIndex,
+    );
+    const { state, log, send = [] } = response as Omit<ParsedResponse, 'send'> & { send?: SentMessage[] };
+    return {
+      send: this.normalize(send, { call, self }, line, callIndex),
+      ...(state === undefined ? {} : { state }),
+      ...(log ? { log: sortDecisions(log) } : {}),
+    };
+  }
+
+  /**
+   * Fills in the senders and recipients of a response's messages, and puts the messages into a fixed order.
+   *
+   * @throws ProgramError if a sender or recipient is invalid
+   */
+  normalize(
+    send: readonly SentMessage[],
+    { call, self }: ActorCall,
+    line: JsonLine,
+    callIndex = 0,
+  ): AnyMessage[] {
+    if (this.role === 'server' && this.outbox.isPilingUp(send))
+      throw new ProgramError('malformed', UNCLEARED_OUTBOX, callIndex);
+    const event = call.type === 'step' ? call.event : undefined;
+    const received = event?.type === 'receive' ? event.message : undefined;
+    try {
+      const messages = send.map((message) => completeEnvelope(message, self, received, this.allActorIds));
+      const links = this.hello.orderedLinks
+        ? this.allActorIds.map((to) => ({ to }))
+        : this.links.filter(({ from }) => from === self.id);
+      // A Multi-Paxos acceptor may list the proposals in its promise in any order.
+      return normalizeForLinks(
+        self.role === 'log-acceptor' ? messages.map(sortPromiseBySlot) : messages,
+        links,
+      );
+    } catch (error) {
+      throw createMalformedError(line, error as Error, callIndex);
+    }
+  }
+}
+
+/**
+ * The checker's side of the protocol in protocol.ts. The client starts processes and sends each the opening
+ * call `hello`, gives each call an id, and validates the responses. It does not remember responses;
+ * `ExternalRole` does that.
+ */
+export class ProtocolClient extends ResponseReader {
+  /** The number of lines sent so far, which is also the id of the next call. */
+  sentLineCount = 0;
+  /** Whether a process is ready for calls. If not, the next call starts a new process. */
+  isOpen = false;
+  private readonly transport: LineTransport;
   /**
    * Whether the current process has received any call after `hello`. Tracked only for a program that declares
    * `freshProcess`, which means that it needs a new process for each `reset` to its initial state.
@@ -114,17 +201,8 @@ export class ProtocolClient {
     links: readonly Link[] = [],
     isAdapted = false,
   ) {
-    this.isAdapted = isAdapted;
-    this.links = links;
-    this.role = role;
-    this.allActorIds = allActorIds;
+    super(role, allActorIds, links, isAdapted);
     this.transport = transport;
-  }
-
-  /** The program's response to `hello`. */
-  get hello(): HelloResponse {
-    if (!this.helloResponse) throw new Error('the program has not responded to hello yet');
-    return this.helloResponse;
   }
 
   /**
@@ -135,19 +213,7 @@ export class ProtocolClient {
   open(): JsonLine {
     const call: Call = { type: 'hello', protocol: PROTOCOL_VERSION, role: this.role };
     const [line] = this.exchange([call], /* startsNewProcess */ true) as [JsonLine];
-    // The id is cleared so that the responses of different processes can be compared.
-    const hello = { ...validateLine(HelloResponse, line, /* callIndex */ 0), id: 0 };
-    if (this.helloResponse && canonical(hello) !== canonical(this.helloResponse))
-      throw new ProgramError(
-        'differs',
-        `responds to hello with ${line.text} in a new process: expected the same response as before`,
-      );
-    const capability = [...SERVER_CAPABILITIES, 'quorums' as const].find((name) => hello[name]);
-    if (this.role !== 'server' && capability)
-      throw new ProgramError('malformed', `announces ${capability}, but is no Raft server`);
-    if (!usesBuiltInMessages(this.role) && (hello.features || hello.needsProposers))
-      throw new ProgramError('malformed', 'announces features or needsProposers, but is no role of Paxos');
-    this.helloResponse = hello;
+    this.acceptHello(line);
     this.isOpen = true;
     this.isProcessUsed = false;
     return line;
@@ -163,15 +229,19 @@ export class ProtocolClient {
     return batch.map((actorCall, index) => this.parseResponse(actorCall, lines[index]!, index));
   }
 
-  /** Like `call`, for a caller that validates the content of the responses itself. */
-  callUnvalidated(calls: readonly Call[]): JsonLine[] {
-    if (!this.isOpen) this.open();
-    return this.hello.freshProcess ? this.exchangeInNewProcesses(calls) : this.exchange(calls);
+  /** Makes one call, for a caller that validates the content of the response itself. */
+  callOnce(call: Call): JsonLine {
+    return this.callUnvalidated([call])[0]!;
   }
 
   async stop(): Promise<void> {
     this.isOpen = false;
     await this.transport.stop();
+  }
+
+  private callUnvalidated(calls: readonly Call[]): JsonLine[] {
+    if (!this.isOpen) this.open();
+    return this.hello.freshProcess ? this.exchangeInNewProcesses(calls) : this.exchange(calls);
   }
 
   /** Works like `exchange`, but sends each `reset` and the calls that follow it to an unused process. */
@@ -235,52 +305,6 @@ export class ProtocolClient {
     });
     if (problem) throw closeWithError(problem.kind, problem.text, lines.length);
     return jsonLines;
-  }
-
-  private parseResponse({ call, self }: ActorCall, line: JsonLine, callIndex: number): ParsedResponse {
-    this.schemas ??= createResponseSchemas(this.isAdapted ? 'actor' : this.role, this.hello);
-    // The schema `start` is for `init`, `reset` and `restart`, whose responses have no messages.
-    const response = validateLine(
-      call.type === 'step' ? this.schemas.step : this.schemas.start,
-      line,
-      callIndex,
-    );
-    const { state, log, send = [] } = response as Omit<ParsedResponse, 'send'> & { send?: SentMessage[] };
-    return {
-      send: this.normalize(send, { call, self }, line, callIndex),
-      ...(state === undefined ? {} : { state }),
-      ...(log ? { log: sortDecisions(log) } : {}),
-    };
-  }
-
-  /**
-   * Fills in the senders and recipients of a response's messages, and puts the messages into a fixed order.
-   *
-   * @throws ProgramError if a sender or recipient is invalid
-   */
-  normalize(
-    send: readonly SentMessage[],
-    { call, self }: ActorCall,
-    line: JsonLine,
-    callIndex = 0,
-  ): AnyMessage[] {
-    if (this.role === 'server' && this.outbox.isPilingUp(send))
-      throw new ProgramError('malformed', UNCLEARED_OUTBOX, callIndex);
-    const event = call.type === 'step' ? call.event : undefined;
-    const received = event?.type === 'receive' ? event.message : undefined;
-    try {
-      const messages = send.map((message) => completeEnvelope(message, self, received, this.allActorIds));
-      const links = this.hello.orderedLinks
-        ? this.allActorIds.map((to) => ({ to }))
-        : this.links.filter(({ from }) => from === self.id);
-      // A Multi-Paxos acceptor may list the proposals in its promise in any order.
-      return normalizeForLinks(
-        self.role === 'log-acceptor' ? messages.map(sortPromiseBySlot) : messages,
-        links,
-      );
-    } catch (error) {
-      throw createMalformedError(line, error as Error, callIndex);
-    }
   }
 }
 

@@ -31,6 +31,14 @@ export const ServerSnapshot = z.looseObject({
 });
 export type ServerSnapshot = z.infer<typeof ServerSnapshot>;
 
+/** The reads that a server answers in a step, each with the slot or index up to which the server has applied its log. */
+export const ReadAnswers = z.array(
+  z.tuple([z.string(), z.int().min(-1).nullable()], {
+    error: 'expected [id of the read, last applied slot]',
+  }),
+);
+export type ReadAnswers = z.infer<typeof ReadAnswers>;
+
 /** The optional capabilities that a server announces in its response to `hello`. */
 export const SERVER_CAPABILITIES = [
   'timers',

@@ -15,14 +15,14 @@ import { splitQuotedStderr, withQuotedStderr } from './stderr.ts';
  */
 export async function startUseAndStop<Role extends Pick<ExternalRole, 'stop'>, T>(
   roles: Iterable<Role>,
-  start: (role: Role) => void,
+  start: (role: Role) => void | Promise<void>,
   use: (roles: readonly Role[]) => Promise<T>,
 ): Promise<T> {
   const started: Role[] = [];
   try {
     for (const role of roles) {
       started.push(role);
-      start(role);
+      await start(role);
     }
     return await use(started);
   } finally {
@@ -40,25 +40,31 @@ export function startProgram(role: Pick<ExternalRole, 'name' | 'options' | 'star
   try {
     role.start();
   } catch (error) {
-    if (!(error instanceof ProgramError)) throw error;
-    if (role.options.createTransport)
-      throw new InputError(`${role.options.command}, when initialized, ${error.message}`, {
-        cause: error.cause,
-      });
-    const page =
-      role.options.adaptedProtocol?.page ??
-      (role.name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md');
-    const { command } = role.options;
-    const { failure, stderrLines } = splitQuotedStderr(error.message);
-    const missing = findMissingFile(command, stderrLines);
-    const advice = missing
-      ? `${missing} was not found; the command runs in ${process.cwd()}`
-      : (explainUnstartedFile(command, stderrLines) ??
-        `expected a program that speaks the protocol of docs/${page}`);
-    throw new InputError(
-      withQuotedStderr(`${origin}: ${previewValue(command)}: ${failure}: ${advice}`, stderrLines.join('\n')),
-    );
+    throw explainFailedStart(role, origin, error);
   }
+}
+
+/** Returns the input error for a `ProgramError` at startup, and any other error as it is. */
+export function explainFailedStart(
+  { name, options }: Pick<ExternalRole, 'name' | 'options'>,
+  origin: string,
+  error: unknown,
+): unknown {
+  if (!(error instanceof ProgramError)) return error;
+  const { command, createTransport, createServer, adaptedProtocol } = options;
+  if (createTransport || createServer)
+    return new InputError(`${command}, when initialized, ${error.message}`, { cause: error.cause });
+  const page =
+    adaptedProtocol?.page ?? (name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md');
+  const { failure, stderrLines } = splitQuotedStderr(error.message);
+  const missing = findMissingFile(command, stderrLines);
+  const advice = missing
+    ? `${missing} was not found; the command runs in ${process.cwd()}`
+    : (explainUnstartedFile(command, stderrLines) ??
+      `expected a program that speaks the protocol of docs/${page}`);
+  return new InputError(
+    withQuotedStderr(`${origin}: ${previewValue(command)}: ${failure}: ${advice}`, stderrLines.join('\n')),
+  );
 }
 
 /** Matches the ways in which shells, Node, Python, Go and Java say that a file or a command does not exist. */

@@ -61,7 +61,7 @@ export class RecoverySchedule {
   }
 
   /** Takes rounds until a new command is committed on all connected servers, and returns whether that happened. */
-  recover(): boolean {
+  async recover(): Promise<boolean> {
     const { run, connected } = this;
     const maxAttempts = SPARE_ATTEMPTS + 2 * Math.max(...connected.map((server) => this.lastIndexOf(server)));
     const maxTimeouts = TURNS_PER_SERVER * TIMEOUTS_PER_TURN * connected.length;
@@ -72,19 +72,19 @@ export class RecoverySchedule {
     const hasRoundsLeft = () => this.rounds.length < maxTimeouts + maxAttempts * roundsPerHeartbeat;
     while ((hasRoundsLeft() || awaitsHeartbeat()) && !run.isOver) {
       this.rounds.push({ moves: run.moves.length, steps: run.length });
-      this.deliverAll();
+      await this.deliverAll();
       const { leader } = this;
       const isCommandDue =
         isQuiet || this.rounds.length % ROUNDS_PER_HEARTBEAT === 0 || !this.isTargetOf(leader);
       let hasActed = true;
-      if (leader === undefined && this.timeoutCount < maxTimeouts) this.timeOut();
+      if (leader === undefined && this.timeoutCount < maxTimeouts) await this.timeOut();
       else if (leader !== undefined && isCommandDue && this.commandCount < maxAttempts)
-        this.giveCommand(leader);
+        await this.giveCommand(leader);
       else hasActed = false;
 
       const statesBefore = connected.map((server) => run.stateOf(server));
       const sendsBefore = run.sends.length;
-      this.fireTimersAndFailCalls();
+      await this.fireTimersAndFailCalls();
       if (this.isTargetCommitted()) return true;
       isQuiet = connected.every((server, position) => run.stateOf(server) === statesBefore[position]);
       const isSilent = run.sends.length === sendsBefore;
@@ -113,13 +113,13 @@ export class RecoverySchedule {
     );
   }
 
-  private timeOut(): void {
-    if (this.timeoutCount === 0) this.exposeOldLeaders();
+  private async timeOut(): Promise<void> {
+    if (this.timeoutCount === 0) await this.exposeOldLeaders();
     const candidates = this.connected.filter((server) => this.run.stateOf(server).role !== 'leader');
     const turn = Math.floor(this.timeoutCount++ / TIMEOUTS_PER_TURN);
     const server = candidates[turn % candidates.length]!;
     const [{ term }, sendCount] = [this.run.stateOf(server), this.run.sends.length];
-    this.act(server, { type: 'time-out' });
+    await this.act(server, { type: 'time-out' });
     if (!this.hasCampaigned.get(server))
       this.hasCampaigned.set(
         server,
@@ -131,35 +131,35 @@ export class RecoverySchedule {
    * A leader without heartbeats hears of a later term only in the reply to a command. Until then it does not time
    * out, although it may have the only log that can win a pre-vote.
    */
-  private exposeOldLeaders(): void {
+  private async exposeOldLeaders(): Promise<void> {
     for (const server of this.connected)
       if (this.run.stateOf(server).role === 'leader' && !this.cluster.capabilitiesOf(server).timers)
-        for (const event of this.listEvents(server, 'command')) this.act(server, event);
+        for (const event of this.listEvents(server, 'command')) await this.act(server, event);
   }
 
-  private giveCommand(leader: string): void {
+  private async giveCommand(leader: string): Promise<void> {
     if (!this.isTargetOf(leader)) {
       this.target = { leader, term: this.run.stateOf(leader).term, index: this.lastIndexOf(leader) + 1 };
       this.commandCount = 0;
     }
     this.commandCount += 1;
-    for (const event of this.listEvents(leader, 'command')) this.act(leader, event);
+    for (const event of this.listEvents(leader, 'command')) await this.act(leader, event);
   }
 
-  private fireTimersAndFailCalls(): void {
+  private async fireTimersAndFailCalls(): Promise<void> {
     const round = this.rounds.length;
     for (const server of this.connected)
       for (const event of this.listEvents(server, 'timer')) {
         if (round < (this.resumeRoundByTimer.get(event.name) ?? 0)) continue;
         const { leader } = this;
-        this.act(server, event);
+        await this.act(server, event);
         // Such a timer stands for a silence that a connected leader does not have. Each pause is longer than the last.
         if (leader !== undefined && this.leader !== leader)
           this.resumeRoundByTimer.set(event.name, 2 * round + ROUNDS_PER_HEARTBEAT);
       }
     for (const server of this.connected)
       for (const event of this.listEvents(server, 'fail'))
-        if (this.run.undelivered.size === 0) this.act(server, event);
+        if (this.run.undelivered.size === 0) await this.act(server, event);
   }
 
   private listEvents<Type extends ExternalServerEvent['type']>(server: string, type: Type) {
@@ -169,18 +169,18 @@ export class RecoverySchedule {
     return this.run.listOwnEvents(server).filter(isOfType);
   }
 
-  private act(server: string, event: ExternalServerEvent): void {
-    if (this.run.take(server, event)) this.deliverAll();
+  private async act(server: string, event: ExternalServerEvent): Promise<void> {
+    if (await this.run.take(server, event)) await this.deliverAll();
   }
 
-  private deliverAll(): void {
+  private async deliverAll(): Promise<void> {
     const { run, connected } = this;
     let deliveriesLeft = MAX_DELIVERIES_PER_SERVER * connected.length;
     // Iteration over a set also visits the sends that are added meanwhile.
     for (const send of run.undelivered) {
       if (!connected.includes(send.to) || !connected.includes(send.message.from))
         run.undelivered.delete(send);
-      else if (deliveriesLeft-- > 0) run.deliver(send);
+      else if (deliveriesLeft-- > 0) await run.deliver(send);
       if (run.stateOf(send.to).role === 'leader' && send.to === this.leader) this.leaders.add(send.to);
     }
   }

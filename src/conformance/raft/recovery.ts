@@ -45,7 +45,7 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
     this.isSelected = isSelected;
   }
 
-  finish(run: ServerRun, random: RandomStream): FailedEnding | undefined {
+  async finish(run: ServerRun, random: RandomStream): Promise<FailedEnding | undefined> {
     const { cluster } = this;
     const { servers, quorums } = cluster;
     const excusesEveryStall = this.wrapperGap || listServersWith(cluster, 'timers').length < servers.length;
@@ -60,7 +60,7 @@ export class Recovery implements WalkEnding<RaftServerState, ServerMessage, Exte
     // A message from before the end of the faults could do the work of a missing timer.
     run.undelivered.clear();
 
-    const stall = findStall(run, cluster, connected);
+    const stall = await findStall(run, cluster, connected);
     const wrapperGap = this.wrapperGap ?? stall?.wrapperGap;
     if (!stall || this.isSelected || wrapperGap === undefined) return stall?.ending;
     this.warning ??= {
@@ -78,11 +78,15 @@ interface Stall {
 }
 
 /** Ends the faults of a run, and describes how the connected servers stall. Returns undefined if they recover. */
-export function findStall(run: ServerRun, cluster: Cluster, connected: readonly string[]): Stall | undefined {
+export async function findStall(
+  run: ServerRun,
+  cluster: Cluster,
+  connected: readonly string[],
+): Promise<Stall | undefined> {
   const start = run.length + 1;
   const firstFairSend = run.sends.length;
   const schedule = new RecoverySchedule(run, cluster, connected);
-  if (schedule.recover() || run.isOver) return undefined;
+  if ((await schedule.recover()) || run.isOver) return undefined;
 
   const { rounds } = schedule;
   const { first, end } = findRepeatingRounds(schedule, run);

@@ -79,16 +79,19 @@ export async function followSteps(
   isShortened = false,
 ): Promise<Replay & SampleResult> {
   let impossibleStep: number | undefined;
-  const steer = (run: SteeredRun<unknown, Envelope, unknown>) => {
-    const isTaken = ({ actor, event, message }: Counterexample['steps'][number]) =>
-      message === null
-        ? run.actors.some(({ name }) => name === actor) && run.take(actor, event)
-        : run.sends.some(
-            (send) => send.to === actor && isSameJson(send.message, message) && run.deliver(send),
-          );
+  const steer = async (run: SteeredRun<unknown, Envelope, unknown>) => {
+    const isTaken = async ({ actor, event, message }: Counterexample['steps'][number]) => {
+      if (message === null)
+        return run.actors.some(({ name }) => name === actor) && (await run.take(actor, event));
+      for (const send of run.sends)
+        if (send.to === actor && isSameJson(send.message, message) && (await run.deliver(send))) return true;
+      return false;
+    };
     // A delivery itself loses the messages ahead of it on a link.
     const faults = steps.slice(0, recovery && recovery.start - 1).filter((step) => !isBreak(step));
-    impossibleStep = faults.find((step) => !isTaken(step))?.number;
+    impossibleStep = undefined;
+    for (const step of faults)
+      if (impossibleStep === undefined && !(await isTaken(step))) impossibleStep = step.number;
     return true;
   };
   const finished = new AbortController();
@@ -99,6 +102,6 @@ export async function followSteps(
 
 /** Replaces the faults of the walks, and may remove their ending. */
 export interface SteeringHooks extends SamplingHooks {
-  readonly steer?: (run: SteeredRun<unknown, Envelope, unknown>) => boolean;
+  readonly steer?: (run: SteeredRun<unknown, Envelope, unknown>) => Promise<boolean>;
   readonly ending?: undefined;
 }

@@ -1,0 +1,23 @@
+/** What the checks of reads share. A server that announces `reads` gets the event `read`, and answers in `reads`. */
+export interface ReadEvent {
+  readonly type: 'read';
+  readonly id: string;
+}
+
+/** The reads of `s1` are s1r1, s1r2 and so on, also across its crashes. */
+export const createRead = (server: string, earlierCount: number): ReadEvent => ({
+  type: 'read',
+  id: `${server}r${earlierCount + 1}`,
+});
+
+export const FRESH_READS = {
+  name: 'fresh-reads',
+  kind: 'requirement',
+  statement: 'The answer to a read includes every command that any server had applied before the request.',
+} as const;
+
+/** A server that announces reads and answers none would satisfy `fresh-reads` vacuously. */
+export const ANSWERS_READ = { name: 'answers-read', statement: 'A read is answered.' } as const;
+
+export const describeUnknownRead = (id: string): string =>
+  `answers the read ${JSON.stringify(id)}, which nobody has requested`;
