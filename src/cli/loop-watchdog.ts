@@ -5,7 +5,7 @@
 import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { killAllPrograms } from '../conformance/programs/child.ts';
+import { killAllPrograms } from '../conformance/processes.ts';
 import { renderWithoutColors } from '../report/terminal.ts';
 import type { RunOptions } from './run-options.ts';
 import { findUserModule, locateRunningUserCode } from './user-code.ts';
@@ -19,8 +19,9 @@ const OVERDUE_EVENT = 'synod:signal-overdue';
 
 /**
  * No public API does this job: `process.on` gives a worker no signals, and `breakOnSigint` of `node:vm` covers neither
- * SIGTERM nor asynchronous code. If Node lacks the internal module or the inspector, the thread fails before it
- * listens. The check then runs without a watchdog, and notices a signal only between two calls of the user's code.
+ * SIGTERM nor asynchronous code. Removing the check's listeners during a loop would lose a signal that has already come.
+ * If Node lacks the internal module or the inspector, the thread fails before it listens. The check then runs without a
+ * watchdog, and notices a signal only between two calls of the user's code.
  */
 const THREAD_SOURCE = `
   const { parentPort, workerData: { hasStarted, graceMs } } = require('node:worker_threads');

@@ -11,6 +11,7 @@ export function getTerminalWidth(fallback: number): number {
 
 /**
  * Wraps a text at spaces. `firstWidth` limits the first line, and `width` the others. Words are not split.
+ * `wrap-ansi` has only one width, and normalizes Unicode, which would make two different values of a user look alike.
  */
 export function wrapAtSpaces(text: string, firstWidth: number, width = firstWidth): string[] {
   const lines = [''];

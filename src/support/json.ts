@@ -9,10 +9,8 @@ export const createNestingError = (place: string): InputError =>
   new InputError(`${place}: nested too deeply: expected at most ${MAX_NESTING_LEVELS} levels`);
 
 /** @throws InputError if the arrays and objects of a value have too many levels */
-export function assertShallow(value: unknown, place: string, levels = MAX_NESTING_LEVELS): void {
-  if (typeof value !== 'object' || value === null) return;
-  if (levels === 0) throw createNestingError(place);
-  for (const item of Object.values(value)) assertShallow(item, place, levels - 1);
+export function assertShallow(value: unknown, place: string): void {
+  if (countMembers(value) === Infinity) throw createNestingError(place);
 }
 
 /**
@@ -87,21 +85,17 @@ const parseNumberWithoutRounding = (text: string) =>
  * so the parsed `value` then has fewer members than the text.
  */
 export function hasDuplicateKeys(text: string, value: unknown): boolean {
-  return countParsedMembers(value) < countMembersInText(text);
+  return countMembers(value) < countMembersInText(text);
 }
 
-/** Counts the members of all objects in a value, at any depth. */
-function countParsedMembers(value: unknown): number {
-  let members = 0;
-  const pending = [value];
-  while (pending.length > 0) {
-    const next = pending.pop();
-    if (typeof next !== 'object' || next === null) continue;
-    const items = Object.values(next);
-    if (!Array.isArray(next)) members += items.length;
-    for (const item of items) if (typeof item === 'object') pending.push(item);
-  }
-  return members;
+/** Counts the members of all objects in a value, or returns Infinity if the value has more levels than allowed. */
+export function countMembers(value: unknown, levels = MAX_NESTING_LEVELS): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  if (levels === 0) return Infinity;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += countMembers(item, levels - 1);
+  else for (const key in value) count += 1 + countMembers(value[key as keyof typeof value], levels - 1);
+  return count;
 }
 
 // The character codes of `"`, `:` and `\`.

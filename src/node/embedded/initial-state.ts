@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { tryParseJson } from '../../support/json.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 import { toStorageError } from '../contracts/disk-error.ts';
 import { INITIAL_STATE_FILE } from '../storage/open.ts';
-import { replaceFile } from '../storage/replace-file.ts';
 
 function readStored(folder: string): string | undefined {
   try {

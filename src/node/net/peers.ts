@@ -10,11 +10,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { mapValues } from '../../support/collections.ts';
+import { replaceFile } from '../../support/replace-file.ts';
 import { toStorageError } from '../contracts/disk-error.ts';
 import { NodeId, StorageError } from '../contracts/interfaces.ts';
 import { Mark, type Marks } from '../contracts/marks.ts';
 import { PROTOCOL } from '../contracts/node-protocol.ts';
-import { replaceFile } from '../storage/replace-file.ts';
 
 /**
  * The id of a data folder. It starts with 0 if a legacy release, without peer records, created the folder.

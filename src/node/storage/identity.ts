@@ -5,9 +5,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { replaceFile } from '../../support/replace-file.ts';
 import { toStorageError } from '../contracts/disk-error.ts';
 import { NodeId, type OtherClusterExplainer, StorageError } from '../contracts/interfaces.ts';
-import { replaceFile } from './replace-file.ts';
 
 const OLDEST_FORMAT = 2;
 /** Format 3 only adds rows to format 2, so a folder is migrated by raising the number in identity.json. */

@@ -1,8 +1,8 @@
 /** A file that exists while a node of a user's machine is outvoted (../embedded/majority.ts). */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '../../support/replace-file.ts';
 import { toStorageError } from '../contracts/disk-error.ts';
-import { replaceFile } from './replace-file.ts';
 
 export const OUTVOTED_FILE = 'differs-from-majority';
 

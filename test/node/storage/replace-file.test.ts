@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { replaceFile } from '../../../src/node/storage/replace-file.ts';
+import { replaceFile } from '../../../src/support/replace-file.ts';
 import { temporaryFolder } from '../../cli/run.ts';
 
 test('replaceFile writes the whole text although each write takes only one byte', () => {
