@@ -79,7 +79,7 @@ test('passes the job and writes a summary, a verdict and test results when the p
 
 test('an accepted sample passes the job, but its verdict is not holds', async () => {
   const server = `${process.execPath} test/fixtures/programs/dictator.mjs`;
-  const args = `multi-paxos --server "${server}" --accept-sampled --servers 3 --walks 8`;
+  const args = `multi-paxos --server "${server}" --accept-sampled --servers 3 --walks 8 --no-strict`;
   expect(await checked({ arguments: args })).toMatchObject({ status: 0, output: 'verdict=sampled\n' });
 });
 

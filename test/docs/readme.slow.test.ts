@@ -45,6 +45,6 @@ test('the suggested edit of the rule violates agreement', async () => {
     symlinkSync(join(root, name), join(copy, name));
   const file = join(copy, 'spec/acceptor.ts');
   writeFileSync(file, readFileSync(file, 'utf8').replace(/delete `(.*?)`/.exec(readme)![1]!, ''));
-  const { status, lines } = await runInShell(/\$ (.* --learners .*)/.exec(readme)![1]!, copy);
+  const { status, lines } = await runInShell(/\$ (.* check paxos)\n/.exec(readme)![1]!, copy);
   expect([status, lines.join('\n')]).toEqual([1, expect.stringContaining('violated: agreement')]);
 });

@@ -1,5 +1,5 @@
 /** Whether the suite notices an edit of the specification. */
-import { check, type Report } from '../../model-check/index.ts';
+import { type Report, searchSystem } from '../../model-check/internal.ts';
 import { findUnexpectedResults, SUITE_SEARCH_LIMITS, type SuiteEntry } from '../../src/suite/entry.ts';
 import type { AnySystem } from '../../src/systems/registry.ts';
 import { type Behaviour, behavesAs, recorded } from './behaviour.ts';
@@ -35,7 +35,7 @@ const build = (systems: Systems, { system, configuration }: SuiteEntry): AnySyst
 /** What the actors of the specification as it is do in a configuration of the suite. */
 export async function record(entry: SuiteEntry): Promise<Sound> {
   const { system, behaviour } = recorded(build(editedSystems(), entry));
-  const { distinctStates: states } = await check(system, { symmetry: entry.symmetry ?? false });
+  const { distinctStates: states } = await searchSystem(system, { symmetry: entry.symmetry ?? false });
   return { entry, states, behaviour };
 }
 
@@ -51,7 +51,7 @@ async function suiteSays(
   const limits = maxStates === undefined ? SUITE_SEARCH_LIMITS : { ...SUITE_SEARCH_LIMITS, maxStates };
   let report: Report;
   try {
-    report = await check(system, { symmetry: entry.symmetry ?? false, ...limits, enough: () => true });
+    report = await searchSystem(system, { symmetry: entry.symmetry ?? false, ...limits, enough: () => true });
   } catch (error) {
     return `error: ${(error as Error).message.split('\n')[0]}`;
   }

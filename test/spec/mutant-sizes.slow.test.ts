@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { check } from '../../model-check/index.ts';
+import { searchSystem } from '../../model-check/internal.ts';
 import type { GalleryEntry } from '../../scripts/gallery-entry.ts';
 import { PaxosConfiguration } from '../../spec/index.ts';
 import { listSmallerSizes, mutants, mutated, sizeOf, totalSize } from '../../spec/mutants/index.ts';
@@ -32,7 +32,7 @@ describe('the smallest configuration', () => {
     let distinctStates = 0;
     for (const size of listSmallerSizes(mutant.smallest)) {
       const configuration = PaxosConfiguration.parse({ ...size, ballots: [...size.ballots] });
-      const report = await check(mutated(configuration, mutant), { properties: requirements });
+      const report = await searchSystem(mutated(configuration, mutant), { properties: requirements });
       expect(report.verdict, JSON.stringify(size)).toBe('holds');
       distinctStates += report.distinctStates;
     }
@@ -51,7 +51,7 @@ describe('further configurations', () => {
     );
   const some = rows.filter(({ bounds }) => bounds.acceptors === 3).slice(0, 1);
   test.each(some)('$name holds with the recorded state count in $bounds', async ({ mutant, bounds, at }) => {
-    const report = await check(mutated(PaxosConfiguration.parse(bounds), mutant), {
+    const report = await searchSystem(mutated(PaxosConfiguration.parse(bounds), mutant), {
       properties: requirements,
       symmetry: true,
     });
