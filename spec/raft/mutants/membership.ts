@@ -66,7 +66,7 @@ export const membershipMutants: readonly RaftMutant[] = [
   {
     name: 'refusal-counted-when-resigning',
     breaks: 'A leader that is not a member counts a refusal as an acknowledgement.',
-    who: 'An earlier version of Synod, whose rule for a removed leader came before the rule for refusals.',
+    who: 'Code that tests for a removed leader before it tests for a refusal.',
     server: withRules({ resign: withMisreadMessage(resign, 'appended', () => ({ success: true })) }),
     smallest: { servers: 4, campaigns: [1, 1, 0, 0], entries: 2, memberships: 's2,s3,s4/s1,s2,s3,s4' },
     hears: {
