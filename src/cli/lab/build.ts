@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { InputError } from '../../support/input-error.ts';
+import { InputError, parseInput } from '../../support/input-error.ts';
 import { withWriteErrors } from '../files.ts';
 import { VIOLATION_LINE } from './cause.ts';
 import { assertRecentGo, compile, MAX_SHOWN_LINES, PROGRAM, printOutput } from './compile.ts';
@@ -43,9 +43,8 @@ const ProbeSummary = z.object({
   commit: z.string(),
   persists: z.boolean(),
   abandonsCalls: z.boolean(),
-  // An installed adapter of an earlier release lacks the next two fields.
-  needsHeartbeatReplies: z.boolean().default(false),
-  forbidsRepeats: z.boolean().default(false),
+  needsHeartbeatReplies: z.boolean(),
+  forbidsRepeats: z.boolean(),
   unread: z.array(z.string()),
   withoutSnapshots: z.string(),
 });
@@ -108,7 +107,13 @@ function runProbe(solution: Solution, buildFolder: string, assertNoProblem: () =
     timeout: PROBE_TIMEOUT_MS,
   });
   assertNoProblem();
-  if (status === 0 && stdout) return ProbeSummary.parse(JSON.parse(stdout));
+  if (status === 0 && stdout)
+    return parseInput(
+      ProbeSummary,
+      JSON.parse(stdout),
+      (path) =>
+        `the adapter in ${solution.folder} does not fit this Synod, so move its folder away: ${path.join('.')}`,
+    );
 
   const errorCode = (error as NodeJS.ErrnoException | undefined)?.code;
   if (errorCode === 'ETIMEDOUT')

@@ -27,7 +27,7 @@ func NewCond(l Locker) *Cond { return sync.NewCond(l) }
 var guard sync.Mutex
 
 type Mutex struct {
-	// The tag keeps an installed adapter of an earlier release from taking these fields for state.
+	// The tag keeps the adapter from taking these fields for state.
 	holding `synod:"ignore"`
 }
 
