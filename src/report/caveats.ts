@@ -5,7 +5,7 @@
 import { describeStopReason, listWarnings, type Report } from '../../model-check/internal.ts';
 import { formatCount, formatInteger } from '../support/words.ts';
 import type { PrintedSystem } from './counterexample.ts';
-import type { AnyReport } from './rows.ts';
+import { type AnyReport, isWalkReport } from './rows.ts';
 
 /** Says where the search has ended: in states without a successor, and beyond a constraint. */
 export function formatSearchEnds(report: Report, system: PrintedSystem, verbose = true): string[] {
@@ -52,7 +52,7 @@ export interface AssumptionGroup {
 
 /** Returns the assumptions of the liveness verdicts. Properties with equal assumptions share a group. */
 export function groupAssumptions(report: AnyReport): AssumptionGroup[] {
-  if ('walked' in report) return [];
+  if (isWalkReport(report)) return [];
   const groups = new Map<string, { names: string[]; assumptions: readonly string[] }>();
   for (const { name, assumptions } of report.properties) {
     if (!assumptions?.length) continue;
@@ -75,7 +75,7 @@ export function formatAssumptions(report: AnyReport): string[] {
 
 /** Formats a line for each warning, which ends with the warning's name, and says how to accept a false alarm. */
 export function formatWarnings(report: AnyReport): string[] {
-  const warnings = 'walked' in report ? (report.namedWarnings ?? []) : listWarnings(report);
+  const warnings = isWalkReport(report) ? (report.namedWarnings ?? []) : listWarnings(report);
   const lines = warnings.map(({ name, text }) => `warning: ${text} [${name}]`);
   if (!report.failedByWarnings) return lines;
   const names = new Set(warnings.map(({ name }) => name));

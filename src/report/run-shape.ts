@@ -2,7 +2,7 @@
 import { type Counterexample, selectPropertyToShow } from '../../model-check/internal.ts';
 import { formatInteger } from '../support/words.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import type { AnyReport } from './rows.ts';
+import { type AnyReport, isWalkReport } from './rows.ts';
 
 /**
  * Returns the remark that says whether the counterexample is a shortest run. For random walks, it also names
@@ -12,7 +12,7 @@ export function describeMinimality(
   report: AnyReport,
   { properties = [] }: Partial<Pick<AnySystem, 'properties'>>,
 ): string {
-  if ('walked' in report)
+  if (isWalkReport(report))
     return ` (walk ${formatInteger(selectPropertyToShow(report.properties)?.first?.walk ?? 0)}; not necessarily the shortest run)`;
   if (report.counterexample?.isShortest === false) return ' (not necessarily the shortest run)';
   // A fair run is not minimized, and a failed scripted run is as long as the part of the script that works.

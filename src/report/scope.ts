@@ -1,5 +1,5 @@
 /** Formats what a verdict applies to. */
-import type { AnyReport } from './rows.ts';
+import { type AnyReport, isWalkReport } from './rows.ts';
 
 const HEADING_COLUMNS = 14;
 
@@ -23,7 +23,7 @@ export function formatScope(report: AnyReport, verbose: boolean): string[] {
     ...formatLimits(report),
   ];
   if (!verbose) return summary;
-  const isFinished = 'walked' in report || report.verdict === 'holds' || report.failedByWarnings;
+  const isFinished = isWalkReport(report) || report.verdict === 'holds' || report.failedByWarnings;
   return [...summary, isFinished ? '  In detail:' : '  In detail, covered only in part:', ...bullets];
 }
 
