@@ -11,7 +11,6 @@ import type {
   ProgramKind,
   ProgramRequest,
   SampledKind,
-  SavedViolation,
   SearchedKind,
   WalkedKind,
 } from './programs/kind.ts';
@@ -22,7 +21,7 @@ import { type SampleResult, toSampleReport } from './programs/plan/report.ts';
 import { runSampleStages, searchPart } from './programs/plan/run.ts';
 import type { CheckResult } from './programs/plan/stage.ts';
 import { concludeProgramCheck } from './programs/plan/unchecked.ts';
-import type { Replay } from './programs/replay.ts';
+import type { Replay, SavedViolation } from './programs/replay.ts';
 
 type SearchRequest = ProgramRequest<ExternalCheckOptions>;
 type WalkRequest = ProgramRequest<SimulationOptions>;

@@ -9,7 +9,6 @@ export type {
   PortOverview,
   ProgramKind,
   SampledKind,
-  SavedViolation,
 } from './programs/kind.ts';
 export { resolveSkippedLemmas } from './programs/lemmas.ts';
 export { type CallOptions, DEFAULT_CALL_LIMITS, type Status } from './programs/limits.ts';
@@ -19,9 +18,10 @@ export type { SampleResult } from './programs/plan/report.ts';
 export { type Extent, formatBounds, type SearchScope, withRemarks } from './programs/plan/scope.ts';
 export { filterProgramActors } from './programs/program.ts';
 export { LONGER_OPERATIONS } from './programs/protocol.ts';
-export type { Replay } from './programs/replay.ts';
+export type { Replay, SavedViolation } from './programs/replay.ts';
 export type { ExternalRole } from './programs/role.ts';
 export { CHANGED_RESPONSE } from './programs/show.ts';
 export { splitQuotedStderr } from './programs/stderr.ts';
 export { WELL_BEHAVED, WELL_BEHAVED_PROPERTY } from './programs/well-behaved.ts';
+export type { Trace } from './servers/trace.ts';
 export type { WalkThreads } from './servers/walk-pool.ts';

@@ -11,12 +11,12 @@ import type { AnySystem } from '../systems/registry.ts';
 import { formatChanges, formatValue } from './changes.ts';
 import { colors as pc } from './colors.ts';
 import { formatStepCount } from './rows.ts';
-import { foldRepeats, listCaptions } from './run-shape.ts';
+import { foldSteps, listCaptions } from './run-shape.ts';
 import { formatStderrLines } from './terminal.ts';
 
 /** The parts of a system that printing needs. All are optional, because `synod merge` may have no system. */
 export type PrintedSystem = Partial<Pick<AnySystem, 'name' | 'show' | 'describeMessage' | 'properties'>> & {
-  /** Whether to fold steps that read like earlier ones, such as heartbeats. */
+  /** Whether to fold steps that say little, such as heartbeats and flushes. */
   readonly foldsRepeats?: boolean;
 };
 
@@ -111,7 +111,7 @@ export function formatCounterexampleLines(
     `${pc.bold(pc.red(`${property} is violated`))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
     '',
     ...(initial ? [`starts in ${formatValue(initial, system.show)}`, ''] : []),
-    ...explainSteps(system.foldsRepeats ? foldRepeats(counterexample) : steps, system).flatMap(
+    ...explainSteps(system.foldsRepeats ? foldSteps(counterexample) : steps, system).flatMap(
       ({ number, text, remark, details }) => [
         ...captions
           .filter(({ start }) => start === number)

@@ -45,13 +45,46 @@ export function listCaptions(counterexample: Counterexample): { start: number; t
   ];
 }
 
+type Steps = Counterexample['steps'];
+
+/** Shortens a run of servers for reading. The last step and the steps after captions stay as they are. */
+export function foldSteps(counterexample: Counterexample): Steps {
+  const { steps } = counterexample;
+  const kept = new Set([steps.length, ...listCaptions(counterexample).map(({ start }) => start)]);
+  return foldTimers(foldRepeats(steps, kept), kept);
+}
+
+/** Folds consecutive steps in which a timer of the same name fires without a vote or a decision, as a flush does. */
+function foldTimers(steps: Steps, kept: ReadonlySet<number>): Steps {
+  const findQuietTimer = ({ event, text, changed, number }: Steps[number]): string | undefined => {
+    const { type, name } = Object(event);
+    // The text of a step ends with its effects, if it has any.
+    return type === 'timer' && text.endsWith(` ${name}`) && changed.length === 0 && !kept.has(number)
+      ? name
+      : undefined;
+  };
+  const groups: Steps[] = [];
+  for (const step of steps) {
+    const name = findQuietTimer(step);
+    const group = groups.at(-1);
+    if (group && name !== undefined && name === findQuietTimer(group[0]!)) group.push(step);
+    else groups.push([step]);
+  }
+  return groups.map(([first, ...others]) => {
+    if (others.length === 0) return first!;
+    const actors = [first!, ...others].map(({ actor }) => actor).join(', ');
+    return {
+      ...first!,
+      text: `(steps ${first!.number} to ${others.at(-1)!.number}) ${actors} fire the timer ${findQuietTimer(first!)}`,
+    };
+  });
+}
+
 /** A few repeated steps are more likely the duplicates that cause a violation than heartbeats. */
 const MIN_FOLDED_STEPS = 4;
 
 /** Replaces each stretch of steps that repeats an earlier stretch word for word by one step that says so. */
-export function foldRepeats(counterexample: Counterexample): Counterexample['steps'] {
-  const { steps } = counterexample;
-  const kept = new Set([steps.length, ...listCaptions(counterexample).map(({ start }) => start)]);
+function foldRepeats(steps: Steps, kept: ReadonlySet<number>): Steps {
   const countRepeated = (earlier: number, later: number) => {
     let count = 0;
     while (!kept.has(later + count + 1) && steps[earlier + count]?.text === steps[later + count]?.text)

@@ -22,6 +22,9 @@ export interface TakenRun<S, M extends Envelope, E> {
   readonly repeated: number;
 }
 
+/** The most states that `synod replay` explores to confirm that a goal is unreachable. */
+export const MAX_REPLAYED_LATER_STATES = 20_000;
+
 /** Means that more states can follow a run than may be explored. */
 export const TOO_MANY_STATES = Symbol('too many states');
 

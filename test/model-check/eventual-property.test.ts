@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { check, type Report, SystemError, simulate } from '../../model-check/index.ts';
 import { paxos, paxosRoles } from '../../spec/index.ts';
-import { replayCounterexample } from '../../src/cli/commands/replay.ts';
+import { replayCounterexample } from '../../src/runs/confirm.ts';
 import type { AnySystem, IsDue } from './untyped.ts';
 
 const place = (path: readonly PropertyKey[]) => path.join('.');

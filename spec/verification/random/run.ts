@@ -21,7 +21,7 @@ import { parse } from '../../parse.ts';
 import { majorities, type QuorumSystem } from '../../quorum.ts';
 import type { RaftMessage } from '../../raft/message.ts';
 import { server } from '../../raft/server.ts';
-import { fire, type Identity, type Role, restart, step } from '../../role.ts';
+import { fire, type Identity, type Role, restart, stepInAnyContext } from '../../role.ts';
 import { Choices, type Move, type Scenario } from './choices.ts';
 import type { Electorate } from './definitions.ts';
 import { describeDifference, type RecordedStep } from './text.ts';
@@ -144,7 +144,12 @@ export class Run<Lemma extends string = string> {
         steps.push(record);
         const isValidated =
           steps.length <= VALIDATED.firstSteps || steps.length % VALIDATED.everyNthStep === 0;
-        const { rule, state, send } = (isValidated ? step : fire)(role, context, actor.state, event);
+        const { rule, state, send } = (isValidated ? stepInAnyContext : fire)(
+          role,
+          context,
+          actor.state,
+          event,
+        );
         const sent = send.map((message) => ({ ...parse(role.message, message), to: message.to.toSorted() }));
         actor.state = state;
         record.rule = rule;

@@ -5,16 +5,17 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { Counterexample } from '../../../model-check/internal.ts';
-import { RaftConfiguration, raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
+import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
+import type { SavedViolation } from '../../conformance/index.ts';
 import { colors } from '../../report/colors.ts';
 import { explainSteps } from '../../report/counterexample.ts';
+import { EXIT_STATUS_BY_OUTCOME, formatReplaySummary, toReplayResult } from '../../report/replay.ts';
 import { print, printToStderr } from '../../report/terminal.ts';
 import { InputError, parseInput, previewValue } from '../../support/input-error.ts';
 import { parseJson } from '../../support/json.ts';
 import { requirePosix } from '../../support/posix.ts';
 import { describeInputPath, readText } from '../../support/read-input.ts';
 import { shellQuote } from '../../support/shell-quote.ts';
-import { formatCount } from '../../support/words.ts';
 import { EXIT_STATUS_BY_VERDICT } from '../exit-status.ts';
 import { placeInFile } from '../files.ts';
 import { buildCheckRequest } from '../request.ts';
@@ -22,7 +23,7 @@ import { ADAPTER_FOLDER, installAdapter } from './adapter.ts';
 import { SERVER_COMMAND, withBuiltServer } from './build.ts';
 import { describeCause } from './cause.ts';
 import { checkSolution, FULL_CHECK_EXTRAS } from './check.ts';
-import { collectLogs, findOrigin, followCounterexample, type Origin } from './replay.ts';
+import { replaySolution } from './replay.ts';
 import { describeRpcs } from './rpcs.ts';
 import { findSolution } from './solution.ts';
 
@@ -87,10 +88,11 @@ const LabReport = z.object({
   system: z.literal('raft', { error: `expected ${EXPECTED_REPORT}` }),
   configuration: RaftConfiguration.safeExtend({ skipped: z.array(z.string()).optional() }),
   counterexample: Counterexample,
+  properties: z.array(z.object({ name: z.string() })).optional(),
 });
 
 /** @throws InputError unless the file has the JSON report of a violation */
-function readViolation(file: string): { origin: Origin; counterexample: Counterexample } {
+function readViolation(file: string): SavedViolation {
   const name = describeInputPath(file);
   const text = readText(file, EXPECTED_REPORT);
   if (!text.trimStart().startsWith('{'))
@@ -99,29 +101,23 @@ function readViolation(file: string): { origin: Origin; counterexample: Countere
   const { verdict, counterexample } = Object(report);
   if (verdict !== undefined && !counterexample)
     throw new InputError(`${name} has no run to replay: its verdict is ${previewValue(verdict)}`);
-  const parsed = parseInput(LabReport, report, placeInFile(name)).counterexample;
-  return { origin: findOrigin(Object(report).configuration, parsed.steps.length), counterexample: parsed };
+  parseInput(LabReport, report, placeInFile(name));
+  return report as SavedViolation;
 }
 
-/**
- * Runs `synod lab replay`.
- *
- * @returns the exit status 1, which means that the violation is confirmed
- * @throws InputError, after printing the steps that were possible, if the violation is not confirmed
- */
+/** Runs `synod lab replay`, and returns the exit status. */
 export async function runLabReplay(path: string, file: string): Promise<number> {
   requirePosix('synod lab replay');
   const solution = findSolution(path);
   const locate = placeInFile(describeInputPath(file));
-  const { origin, counterexample } = readViolation(file);
-  const { servers } = raftTopologyOf(origin.scenario.configuration);
+  const saved = readViolation(file);
 
   return await withBuiltServer(
     solution,
     { enableDebug: true, allowCrashes: true, isQuick: false },
     async (server) => {
-      const { steps, facts } = await followCounterexample(origin, counterexample);
-      const logs = await collectLogs(server.folder, origin, steps);
+      const replay = await replaySolution(server.folder, saved, locate);
+      const { steps, replayed, trace, system } = replay;
       server.assertNoProblem();
 
       const numberWidth = String(steps.length).length;
@@ -129,33 +125,22 @@ export async function runLabReplay(path: string, file: string): Promise<number> 
       const quote = (lines: readonly string[] = []) =>
         lines.map((line) => `${indent}| ${line.replaceAll('\t', '    ')}`);
       print(
-        `${servers.map((name, index) => `${name} is peer ${index}`).join(', ')}. Lines with | are the solution's own output.`,
+        `${system.actors.map(({ name }, index) => `${name} is peer ${index}`).join(', ')}. Lines with | are the solution's own output.`,
         '',
-        quote(logs.start),
+        quote(trace.start),
         explainSteps(describeRpcs(steps), {}).flatMap(({ number, text, details }, index) => [
           `  ${String(number).padStart(numberWidth)}  ${text}`,
           ...details.map((detail) => colors.dim(`${indent}${detail}`)),
-          ...quote(logs.steps[index]),
+          ...quote(trace.steps[index]?.output),
         ]),
         '',
       );
 
-      const { property, length } = counterexample;
-      const impossibleStep = counterexample.steps[steps.length];
-      if (impossibleStep)
-        throw new InputError(
-          `${locate(['counterexample', 'steps', steps.length])}: ${previewValue(impossibleStep.text)}: expected a step that this solution can take. If you have changed the code, run synod lab check again`,
-        );
-      if (facts === undefined)
-        throw new InputError(
-          `${property} is not violated after ${formatCount(length, 'step')}. If you have changed the code, run synod lab check again`,
-        );
-      print(
-        `  => ${describeCause(facts, steps.at(-1)?.actor)}`,
-        '',
-        `replayed ${formatCount(length, 'step')} on ${solution.folder}: ${property} is violated`,
-      );
-      return 1;
+      const { property, length } = saved.counterexample;
+      const result = toReplayResult(replay, length);
+      if (replayed) print(`  => ${describeCause(replayed.facts, steps.at(-1)?.actor)}`, '');
+      print(formatReplaySummary(result, solution.folder, property));
+      return EXIT_STATUS_BY_OUTCOME[result.outcome];
     },
   );
 }

@@ -11,13 +11,11 @@ import { replayOnPrograms } from '../programs/replay.ts';
 import { walkPrograms } from '../programs/walks.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 
-export { replayOnPrograms, withDesignPrograms };
-
 const describeDesign = (declared: AnySystem): Pick<ProgramKind, 'properties' | 'replay'> => ({
   properties: [WELL_BEHAVED, ...declared.properties],
-  replay: ({ counterexample }, callOptions) =>
+  replay: (saved, callOptions) =>
     withDesignPrograms(declared, callOptions, async (system, roles) =>
-      replayOnPrograms(system, roles, counterexample),
+      replayOnPrograms(system, roles, saved),
     ),
 });
 

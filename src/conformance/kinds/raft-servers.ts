@@ -40,6 +40,7 @@ export {
   QUICK_SCENARIOS,
   type WalkPlan,
 } from '../raft/scenarios.ts';
+export { traceServers as traceRaftServers } from '../servers/trace.ts';
 
 /**
  * The responses of a stateful program must depend only on the state that the program reports. To test this,

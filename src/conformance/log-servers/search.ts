@@ -22,7 +22,7 @@ import type { ExternalRole } from '../programs/role.ts';
 import { type ProgramLimits, withPrograms } from '../programs/system.ts';
 import { type ServerPrograms, withRunningServers } from '../raft/programs.ts';
 import { createUnboundedScenario } from '../raft/scenarios.ts';
-import { followSteps } from '../servers/walks.ts';
+import { followSteps } from '../servers/follow.ts';
 import { type SearchedServer, ServerAdapter } from './adapter.ts';
 import { isLemma } from './lemmas.ts';
 import { ADAPTED_PROTOCOL } from './protocol.ts';

@@ -1,12 +1,13 @@
 /** Gives programs in Paxos roles the steps of a saved report. */
+
 import { z } from 'zod';
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
+import { Differences } from '../../runs/replay.ts';
 import { InputError, type PlaceFormatter, parseInput } from '../../support/input-error.ts';
-import type { SavedViolation } from '../programs/kind.ts';
 import type { CallOptions } from '../programs/limits.ts';
 import { withNestedChanges } from '../programs/nested-changes.ts';
 import { Self } from '../programs/protocol.ts';
-import { type Replay, replayOnAny, replayOnPrograms } from '../programs/replay.ts';
+import { type Replay, replayOnAny, replayOnPrograms, type SavedViolation } from '../programs/replay.ts';
 import { withPrograms } from '../programs/system.ts';
 import { replayLargeRun } from './large-runs.ts';
 import { createScenario } from './plan.ts';
@@ -65,15 +66,11 @@ export async function replayRoles(
   if ('largeRun' in report) {
     const { selves, labelSet } = parseInput(LargeRunReport, report, locate).largeRun;
     const cluster = toCluster(selves);
-    return replayLargeRun(
-      { commands, callOptions, checkOptions: {} },
-      cluster,
-      labelSet,
-      counterexample,
-    ).then((failure) => ({
-      system: setup.system,
-      replayed: failure && toCounterexample(failure),
-    }));
+    const programs = { commands, callOptions, checkOptions: {} };
+    const { failure, skipped } = await replayLargeRun(programs, cluster, labelSet, counterexample);
+    const replayed = failure && toCounterexample(failure);
+    const differences = Object.assign(new Differences(), { skipped });
+    return { system: setup.system, replayed, steps: replayed?.steps ?? [], differences };
   }
 
   // A report does not say under which labels the search has found its run.
@@ -89,7 +86,7 @@ export async function replayRoles(
     [setup, ...relabelled, ...('proposer' in commands ? [withAnyValue(setup)] : [])],
     (candidate) =>
       withStartedRoles(candidate, commands, callOptions, async (roles) => {
-        const replay = replayOnPrograms(withPrograms(candidate, roles), roles, counterexample);
+        const replay = replayOnPrograms(withPrograms(candidate, roles), roles, report);
         const { replayed } = replay;
         return replayed
           ? { ...replay, replayed: withNestedChanges({ counterexample: replayed }).counterexample }

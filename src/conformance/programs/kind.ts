@@ -1,10 +1,5 @@
 /** What a kind of program supplies to the frame (../frame.ts), and what the frame gives back. */
-import type {
-  Counterexample,
-  Report,
-  SimulationOptions,
-  WarningPolicy,
-} from '../../../model-check/internal.ts';
+import type { SimulationOptions, WarningPolicy } from '../../../model-check/internal.ts';
 import type { PlaceFormatter } from '../../support/input-error.ts';
 import type { CallOptions, ExternalCheckOptions } from './limits.ts';
 import type { LockablePart } from './lock/lock.ts';
@@ -12,18 +7,13 @@ import type { LockStore } from './lock/reuse.ts';
 import type { SampleResult } from './plan/report.ts';
 import type { Extent } from './plan/scope.ts';
 import type { CheckResult, SearchPart, Stage } from './plan/stage.ts';
-import type { Replay } from './replay.ts';
+import type { Replay, SavedViolation } from './replay.ts';
 
 export interface ProgramProperty {
   readonly name: string;
   readonly kind: string;
   /** The reason why this check cannot decide the property. */
   readonly notApplicable?: string | undefined;
-}
-
-/** A saved report with a counterexample. Each kind validates the other fields that it reads. */
-export interface SavedViolation extends Pick<Report, 'system' | 'configuration'> {
-  readonly counterexample: Counterexample;
 }
 
 interface Kind<Method, Options, Plan> {

@@ -1,60 +1,86 @@
-import { type Counterexample, describeStep } from '../../../model-check/internal.ts';
-import { findViolationAfterStep, followRecordedSteps } from '../../runs/follow.ts';
+import type { Counterexample } from '../../../model-check/internal.ts';
+import { type ReplayedRun, replayRun } from '../../runs/replay.ts';
 import type { OpaqueSystem } from './local-state.ts';
-import { findFirstFailure } from './repeat-run.ts';
+import { blameProgram, findFirstFailure } from './repeat-run.ts';
 import type { ExternalRole } from './role.ts';
 import { WELL_BEHAVED_PROPERTY } from './well-behaved.ts';
 
-export interface Replay {
-  readonly system: OpaqueSystem;
-  /** The run as the programs take it now, if it still ends in a violation. */
-  readonly replayed: Counterexample | undefined;
-  /** The number of the first recorded step that could not be taken. */
-  readonly impossibleStep?: number | undefined;
+/** A saved report with a counterexample. Each kind validates the other fields that it reads. */
+export interface SavedViolation {
+  readonly system: string;
+  readonly configuration: Readonly<Record<string, unknown>>;
+  readonly counterexample: Counterexample;
+  readonly properties?: readonly { readonly name: string; readonly kind?: string | undefined }[] | undefined;
 }
 
-/**
- * Takes the recorded steps with the reference checker, and evaluates their property again. The programs must send
- * the messages that the run delivers, but may report other states than they did.
- */
+export interface Replay extends ReplayedRun {
+  readonly system: OpaqueSystem;
+}
+
+/** Returns the violated property, and the requirements that the run may violate instead after a wrong fix. */
+export const listReplayedProperties = ({ counterexample, properties = [] }: SavedViolation): string[] => [
+  ...new Set([
+    counterexample.property,
+    ...properties.flatMap(({ name, kind }) => (kind === 'requirement' ? name : [])),
+  ]),
+];
+
+/** Takes the recorded steps with the reference checker. The programs may report other states than they did. */
 export function replayOnPrograms(
   system: OpaqueSystem,
   roles: readonly ExternalRole[],
-  { property: name, steps: recorded }: Counterexample,
+  saved: SavedViolation,
 ): Replay {
+  const { counterexample } = saved;
   for (const role of roles) role.prepareForWalks();
-  const taken = [...followRecordedSteps(system, recorded)];
-  if (taken.length < recorded.length)
-    return { system, replayed: undefined, impossibleStep: taken.length + 1 };
-  const property = system.properties.find((each) => each.name === name);
-  const last = taken.at(-1);
-  if (!property || !last) return { system, replayed: undefined };
+  const { offered, ...run } = replayRun(system, counterexample, listReplayedProperties(saved));
+  run.differences.doubt ??= findDoubt(counterexample, run.steps, offered);
+  if (run.replayed || counterexample.property !== WELL_BEHAVED_PROPERTY) return { ...run, system };
 
-  const steps = taken.map((step, index) => describeStep(system, step, index + 1));
-  let facts = findViolationAfterStep(property, last.next, last);
-  if (facts === undefined && name === WELL_BEHAVED_PROPERTY) {
-    for (const role of roles) role.startNewProcess();
-    facts = findFirstFailure(roles, steps)?.facts;
-  }
-  const { statement } = property;
-  return {
-    system,
-    replayed:
-      facts === undefined ? undefined : { property: name, statement, length: steps.length, steps, facts },
-  };
+  for (const role of roles) role.startNewProcess();
+  const failure = findFirstFailure(roles, run.steps);
+  return { ...run, system, replayed: failure && blameProgram(run.steps, failure.facts) };
 }
 
-/** Returns the first replay that confirms the violation, or else the replay that has got furthest. */
+/**
+ * A program that sends nothing, or whose timer has a new name, violates nothing in the saved steps, but is not fixed.
+ *
+ * @param offered the events that were enabled at some point of the replay
+ */
+export function findDoubt(
+  { steps: recorded, recovery }: Counterexample,
+  taken: Counterexample['steps'],
+  offered: readonly unknown[],
+): string | undefined {
+  const faults = recorded.slice(0, recovery && recovery.start - 1);
+  const hasDelivery = (steps: Counterexample['steps']) => steps.some(({ message }) => message !== null);
+  if (hasDelivery(faults) && !hasDelivery(taken)) return 'none of its messages is sent any more';
+  const names = new Set(offered.map(nameCapability));
+  const missing = faults.find(({ event }) => nameCapability(event) && !names.has(nameCapability(event)));
+  return (
+    missing &&
+    `step ${missing.number} needs ${nameCapability(missing.event)}, which no program offers in the run`
+  );
+}
+
+function nameCapability(event: unknown): string | undefined {
+  const { type, name } = Object(event);
+  if (type === 'crash') return 'a restart';
+  return type === 'timer' || type === 'election' ? `the timer ${name}` : undefined;
+}
+
+/** Returns the replay that is closest to the saved run. One that still has a violation comes first. */
 export async function replayOnAny<T>(
   candidates: readonly T[],
   replay: (candidate: T) => Promise<Replay>,
 ): Promise<Replay> {
-  const failed: Replay[] = [];
+  const countDifferences = ({ differences }: Replay) => differences.skipped + differences.changed;
+  const results: Replay[] = [];
   for (const candidate of candidates) {
     const result = await replay(candidate);
-    if (result.replayed) return result;
-    failed.push(result);
+    if (result.replayed && countDifferences(result) === 0) return result;
+    results.push(result);
   }
-  const reachOf = ({ impossibleStep = Number.MAX_SAFE_INTEGER }: Replay) => impossibleStep;
-  return failed.reduce((best, next) => (reachOf(next) > reachOf(best) ? next : best));
+  results.sort((a, b) => countDifferences(a) - countDifferences(b));
+  return results.find(({ replayed }) => replayed) ?? results[0]!;
 }

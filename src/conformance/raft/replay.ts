@@ -1,15 +1,20 @@
 import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
 import { type PlaceFormatter, parseInput } from '../../support/input-error.ts';
-import type { SavedViolation } from '../programs/kind.ts';
-import { type Replay, replayOnAny, replayOnPrograms } from '../programs/replay.ts';
-import { followSteps } from '../servers/walks.ts';
+import {
+  listReplayedProperties,
+  type Replay,
+  replayOnAny,
+  replayOnPrograms,
+  type SavedViolation,
+} from '../programs/replay.ts';
+import { followSteps } from '../servers/follow.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
 import { createScenario, createUnboundedScenario, type ServerScenario } from './scenarios.ts';
 import { createExternalRaftSystem } from './system.ts';
 import { walkServers } from './walks.ts';
 
 /** Returns a scenario that has the run of a report. The report of an unbounded walk has no `campaigns`. */
-export function findScenario(
+function findScenario(
   configuration: RaftConfiguration,
   isUnbounded: boolean,
   stepCount: number,
@@ -23,18 +28,22 @@ export function findScenario(
 
 export function replayRaftServers(
   programs: ServerPrograms,
-  { configuration: { skipped: _, ...bounds }, counterexample }: SavedViolation,
+  saved: SavedViolation,
   locate: PlaceFormatter,
 ): Promise<Replay> {
+  const {
+    configuration: { skipped: _, ...bounds },
+    counterexample,
+  } = saved;
   const configuration = parseInput(RaftConfiguration, bounds, (path) => locate(['configuration', ...path]));
   const scenario = findScenario(configuration, !('campaigns' in bounds), counterexample.steps.length);
-  const { property, recovery } = counterexample;
-  if (recovery)
+  const { recovery } = counterexample;
+  if (recovery || scenario.isUnbounded)
     return followSteps(counterexample, (signal, hooks) =>
       walkServers(
         scenario,
         programs,
-        { walks: 1, episodes: true, properties: [property], signal },
+        { walks: 1, episodes: true, properties: listReplayedProperties(saved), signal },
         hooks,
         recovery,
       ),
@@ -43,7 +52,7 @@ export function replayRaftServers(
     const roles = servers.getRoles(scenario);
     // A report does not say whether all leaders got the same commands.
     return replayOnAny([scenario, { ...scenario, sameCommands: true as const }], async (candidate) =>
-      replayOnPrograms(createExternalRaftSystem(candidate, roles), roles, counterexample),
+      replayOnPrograms(createExternalRaftSystem(candidate, roles), roles, saved),
     );
   });
 }

@@ -235,9 +235,9 @@ describe('synod lab replay', needsRecentGo, () => {
   });
 
   test('does not confirm a bug that is fixed', async () => {
-    const { status, stderr } = await lab('STYLE=placeholder', 'replay', labOf('2026'), found);
-    expect(status).toBe(2);
-    expect(stderr).toContain('one-vote is not violated after');
+    const { status, stdout } = await lab('STYLE=placeholder', 'replay', labOf('2026'), found);
+    expect(status).toBe(0);
+    expect(stdout).toContain('this run no longer violates one-vote');
   });
 });
 

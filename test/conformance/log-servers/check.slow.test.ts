@@ -13,7 +13,7 @@ test('a violation replays on the same server, and not on the fixed one', python,
   const file = temporaryFile('bug.json', report);
   const replay = await synod('replay', file, '--json', '--server', node('reuses-slot'));
   expect([replay.status, JSON.parse(replay.stdout).facts]).toEqual([1, report.counterexample?.facts]);
-  expect(refusal(await synod('replay', file, '--server', node()))).toContain('cannot confirm the violation');
+  expect((await synod('replay', file, '--server', node())).status).toBe(0);
   expect(refusal(await synod('replay', file))).toContain('--server COMMAND');
 });
 

@@ -216,7 +216,10 @@ describe('synod replay', () => {
         1,
         { violated: property, replayed: length },
       ]);
-      expect(refusal(await synod('replay', saved, flag, right))).toContain('cannot confirm the violation');
+      expect(await synod('replay', saved, flag, right)).toMatchObject({
+        status: 0,
+        stdout: expect.stringContaining(`no longer violates ${property}`),
+      });
       expect(refusal(await synod('replay', saved))).toContain(`${flag} COMMAND`);
       expect(refusal(await synod('replay', saved, '--leader', wrong))).toContain(
         'requires a report of a check with --leader',

@@ -44,7 +44,7 @@ describe('recovers', needsTool('python3'), () => {
     expect((await synod('replay', saved, '--server', changed(STALLS))).stdout).toContain(
       'recovers is violated',
     );
-    expect(refusal(await synod('replay', saved, '--server', changed('pass')))).toContain('cannot confirm');
+    expect((await synod('replay', saved, '--server', changed('pass'))).status).toBe(0);
   });
 
   test('gives a warning with both causes if the wrapper announces no timers', async () => {

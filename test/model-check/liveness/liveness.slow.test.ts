@@ -6,7 +6,7 @@ import { Fairness } from '../../../model-check/eventually/fairness.ts';
 import { RunGraph } from '../../../model-check/eventually/run-graph.ts';
 import { ViolationSearch } from '../../../model-check/eventually/violations.ts';
 import { searchSystem } from '../../../model-check/internal.ts';
-import { replayCounterexample } from '../../../src/cli/commands/replay.ts';
+import { replayCounterexample } from '../../../src/runs/confirm.ts';
 import { budget } from '../../budget.ts';
 import type { Delivery, DesignData } from './design-data.ts';
 import { decide } from './lasso-search.ts';

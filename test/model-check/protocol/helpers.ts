@@ -3,7 +3,7 @@
 import { expect } from 'vitest';
 import type { CheckOptions, Report } from '../../../model-check/index.ts';
 import { searchSystem } from '../../../model-check/internal.ts';
-import { replayCounterexample } from '../../../src/cli/commands/replay.ts';
+import { replayCounterexample } from '../../../src/runs/confirm.ts';
 import { type AnyBehaviour, type AnySystem, type Holds, type Options, untypedProtocol } from '../untyped.ts';
 
 export const {

@@ -6,7 +6,7 @@ import { TabulatedRun } from '../../../model-check/walks/tabulated-run.ts';
 import { PaxosConfiguration } from '../../../spec/model/configuration.ts';
 import { paxos } from '../../../spec/model/system.ts';
 import { findMutant, type Mutant, mutated } from '../../../spec/mutants/index.ts';
-import { replayCounterexample } from '../../../src/cli/commands/replay.ts';
+import { replayCounterexample } from '../../../src/runs/confirm.ts';
 import { budget } from '../../budget.ts';
 import { Additions, build, extended, Spec } from '../random-system.ts';
 

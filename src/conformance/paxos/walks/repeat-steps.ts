@@ -13,7 +13,10 @@ import { findHighestBallot, listSent, type Step } from './step.ts';
 
 export async function repeatSteps(run: PortRun, steps: readonly Step[]): Promise<void> {
   const repetition = new Repetition(run);
-  for (const step of steps) if (repetition.take(step)) await run.players.pause?.();
+  for (const step of steps) {
+    if (repetition.take(step)) await run.players.pause?.();
+    else run.skippedSteps += 1;
+  }
 }
 
 class Repetition {

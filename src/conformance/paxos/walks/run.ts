@@ -69,6 +69,8 @@ const MAX_UNREQUESTED_SLOTS = 200;
 const MAX_SLOTS_WITH_REMINDERS = 100;
 
 export class PortRun {
+  /** The steps of an earlier run that had nothing to deliver in this repetition. */
+  skippedSteps = 0;
   readonly settings: RunSettings;
   readonly steps: Step[] = [];
   readonly ledger: Ledger;

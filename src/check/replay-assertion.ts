@@ -1,0 +1,71 @@
+/** Implements `assertFixed`, which src/index.ts loads on its first call. */
+import { fileURLToPath } from 'node:url';
+import { replayPrograms } from '../conformance/frame.ts';
+import {
+  type CallOptions,
+  DEFAULT_CALL_LIMITS,
+  filterProgramActors,
+  type Replay,
+} from '../conformance/index.ts';
+import { searchDesignPrograms } from '../conformance/kinds/design-programs.ts';
+import { sampleLogServers } from '../conformance/kinds/log-servers.ts';
+import { sampleRaftServers } from '../conformance/kinds/raft-servers.ts';
+import { formatCounterexampleLines } from '../report/counterexample.ts';
+import { formatReplaySummary, type ReplayResult, toReplayResult } from '../report/replay.ts';
+import { renderWithoutColors } from '../report/terminal.ts';
+import { replayRun } from '../runs/replay.ts';
+import { parseSavedViolation, type ReplayableReport } from '../runs/saved-report.ts';
+import { InputError, type PlaceFormatter } from '../support/input-error.ts';
+import { readJson } from '../support/read-input.ts';
+import type { AnySystem } from '../systems/registry.ts';
+
+type Subject = string | NonNullable<CallOptions['createServer']> | AnySystem;
+
+export async function assertFixed(file: string | URL, subject: Subject): Promise<ReplayResult> {
+  const path = file instanceof URL ? fileURLToPath(file) : file;
+  const locate: PlaceFormatter = (field) => [path, ...field.map(String)].join(': ');
+  const saved = parseSavedViolation(readJson(path), locate);
+  const replay = await (typeof subject === 'object'
+    ? replayDesign(saved, subject, locate)
+    : replayServers(saved, subject, locate));
+  const result = toReplayResult(replay, saved.counterexample.steps.length);
+  if (result.outcome === 'passed') return result;
+
+  const { replayed, system } = replay;
+  const run = replayed
+    ? formatCounterexampleLines(replayed, { ...system, foldsRepeats: typeof subject !== 'object' }, '')
+    : [];
+  const summary = formatReplaySummary(result, 'the current code', saved.counterexample.property);
+  throw new Error([`${path}: ${summary}`, ...run].map(renderWithoutColors).join('\n'));
+}
+
+async function replayDesign(
+  saved: ReplayableReport,
+  system: AnySystem,
+  locate: PlaceFormatter,
+): Promise<Replay> {
+  if (system?.name !== saved.system)
+    throw new InputError(`assertFixed: expected the system ${saved.system}, which the report is about`);
+  if (filterProgramActors(system.actors).length > 0)
+    return await replayPrograms(searchDesignPrograms(system), saved, DEFAULT_CALL_LIMITS, locate);
+  const selected = saved.properties?.map(({ name }) => name);
+  return { ...replayRun(system, saved.counterexample, selected), system };
+}
+
+function replayServers(
+  saved: ReplayableReport,
+  server: Exclude<Subject, AnySystem>,
+  locate: PlaceFormatter,
+): Promise<Replay> {
+  if (!['raft', 'multi-paxos'].includes(saved.system) || !('servers' in saved.configuration))
+    throw new InputError(`${locate([])}: expected the report of a check of servers`);
+  const isCommand = typeof server === 'string';
+  const programs = { commands: [isCommand ? server : 'your server'] };
+  const kind = saved.system === 'raft' ? sampleRaftServers(programs) : sampleLogServers(programs);
+  return replayPrograms(
+    kind,
+    saved,
+    { ...DEFAULT_CALL_LIMITS, ...(!isCommand && { createServer: server }) },
+    locate,
+  );
+}

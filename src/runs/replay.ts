@@ -1,0 +1,154 @@
+/** Takes a saved run on a system that its author may have changed since, and goes on past every difference. */
+import {
+  type Counterexample,
+  type CounterexampleStep,
+  describeStep,
+  type Envelope,
+  linksOf,
+  NO_EXCEPTION,
+  type Property,
+  type ReferenceStep,
+  type System,
+  stepsFromUnvalidated,
+  withExceptionsAsViolations,
+} from '../../model-check/internal.ts';
+import { LimitError } from '../support/input-error.ts';
+import { type Counterpart, Counterparts } from './counterparts.ts';
+import { findRecordedInitialState, toComparisonKey } from './follow.ts';
+import { findViolationOfRun, MAX_REPLAYED_LATER_STATES, TOO_MANY_STATES } from './violation.ts';
+
+export interface ReplayedRun {
+  /** The steps as the system takes them now. */
+  readonly steps: CounterexampleStep[];
+  /** The run up to its violation, if it still has one. */
+  readonly replayed: Counterexample | undefined;
+  readonly differences: Differences;
+}
+
+/** How a replay has differed from the saved run. */
+export class Differences {
+  /** The recorded steps that had nothing to deliver, or whose event was not enabled. */
+  skipped = 0;
+  /** The deliveries of another message than the recorded one. */
+  changed = 0;
+  /** Why the replay may not be the saved run at all, so that it cannot show that the bug is gone. */
+  doubt: string | undefined;
+
+  noteDelivery({ number }: CounterexampleStep, { match }: Counterpart): void {
+    if (match !== 'equal') this.changed += 1;
+    if (match === 'guessed')
+      this.doubt ??= `the message of step ${number} matches none of those that its sender sends now`;
+  }
+}
+
+/** A property that one state or one step can violate. */
+const isSafety = ({ clauses, step, globalStep }: Property<never, never, never>): boolean =>
+  (clauses ?? step ?? globalStep) !== undefined;
+
+/** @param selected the properties of the saved check. The run may now violate another of its requirements. */
+export function replayRun<S, M extends Envelope, E>(
+  declared: System<S, M, E>,
+  { property: name, steps: recorded, initial, repeated = 0 }: Counterexample,
+  selected: readonly string[] = [],
+): ReplayedRun & { readonly offered: readonly unknown[] } {
+  const system = name === NO_EXCEPTION ? withExceptionsAsViolations(declared) : declared;
+  const own = system.properties.find((each) => toComparisonKey(each.name) === toComparisonKey(name));
+  const others = system.properties.filter(
+    (each) =>
+      each !== own && selected.includes(each.name) && each.kind === 'requirement' && !each.notApplicable,
+  );
+  const differences = new Differences();
+  if (!own) differences.doubt = `the system has no property ${name}`;
+  const initialState = findRecordedInitialState(system, initial);
+  if (!initialState) {
+    differences.doubt ??= 'the system does not have the initial state of the run';
+    return { steps: [], replayed: undefined, differences, offered: [] };
+  }
+
+  const taken: ReferenceStep<S, M, E>[] = [];
+  const steps: CounterexampleStep[] = [];
+  const offered: unknown[] = [];
+  const judge = (property: Property<S, M, E>, cycleLength = 0): Counterexample | undefined => {
+    const run = { initialState, steps: taken, repeated: cycleLength };
+    const facts = findViolationOfRun(system, property, run, MAX_REPLAYED_LATER_STATES);
+    if (facts === TOO_MANY_STATES)
+      throw new LimitError(
+        `cannot confirm the violation: more than ${MAX_REPLAYED_LATER_STATES} states can follow the last step, too many for a replay to explore`,
+      );
+    if (facts === undefined) return undefined;
+    const fields = { ...(initial && { initial }), ...(property.eventually && { repeated: cycleLength }) };
+    return {
+      property: property.name,
+      statement: property.statement,
+      length: steps.length,
+      steps: [...steps],
+      facts,
+      ...fields,
+    };
+  };
+
+  const counterparts = new Counterparts();
+  let state = initialState;
+  let cycleLength = 0;
+  let earlier: Counterexample | undefined;
+  for (const [index, step] of recorded.entries()) {
+    const enabled = stepsFromUnvalidated(system, state);
+    offered.push(...enabled.map(({ steps: [first] }) => first?.event));
+    const found = findStep(system, enabled, step, counterparts, differences);
+    const described = found && describeStep(system, found, steps.length + 1);
+    counterparts.addStep(step, [...(described?.sent ?? []), ...(described?.resent ?? [])] as unknown as M[]);
+    if (!found || !described) {
+      differences.skipped += 1;
+      continue;
+    }
+    taken.push(found);
+    steps.push(described);
+    state = found.next;
+    if (index >= recorded.length - repeated) cycleLength += 1;
+    for (const property of [...(own ? [own] : []), ...others])
+      if (isSafety(property as never)) earlier ??= judge(property);
+  }
+  // The unchanged run violates its own property at its end, whatever else it has violated on the way.
+  return { steps, replayed: (own && judge(own, cycleLength)) ?? earlier, differences, offered };
+}
+
+/** Returns the enabled step that plays the part of a recorded one. */
+function findStep<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  enabled: readonly ReferenceStep<S, M, E>[],
+  recorded: CounterexampleStep,
+  counterparts: Counterparts,
+  differences: Differences,
+): ReferenceStep<S, M, E> | undefined {
+  const { actor, event, rule, number } = recorded;
+  // A step in which several actors take part is identified by its first local step.
+  const findEvent = (wanted: unknown) =>
+    enabled.find(
+      ({ steps: [first] }) =>
+        first?.actor === actor && toComparisonKey(first.event) === toComparisonKey(wanted),
+    );
+  const unchanged = findEvent(event);
+  if (unchanged) return unchanged;
+
+  const { message, messages, dropped, to } = Object(event);
+  const originals: Envelope[] = [message ?? dropped ?? (Array.isArray(messages) ? messages : [])].flat();
+  const matches = originals.map((each) => counterparts.find(each, dropped ? to : actor));
+  if (matches.includes(undefined)) return undefined;
+  const now = matches.map((each) => each!.message);
+  const fields = {
+    ...(message && { message: now[0] }),
+    ...(dropped && { dropped: now[0] }),
+    ...(messages && { messages: now }),
+  };
+  const changed = originals.length > 0 ? findEvent({ ...Object(event), ...fields }) : undefined;
+  for (const match of matches) differences.noteDelivery(recorded, match!);
+  if (changed) return changed;
+
+  if (!system.actors.some(({ name }) => name === actor))
+    differences.doubt ??= `step ${number} needs the actor ${actor}`;
+  if (rule !== null && system.rules?.includes(rule) === false && !['crash', 'break'].includes(rule))
+    differences.doubt ??= `step ${number} needs the rule ${rule}`;
+  if (message && linksOf(system).some((link) => link.from === message.from && link.to === actor))
+    differences.doubt ??= `another message is ahead of that of step ${number} on its link`;
+  return undefined;
+}

@@ -1,0 +1,54 @@
+/** The saved run of a design, after its author has changed the design. */
+import { beforeAll, expect, test } from 'vitest';
+import { type Counterexample, check, protocol } from '../../model-check/index.ts';
+import { toReplayResult } from '../../src/report/replay.ts';
+import { replayRun } from '../../src/runs/replay.ts';
+
+function createShop({ isFixed = false, fields = {}, step = 'pay', overcharges = false } = {}) {
+  const { actor, always, system } = protocol<{ type: 'payment' }>();
+  const client = actor('client', {
+    state: { hasPaid: false },
+    steps: {
+      [step](self, send) {
+        if (self.hasPaid) return;
+        self.hasPaid = true;
+        send('shop', { type: 'payment', ...fields });
+      },
+    },
+  });
+  const shop = actor('shop', {
+    state: { charges: 0, total: 0 },
+    receive: {
+      payment(self) {
+        if (self.charges >= (isFixed ? 1 : 2)) return;
+        self.charges += 1;
+        self.total = overcharges ? 20 : 10;
+      },
+    },
+  });
+  const properties = [
+    always('charged-once', [shop], ({ charges }) => charges <= 1),
+    always('right-price', [shop], ({ total }) => total <= 10),
+  ];
+  return system('shop', { actors: [client, shop], properties });
+}
+
+let saved: Counterexample;
+beforeAll(async () => {
+  saved = (await check(createShop())).counterexample!;
+});
+
+test.each([
+  ['no change', {}, { outcome: 'violated', violated: 'charged-once', replayed: 3, skipped: 0 }],
+  ['a new field', { fields: { version: 2 } }, { outcome: 'violated', violated: 'charged-once', replayed: 3 }],
+  ['the fix', { isFixed: true }, { outcome: 'passed' }],
+  ['a fix that breaks another property', { isFixed: true, overcharges: true }, { violated: 'right-price' }],
+  [
+    'a renamed step',
+    { step: 'buy' },
+    { outcome: 'unmatched', facts: expect.stringContaining('step 1 needs') },
+  ],
+])('after %s', (_, change, result) => {
+  const run = replayRun(createShop(change), saved, ['charged-once', 'right-price']);
+  expect(toReplayResult(run, saved.length)).toMatchObject(result);
+});
