@@ -7,7 +7,13 @@ import { InputError, type PlaceFormatter, parseInput } from '../../support/input
 import type { CallOptions } from '../programs/limits.ts';
 import { withNestedChanges } from '../programs/nested-changes.ts';
 import { Self } from '../programs/protocol.ts';
-import { type Replay, replayOnAny, replayOnPrograms, type SavedViolation } from '../programs/replay.ts';
+import {
+  NOTHING_DELIVERED,
+  type Replay,
+  replayOnAny,
+  replayOnPrograms,
+  type SavedViolation,
+} from '../programs/replay.ts';
 import { withPrograms } from '../programs/system.ts';
 import { replayLargeRun } from './large-runs.ts';
 import { createScenario } from './plan.ts';
@@ -70,6 +76,8 @@ export async function replayRoles(
     const { failure, skipped } = await replayLargeRun(programs, cluster, labelSet, counterexample);
     const replayed = failure && toCounterexample(failure);
     const differences = Object.assign(new Differences(), { skipped });
+    const deliveries = counterexample.steps.filter(({ message }) => message !== null);
+    if (skipped > 0 && skipped === deliveries.length) differences.doubt = NOTHING_DELIVERED;
     return { system: setup.system, replayed, steps: replayed?.steps ?? [], differences };
   }
 

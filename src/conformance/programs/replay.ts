@@ -42,6 +42,8 @@ export function replayOnPrograms(
   return { ...run, system, replayed: failure && blameProgram(run.steps, failure.facts) };
 }
 
+export const NOTHING_DELIVERED = 'none of its messages is sent any more';
+
 /**
  * A program that sends nothing, or whose timer has a new name, violates nothing in the saved steps, but is not fixed.
  *
@@ -54,7 +56,7 @@ export function findDoubt(
 ): string | undefined {
   const faults = recorded.slice(0, recovery && recovery.start - 1);
   const hasDelivery = (steps: Counterexample['steps']) => steps.some(({ message }) => message !== null);
-  if (hasDelivery(faults) && !hasDelivery(taken)) return 'none of its messages is sent any more';
+  if (hasDelivery(faults) && !hasDelivery(taken)) return NOTHING_DELIVERED;
   const names = new Set(offered.map(nameCapability));
   const missing = faults.find(({ event }) => nameCapability(event) && !names.has(nameCapability(event)));
   return (
@@ -66,6 +68,7 @@ export function findDoubt(
 function nameCapability(event: unknown): string | undefined {
   const { type, name } = Object(event);
   if (type === 'crash') return 'a restart';
+  if (type === 'read') return 'a read';
   return type === 'timer' || type === 'election' ? `the timer ${name}` : undefined;
 }
 

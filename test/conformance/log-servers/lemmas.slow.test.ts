@@ -36,7 +36,7 @@ test.each([
   const replay = (words: string) =>
     synod('replay', temporaryFile('bug.json', report), '--server', shaped(words));
   expect((await replay(`${server} votes`)).status).toBe(1);
-  expect((await replay(server)).status).toBe(2);
+  expect((await replay(server)).status).toBe(3);
 });
 
 test('a report says how to skip the lemma, and a skipped lemma hides no conflict', async () => {

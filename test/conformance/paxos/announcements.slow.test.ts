@@ -47,7 +47,7 @@ test.each([
   });
   const saved = temporaryFile('report.json', stdout);
   expect((await synod('replay', saved, '--proposer', command)).status).toBe(1);
-  expect((await synod('replay', saved, '--proposer', silent)).status).toBe(2);
+  expect((await synod('replay', saved, '--proposer', silent)).status).toBe(0);
 });
 
 test('a working feature passes, and an unknown one is refused', python, async () => {

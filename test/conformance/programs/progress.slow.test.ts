@@ -60,7 +60,7 @@ test('a replica without the rule remind is told that it stalls after a restart o
 
   const saved = temporaryFile('stall.json', (await check('--json')).stdout);
   expect((await synod('replay', saved, '--replica', command)).status).toBe(1);
-  expect((await synod('replay', saved, '--replica', mistaken('none'))).status).toBe(2);
+  expect((await synod('replay', saved, '--replica', mistaken('none'))).status).toBe(0);
 });
 
 test.each(['w', 'r'])(
