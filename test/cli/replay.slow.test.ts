@@ -12,6 +12,8 @@ test.each(everyNth(larger, 12))('replays the counterexample of $name', async ({ 
   const told = await synod('replay', temporaryFile('found.json', found.stdout), '--json');
   expect(told).toMatchObject({ status: 1, stderr: '' });
   expect(JSON.parse(told.stdout)).toEqual({
+    outcome: 'violated',
+    skipped: 0,
     replayed: counterexample?.length,
     violated: counterexample?.property,
     facts: counterexample?.facts,
