@@ -9,6 +9,7 @@ import { serveFolder } from '../../src/cli/explorer/serve.ts';
 import { parseLink } from '../../src/runs/link.ts';
 import { followLink } from '../../src/runs/linked-run.ts';
 import { budget } from '../budget.ts';
+import { chromiumHere, openSite } from '../docs/site.ts';
 import { needsLinux, needsTool } from '../needs.ts';
 import { type Ended, refusal, reportIn, synod, temporaryFolder } from './run.ts';
 
@@ -99,33 +100,38 @@ describe('in a browser', needsLinux, () => {
     await expectOpenedRun(report);
   });
 
-  /** Returns the page that `replay --open` serves. */
-  async function replayToPage(...args: string[]): Promise<string> {
-    let page = '';
-    const { status } = await serving(['replay', ...args, '--open'], async () => {
-      page = await (await fetch(await opened())).text();
+  const chromium = chromiumHere();
+
+  describe('in Chromium', needsTool('chromium', chromium !== undefined), () => {
+    /** Returns the text of each step on the page that `replay --open` serves. */
+    async function replayToSteps(...args: string[]): Promise<string[]> {
+      const { status } = await serving(['replay', ...args, '--open'], async () => {
+        writeFileSync(join(site.folder, 'run.html'), await (await fetch(await opened())).text());
+      });
+      expect(status).toBe(1);
+      const open = await openSite(site.folder, chromium!);
+      onTestFinished(open.close);
+      const { page } = await open.page();
+      await page.goto(`${open.url}/run.html`);
+      return await page.locator('.step').allInnerTexts();
+    }
+
+    test('replay opens the saved counterexample of a design', async () => {
+      const { file, report } = await saveReport('examples/protocols/lock.ts');
+      const steps = await replayToSteps(file);
+      expect(steps).toHaveLength(report.counterexample.length);
+      expect(steps[5]).toMatch(/^6 alice receives granted from server/);
     });
-    expect(status).toBe(1);
-    return page;
-  }
 
-  test('replay opens the saved counterexample of a design', async () => {
-    const { file } = await saveReport('examples/protocols/lock.ts');
-    expect(await replayToPage(file)).toContain('<b>6</b> alice receives granted from server');
-  });
-
-  test(
-    'replay marks the step that the report of a program names as the cause',
-    needsTool('python3'),
-    async () => {
+    test('replay marks the step that the report of a program names as the cause', needsTool('python3'), async () => {
       const program = ['--acceptor', 'python3 examples/python/acceptor_forgets.py'];
       const { file, report } = await saveReport('paxos', ...program);
-      const page = await replayToPage(file, ...program);
-      const marked = [...page.matchAll(/<b>(\d+)<\/b>.*◀ Cause: /g)].map(([, step]) => Number(step));
+      const steps = await replayToSteps(file, ...program);
+      const marked = steps.flatMap((text, index) => (text.includes('◀ Cause: ') ? index + 1 : []));
       expect(marked).toEqual(report.guiltyAnswers.answers.map(({ step }: { step: number }) => step));
       expect(marked).not.toEqual([]);
-    },
-  );
+    });
+  });
 });
 
 async function saveReport(...args: string[]) {

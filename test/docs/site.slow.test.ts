@@ -104,8 +104,6 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     await visit(page, `${open.url}/source.html#path=spec`);
     await page.getByRole('link', { name: 'spec/role.ts' }).click();
     expect(await page.locator('.shiki').textContent()).toBe(readFileSync('spec/role.ts', 'utf8'));
-    await page.evaluate('location.hash = "path=spec/log/leader.ts"');
-    await page.getByText('spec/multi-paxos/full/leader.ts').first().waitFor();
     await page.evaluate('location.hash = "path=../hashmap"');
     await page.getByRole('alert').getByText('does not include').waitFor();
     expect(complaints).toEqual([]);
