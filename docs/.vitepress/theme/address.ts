@@ -26,20 +26,34 @@ export function useAddress(read: (text: string) => void): (text: string) => void
     } else if (current !== '') write(current);
   }
 
+  /** If the reader opens a hit of the search with Enter, VitePress would create even the present page anew. */
+  function allowsRouteChange(href: string): boolean {
+    const { pathname, hash } = new URL(href, location.href);
+    if (nameOfPage(pathname) !== page) return true;
+    clickLink(hash);
+    return false;
+  }
+
   const router = useRouter();
   onMounted(() => {
     page = nameOfPage();
     onChange();
     window.addEventListener('hashchange', onChange);
-    // If the reader opens a hit of the search with Enter, the address changes without a `hashchange`.
-    router.onAfterRouteChange = onChange;
+    router.onBeforeRouteChange = allowsRouteChange;
   });
   onBeforeUnmount(() => {
     window.removeEventListener('hashchange', onChange);
-    delete router.onAfterRouteChange;
+    delete router.onBeforeRouteChange;
   });
   return write;
 }
 
 /** VitePress adds `.html` to an address that lacks it. */
-const nameOfPage = () => location.pathname.replace(/(index)?(\.html)?$/, '');
+const nameOfPage = (path = location.pathname) => path.replace(/(index)?(\.html)?$/, '');
+
+/** For a click within the page, VitePress scrolls to the anchor and fires `hashchange`. */
+function clickLink(href: string): void {
+  const link = document.body.appendChild(Object.assign(document.createElement('a'), { href }));
+  link.click();
+  link.remove();
+}
