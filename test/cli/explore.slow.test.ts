@@ -123,14 +123,18 @@ describe('in a browser', needsLinux, () => {
       expect(steps[5]).toMatch(/^6 alice receives granted from server/);
     });
 
-    test('replay marks the step that the report of a program names as the cause', needsTool('python3'), async () => {
-      const program = ['--acceptor', 'python3 examples/python/acceptor_forgets.py'];
-      const { file, report } = await saveReport('paxos', ...program);
-      const steps = await replayToSteps(file, ...program);
-      const marked = steps.flatMap((text, index) => (text.includes('◀ Cause: ') ? index + 1 : []));
-      expect(marked).toEqual(report.guiltyAnswers.answers.map(({ step }: { step: number }) => step));
-      expect(marked).not.toEqual([]);
-    });
+    test(
+      'replay marks the step that the report of a program names as the cause',
+      needsTool('python3'),
+      async () => {
+        const program = ['--acceptor', 'python3 examples/python/acceptor_forgets.py'];
+        const { file, report } = await saveReport('paxos', ...program);
+        const steps = await replayToSteps(file, ...program);
+        const marked = steps.flatMap((text, index) => (text.includes('◀ Cause: ') ? index + 1 : []));
+        expect(marked).toEqual(report.guiltyAnswers.answers.map(({ step }: { step: number }) => step));
+        expect(marked).not.toEqual([]);
+      },
+    );
   });
 });
 
