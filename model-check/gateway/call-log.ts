@@ -2,6 +2,7 @@ import { assertJson, frozenCopy, hasOwnKey, partsOf, WritableCopies } from '../j
 import { isSameJson } from '../json/equality.ts';
 import { isLostInCopy } from '../json/plain-data.ts';
 import { ImpureFunction, SystemError, toSystemError } from '../system/system-error.ts';
+import { withoutReuse } from './reuse.ts';
 
 /**
  * A function of the system, as it is passed to the call log and to `ValidatingGateway`, which makes and
@@ -262,7 +263,7 @@ function respondsAgainWith(
   copies?: WritableCopies,
 ): boolean {
   try {
-    const newResponse = callee.call(copies ? args.map(copies.copy) : args);
+    const newResponse = withoutReuse(() => callee.call(copies ? args.map(copies.copy) : args));
     const isSame = callee.isInterned ? isSameJson(response, newResponse) : isDeepEqual(response, newResponse);
     if (callee.isViolation) return (response === undefined) === (newResponse === undefined);
     return isSame || callee.isAlike?.(response as never, newResponse as never) === true;

@@ -5,8 +5,9 @@ import { linksOf } from '../system/links.ts';
 import type { Actor, Crash, Envelope, Local, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { Channel, type ChannelPart } from './channel.ts';
-import { Interner, StateInterner, TupleInterner } from './interner.ts';
+import { Interner, TupleInterner } from './interner.ts';
 import type { SentHistory } from './sent-history.ts';
+import { StateTree } from './state-tree.ts';
 import type { Tuning } from './tuning.ts';
 import { ViewTable } from './view.ts';
 
@@ -28,7 +29,7 @@ interface ActorTable<S, M extends Envelope, E> {
   readonly actor: Actor<S, M, E>;
   readonly index: number;
   /** The values of the actor's variables. */
-  readonly states: Interner<S>;
+  readonly states: StateTree<S>;
   /** The local states, indexed by id. */
   readonly locals: LocalRecord<S, M>[];
   /** The id of the state, indexed by the id of the local state. */
@@ -106,7 +107,7 @@ export class LocalStates<S, M extends Envelope, E> {
     this.actors = system.actors.map((actor, sender) => ({
       actor,
       index: sender,
-      states: previous?.tableOf(sender).states ?? new StateInterner<S>(),
+      states: previous?.tableOf(sender).states ?? new StateTree<S>(tuning.runsPerObservation),
       locals: [],
       stateIds: new IntArray(),
       sentSets: new IntSetInterner(),

@@ -1,4 +1,6 @@
+import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
+import { RowTable } from '../containers/row-table.ts';
 import { bindForInterning } from '../gateway/gateway.ts';
 import { isSameJson } from '../json/equality.ts';
 import type { Actor, Envelope, Outcome, Receive, System } from '../system/system.ts';
@@ -7,11 +9,14 @@ import type { SentHistory } from './sent-history.ts';
 import { type Effect, type InternedOutcome, SENDS_NOTHING } from './transition.ts';
 import type { Tuning } from './tuning.ts';
 
-/** The memoized outcomes of one actor. A `PairTable` returns -1 for a missing key. */
+/** The memoized outcomes of one actor. Both kinds of table return -1 for a missing key. */
 interface OutcomeMemo<M> {
-  /** The index into `outcomes`, keyed by the ids of a state and an event. */
-  readonly outcomeIds: PairTable;
-  readonly outcomes: InternedOutcome<M>[];
+  /** The index into `nextStates` and `effects`, keyed by the ids of a state and an event. */
+  readonly outcomeIds: RowTable;
+  readonly nextStates: IntArray;
+  readonly effects: Effect<M>[];
+  /** The effect of each rule if it sends nothing, which all such outcomes share. */
+  readonly silentEffects: Map<string | null, Effect<M>>;
   /** Has an entry for the ids of a state and a message if `findIdleDeliveries` has found that it has an effect. */
   readonly probedEffects: PairTable;
 }
@@ -38,8 +43,10 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     this.outcomeMemos =
       previous?.outcomeMemos ??
       system.actors.map(() => ({
-        outcomeIds: new PairTable(),
-        outcomes: [],
+        outcomeIds: new RowTable(),
+        nextStates: new IntArray(),
+        effects: [],
+        silentEffects: new Map(),
         probedEffects: new PairTable(),
       }));
   }
@@ -53,7 +60,7 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     state: number,
     message: number,
   ): { event: number; rule: string | null }[] | null {
-    const { outcomeIds, outcomes, probedEffects } = this.outcomeMemoOf(actorIndex);
+    const { probedEffects } = this.outcomeMemoOf(actorIndex);
     const { actor, states } = this.tableOf(actorIndex);
     const variables = states.values[state] as S;
     if (probedEffects.get(state, message) !== -1) return null;
@@ -62,36 +69,37 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     // The list grows during the loop if the actor has a choice.
     const events = [this.receiveEventIds.data[message]!];
     for (const event of events) {
-      let outcome = outcomes[outcomeIds.get(state, event)];
+      let outcome = this.findOutcome(actorIndex, state, event);
       if (!outcome) {
         const canProbe = actor.canProbe?.(variables, this.messages.values[message]!) ?? true;
         const probed = canProbe ? this.callTransition(actorIndex, state, event) : undefined;
         if (probed?.send.length === 0 && isSameJson(probed.state, variables))
           outcome = this.internOutcome(actorIndex, state, event, probed);
       }
-      if (outcome?.state !== state || outcome.messages.length > 0 || outcome.queued.length > 0) {
+      if (
+        outcome?.state !== state ||
+        outcome.effect.messages.length > 0 ||
+        outcome.effect.queued.length > 0
+      ) {
         probedEffects.set(state, message, 1);
         return null;
       }
-      if (outcome.choiceEvents) events.push(...outcome.choiceEvents);
-      else idle.push({ event, rule: outcome.rule });
+      const { choiceEvents, rule } = outcome.effect;
+      if (choiceEvents) events.push(...choiceEvents);
+      else idle.push({ event, rule });
     }
     return idle;
   }
 
   /** Returns the events that replace a receive event if the actor has a choice, and otherwise undefined. */
   choiceEventsOf(actor: number, localId: number, event: number): readonly number[] | undefined {
-    return this.outcomeFor(actor, localId, event).choiceEvents;
+    return this.outcomeFor(actor, localId, event).effect.choiceEvents;
   }
 
   /** Returns the id of the local state after an event, without recording an enabled transition. */
   nextLocal(actor: number, localId: number, event: number): number {
-    return this.applyOutcome(actor, localId, this.outcomeFor(actor, localId, event));
-  }
-
-  /** Returns the id of the local state that results from an outcome. */
-  protected applyOutcome(actor: number, localId: number, { state, messages }: InternedOutcome<M>): number {
-    return this.localAfter(actor, localId, state, messages);
+    const { state, effect } = this.outcomeFor(actor, localId, event);
+    return this.localAfter(actor, localId, state, effect.messages);
   }
 
   /** Returns the id of the local state after a step that leads to `state` and sends `messages`. */
@@ -114,12 +122,17 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
    * if the pair of state and event is new.
    */
   outcomeFor(actorIndex: number, localId: number, event: number): InternedOutcome<M> {
-    const { outcomeIds, outcomes } = this.outcomeMemoOf(actorIndex);
-    const { state } = this.recordOf(actorIndex, localId);
-    const cached = outcomeIds.get(state, event);
-    if (cached !== -1) return outcomes[cached]!;
+    const state = this.stateIdOf(actorIndex, localId);
+    return (
+      this.findOutcome(actorIndex, state, event) ??
+      this.internOutcome(actorIndex, state, event, this.callTransition(actorIndex, state, event))
+    );
+  }
 
-    return this.internOutcome(actorIndex, state, event, this.callTransition(actorIndex, state, event));
+  private findOutcome(actor: number, state: number, event: number): InternedOutcome<M> | undefined {
+    const { outcomeIds, nextStates, effects } = this.outcomeMemoOf(actor);
+    const id = outcomeIds.get(state, event);
+    return id === -1 ? undefined : { state: nextStates.data[id]!, effect: effects[id]! };
   }
 
   /** Calls the transition function. The outcome is valid only until the next call of the system. */
@@ -134,22 +147,26 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     event: number,
     outcome: Outcome<S, M>,
   ): InternedOutcome<M> {
-    const { outcomeIds, outcomes } = this.outcomeMemoOf(actorIndex);
-    const { actor, states } = this.tableOf(actorIndex);
+    const { outcomeIds, nextStates, effects } = this.outcomeMemoOf(actorIndex);
+    const { states } = this.tableOf(actorIndex);
+    const effect = this.internEffect(actorIndex, event, outcome);
+    const next = outcome.state === states.values[state] ? state : states.id(outcome.state);
+    effects.push(effect);
+    outcomeIds.add(state, event, nextStates.push(next));
+    return { state: next, effect };
+  }
+
+  private internEffect(actor: number, event: number, { rule, send, choices }: Outcome<S, M>): Effect<M> {
+    const { silentEffects } = this.outcomeMemoOf(actor);
+    const isSilent = send.length === 0 && !choices;
+    const shared = isSilent && silentEffects.get(rule);
+    if (shared) return shared;
     const { messages, repeatedMessages, queued } =
-      outcome.send.length === 0 ? SENDS_NOTHING : this.internSends(actor.name, outcome.send);
-    const interned = {
-      rule: outcome.rule,
-      messages,
-      repeatedMessages,
-      queued,
-      crash: false,
-      action: false,
-      state: outcome.state === states.values[state] ? state : states.id(outcome.state),
-      choiceEvents: outcome.choices && this.internChoiceEvents(event, outcome.choices),
-    };
-    outcomeIds.set(state, event, outcomes.push(interned) - 1);
-    return interned;
+      send.length === 0 ? SENDS_NOTHING : this.internSends(this.nameOf(actor), send);
+    const choiceEvents = choices && this.internChoiceEvents(event, choices);
+    const effect = { rule, messages, repeatedMessages, queued, crash: false, action: false, choiceEvents };
+    if (isSilent) silentEffects.set(rule, effect);
+    return effect;
   }
 
   private internChoiceEvents(event: number, choices: NonNullable<Outcome<S, M>['choices']>): number[] {

@@ -1,5 +1,5 @@
 import { IntArray } from '../containers/int-array.ts';
-import { PairTable } from '../containers/pair-table.ts';
+import { RowTable } from '../containers/row-table.ts';
 import type { ReplayLog } from '../gateway/replay-log.ts';
 import type { ActionEvent, Break, Crash, Envelope, LocalStep, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -19,10 +19,10 @@ import { DEFAULT_TUNING } from './tuning.ts';
 
 export type { Transition };
 
-/** The memoized transitions of one actor. A `PairTable` returns -1 for a missing key. */
+/** The memoized transitions of one actor. A `RowTable` returns -1 for a missing key. */
 interface ActorMemo<M> {
   /** The transition id, keyed by the ids of a local state and an event. */
-  readonly transitionIds: PairTable;
+  readonly transitionIds: RowTable;
   /**
    * Interns the actor's parts in actions as (local state, event, next local state). The next local state
    * belongs to the key because it also depends on the other actors of the action.
@@ -87,7 +87,7 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
     this.lists.push(0);
     this.replayLog = replayLog;
     this.memos = system.actors.map(() => ({
-      transitionIds: new PairTable(),
+      transitionIds: new RowTable(),
       actionParts: new TupleInterner(/* width */ 3),
       actionTransitions: new IntArray(),
       actionEffects: [],
@@ -311,8 +311,14 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
   transitionFor(actor: number, localId: number, event: number): number {
     const cached = this.memoOf(actor).transitionIds.get(localId, event);
     if (cached !== -1) return cached;
-    const outcome = this.outcomeFor(actor, localId, event);
-    return this.addTransition(actor, localId, this.applyOutcome(actor, localId, outcome), event, outcome);
+    const { state, effect } = this.outcomeFor(actor, localId, event);
+    return this.addTransition(
+      actor,
+      localId,
+      this.localAfter(actor, localId, state, effect.messages),
+      event,
+      effect,
+    );
   }
 
   /** Appends a transition to the columns, notifies the listener, and returns the new id. */
@@ -326,7 +332,7 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
     this.targetLocals.push(to);
     this.eventIds.push(event);
     this.effects.push(effect);
-    if (!effect.action) this.memoOf(actor).transitionIds.set(from, event, id);
+    if (!effect.action) this.memoOf(actor).transitionIds.add(from, event, id);
     const transition = new NewTransition(this, actor, from, to, event, effect);
     this.listed.push(this.listener(transition) || from !== to ? 1 : 0);
     return id;

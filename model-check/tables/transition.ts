@@ -33,13 +33,14 @@ export interface Effect<M> {
   readonly crash: boolean;
   /** Whether the transition is part of an action. */
   readonly action: boolean;
+  /** The ids of the events that stand for the ways to handle a message, if the actor has a choice. */
+  readonly choiceEvents?: readonly number[] | undefined;
 }
 
 /** The outcome of a transition function, with ids in place of the next state and the messages. */
-export interface InternedOutcome<M> extends Effect<M> {
+export interface InternedOutcome<M> {
   readonly state: number;
-  /** The ids of the events that stand for the ways to handle a message, if the actor has a choice. */
-  readonly choiceEvents: readonly number[] | undefined;
+  readonly effect: Effect<M>;
 }
 
 const NO_MESSAGES = [] as const;

@@ -7,6 +7,8 @@ export interface Tuning {
   readonly maxBitSetMessages: number;
   /** The maximum number of bit sets in a channel. Each costs one lookup in every state. */
   readonly maxChannelBitSets: number;
+  /** Of this many runs of a design's handler, one is repeated to observe what it reads. See `ReadTrie`. */
+  readonly runsPerObservation: number;
   /** The number of states in a full chunk of the queue. */
   readonly queueChunkStates: number;
   /** The search uses the kernel from this many states on, where the kernel pays for its setup. */
@@ -46,6 +48,7 @@ export interface Tuning {
 export const DEFAULT_TUNING: Tuning = {
   maxBitSetMessages: 30,
   maxChannelBitSets: 4,
+  runsPerObservation: 32,
   queueChunkStates: 1 << 16,
   minKernelStates: 1 << 12,
   // This is 4 GiB less one WebAssembly page.

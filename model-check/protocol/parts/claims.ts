@@ -68,7 +68,7 @@ function createFact(views: readonly View[]): Fact<Any, Any, unknown[]> {
     return {
       name,
       of,
-      view: ({ state }) => [readView(first, state)],
+      view: first.pick ? ({ state }) => [readView(first, state)] : viewWholeState,
       combine: (values) => values[0] as unknown[],
     };
   return {
@@ -78,6 +78,9 @@ function createFact(views: readonly View[]): Fact<Any, Any, unknown[]> {
     combine: (valuesByActor) => positions.map(([actor, index]) => (valuesByActor[actor] as unknown[])[index]),
   };
 }
+
+/** Facts that have the same function as their view share the table of that view. */
+const viewWholeState: Fact<Any, Any>['view'] = ({ state }) => [state];
 
 function readView({ pick }: View, state: unknown): unknown {
   const value = pick ? pick(state) : state;

@@ -13,35 +13,31 @@ let runningCallId = 0;
 let callCount = 0;
 
 /**
- * Calls a handler that works on `drafts`.
+ * Calls a handler, and returns its result.
  *
- * @param input the copy of the received message or messages, if there is one
  * @throws the handler's exception, marked as such, or a `ProtocolMisuse`
  */
-export function callHandler(
-  handler: () => unknown,
-  drafts: readonly Draft<unknown>[],
-  input?: unknown,
-): void {
-  let result: unknown;
+export function callHandler(handler: () => unknown): unknown {
   const outerCallId = runningCallId;
   runningCallId = ++callCount;
   try {
-    result = handler();
+    return handler();
   } catch (error) {
     throw error === NO_OPTION || error instanceof ProtocolMisuse ? error : markAsHandlerException(error);
   } finally {
     runningCallId = outerCallId;
   }
-  if (result !== undefined) refuseLostResult(result, drafts, input);
 }
 
 /**
  * Refuses a result that the user must expect to have an effect, such as a new state or a list of messages. A short
  * arrow function returns the value of its last expression by accident, as in `(self) => self.queue.shift()`. That
  * value is a number, a string or a part of the arguments, and is ignored.
+ *
+ * @param input the copy of the received message or messages, if there is one
  */
-function refuseLostResult(result: unknown, drafts: readonly Draft<unknown>[], input: unknown): void {
+export function refuseLostResult(result: unknown, drafts: readonly Draft<unknown>[], input?: unknown): void {
+  if (result === undefined) return;
   if (typeof (result as Partial<Promise<unknown>> | null)?.then === 'function') {
     // The handler may still fail, and an unhandled rejection would end the process before the error is shown.
     Promise.resolve(result).catch(() => {});

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { StateTree } from '../../../model-check/tables/state-tree.ts';
+import type { Any } from '../untyped.ts';
+
+const createTree = () => new StateTree<Any>(/* runsPerObservation */ 1);
+
+test('states share an equal part, but one state never has the same object twice', () => {
+  const states = createTree();
+  const originals = [
+    { left: [{ n: 1 }, { n: 1 }], right: [{ n: 1 }] },
+    { left: [{ n: 1 }, { n: 1 }], right: [{ n: 2 }] },
+  ];
+  expect([...originals, ...originals].map((state) => states.id(state))).toEqual([0, 1, 0, 1]);
+  expect(states.values).toEqual(originals);
+  const [first, second] = states.values;
+  expect(second.left).toBe(first.left);
+  expect(new Set([...first.left, ...first.right]).size).toBe(3);
+  const moved = states.values[states.id({ left: first.left, right: first.left })];
+  expect(moved.right).not.toBe(moved.left);
+});
+
+test('two states have the same id exactly if their canonical JSON is the same', () => {
+  const states = createTree();
+  const equals = [
+    { a: 0, b: 1 },
+    { b: 1, a: -0 },
+    { b: 1, c: undefined, a: 0 },
+  ];
+  const others = [
+    { a: 1, b: 0 },
+    { a: '0', b: 1 },
+    [0, 1],
+    { 0: 0, 1: 1 },
+    {},
+    [],
+    null,
+    0,
+    JSON.parse('{"__proto__":1}'),
+  ];
+  expect([...equals, ...others].map((state) => states.id(state))).toEqual([
+    0,
+    0,
+    ...Array(others.length + 1).keys(),
+  ]);
+  expect(states.values.slice(1)).toEqual(others);
+});
+
+test.each([[new Map()], [Number.NaN], [[undefined]], [() => {}], [Object.assign([], { key: 1 })]])(
+  'a state with %o is refused',
+  (value) => expect(() => createTree().id({ value })).toThrow('not a JSON value'),
+);

@@ -1,0 +1,157 @@
+/** A search runs a handler once for the values that it reads. The simple checker runs it in every state. */
+import { afterEach, expect, test, vi } from 'vitest';
+import { check, exploreByReference } from '../../../model-check/index.ts';
+import { canonical } from '../../../model-check/json/canonical.ts';
+import { Observation } from '../../../model-check/protocol/parts/observation.ts';
+import { ReadTrie } from '../../../model-check/protocol/parts/read-trie.ts';
+import { canonicalText } from '../../../model-check/reference/state.ts';
+import { initialStatesUnvalidated, stepsFromUnvalidated } from '../../../model-check/reference/steps.ts';
+import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
+import { budget } from '../../budget.ts';
+import { checkTuned } from '../compare.ts';
+import { type Any, type AnySystem, prototypeOf } from '../untyped.ts';
+import { alone, checkAll, choose, expectReplay, lengthsOf, range } from './helpers.ts';
+import { randomRecords } from './random-records.ts';
+
+const SEEDS = range(budget({ ci: 60, night: 1500 }));
+const MAX_STATES = 600;
+const OBSERVE_ALL = { runsPerObservation: 1 };
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+/** Returns undefined if the system has too many states. */
+function summarizeByReference(system: AnySystem) {
+  const states = new Map(initialStatesUnvalidated(system).map((state) => [canonicalText(state), state]));
+  for (const state of states.values()) {
+    for (const { next } of stepsFromUnvalidated(system, state)) states.set(canonicalText(next), next);
+    if (states.size > MAX_STATES) return undefined;
+  }
+  const worlds = new Set([...states.values()].map(({ actors }) => canonical(actors['world']!.state)));
+  const { transitions, found } = exploreByReference(system);
+  return { summary: { states: states.size, transitions, worlds: [...worlds].sort() }, found };
+}
+
+/** The search has no test of purity, which would notice many faults before the comparison does. */
+function summarizeBySearch(system: AnySystem) {
+  const search = new BreadthFirstSearch(system, { tuning: OBSERVE_ALL });
+  while (!search.done && search.size <= MAX_STATES) search.run(1);
+  const worlds = search.tabulation.actors[0]!.states.values.map(canonical).sort();
+  return { states: search.size, transitions: search.transitions, worlds };
+}
+
+const samples = SEEDS.flatMap((seed) => {
+  const system = randomRecords(seed);
+  const expected = summarizeByReference(system);
+  return expected ? [{ system, ...expected }] : [];
+});
+
+test('the states and transitions are those of the simple checker', () => {
+  const applyLeaf = vi.spyOn(ReadTrie.prototype, 'applyLeaf');
+  const add = vi.spyOn(ReadTrie.prototype, 'add');
+  expect(samples.length).toBeGreaterThan(SEEDS.length / 2);
+  let reuses = 0;
+  for (const { system, summary } of samples) {
+    expect(summarizeBySearch(system), system.name).toEqual(summary);
+    reuses += applyLeaf.mock.calls.length - add.mock.calls.length;
+    vi.clearAllMocks();
+  }
+  expect(reuses).toBeGreaterThan(100 * samples.length);
+});
+
+test('a whole check finds the same violations, and they replay', async () => {
+  let violations = 0;
+  for (const { system, found } of samples.filter((_, index) => index % 3 === 0)) {
+    const report = await checkTuned(system, OBSERVE_ALL, { enough: () => false });
+    expect(lengthsOf(report), system.name).toEqual(found);
+    if (!report.counterexample) continue;
+    expectReplay(system, report);
+    violations++;
+  }
+  expect(violations).toBeGreaterThan(0);
+});
+
+const { add } = ReadTrie.prototype;
+const { keepsChild } = prototypeOf(Observation) as Any;
+
+function addWithoutLastScalar(this: ReadTrie, ...[log, leaf]: Parameters<typeof add>) {
+  const last = log.at(-1)!;
+  add.call(this, 'token' in last && last.token < 0 ? log.slice(0, -1) : log, leaf);
+}
+
+function keepsEqualChild(this: Observation, tree: Any, opened: Any, child: Any, index: number) {
+  return child.part === tree.childOf(opened.part, index) || keepsChild.call(this, tree, opened, child, index);
+}
+
+test.each([
+  ['the last read of a run is missed', ReadTrie, 'add', addWithoutLastScalar],
+  ['an assignment of the old value is taken for no write', Observation, 'keepsChild', keepsEqualChild],
+  ['a handler may freeze a record of getters', Observation, 'isFaithful', () => true],
+])('planted fault is detected: %s', (_, owner, method, fault) => {
+  vi.spyOn(prototypeOf(owner), method).mockImplementation(fault);
+  const compareAll = () => {
+    for (const { system, summary } of samples) expect(summarizeBySearch(system)).toEqual(summary);
+  };
+  expect(compareAll).toThrow(/^expected \{ .* to deeply equal \{ /);
+});
+
+/** Returns a design with 3 ** 7 states, whose handler reads one of seven counters. */
+function counters(increment: (row: { count: number }) => void) {
+  const state = { rows: range(7).map(() => ({ count: 0 })) };
+  return alone({ state, steps: { tick: (self) => increment(self.rows[choose(range(7))]) } });
+}
+
+test('the calls of a handler do not grow with the states', () => {
+  let calls = 0;
+  const search = new BreadthFirstSearch(
+    counters((row) => {
+      calls++;
+      if (row.count < 2) row.count++;
+    }),
+  );
+  while (!search.done) search.run(Infinity);
+  expect(search.size).toBe(3 ** 7);
+  expect(calls).toBeLessThan(1000);
+});
+
+test('a second check of a system does not use what the first has observed', async () => {
+  let limit = 2;
+  const design = counters((row) => {
+    if (row.count < limit) row.count++;
+  });
+  expect((await checkAll(design)).distinctStates).toBe(3 ** 7);
+  limit = 1;
+  expect((await checkAll(design)).distinctStates).toBe(2 ** 7);
+});
+
+test('the test of purity runs the handler, and so notices a missed read', async () => {
+  vi.spyOn(ReadTrie.prototype, 'add').mockImplementation(addWithoutLastScalar);
+  const design = counters((row) => {
+    if (row.count < 2) row.count++;
+  });
+  await expect(checkAll(design)).rejects.toThrow('a repeated call returned a different result');
+});
+
+test('the clock is noticed in a handler whose runs are all in its trie', async () => {
+  const design = counters((row) => {
+    if (row.count < 2 && Date.now() > 0) row.count++;
+  });
+  expect((await check(design)).warnings).toContainEqual(expect.stringContaining('reads the clock'));
+});
+
+test('a handler may cache a result by the identity of a list', async () => {
+  const sums = new WeakMap<object, number>();
+  const sum = (list: number[]) => list.reduce((total, item) => total + item, 0);
+  const append = (self: Any) => {
+    if (self.log.length === 6) return;
+    self.log.push(choose([1, 2]));
+    if (!sums.has(self.log)) sums.set(self.log, sum(self.log));
+    self.total = sums.get(self.log);
+  };
+  const design = alone(
+    { state: { log: [], total: 0 }, steps: { append } },
+    ({ log, total }) => total === sum(log),
+  );
+  expect(await checkTuned(design, OBSERVE_ALL, {})).toMatchObject({ verdict: 'holds', distinctStates: 127 });
+});
