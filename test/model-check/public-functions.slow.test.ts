@@ -12,6 +12,7 @@ import { exploreByReferenceUnvalidated } from '../../model-check/reference/searc
 import { isOfKindUnvalidated } from '../../model-check/reference/state.ts';
 import { initialStateUnvalidated, stepsFromUnvalidated } from '../../model-check/reference/steps.ts';
 import { Interner } from '../../model-check/tables/interner.ts';
+import { StateTree } from '../../model-check/tables/state-tree.ts';
 import { asClasses, factsAsClass, kindAsClass, propertiesAsClass } from './as-classes.ts';
 import { eventuallyByDefinition, inductiveByDefinition, refinesByDefinition } from './by-definition.ts';
 import { byOracleWithin } from './compare.ts';
@@ -27,6 +28,7 @@ import type {
   AnySystem,
   IsDue,
 } from './untyped.ts';
+import { prototypeOf } from './untyped.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -240,11 +242,13 @@ describe.each(Object.keys(cases))('%s', (name) => {
   });
 
   test('the comparison detects an interner that depends on key order', async () => {
-    const { id } = Interner.prototype;
-    vi.spyOn(Interner.prototype, 'id').mockImplementation(function (this: Interner<unknown>, value) {
-      const isObject = value !== null && typeof value === 'object' && !Array.isArray(value);
-      return id.call(this, isObject ? { ...value, order: Object.keys(value) } : value);
-    });
+    for (const interner of [Interner, StateTree]) {
+      const { id } = prototypeOf(interner);
+      vi.spyOn(prototypeOf(interner), 'id').mockImplementation(function (this: unknown, value) {
+        const isObject = value !== null && typeof value === 'object' && !Array.isArray(value);
+        return id!.call(this, isObject ? { ...value, order: Object.keys(value) } : value);
+      });
+    }
     expect(await isNoticed(name)).toBe(true);
   });
 });

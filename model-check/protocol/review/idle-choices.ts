@@ -56,8 +56,9 @@ function tryChoices(
     }
     return hasEffect;
   };
-  const noteAlternative = (effect: boolean | undefined) => {
-    alternativeCount++;
+  const noteAlternative = (effect: boolean | undefined, _choice: unknown, indexes: readonly number[]) => {
+    // There is no alternative if the first call of `choose` has no option.
+    if (effect !== undefined || indexes.length > 0) alternativeCount++;
     if (effect !== undefined) effects.add(effect);
   };
   try {
