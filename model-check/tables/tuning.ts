@@ -7,7 +7,7 @@ export interface Tuning {
   readonly maxBitSetMessages: number;
   /** The maximum number of bit sets in a channel. Each costs one lookup in every state. */
   readonly maxChannelBitSets: number;
-  /** Of this many runs of a design's handler, one is repeated to observe what it reads. See `ReadTrie`. */
+  /** At most one in this many runs of a design's handler is repeated to observe what it reads. See `ReadTrie`. */
   readonly runsPerObservation: number;
   /** The number of states in a full chunk of the queue. */
   readonly queueChunkStates: number;

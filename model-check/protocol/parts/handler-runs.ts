@@ -106,9 +106,7 @@ export class HandlerRuns {
     const addRun = (effect: Effect | undefined, choice: Choice, indexes: readonly number[]) => {
       const run = toRun(effect, choice);
       runs.push(run);
-      if (!trie || run.error || ++trie.unobservedRuns < trie.trees[0]!.runsPerObservation) return;
-      trie.unobservedRuns = 0;
-      this.learn(trie, states, input, indexes, run);
+      if (!run.error && trie?.shouldObserve()) this.learn(trie, states, input, indexes, run);
     };
     forEachAlternative(() => this.runOnDrafts(states, input), addRun, this.needsChoice, prefix);
   }

@@ -35,6 +35,7 @@ class TrieNode {
   readonly read: Read | undefined;
   readonly optionCount: number;
   readonly leaf: Leaf | undefined;
+  isUsed = false;
   /** The branches are keyed by the token of a read, or by the index of an option. Most nodes have only one. */
   private firstKey = 0;
   private first: TrieNode | undefined;
@@ -73,11 +74,17 @@ class TrieNode {
 /** Appends the runs that the trie lacks: all those whose first calls of `choose` return the options with these indexes. */
 export type RunMissing = (prefix: readonly number[], runs: Run[]) => void;
 
+/** A new leaf may be used only much later, so each trie starts as if it had this many used leaves. */
+const GRACE_LEAVES = 64;
+
 export class ReadTrie {
   /** The tree of each state that the handler gets. */
   readonly trees: readonly StateTree<unknown>[];
-  /** The number of runs since the last one that was observed. */
-  unobservedRuns = 0;
+  /** The number of missing runs since the last one that was observed. */
+  private unobservedRuns = 0;
+  private observedRuns = 0;
+  /** The number of leaves that have spared a run. */
+  private usedLeaves = 0;
   /** The root is the branch 0 of this node. */
   private readonly start = new TrieNode({ optionCount: 1, index: 0 });
   /** While the trie is followed: the part in each slot, and the indexes of the options so far. */
@@ -112,13 +119,26 @@ export class ReadTrie {
       node = node.branchAt(tree.tokenOf(part));
     }
     if (!node) runMissing(prefix, runs);
-    else if (node.leaf) runs.push(this.applyLeaf(node.leaf, parts));
-    else
+    else if (node.leaf) {
+      if (!node.isUsed) this.usedLeaves += 1;
+      node.isUsed = true;
+      runs.push(this.applyLeaf(node.leaf, parts));
+    } else
       for (let index = 0; index < node.optionCount; index++) {
         prefix.push(index);
         this.follow(node.branchAt(index), states, runs, runMissing);
         prefix.pop();
       }
+  }
+
+  /** Counts a run that the trie lacks, and returns whether to observe it. The fewer leaves are used, the fewer are added. */
+  shouldObserve(): boolean {
+    const wasteFactor = (GRACE_LEAVES + this.observedRuns) / (GRACE_LEAVES + this.usedLeaves);
+    if (++this.unobservedRuns < Math.floor(this.trees[0]!.runsPerObservation * wasteFactor ** 2))
+      return false;
+    this.unobservedRuns = 0;
+    this.observedRuns += 1;
+    return true;
   }
 
   /** Returns the run that a leaf stands for, given the part in each slot. */
