@@ -13,6 +13,7 @@ import { Reachability } from './search/reachability.ts';
 import { hasDecisiveViolation } from './search/report-parts.ts';
 import type { SpillPolicy } from './search/spill.ts';
 import type { Envelope } from './system/system.ts';
+import type { KnownOutcomes } from './tables/outcomes.ts';
 
 const PROGRESS_INTERVAL_MS = 1000;
 
@@ -27,6 +28,8 @@ export interface CheckContext {
   readonly properties: readonly string[];
   /** Collects calls for the fresh realm. Undefined if the system has none. */
   readonly recordings: Recordings | undefined;
+  /** Receives the outcomes of a search of all actors that has found no violation. */
+  readonly onOutcomes?: (outcomes: KnownOutcomes<unknown, Envelope, unknown>) => void;
 }
 
 interface SearchResult<S, M extends Envelope, E> {

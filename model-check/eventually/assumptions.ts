@@ -14,13 +14,13 @@ const NETWORK_PROMISES: Readonly<Record<Delivery, string>> = {
 export function describeAssumptions<S, M extends Envelope, E>(
   system: System<S, M, E>,
   claim: Liveness<S, M, E>,
-  { routes, declaredNames, dueRules, hasExemptDelivery }: Fairness<S, M, E>,
+  { routes, declared: conditions, dueRules, hasExemptDelivery }: Fairness<S, M, E>,
 ): string[] {
   const listFor = (strength: string, names: ReadonlySet<string>) =>
     names.size === 0 ? [] : [`${strength} fairness for ${[...names].sort().join(', ')}`];
   const declared = claim.assumptions ?? [
-    ...listFor('weak', declaredNames.weak),
-    ...listFor('strong', declaredNames.strong),
+    ...listFor('weak', new Set(conditions.weak.keys())),
+    ...listFor('strong', new Set(conditions.strong.keys())),
     ...listFor('strong', dueRules),
   ];
   const mayWait = routes.some(({ link, recipient }) => link && system.actors[recipient]?.accepts);

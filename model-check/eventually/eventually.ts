@@ -7,10 +7,11 @@
  */
 
 import { wrapWithProperties } from '../gateway/wrap-system.ts';
-import { type GlobalState, Graph } from '../graph/graph.ts';
+import { Graph } from '../graph/graph.ts';
 import type { StopReason } from '../report/stop-reason.ts';
 import type { Envelope, Liveness, LocalStep, Property, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
+import type { KnownOutcomes } from '../tables/outcomes.ts';
 import { describeAssumptions } from './assumptions.ts';
 import { Fairness } from './fairness.ts';
 import { buildLasso, type Lasso } from './lasso.ts';
@@ -113,13 +114,17 @@ export class LivenessSearch<S, M extends Envelope, E> {
   private readonly maxStates: number;
   private readonly graph: Graph<S, M, E>;
   private readonly fairness: Fairness<S, M, E>;
-  private readonly isTerminal: (state: GlobalState) => boolean;
+  private readonly isTerminal: (state: ArrayLike<number>) => boolean;
   /** The graphs that have been started, keyed by their limit on owed deliveries. */
   private readonly runGraphs = new Map<number, RunGraph<S, M, E>>();
 
   /** @param system a result of `wrapWithProperties` whose properties are liveness properties with the same
    * fairness. A property that `isSatisfiedOnce` must be the only one. */
-  constructor(system: System<S, M, E>, maxStates = DEFAULT_MAX_LIVENESS_STATES) {
+  constructor(
+    system: System<S, M, E>,
+    maxStates = DEFAULT_MAX_LIVENESS_STATES,
+    known?: KnownOutcomes<S, M, E>,
+  ) {
     // The negated comparison also rejects NaN.
     if (!(maxStates >= 0))
       throw new SystemError(`maximum number of states: ${maxStates}: expected a non-negative number`);
@@ -127,10 +132,11 @@ export class LivenessSearch<S, M extends Envelope, E> {
     this.maxStates = maxStates;
     const claim = system.properties[0]?.eventually as Liveness<S, M, E>;
     // A step that only sends a message again leaves the state unchanged, but a delivery is then owed again.
-    this.graph = new Graph(system, ({ event }, sendsMessages) => {
+    const shouldKeepStuttering = ({ event }: LocalStep<S, M, E>, sendsMessages: boolean) => {
       const { type, message } = event as Partial<Receive<M>>;
       return sendsMessages || (type === 'receive' && claim.delivery?.(message as M) === 'fair-loss');
-    });
+    };
+    this.graph = new Graph(system, shouldKeepStuttering, known);
     this.fairness = new Fairness(this.graph, claim);
     this.isTerminal = isSatisfiedOnce(claim) ? this.graph.createStateTest(claim) : () => false;
   }

@@ -45,8 +45,8 @@ export class Fairness<S, M extends Envelope, E> {
   readonly routes: Route<M>[] = [];
   /** Whether each condition is strong, indexed by condition. */
   readonly isStrong: boolean[] = [];
-  /** The names of the conditions that the property's `fairness` has returned, by strength. */
-  readonly declaredNames = { weak: new Set<string>(), strong: new Set<string>() };
+  /** The conditions that the property's `fairness` has returned, by strength and name. */
+  readonly declared = { weak: new Map<string, number>(), strong: new Map<string, number>() };
   /** The rules of the steps that `isDue` has selected, other than deliveries. */
   readonly dueRules = new Set<string>();
   /** Whether `isDue` has exempted a delivery. */
@@ -55,6 +55,8 @@ export class Fairness<S, M extends Envelope, E> {
   private readonly claim: Liveness<S, M, E>;
   private readonly links: ReadonlyMap<string, Link>;
   private readonly routesByKey = new Map<string, Route<M>>();
+  /** The routes of each frozen message, keyed by recipient. They spare the text of the key. */
+  private readonly routesByMessage = new Map<M, Map<string, Route<M>>>();
   private readonly conditionsByKey = new Map<string, number>();
   /** The meaning of each transition, indexed by transition id. */
   private readonly meanings: (StepMeaning<M> | undefined)[] = [];
@@ -102,15 +104,10 @@ export class Fairness<S, M extends Envelope, E> {
     if (receives && !isDue) this.hasExemptDelivery = true;
 
     const { to, dropped } = step.event as Partial<Break>;
-    // A message to several recipients may travel over links to some, and over the default network to others.
-    const routesOf = (messages: readonly M[], overLinks: boolean) =>
-      messages
-        .flatMap((sent) => sent.to.map((recipient) => this.routeOf(recipient, sent)))
-        .filter(({ link }) => (link !== undefined) === overLinks);
     const sent = this.graph.messagesSentBy(transition);
     return {
       conditions: isCrash(step) ? [] : this.listConditions(step, isDue && !receives),
-      sends: [...routesOf(sent, false), ...routesOf(step.queued ?? [], true)],
+      sends: this.listRoutes(sent, step.queued ?? []),
       hasSent: sent.length > 0 || step.queued !== undefined,
       receives,
       isDueDelivery: isDue && receives !== undefined,
@@ -118,10 +115,24 @@ export class Fairness<S, M extends Envelope, E> {
     };
   }
 
+  private listRoutes(sent: readonly M[], queued: readonly M[]): Route<M>[] {
+    const routes: Route<M>[] = [];
+    // A message to several recipients may travel over links to some, and over the default network to others.
+    for (const messages of [sent, queued])
+      for (const message of messages)
+        for (const recipient of message.to) {
+          const route = this.routeOf(recipient, message);
+          if ((route.link !== undefined) === (messages === queued)) routes.push(route);
+        }
+    return routes;
+  }
+
   private listConditions(step: LocalStep<S, M, E>, isDue: boolean): number[] {
     const conditions = (this.claim.fairness?.(step) ?? []).map(({ name, strength }) => {
-      this.declaredNames[strength].add(name);
-      return this.conditionOf(`${strength} ${name}`, strength === 'strong');
+      const declared = this.declared[strength];
+      if (!declared.has(name))
+        declared.set(name, this.conditionOf(`${strength} ${name}`, strength === 'strong'));
+      return declared.get(name)!;
     });
     if (!isDue) return conditions;
     if (step.rule !== null) this.dueRules.add(step.rule);
@@ -135,6 +146,13 @@ export class Fairness<S, M extends Envelope, E> {
   }
 
   private routeOf(recipient: string, message: M): Route<M> {
+    const routes = this.routesByMessage.get(message) ?? new Map<string, Route<M>>();
+    if (routes.size === 0) this.routesByMessage.set(message, routes);
+    if (!routes.has(recipient)) routes.set(recipient, this.internRoute(recipient, message));
+    return routes.get(recipient)!;
+  }
+
+  private internRoute(recipient: string, message: M): Route<M> {
     const key = canonical([recipient, message]);
     const known = this.routesByKey.get(key);
     if (known) return known;

@@ -13,6 +13,7 @@ import type { StopReason } from '../report/stop-reason.ts';
 import { addWarnings } from '../report/warnings.ts';
 import { createThrottledYield } from '../search/pacing.ts';
 import type { Envelope, Liveness, Property, System } from '../system/system.ts';
+import type { KnownOutcomes } from '../tables/outcomes.ts';
 import { isSatisfiedOnce, type LivenessResult, LivenessSearch } from './eventually.ts';
 import type { Lasso } from './lasso.ts';
 import { findImpossibleStep } from './possible-run.ts';
@@ -28,6 +29,15 @@ export function splitOffRunProperties<S, M extends Envelope, E>(system: System<S
   };
 }
 
+/** What the searches for the properties about whole runs get from the check. */
+interface RunContext<S, M, E> {
+  /** Returns the reason to stop at a given number of states, or null to go on. */
+  readonly checkLimits: (stateCount: number) => StopReason | null;
+  readonly recordings: Recordings | undefined;
+  /** The outcomes of the main search, if it has explored all actors. */
+  readonly known: KnownOutcomes<S, M, E> | undefined;
+}
+
 /** The fields that deciding one property sets, in its row and in the report. */
 interface Decision {
   readonly row: Pick<Report['properties'][number], 'verdict' | 'length' | 'notApplicable' | 'assumptions'>;
@@ -39,20 +49,16 @@ interface Decision {
 /**
  * Returns the report with the results of the properties about whole runs added. A property is decided only while
  * the report's verdict is `holds`, that is, if every state was explored and nothing has been violated.
- *
- * @param checkLimits returns the reason to stop at a given number of states, or null to go on
  */
 export async function addRunResults<S, M extends Envelope, E>(
   baseReport: DraftReport,
   system: System<S, M, E>,
   runProperties: readonly Property<S, M, E>[],
-  checkLimits: (stateCount: number) => StopReason | null,
-  recordings: Recordings | undefined,
+  context: RunContext<S, M, E>,
 ): Promise<DraftReport> {
   let report = baseReport;
   for (const group of groupByFairness(runProperties)) {
-    const decisions =
-      report.verdict === 'holds' ? await decideGroup(system, group, checkLimits, recordings) : [];
+    const decisions = report.verdict === 'holds' ? await decideGroup(system, group, context) : [];
     for (const [index, { name, kind, statement, notApplicable }] of group.entries()) {
       const undecided: Decision = {
         row: { verdict: 'incomplete', ...(notApplicable !== undefined && { notApplicable }) },
@@ -100,8 +106,7 @@ function groupByFairness<S, M extends Envelope, E>(
 async function decideGroup<S, M extends Envelope, E>(
   declaredSystem: System<S, M, E>,
   group: readonly Property<S, M, E>[],
-  checkLimits: (stateCount: number) => StopReason | null,
-  recordings: Recordings | undefined,
+  { checkLimits, recordings, known }: RunContext<S, M, E>,
 ): Promise<Decision[]> {
   // `notApplicable` says why this configuration is too small for the property, which then holds trivially.
   const { notApplicable, possibleRun } = group[0]!;
@@ -113,7 +118,7 @@ async function decideGroup<S, M extends Envelope, E>(
     return [{ row: { verdict: 'violated', length: counterexample.length }, counterexample }];
   }
 
-  const search = new LivenessSearch(system);
+  const search = new LivenessSearch(system, /* maxStates */ undefined, known);
   const throttledYield = createThrottledYield();
   const decisions: Decision[] = [];
   for (const [index, property] of group.entries()) {

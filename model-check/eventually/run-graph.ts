@@ -8,37 +8,36 @@
  */
 
 import { IntArray } from '../containers/int-array.ts';
+import { PairTable } from '../containers/pair-table.ts';
 import type { GlobalState, Graph, Move } from '../graph/graph.ts';
 import type { Envelope } from '../system/system.ts';
-import { TupleInterner } from '../tables/interner.ts';
+import { Interner, TupleInterner } from '../tables/interner.ts';
 import type { EdgeLabel, FairGraph } from './fair.ts';
 import type { Fairness, Route } from './fairness.ts';
 
 /** Assigns ids to lists of integers. Id 0 is the empty list. */
 class ListInterner {
+  /** Loops over these lists are faster than over the interner's frozen copies. */
   readonly lists: (readonly number[])[] = [[]];
-  private readonly ids = new Map<string, number>();
+  private readonly nonEmpty = new Interner<readonly number[]>();
 
   id(list: readonly number[]): number {
     if (list.length === 0) return 0;
-    const key = list.join();
-    const id = this.ids.get(key) ?? this.lists.push(list) - 1;
-    this.ids.set(key, id);
+    const id = 1 + this.nonEmpty.id(list);
+    if (id === this.lists.length) this.lists.push(list);
     return id;
   }
 }
 
-/** A move that fair runs can take, with its label. */
-interface LabelledMove<S, M, E> {
-  readonly move: Move<S, M, E>;
-  readonly label: number;
+function include(list: number[], element: number): void {
+  if (!list.includes(element)) list.push(element);
 }
 
 interface RunGraphOptions {
   /** The number of owed deliveries of one route that a node keeps. Further sends are forgiven. */
   readonly maxOwed: number;
   /** Selects the states that are not to be expanded. */
-  isTerminal(state: GlobalState): boolean;
+  isTerminal(state: ArrayLike<number>): boolean;
 }
 
 export class RunGraph<S, M extends Envelope, E> implements FairGraph {
@@ -50,11 +49,14 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
   private readonly options: RunGraphOptions;
   /** Each node is the fields of a global state, followed by the id of its list in `owedLists`. */
   private readonly nodes: TupleInterner;
-  private readonly scratch: Int32Array;
+  /** Buffers for the node that is expanded, and for its successor. */
+  private readonly current: Int32Array;
+  private readonly next: Int32Array;
   private readonly owedLists = new ListInterner();
   private readonly conditionLists = new ListInterner();
   private readonly labels: EdgeLabel[] = [];
-  private readonly labelsByKey = new Map<string, number>();
+  /** Interns the labels as the ids of their two lists in `conditionLists`. */
+  private readonly labelIds = new PairTable();
   /** The index in `labels` for the moves of a single actor, indexed by transition id. */
   private readonly labelsByTransition = new IntArray();
   private readonly firstEdges = new IntArray();
@@ -69,10 +71,11 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
     this.graph = graph;
     this.fairness = fairness;
     this.options = options;
-    this.scratch = new Int32Array(graph.names.length + 2);
-    this.nodes = new TupleInterner(this.scratch.length);
+    this.current = new Int32Array(graph.names.length + 2);
+    this.next = this.current.slice();
+    this.nodes = new TupleInterner(this.current.length);
     for (const initial of graph.initials)
-      if (graph.isWithinConstraints(initial)) this.intern(initial, []);
+      if (graph.isWithinConstraints(initial)) this.nodes.id(Int32Array.from([...initial, /* owed */ 0]));
       else this.cuts.push({ node: -1, next: initial });
     this.initialCount = this.nodeCount;
     this.firstEdges.push(0);
@@ -114,64 +117,80 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
     return this.nodes.tuple(node).slice(0, -1);
   }
 
+  /** Returns whether each node's state passes a test. */
+  testNodes(test: (state: ArrayLike<number>) => boolean): boolean[] {
+    const state = new Int32Array(this.nodes.width);
+    return Array.from({ length: this.nodeCount }, (_, node) => {
+      this.nodes.read(node, state);
+      return test(state);
+    });
+  }
+
   /** Returns the move that an edge of this node stands for. Moves are not stored, so it is computed again. */
   moveOf(node: number, edge: number): Move<S, M, E> {
-    const moves = this.listMoves(this.stateOf(node)).filter(({ move }) =>
-      this.graph.isWithinConstraints(move.next),
-    );
-    return moves[edge - this.firstEdgeOf(node)]!.move;
+    const { graph } = this;
+    const state = this.stateOf(node);
+    const moves = graph
+      .moves(state)
+      .filter(
+        ({ transitions, next }) =>
+          this.applyIfRelevant(transitions, [...state]) && graph.isWithinConstraints(next),
+      );
+    return moves[edge - this.firstEdgeOf(node)]!;
   }
 
   /** Expands the next node. Nodes are expanded in the order of their ids, which is breadth first. */
   expandNext(): void {
-    const { fairness, graph } = this;
+    const { fairness, graph, conditionLists, current, next } = this;
     const node = this.enabledLists.length;
-    const state = this.nodes.tuple(node);
-    const owed = this.owedLists.lists[state.pop() as number]!;
-    const enabled = new Set<number>();
+    const owedField = current.length - 1;
+    this.nodes.read(node, current);
+    const owed = this.owedLists.lists[current[owedField]!]!;
+    const enabled: number[] = [];
 
-    for (const { move, label } of this.options.isTerminal(state) ? [] : this.listMoves(state)) {
-      for (const transition of move.transitions) {
+    for (const transitions of this.options.isTerminal(current) ? [] : graph.listSteps(current)) {
+      next.set(current);
+      if (!this.applyIfRelevant(transitions, next)) continue;
+      for (const transition of transitions) {
         const { conditions, receives, isDueDelivery } = fairness.meaningOf(transition);
-        for (const condition of conditions) enabled.add(condition);
-        if (receives && isDueDelivery && (owed.includes(receives.id) || this.isWaiting(receives, state)))
-          enabled.add(receives.arrives);
+        for (const condition of conditions) include(enabled, condition);
+        if (receives && isDueDelivery && (owed.includes(receives.id) || this.isWaiting(receives, current)))
+          include(enabled, receives.arrives);
       }
-      if (!graph.isWithinConstraints(move.next)) this.cuts.push({ node, next: move.next });
+      if (!graph.isWithinConstraints(next)) this.cuts.push({ node, next: [...next.subarray(0, owedField)] });
       else {
-        this.targets.push(this.intern(move.next, this.owedAfter(owed, move)));
-        this.edgeLabels.push(label);
+        next[owedField] = this.owedLists.id(this.owedAfter(owed, transitions, next));
+        this.targets.push(this.nodes.id(next));
+        this.edgeLabels.push(this.labelFor(transitions));
       }
     }
     this.firstEdges.push(this.targets.length);
-    this.enabledLists.push(this.conditionLists.id([...enabled]));
-    const blocked = owed.map((id) => fairness.routes[id]!.arrives).filter((id) => !enabled.has(id));
-    this.blockedLists.push(blocked.length === 0 ? 0 : this.conditionLists.id([...new Set(blocked)]));
+    this.enabledLists.push(conditionLists.id(enabled));
+    const blocked: number[] = [];
+    for (const id of owed) {
+      const { arrives } = fairness.routes[id]!;
+      if (!enabled.includes(arrives)) include(blocked, arrives);
+    }
+    this.blockedLists.push(conditionLists.id(blocked));
   }
 
   /** Returns whether a receivable message must arrive, for another reason than an owed delivery. */
-  private isWaiting(route: Route<M>, state: GlobalState): boolean {
+  private isWaiting(route: Route<M>, state: Int32Array): boolean {
     if (route.link) return true;
     return route.delivery === 'retransmitted' && this.fairness.isInsistent(route, state[route.recipient]!);
   }
 
-  /** Returns the moves that matter for fair runs. */
-  private listMoves(state: GlobalState): LabelledMove<S, M, E>[] {
-    const moves: LabelledMove<S, M, E>[] = [];
-    for (const move of this.graph.moves(state)) {
-      const transition = move.transitions[0]!;
-      const { hasSent, receives, drops } = this.fairness.meaningOf(transition);
-      if (drops?.delivery === 'reliable') continue;
-      // Under fair loss, even a delivery without effect shows that the message gets through.
-      const matters =
-        hasSent || receives?.delivery === 'fair-loss' || move.next.some((id, field) => id !== state[field]);
-      if (matters) moves.push({ move, label: this.labelFor(move) });
-    }
-    return moves;
+  /** Applies a step to a state in place, and returns whether the step matters for fair runs. */
+  private applyIfRelevant(transitions: readonly number[], state: number[] | Int32Array): boolean {
+    const isChanged = this.graph.applyStep(transitions, state);
+    const { hasSent, receives, drops } = this.fairness.meaningOf(transitions[0]!);
+    if (drops?.delivery === 'reliable') return false;
+    // Under fair loss, even a delivery without effect shows that the message gets through.
+    return isChanged || hasSent || receives?.delivery === 'fair-loss';
   }
 
-  /** Returns the index in `labels` of a move's label. */
-  private labelFor({ transitions }: Move<S, M, E>): number {
+  /** Returns the index in `labels` of a step's label. */
+  private labelFor(transitions: readonly number[]): number {
     if (transitions.length === 1)
       return this.labelsByTransition.getOrCompute(transitions[0]!, () => this.internLabel(transitions));
     return this.internLabel(transitions);
@@ -187,18 +206,24 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
       if (drops) takes.push(drops.arrives);
       for (const { delivery, getsThrough } of sends) if (delivery === 'fair-loss') requests.push(getsThrough);
     }
-    const key = `${takes} ${requests}`;
-    const label = this.labelsByKey.get(key) ?? this.labels.push({ takes, requests }) - 1;
-    this.labelsByKey.set(key, label);
-    return label;
+    const takesId = this.conditionLists.id(takes);
+    const requestsId = this.conditionLists.id(requests);
+    const known = this.labelIds.get(takesId, requestsId);
+    if (known !== -1) return known;
+    this.labelIds.set(takesId, requestsId, this.labels.length);
+    return this.labels.push({ takes, requests }) - 1;
   }
 
   /** Returns the owed deliveries after a move, in ascending order. */
-  private owedAfter(owed: readonly number[], { transitions, next }: Move<S, M, E>): readonly number[] {
+  private owedAfter(
+    owed: readonly number[],
+    transitions: readonly number[],
+    next: Int32Array,
+  ): readonly number[] {
     const { fairness } = this;
     // Only the first actor of a step receives or sends.
     const { receives, sends } = fairness.meaningOf(transitions[0]!);
-    if (owed.length === 0 && sends.length === 0) return owed;
+    if (owed.length === 0 && sends.every(({ link }) => link)) return owed;
     const receivedIndex = receives ? owed.indexOf(receives.id) : -1;
     const after = owed.filter((_, index) => index !== receivedIndex);
     for (const { id, link, delivery } of sends)
@@ -214,11 +239,5 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
         return fairness.isInsistent(route, next[route.recipient]!);
       })
       .sort((a, b) => a - b);
-  }
-
-  private intern(state: GlobalState, owed: readonly number[]): number {
-    this.scratch.set(state);
-    this.scratch[state.length] = this.owedLists.id(owed);
-    return this.nodes.id(this.scratch);
   }
 }

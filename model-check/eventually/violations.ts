@@ -2,7 +2,7 @@
 
 import { upTo } from '../containers/int-array.ts';
 import { ComponentFinder } from '../graph/components.ts';
-import type { GlobalState, Graph } from '../graph/graph.ts';
+import type { Graph } from '../graph/graph.ts';
 import type { Envelope, Liveness } from '../system/system.ts';
 import { type FairComponent, findFairComponents, findFairCycle } from './fair.ts';
 import type { MoveLasso } from './lasso.ts';
@@ -18,8 +18,8 @@ import type { RunGraph } from './run-graph.ts';
 export class ViolationSearch<S, M extends Envelope, E> {
   private readonly runs: RunGraph<S, M, E>;
   private readonly claim: Liveness<S, M, E>;
-  private readonly isGoalState: (state: GlobalState) => boolean;
-  private readonly isTriggerState: (state: GlobalState) => boolean;
+  private readonly isGoalState: (state: ArrayLike<number>) => boolean;
+  private readonly isTriggerState: (state: ArrayLike<number>) => boolean;
   private readonly isGoal: readonly boolean[];
   /** Whether a node satisfies `whenever`. Without that predicate, every node does. */
   private readonly isTrigger: readonly boolean[];
@@ -34,9 +34,8 @@ export class ViolationSearch<S, M extends Envelope, E> {
     this.claim = claim;
     this.isGoalState = graph.createStateTest(claim);
     this.isTriggerState = claim.whenever ? graph.createStateTest(claim.whenever) : () => true;
-    const nodes = upTo(runs.nodeCount);
-    this.isGoal = nodes.map((node) => this.isGoalState(runs.stateOf(node)));
-    this.isTrigger = nodes.map((node) => this.isTriggerState(runs.stateOf(node)));
+    this.isGoal = runs.testNodes(this.isGoalState);
+    this.isTrigger = runs.testNodes(this.isTriggerState);
     this.arrivalEdges = new Int32Array(2 * runs.nodeCount);
     this.parents = new Int32Array(2 * runs.nodeCount).fill(UNREACHED);
     this.visitPositions();

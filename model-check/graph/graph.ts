@@ -1,3 +1,5 @@
+import { IntArray } from '../containers/int-array.ts';
+import { bindForInterning } from '../gateway/gateway.ts';
 import { Steps } from '../steps/steps.ts';
 import { initialActorStates } from '../system/initial-states.ts';
 import {
@@ -12,6 +14,7 @@ import {
 import { SystemError } from '../system/system-error.ts';
 import { Interner, TupleInterner } from '../tables/interner.ts';
 import { createOrderedLinks, type OrderedLink } from '../tables/ordered-link.ts';
+import type { KnownOutcomes } from '../tables/outcomes.ts';
 import { Tabulation } from '../tables/tabulation.ts';
 
 /**
@@ -29,6 +32,8 @@ export interface Move<S, M, E> {
   readonly next: GlobalState;
 }
 
+const NO_LINKS: readonly number[] = [];
+
 /**
  * The state graph of a system, computed on demand. It gives the steps from any state, reachable or not, and
  * ignores the system's observers. The checks of liveness, livelocks, induction and refinement are built on
@@ -44,19 +49,23 @@ export class Graph<S, M extends Envelope, E> {
   /** Gives ids to local states and transitions, and calls each transition function once per input. */
   private readonly tabulation: Tabulation<S, M, E>;
   private readonly enabledSteps: Steps<S, M, E>;
-  private readonly constraints: readonly ((state: GlobalState) => boolean)[];
-  /** For each transition id, a list that holds only its local step. All moves share these lists. */
-  private readonly singleStepLists: (readonly LocalStep<S, M, E>[])[] = [];
+  private readonly constraints: readonly ((state: ArrayLike<number>) => boolean)[];
+  /** The indexes of the links that each transition affects, indexed by transition id. */
+  private readonly affectedLinks: (readonly number[])[] = [];
+  /** A buffer for the state whose steps are listed. */
+  private readonly scratch: Int32Array;
 
   /**
    * @param system a result of `wrapSystem`, whose functions validate their responses
    * @param shouldKeepStuttering is called once for each distinct local step, and returns whether `moves`
    *   should list the step even if it *stutters*, that is, changes nothing. Such a step may still send
    *   messages that are already in the network.
+   * @param known the outcomes of an earlier search of the same actors
    */
   constructor(
     system: System<S, M, E>,
     shouldKeepStuttering: (step: LocalStep<S, M, E>, sendsMessages: boolean) => boolean = () => false,
+    known?: KnownOutcomes<S, M, E>,
   ) {
     this.system = system;
     this.links = createOrderedLinks(system, /* replayLog */ null);
@@ -68,14 +77,20 @@ export class Graph<S, M extends Envelope, E> {
       // unchanged, as a step that affects a link must be. `addTransition` returns whether the step affects
       // the link.
       (transition) => {
-        const affectedLinks = this.links.filter((link) => link.addTransition(transition));
-        const id = this.singleStepLists.push([transition.step]) - 1;
+        let affected = NO_LINKS;
+        for (let index = 0; index < this.links.length; index++)
+          if (this.links[index]!.addTransition(transition)) affected = [...affected, index];
+        const id = this.affectedLinks.push(affected) - 1;
         const sendsMessages = this.tabulation.effectOf(id).messages.length > 0;
-        this.enabledSteps.recordTransition(transition, affectedLinks.length > 0);
-        return shouldKeepStuttering(transition.step, sendsMessages) || affectedLinks.length > 0;
+        this.enabledSteps.recordTransition(transition, affected.length > 0);
+        return shouldKeepStuttering(transition.step, sendsMessages) || affected.length > 0;
       },
       /* replayLog */ null,
+      /* tuning */ undefined,
+      /* forgetting */ undefined,
+      known,
     );
+    this.scratch = new Int32Array(this.names.length + 1);
     this.enabledSteps = new Steps(system, this.tabulation, this.links, /* splitsJointSteps */ true);
     // Id 0 is the initial content of a link, and no actor has crashed yet.
     this.initials = initialActorStates(system).map((states) => [
@@ -86,12 +101,13 @@ export class Graph<S, M extends Envelope, E> {
     this.constraints = (system.stateConstraints ?? []).map((constraint) => this.createStateTest(constraint));
   }
 
-  isWithinConstraints(state: GlobalState): boolean {
-    return this.constraints.every((holds) => holds(state));
+  isWithinConstraints(state: ArrayLike<number>): boolean {
+    for (const holds of this.constraints) if (!holds(state)) return false;
+    return true;
   }
 
   stepOf(transition: number): LocalStep<S, M, E> {
-    return this.singleStepLists[transition]?.[0] as LocalStep<S, M, E>;
+    return this.tabulation.transitionOf(transition).step;
   }
 
   /** Returns the messages that a transition sends on the unordered network, whether they are new or not. */
@@ -110,54 +126,78 @@ export class Graph<S, M extends Envelope, E> {
 
   /** Returns the enabled steps that change the state, and the stuttering steps that are to be kept. */
   moves(from: GlobalState): Move<S, M, E>[] {
-    const { actorIndexes: actorByTransition, targetLocals: nextLocalByTransition } = this.tabulation;
-    const crashCount = from.at(-1) as number;
-    const moves: Move<S, M, E>[] = [];
-    if (!this.isWithinConstraints(from)) return moves;
-    const { links } = this;
-    const { length: actorCount } = this.system.actors;
-    const applyTransition = (state: GlobalState, transition: number) => {
-      const next = state.with(actorByTransition.data[transition]!, nextLocalByTransition.data[transition]!);
-      links.forEach((link, linkIndex) => {
-        next[actorCount + linkIndex] = link.afterTransition(state[actorCount + linkIndex]!, transition);
-      });
-      return next;
-    };
+    return this.listSteps(from).map((transitions) => this.toMove(from, transitions));
+  }
 
-    this.enabledSteps.visit(Int32Array.from(from), crashCount, {
-      visitLocalStep: (transition) =>
-        moves.push({
-          steps: this.singleStepLists[transition] ?? [],
-          transitions: [transition],
-          next: applyTransition(from, transition),
-        }),
-      visitMultiActorStep: (transitions, isCrash) =>
-        moves.push({
-          steps: transitions.flatMap((id) => this.singleStepLists[id] ?? []),
-          transitions: [...transitions],
-          next: transitions.reduce(applyTransition, from.with(-1, crashCount + (isCrash ? 1 : 0))),
-        }),
+  toMove(from: GlobalState, transitions: readonly number[]): Move<S, M, E> {
+    const next = [...from];
+    this.applyStep(transitions, next);
+    return { steps: transitions.map((id) => this.stepOf(id)), transitions, next };
+  }
+
+  /** Returns only the transitions of each of the `moves`, which is much faster. */
+  listSteps(from: ArrayLike<number>): (readonly number[])[] {
+    const { scratch } = this;
+    const steps: (readonly number[])[] = [];
+    if (!this.isWithinConstraints(from)) return steps;
+    for (let field = 0; field < scratch.length; field++) scratch[field] = from[field]!;
+    this.enabledSteps.visit(scratch, /* crashCount */ scratch[scratch.length - 1]!, {
+      visitLocalStep: (transition) => steps.push([transition]),
+      visitMultiActorStep: (transitions) => steps.push([...transitions]),
     });
-    return moves;
+    return steps;
+  }
+
+  /** Applies the transitions of one step to a state in place, and returns whether the state has changed. */
+  applyStep(transitions: readonly number[], state: number[] | Int32Array): boolean {
+    const { tabulation, links } = this;
+    const actorCount = this.system.actors.length;
+    let isChanged = tabulation.effectOf(transitions[0]!).crash;
+    if (isChanged) state[this.names.length]! += 1;
+    for (const transition of transitions) {
+      state[tabulation.actorIndexes.data[transition]!] = tabulation.targetLocals.data[transition]!;
+      isChanged ||= tabulation.changesLocal(transition);
+      for (const index of this.affectedLinks[transition]!) {
+        const record = state[actorCount + index]!;
+        state[actorCount + index] = links[index]!.afterTransition(record, transition);
+        isChanged ||= state[actorCount + index] !== record;
+      }
+    }
+    return isChanged;
   }
 
   /**
    * Returns a function that computes a fact in a state and passes the value through `transform`. Each view is
    * computed once per local state, and the result once per combination of views.
    */
-  createFactReader<T>(fact: Fact<S, M>, transform: (value: unknown) => T): (state: GlobalState) => T {
-    const { of, view, combine } = fact;
+  createFactReader<T>(fact: Fact<S, M>, transform: (value: unknown) => T): (state: ArrayLike<number>) => T {
+    const { of, combine } = fact;
+    const view = bindForInterning(fact, 'view');
     const fields = this.fieldsReadBy(fact);
     const views = new Interner<unknown>();
-    const viewIdOf = memoize((index, localId) =>
-      views.id(view(this.localOf(fields[index]!, localId), of[index]!)),
-    );
-    const combineViews = memoize((...viewIds) => transform(combine(viewIds.map((id) => views.values[id]))));
-    return (state) => combineViews(...fields.map((field, index) => viewIdOf(index, state[field]!)));
+    const viewIdsByLocal = fields.map(() => new IntArray());
+    // A fact may read nothing, but a `TupleInterner` needs a width of at least 1.
+    const viewIds = new Int32Array(Math.max(1, fields.length));
+    const combinations = new TupleInterner(viewIds.length);
+    const results: T[] = [];
+    return (state) => {
+      for (let index = 0; index < fields.length; index++) {
+        const field = fields[index]!;
+        viewIds[index] = viewIdsByLocal[index]!.getOrCompute(state[field]!, () =>
+          views.id(view(this.localOf(field, state[field]!), of[index]!)),
+        );
+      }
+      const id = combinations.id(viewIds);
+      if (!(id in results))
+        results[id] = transform(combine(fields.map((_, index) => views.values[viewIds[index]!])));
+      return results[id] as T;
+    };
   }
 
   /** Returns a function that tests whether a state satisfies a predicate. */
-  createStateTest(predicate: Predicate<S, M>): (state: GlobalState) => boolean {
+  createStateTest(predicate: Predicate<S, M>): (state: ArrayLike<number>) => boolean {
+    const [first, ...others] = predicate.facts;
+    if (first && others.length === 0) return this.createFactReader(first, (value) => predicate.holds(value));
     const readers = predicate.facts.map((fact) => this.createFactReader(fact, (value) => value));
     return (state) => predicate.holds(...readers.map((read) => read(state)));
   }

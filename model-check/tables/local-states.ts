@@ -89,12 +89,16 @@ export class LocalStates<S, M extends Envelope, E> {
   /** The names of the ordered links, as `from->to`. */
   private readonly links: ReadonlySet<string>;
 
-  /** @param previous tables of the same actors, whose ids of states, messages and events stay valid */
+  /**
+   * @param previous tables of the same actors, whose ids of states, messages and events stay valid
+   * @param trees the states of an earlier search of the same actors, whose ids stay valid
+   */
   constructor(
     system: System<S, M, E>,
     tuning: Tuning,
     history?: SentHistory<M>,
     previous?: LocalStates<S, M, E>,
+    trees = previous?.actors.map(({ states }) => states),
   ) {
     this.history = history;
     if (!previous) history?.forgetMessageIds();
@@ -107,7 +111,7 @@ export class LocalStates<S, M extends Envelope, E> {
     this.actors = system.actors.map((actor, sender) => ({
       actor,
       index: sender,
-      states: previous?.tableOf(sender).states ?? new StateTree<S>(tuning.runsPerObservation),
+      states: trees?.[sender] ?? new StateTree<S>(tuning.runsPerObservation),
       locals: [],
       stateIds: new IntArray(),
       sentSets: new IntSetInterner(),

@@ -6,11 +6,14 @@ import { isSameJson } from '../json/equality.ts';
 import type { Actor, Envelope, Outcome, Receive, System } from '../system/system.ts';
 import { LocalStates } from './local-states.ts';
 import type { SentHistory } from './sent-history.ts';
+import type { StateTree } from './state-tree.ts';
 import { type Effect, type InternedOutcome, SENDS_NOTHING } from './transition.ts';
 import type { Tuning } from './tuning.ts';
 
 /** The memoized outcomes of one actor. Both kinds of table return -1 for a missing key. */
-interface OutcomeMemo<M> {
+interface OutcomeMemo<M, E> {
+  /** The internal events, indexed by state. */
+  readonly internalEvents: (readonly E[] | undefined)[];
   /** The index into `nextStates` and `effects`, keyed by the ids of a state and an event. */
   readonly outcomeIds: RowTable;
   readonly nextStates: IntArray;
@@ -21,14 +24,24 @@ interface OutcomeMemo<M> {
   readonly probedEffects: PairTable;
 }
 
+/** The responses that a finished search has got from the actors. A later search need not call them again. */
+export interface KnownOutcomes<S, M, E> {
+  /** The states of each actor. The other fields use their ids. */
+  readonly trees: StateTree<S>[];
+  /** Indexed by actor and by state. */
+  readonly internalEvents: readonly (readonly (readonly E[] | undefined)[])[];
+  find(actor: number, state: number, event: E | Receive<M>): Outcome<S, M> | undefined;
+}
+
 /**
  * Memoizes the actors' transition functions. Each function is called at most once for each distinct pair of state
  * and event. `Tabulation` turns the outcomes into transitions, and explains the names of the parameters.
  */
 export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
-  private readonly outcomeMemos: readonly OutcomeMemo<M>[];
+  private readonly outcomeMemos: readonly OutcomeMemo<M, E>[];
   /** The transition function of each actor. */
   private readonly transitionFunctions: readonly Actor<S, M, E>['transition'][];
+  private readonly known: KnownOutcomes<S, M, E> | undefined;
 
   /** @param previous the tables of the previous pass of a search that forgets dead messages */
   constructor(
@@ -36,19 +49,55 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     tuning: Tuning,
     history?: SentHistory<M>,
     previous?: Outcomes<S, M, E>,
+    known?: KnownOutcomes<S, M, E>,
   ) {
-    super(system, tuning, history, previous);
+    super(system, tuning, history, previous, known?.trees);
+    this.known = known;
     this.transitionFunctions = system.actors.map((actor) => bindForInterning(actor, 'transition'));
     // An outcome depends only on a state and an event, so it stays valid from pass to pass.
     this.outcomeMemos =
       previous?.outcomeMemos ??
       system.actors.map(() => ({
+        internalEvents: [],
         outcomeIds: new RowTable(),
         nextStates: new IntArray(),
         effects: [],
         silentEffects: new Map(),
         probedEffects: new PairTable(),
       }));
+  }
+
+  /**
+   * Returns the responses so far. The result keeps no other table alive. It passes on values instead of ids of messages
+   * and events, so that the order of the later search's steps does not depend on this search.
+   */
+  exportOutcomes(): KnownOutcomes<S, M, E> {
+    const { outcomeMemos, events, messages } = this;
+    const trees = this.actors.map(({ states }) => states);
+    const find: KnownOutcomes<S, M, E>['find'] = (actor, state, event) => {
+      const found = findOutcome(outcomeMemos[actor]!, state, events.id(event));
+      if (!found) return undefined;
+      const { rule, queued, choiceEvents, repeatedMessages = found.effect.messages } = found.effect;
+      const unlinked = repeatedMessages.map((id) => messages.values[id]!);
+      // A message that reaches some recipients over links, and others not, is in both lists.
+      const send = [...unlinked.filter((message) => !queued.includes(message)), ...queued];
+      const outcome = { rule, state: trees[actor]!.values[found.state] as S, send };
+      if (!choiceEvents) return outcome;
+      return { ...outcome, choices: choiceEvents.map((id) => (events.values[id] as Receive<M>).choice) };
+    };
+    return { trees, internalEvents: outcomeMemos.map((memo) => memo.internalEvents), find };
+  }
+
+  /** Returns the internal events that are enabled in a local state. */
+  protected internalEventsOf(actorIndex: number, localId: number): readonly E[] {
+    const { actor, states } = this.tableOf(actorIndex);
+    const { internalEvents } = this.outcomeMemoOf(actorIndex);
+    const state = this.stateIdOf(actorIndex, localId);
+    // A list without gaps stays fast.
+    while (internalEvents.length <= state) internalEvents.push(undefined);
+    internalEvents[state] =
+      this.known?.internalEvents[actorIndex]?.[state] ?? actor.internal?.(states.values[state] as S) ?? [];
+    return internalEvents[state];
   }
 
   /**
@@ -69,7 +118,7 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     // The list grows during the loop if the actor has a choice.
     const events = [this.receiveEventIds.data[message]!];
     for (const event of events) {
-      let outcome = this.findOutcome(actorIndex, state, event);
+      let outcome = findOutcome(this.outcomeMemoOf(actorIndex), state, event);
       if (!outcome) {
         const canProbe = actor.canProbe?.(variables, this.messages.values[message]!) ?? true;
         const probed = canProbe ? this.callTransition(actorIndex, state, event) : undefined;
@@ -124,21 +173,19 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
   outcomeFor(actorIndex: number, localId: number, event: number): InternedOutcome<M> {
     const state = this.stateIdOf(actorIndex, localId);
     return (
-      this.findOutcome(actorIndex, state, event) ??
+      findOutcome(this.outcomeMemoOf(actorIndex), state, event) ??
       this.internOutcome(actorIndex, state, event, this.callTransition(actorIndex, state, event))
     );
-  }
-
-  private findOutcome(actor: number, state: number, event: number): InternedOutcome<M> | undefined {
-    const { outcomeIds, nextStates, effects } = this.outcomeMemoOf(actor);
-    const id = outcomeIds.get(state, event);
-    return id === -1 ? undefined : { state: nextStates.data[id]!, effect: effects[id]! };
   }
 
   /** Calls the transition function. The outcome is valid only until the next call of the system. */
   private callTransition(actor: number, state: number, event: number): Outcome<S, M> {
     const transition = this.transitionFunctions[actor]!;
-    return transition(this.tableOf(actor).states.values[state] as S, this.eventOf(event) as E | Receive<M>);
+    const value = this.eventOf(event) as E | Receive<M>;
+    return (
+      this.known?.find(actor, state, value) ??
+      transition(this.tableOf(actor).states.values[state] as S, value)
+    );
   }
 
   private internOutcome(
@@ -193,7 +240,16 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     return { messages, repeatedMessages: messages.length < unlinked.length ? unlinked : undefined, queued };
   }
 
-  private outcomeMemoOf(actor: number): OutcomeMemo<M> {
+  private outcomeMemoOf(actor: number): OutcomeMemo<M, E> {
     return this.outcomeMemos[actor]!;
   }
+}
+
+function findOutcome<M, E>(
+  { outcomeIds, nextStates, effects }: OutcomeMemo<M, E>,
+  state: number,
+  event: number,
+): InternedOutcome<M> | undefined {
+  const id = outcomeIds.get(state, event);
+  return id === -1 ? undefined : { state: nextStates.data[id]!, effect: effects[id]! };
 }

@@ -5,7 +5,7 @@ import type { ActionEvent, Break, Crash, Envelope, LocalStep, System } from '../
 import { SystemError } from '../system/system-error.ts';
 import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
-import { Outcomes } from './outcomes.ts';
+import { type KnownOutcomes, Outcomes } from './outcomes.ts';
 import type { SentHistory } from './sent-history.ts';
 import {
   BREAK_EFFECT,
@@ -80,8 +80,9 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
     replayLog: ReplayLog | null,
     tuning = DEFAULT_TUNING,
     forgetting?: { readonly history: SentHistory<M>; readonly previous: Tabulation<S, M, E> | undefined },
+    known?: KnownOutcomes<S, M, E>,
   ) {
-    super(system, tuning, forgetting?.history, forgetting?.previous);
+    super(system, tuning, forgetting?.history, forgetting?.previous, known);
     this.listener = listener;
     // Store the empty list at offset 0.
     this.lists.push(0);
@@ -153,8 +154,7 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
 
   /** Builds the transition list for the internal events of an actor. */
   buildInternalList(actor: number, localId: number): number {
-    const { state } = this.localOf(actor, localId);
-    return this.buildEventList(actor, localId, this.tableOf(actor).actor.internal?.(state) ?? []);
+    return this.buildEventList(actor, localId, this.internalEventsOf(actor, localId));
   }
 
   /**

@@ -47,9 +47,9 @@ test('a component that is not strongly connected yields no counterexample', () =
 });
 
 test('the comparison detects an omitted step', () => {
-  const { moves } = Graph.prototype;
-  vi.spyOn(Graph.prototype, 'moves').mockImplementation(function (this: Graph<Any, Any, Any>, state) {
-    return moves.call(this, state).slice(1);
+  const { listSteps } = Graph.prototype;
+  vi.spyOn(Graph.prototype, 'listSteps').mockImplementation(function (this: Graph<Any, Any, Any>, state) {
+    return listSteps.call(this, state).slice(1);
   });
   expect(differing()).not.toEqual([]);
 });

@@ -2,6 +2,7 @@
 
 import { DELIVERIES } from '../../gateway/results.ts';
 import { markAsStandalone } from '../../gateway/standalone.ts';
+import { frozenCopy, isDeepFrozen } from '../../json/canonical.ts';
 import { getOwn } from '../../json/get-own.ts';
 import { actionEventOf, isFault } from '../../report/describe-step.ts';
 import type { Delivery, FairnessCondition, Liveness, LocalStep } from '../../system/system.ts';
@@ -142,7 +143,20 @@ export function translateFairness(
 }
 
 function createTranslation(options: FairnessOptions) {
-  const fairness = (step: LocalStep<unknown, AnyMessage, Any>): FairnessCondition[] => {
+  // The checker asks for every local step, and a design with a large record has very many.
+  const answers = new WeakMap<
+    object,
+    { actor: string; rule: string | null; conditions: readonly FairnessCondition[] }
+  >();
+  const fairness = (step: LocalStep<unknown, AnyMessage, Any>): readonly FairnessCondition[] => {
+    const { actor, rule, event } = step;
+    const known = answers.get(event);
+    if (known?.actor === actor && known.rule === rule) return known.conditions;
+    const conditions = frozenCopy(listConditions(step));
+    if (isDeepFrozen(event)) answers.set(event, { actor, rule, conditions });
+    return conditions;
+  };
+  const listConditions = (step: LocalStep<unknown, AnyMessage, Any>): FairnessCondition[] => {
     const event = step.event as HandlerEvent;
     if (event.message || isFault(step)) return [];
     if (event.messages) {
