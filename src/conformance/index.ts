@@ -23,5 +23,6 @@ export type { ExternalRole } from './programs/role.ts';
 export { CHANGED_RESPONSE } from './programs/show.ts';
 export { splitQuotedStderr } from './programs/stderr.ts';
 export { WELL_BEHAVED, WELL_BEHAVED_PROPERTY } from './programs/well-behaved.ts';
+export type { CreateServer, ServerCall, ServerEvent, ServerSelf } from './servers/function-types.ts';
 export type { Trace } from './servers/trace.ts';
 export type { WalkThreads } from './servers/walk-pool.ts';

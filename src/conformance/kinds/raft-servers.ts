@@ -1,4 +1,5 @@
 /** Programs that play whole Raft servers. See docs/your-own-raft.md. */
+
 import type { Report, SimulationReport } from '../../../model-check/internal.ts';
 import type { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
 import { withoutUndefined } from '../../support/collections.ts';
@@ -15,7 +16,7 @@ import { withWalkWarnings } from '../programs/walks.ts';
 import { createRaftPart } from '../raft/lock.ts';
 import type { ServerPrograms } from '../raft/programs.ts';
 import { RAFT_PROPERTIES } from '../raft/property-names.ts';
-import { listCapabilityWarnings } from '../raft/recorded-responses.ts';
+import { listCapabilityWarnings, toObservedProgram } from '../raft/recorded-responses.ts';
 import { RECOVERS } from '../raft/recovery.ts';
 import { replayRaftServers } from '../raft/replay.ts';
 import { listRestartWarnings } from '../raft/restarts.ts';
@@ -30,7 +31,8 @@ import {
   type ServerScenario,
   WALK_SCENARIO,
 } from '../raft/scenarios.ts';
-import { canTestRecovery, walkServers } from '../raft/walks.ts';
+import { canTestRecovery, walkProcesses } from '../raft/walks.ts';
+import { FRESH_READS } from '../servers/reads.ts';
 import { scaleWalks } from '../servers/sample.ts';
 import type { WalkedPrograms } from '../servers/walks.ts';
 
@@ -156,15 +158,18 @@ export function walkRaftServers(subject: RaftServers, unboundedServers?: number)
         const scenario = withOwnOptions(subject, chosen, skippedLemmas);
         const programs = { ...subject, callOptions, checkOptions: {} };
         const first =
-          hasSlowStalls && (await walkServers({ ...scenario, skipsRecovery: true }, programs, options));
+          hasSlowStalls && (await walkProcesses({ ...scenario, skipsRecovery: true }, programs, options));
         const {
           report: walked,
           system,
           roles,
-        } = first && first.report.stopped.length > 0 ? first : await walkServers(scenario, programs, options);
+        } = first && first.report.stopped.length > 0
+          ? first
+          : await walkProcesses(scenario, programs, options);
+        const observed = roles.map(toObservedProgram);
         const report = withWalkWarnings(walked, [
-          ...listCapabilityWarnings(roles),
-          ...listRestartWarnings(roles),
+          ...listCapabilityWarnings(observed),
+          ...listRestartWarnings(observed),
         ]);
         // Shortening a run may cause findings that the reported run does not have.
         const findings = roles
@@ -191,12 +196,14 @@ const withOwnOptions = (
 const hasProgramsFor = ({ commands }: RaftServers, { configuration }: ServerScenario): boolean =>
   configuration.servers === 3 || !commands.every(isForSingleActor);
 
-/** `recovers` needs walks whose bounds leave room for its schedule. */
+/** `recovers` and `fresh-reads` need walks without bounds. */
 function listProperties(walked: readonly ServerScenario[]): readonly ProgramProperty[] {
   if (walked.some(canTestRecovery)) return RAFT_PROPERTIES;
   const notApplicable =
     'it is tested by the default check, by --quick and by --episodes, without bounds of your own';
-  return RAFT_PROPERTIES.map((each) => (each.name === RECOVERS.name ? { ...each, notApplicable } : each));
+  return RAFT_PROPERTIES.map((each) =>
+    each.name === RECOVERS.name || each.name === FRESH_READS.name ? { ...each, notApplicable } : each,
+  );
 }
 
 /** Says how to check the bounds that are left. */

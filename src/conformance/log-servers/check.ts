@@ -2,13 +2,15 @@
 
 import { z } from 'zod';
 import type { SimulationOptions, SimulationReport, Warning } from '../../../model-check/internal.ts';
+import { sumOf } from '../../support/collections.ts';
 import { InputError } from '../../support/input-error.ts';
 import { formatCount, formatList } from '../../support/words.ts';
 import type { SamplePlan } from '../programs/kind.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { withRemarks } from '../programs/plan/scope.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
-import { describeWalks, listSampleStages, type SampledClusters } from '../servers/sample.ts';
+import { ANSWERS_READ, FRESH_READS } from '../servers/reads.ts';
+import { describeWalks, listSampleStages, type SampledClusters, type SamplePart } from '../servers/sample.ts';
 import { isLemma, LEMMAS } from './lemmas.ts';
 import {
   DECIDES,
@@ -21,13 +23,22 @@ import {
 } from './properties.ts';
 import { RECOVERS } from './recovery.ts';
 import { SEARCHED_SERVERS, searchLogServers } from './search.ts';
+import { OPENING_WALKS } from './styles.ts';
 import { type LogServerPrograms, walkCluster } from './walks.ts';
 
 const PARTS = [
-  { servers: 3, walks: 850 },
-  { servers: 4, walks: 50 },
-  { servers: 5, walks: 600 },
+  { servers: 3, walks: 1400 },
+  { servers: 4, walks: 80 },
+  { servers: 5, walks: 720 },
 ];
+/** A function is about ten times as fast as a process. These walks take about 3,000,000 steps. */
+const FUNCTION_PARTS = [
+  { servers: 3, walks: 11_000 },
+  { servers: 4, walks: 1000 },
+  { servers: 5, walks: 4000 },
+];
+/** The length of the longest swarm walks. */
+const MAX_STEPS = 2000;
 
 const FEW_RECOVER = 'a server crashes only while a majority of other servers is not recovering';
 const FOLLOWER_TIMES_OUT =
@@ -40,7 +51,7 @@ export const ClusterSize = z.literal([3, 4, 5], { error: 'expected 3, 4 or 5' })
 
 export const NoCrashes = z.literal(0, { error: 'expected 0, since the walks choose the number of crashes' });
 
-export const LOG_SERVER_PROPERTIES = [WELL_BEHAVED, ...SAFETY_PROPERTIES, ...LEMMAS, RECOVERS];
+export const LOG_SERVER_PROPERTIES = [WELL_BEHAVED, ...SAFETY_PROPERTIES, FRESH_READS, ...LEMMAS, RECOVERS];
 
 /** Plans the walks and searches, or only those with the given number of servers. */
 export function planLogSample(
@@ -48,15 +59,18 @@ export function planLogSample(
   options: SimulationOptions,
   size?: number,
 ): SamplePlan {
+  const isFunction = programs.callOptions.createServer !== undefined;
   let canSearch = false;
   const kind: SampledClusters = {
-    parts: PARTS.filter(({ servers }) => servers === (size ?? servers)),
+    parts: (isFunction ? FUNCTION_PARTS : PARTS).filter(({ servers }) => servers === (size ?? servers)),
     async walk(servers, walkOptions) {
       // In a small cluster, a single response completes a majority, so a restart may have no count to lose.
       const testsRestart = servers === kind.parts.at(-1)?.servers;
       const result = await walkCluster(servers, programs, walkOptions, {}, testsRestart);
       const { report: sample, system, roles } = result;
-      canSearch ||= servers === SEARCHED_SERVERS && roles.every(({ reportsState }) => reportsState);
+      canSearch ||=
+        !isFunction && servers === SEARCHED_SERVERS && roles.every(({ reportsState }) => reportsState);
+      const hasReads = roles.some(({ hello }) => hello.reads);
       return {
         sample,
         system,
@@ -65,7 +79,11 @@ export function planLogSample(
         scope: [
           describeWalks(result),
           ...(programs.skippedLemmas ?? []).map((name) => ({ kind: 'skipped-lemma' as const, name })),
-          { kind: 'remark', heading: 'notChecked', text: 'reads and changes of membership' },
+          {
+            kind: 'remark',
+            heading: 'notChecked',
+            text: `${hasReads ? '' : 'reads and '}changes of membership`,
+          },
           { kind: 'remark', heading: 'notChecked', text: 'commands at a server that reports leads: false' },
         ],
         warnings: (sample.namedWarnings ?? []) as Warning[],
@@ -74,15 +92,22 @@ export function planLogSample(
     listLaterStages: (searchOptions, scale) => [
       {
         name: 'searches',
-        run: async () => (canSearch ? await searchLogServers(programs, searchOptions, scale) : {}),
+        run: async () =>
+          canSearch ? await searchLogServers(programs, searchOptions, scaleSearches(kind.parts, scale)) : {},
       },
     ],
   };
   return {
-    stages: listSampleStages(kind, options),
+    stages: listSampleStages(kind, { steps: MAX_STEPS, ...options }),
     goal: DECIDES.name,
     summarize: (result) => summarizeGoals(summarizeLemmas(result, options.properties)),
   };
+}
+
+/** The searches keep their whole limits for as long as a sample has room for the opening walks. */
+function scaleSearches(parts: readonly SamplePart[], scale: number): number {
+  const walks = scale * sumOf(parts, (part) => part.walks);
+  return Math.max(scale, Math.min(1, walks / sumOf(parts, ({ servers }) => OPENING_WALKS[servers]!)));
 }
 
 const countWalks = ({ reached }: SimulationReport, goal: string): number =>
@@ -115,7 +140,7 @@ function summarizeGoals({ report, system }: SampleResult): SampleResult {
     if (walks > 0) return `at least ${slots} slots in ${formatCount(walks, 'walk')}`;
     return counts[index - 1] === 0 ? [] : `never as many as ${slots} slots`;
   });
-  const reached = report.reached.filter(({ name }) => name === DECIDES.name);
+  const reached = report.reached.filter(({ name }) => name === DECIDES.name || name === ANSWERS_READ.name);
   const sampled = report.walked > 0 ? [`a server decides ${parts.join(', ')}`] : [];
   const assumed = countWalks(report, IS_RECOVERING) > 0 ? [FEW_RECOVER] : [];
   const helpedWalks = countWalks(report, NEEDS_TIMEOUT.name);

@@ -33,6 +33,8 @@ const RATES = {
   /** In an upheaval, a server restarts. */
   restarts: [0, 0, 0.5, 1],
 };
+/** The possible probabilities that a read accompanies a command, if the servers have reads. */
+const READ_CHANCES = [0, 0.5, 1];
 /** A timeout may last this many ticks. */
 const MAX_SILENT_TICKS = 20;
 const MAX_OLD_MESSAGES = 6;
@@ -59,6 +61,7 @@ export class Nemesis {
   /** The server that has the turn in a race. */
   proposer: string | undefined;
   private readonly happens: (name: keyof typeof RATES) => boolean;
+  private readonly readChance: number;
   private drawnGuesses: Guesses | undefined;
 
   constructor(run: ServerRun, random: RandomStream, maxSteps: number, traits: Traits) {
@@ -67,6 +70,7 @@ export class Nemesis {
     this.maxSteps = maxSteps;
     this.traits = traits;
     this.happens = drawRates(random, RATES);
+    this.readChance = traits.hasReads ? random.pick(READ_CHANCES)! : 0;
   }
 
   /** A walk that needs no guess draws none, so that a new guess does not change that walk. */
@@ -107,8 +111,14 @@ export class Nemesis {
     return this.tickUntilSent(server);
   }
 
-  /** Gives a server a command. If the command waits in a batch, timers fire until it leaves. */
+  /** Gives a server a command, and perhaps a read before that, and returns the messages of both. */
   async submit(server: string): Promise<Sends> {
+    const hasRead = this.readChance > 0 && this.random.nextChance(this.readChance);
+    return [...(hasRead ? await this.fire(server, 'read') : []), ...(await this.giveCommand(server))];
+  }
+
+  /** If the command waits in a batch, timers fire until it leaves. */
+  private async giveCommand(server: string): Promise<Sends> {
     const { run } = this;
     const { timers, commandCount } = run.stateOf(server);
     const sendCount = run.sends.length;

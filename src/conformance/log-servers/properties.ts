@@ -29,7 +29,7 @@ export const nameCommand = (serverIndex: number, count: number): string =>
 export const listCommandsOfSlot = (value: unknown): unknown[] =>
   (Array.isArray(value) ? value : [value]).filter((command) => command !== null);
 
-export const listCommands = (decided: ServerView['decided']): unknown[] =>
+const listCommands = (decided: ServerView['decided']): unknown[] =>
   Object.values(decided).flatMap(listCommandsOfSlot);
 
 /** Lists the slots in which some server has decided or voted. */

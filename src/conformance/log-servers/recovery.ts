@@ -11,7 +11,7 @@ import type { CheckLimits } from '../programs/limits.ts';
 import { RECOVERS_PROPERTY } from '../servers/walks.ts';
 import { countDecisions, Group, listServers, majorityOf, sortByLastReceipt } from './group.ts';
 import type { LogRun } from './log-run.ts';
-import { listCommands, NEEDS_TIMEOUT } from './properties.ts';
+import { listCommandsOfSlot, NEEDS_TIMEOUT } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';
 import { listTimedOut, probeSilentFollowers } from './timeouts.ts';
 import type { Traits } from './traits.ts';
@@ -125,8 +125,9 @@ async function takeRounds(
   const group = new Group(run, members);
   const newCommands = new Set<unknown>();
   const isRecovering = (server: string) => run.stateOf(server).recovering;
+  const isNew = (value: unknown) => listCommandsOfSlot(value).some((command) => newCommands.has(command));
   const isBehind = (server: string) =>
-    isRecovering(server) || !listCommands(run.stateOf(server).decided).some((each) => newCommands.has(each));
+    isRecovering(server) || !Object.values(run.stateOf(server).decided).some(isNew);
   const act = (server: string, type: ServerEvent['type']) =>
     group.act(server, type, () => endWaits(() => !members.some(isBehind)));
   const roundStarts: number[] = [];

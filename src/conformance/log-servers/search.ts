@@ -2,6 +2,7 @@
  * Searches small bounds exhaustively, if the servers report their state. A search relies on that state being complete,
  * which can be tested but not proved. It therefore only adds to a sample, and a walk must confirm each violation.
  */
+
 import type {
   Counterexample,
   DraftReport,
@@ -23,6 +24,7 @@ import { type ProgramLimits, withPrograms } from '../programs/system.ts';
 import { type ServerPrograms, withRunningServers } from '../raft/programs.ts';
 import { createUnboundedScenario } from '../raft/scenarios.ts';
 import { followSteps } from '../servers/follow.ts';
+import { FRESH_READS } from '../servers/reads.ts';
 import { type SearchedServer, ServerAdapter } from './adapter.ts';
 import { isLemma } from './lemmas.ts';
 import { ADAPTED_PROTOCOL } from './protocol.ts';
@@ -67,7 +69,8 @@ const MAX_EXTRA_TIMERS = 12;
 /** Timers multiply the states, so a search with extra timers has no crashes, and cuts the limits to this share. */
 const EXTRA_TIMERS_SHARE = 0.6;
 
-const isSearched = (property: string): boolean => property !== RECOVERS.name && !isLemma(property);
+const isSearched = (property: string): boolean =>
+  property !== RECOVERS.name && property !== FRESH_READS.name && !isLemma(property);
 const countTimers = ({ timers, commands, extraTimers = 0 }: SearchBounds, server: number): number =>
   timers + (commands[server] ? extraTimers : 0);
 const decides = ({ reached }: DraftReport): boolean => reached.every((goal) => goal.reached);

@@ -11,7 +11,7 @@ import type { ObservedServer, ServerEvent } from './protocol.ts';
 type ServerStep = Pick<LocalStep<ObservedServer, Envelope, ServerEvent>, 'actor' | 'event' | 'rule'> &
   Readonly<Record<'before' | 'after', { readonly state: ObservedServer }>>;
 
-const MAX_CRASHES = 9;
+const MAX_CRASHES = 99;
 const MAX_MESSAGE_CHARS = 300;
 
 /** Returns the system without its transitions, which a search or a live run gets from the programs. */

@@ -15,6 +15,8 @@ export interface Traits {
   readonly proposalShape: string | undefined;
   /** Whether a leader that lists the timer `election` has started that timer itself. */
   readonly mayLeaderTimeOut: boolean;
+  readonly hasOrderedLinks: boolean;
+  readonly hasReads: boolean;
   /** The slot at which the log begins. */
   readonly firstSlot: number;
 }
@@ -38,6 +40,10 @@ export async function findTraits(startRun: () => Promise<LogRun>): Promise<Trait
     hasOnlyPromptTimers: false,
     proposalShape: undefined,
     firstSlot: 1,
+    hasOrderedLinks: first.hasOrderedLinks,
+    hasReads: listServers(first).some((server) =>
+      first.listOwnEvents(server).some(({ type }) => type === 'read'),
+    ),
     mayLeaderTimeOut,
   };
   // The walks report a program that fails, and each further run with a hanging program would wait for it again.
@@ -63,11 +69,11 @@ export async function findTraits(startRun: () => Promise<LogRun>): Promise<Trait
     servers.at(-1)!,
   );
   return {
+    ...unknown,
     promptTimers,
     hasOnlyPromptTimers: promptTimers.length === timers.length,
     proposalShape: shape === otherShape ? shape : undefined,
     firstSlot,
-    mayLeaderTimeOut,
   };
 }
 

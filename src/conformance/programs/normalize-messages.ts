@@ -17,11 +17,11 @@ export function normalizeMessages(messages: readonly AnyMessage[]): AnyMessage[]
     if (last && isSameJson(last.content, content)) last.to.push(...to);
     else groups.push({ content, to: [...to] });
   }
-  const merge = (same: typeof groups) =>
-    ({
-      ...same.at(-1)!.content,
-      to: [...new Set(same.flatMap(({ to }) => to))].sort(),
-    }) as unknown as AnyMessage;
+  const merge = ([first, ...others]: typeof groups) => {
+    const { content, to } = first!;
+    for (const other of others) to.push(...other.to);
+    return Object.assign(content, { to: [...new Set(to)].sort() }) as unknown as AnyMessage;
+  };
   if (groups.length === 1) return [merge(groups)];
   const byContent = groupBy(groups, ({ content }) => canonical(content));
   return [...byContent.keys()].sort().map((key) => merge(byContent.get(key)!));

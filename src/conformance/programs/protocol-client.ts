@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import { canonical, type Link } from '../../../model-check/internal.ts';
 import type { Replicated } from '../../../spec/multi-paxos/state-machine.ts';
 import { escapeLineSeparators } from '../../support/escape.ts';
@@ -21,7 +21,7 @@ import {
   type SentMessage,
   usesBuiltInMessages,
 } from './protocol.ts';
-import { SERVER_CAPABILITIES } from './server-state.ts';
+import { ANSWER_RECORD, type AnswerRecord, type ReadAnswers, SERVER_CAPABILITIES } from './server-state.ts';
 import { LOGGING_HINT, withQuotedStderr } from './stderr.ts';
 
 /** Follows the description of a line that begins like a response, but is not JSON. */
@@ -76,6 +76,11 @@ export interface ParsedResponse {
   readonly send: readonly AnyMessage[];
 }
 
+interface ValidResponse extends Omit<ParsedResponse, 'send'> {
+  readonly send?: SentMessage[];
+  readonly reads?: ReadAnswers;
+}
+
 /** A line of output, with its parsed JSON value and the standard error of its batch of calls. */
 export type JsonLine = OutputLine & {
   readonly value: unknown;
@@ -120,9 +125,7 @@ export class ResponseReader {
         'differs',
         `responds to hello with ${line.text} in a new process: expected the same response as before`,
       );
-    const capability = [...SERVER_CAPABILITIES, 'quorums' as const, 'reads' as const].find(
-      (name) => hello[name],
-    );
+    const capability = [...SERVER_CAPABILITIES, 'quorums' as const].find((name) => hello[name]);
     if (this.role !== 'server' && capability)
       throw new ProgramError('malformed', `announces ${capability}, but is no Raft server`);
     if (!usesBuiltInMessages(this.role) && (hello.features || hello.needsProposers))
@@ -131,19 +134,36 @@ export class ResponseReader {
   }
 
   parseResponse({ call, self }: ActorCall, line: JsonLine, callIndex = 0): ParsedResponse {
-    this.schemas ??= createResponseSchemas(this.isAdapted ? 'actor' : this.role, this.hello);
+    this.schemas ??= this.createSchemas();
     // The schema `start` is for `init`, `reset` and `restart`, whose responses have no messages.
     const response = validateLine(
       call.type === 'step' ? this.schemas.step : this.schemas.start,
       line,
       callIndex,
     );
-    const { state, log, send = [] } = response as Omit<ParsedResponse, 'send'> & { send?: SentMessage[] };
+    const { state, log, send = [], reads } = response as ValidResponse;
+    const messages = this.normalize(send, { call, self }, line, callIndex);
+    for (const [id, index] of reads ?? []) {
+      const answer: AnswerRecord = {
+        type: ANSWER_RECORD,
+        from: self.id,
+        to: [],
+        id,
+        index: Math.max(index ?? 0, 0),
+      };
+      messages.push(answer as unknown as AnyMessage);
+    }
     return {
-      send: this.normalize(send, { call, self }, line, callIndex),
+      send: messages,
       ...(state === undefined ? {} : { state }),
       ...(log ? { log: sortDecisions(log) } : {}),
     };
+  }
+
+  private createSchemas() {
+    const { start, step } = createResponseSchemas(this.isAdapted ? 'actor' : this.role, this.hello);
+    // A Raft server reports its whole log in every step.
+    return { start, step: this.role === 'server' ? z.compile(step) : step };
   }
 
   /**

@@ -39,6 +39,17 @@ export const ReadAnswers = z.array(
 );
 export type ReadAnswers = z.infer<typeof ReadAnswers>;
 
+export const ANSWER_RECORD = '#answer';
+
+/** The checker keeps the answer of a Raft server as a message without recipients, next to those of the same step. */
+export interface AnswerRecord {
+  readonly type: typeof ANSWER_RECORD;
+  readonly from: string;
+  readonly to: readonly [];
+  readonly id: string;
+  readonly index: number;
+}
+
 /** The optional capabilities that a server announces in its response to `hello`. */
 export const SERVER_CAPABILITIES = [
   'timers',
@@ -46,6 +57,7 @@ export const SERVER_CAPABILITIES = [
   'snapshots',
   'matchIndexes',
   'orderedLinks',
+  'reads',
 ] as const;
 export type ServerCapabilities = {
   readonly [Name in (typeof SERVER_CAPABILITIES)[number]]?: boolean | undefined;

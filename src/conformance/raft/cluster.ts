@@ -1,7 +1,9 @@
 /** What the properties and the system know about the running servers of one cluster. */
+
 import type { Local, LocalStep, Property } from '../../../model-check/index.ts';
 import { memoize } from '../../support/collections.ts';
 import { type Input, isBreak } from '../programs/local-state.ts';
+import type { StartedProgram } from '../programs/no-restart.ts';
 import { type ExternalRole, indexRolesByActor } from '../programs/role.ts';
 import type {
   QuorumSizes,
@@ -10,6 +12,7 @@ import type {
   ServerSnapshot,
 } from '../programs/server-state.ts';
 import { toRecordedState } from '../programs/system.ts';
+import type { ReadEvent } from '../servers/reads.ts';
 
 /**
  * A message of an external server. The server chooses the format; the checker reads these fields if present.
@@ -27,13 +30,14 @@ export interface ServerMessage {
   readonly commit?: unknown;
 }
 
-/** An internal event of a server. The last three need an optional capability. */
+/** An internal event of a server. All but the first two need an optional capability. */
 export type ExternalServerEvent =
   | { readonly type: 'time-out' }
   | { readonly type: 'command'; readonly command: string }
   | { readonly type: 'timer'; readonly name: string }
   | { readonly type: 'fail'; readonly call: string }
-  | { readonly type: 'compact'; readonly index: number };
+  | { readonly type: 'compact'; readonly index: number }
+  | ReadEvent;
 
 export type ServerLocalState = Local<RaftServerState, ServerMessage>;
 export type ServerLocalStep = LocalStep<RaftServerState, ServerMessage, ExternalServerEvent>;
@@ -63,7 +67,7 @@ export const findTermAt = (log: CompactedLog, index: number): number | undefined
 export const majorityOf = (serverCount: number): number => Math.floor(serverCount / 2) + 1;
 
 /** Returns the quorums that a program announces for a size of cluster, or else majorities. */
-export const quorumsOf = (role: ExternalRole | undefined, serverCount: number): QuorumSizes =>
+export const quorumsOf = (role: StartedProgram | undefined, serverCount: number): QuorumSizes =>
   role?.hello.quorums?.[serverCount] ?? {
     election: majorityOf(serverCount),
     commit: majorityOf(serverCount),
@@ -85,36 +89,47 @@ export interface Cluster {
   sentIn(step: ServerLocalStep): readonly ServerMessage[];
 }
 
-// The logs are cached, because the search reads each state in many steps.
-const readWholeLog = memoize<RaftServerState, CompactedLog>(({ log }) => ({
+// The logs are cached, because the properties read each log in many steps.
+const readWholeLog = memoize<RaftServerState['log'], CompactedLog>((log) => ({
   snapshot: { index: 0, term: 0 },
   entries: log.map(({ term, command }) => ({ term, command })),
 }));
-const readCompactedLog = memoize<RaftServerState, CompactedLog>((state) => {
-  const snapshot = state['snapshot'] as ServerSnapshot | null;
-  if (!snapshot?.index) return readWholeLog(state);
-  const { index, term, commands } = snapshot;
-  return { ...readWholeLog(state), snapshot: { index, term, ...(commands && { commands }) } };
+const getReaderAfter = memoize(({ index, term, commands }: ServerSnapshot) => {
+  const snapshot = { index, term, ...(commands && { commands }) };
+  return memoize((log: RaftServerState['log']): CompactedLog => ({ ...readWholeLog(log), snapshot }));
 });
+
+function readLog(state: RaftServerState, { snapshots }: ServerCapabilities): CompactedLog {
+  const snapshot = snapshots ? (state['snapshot'] as ServerSnapshot | null) : null;
+  return snapshot?.index ? getReaderAfter(snapshot)(state.log) : readWholeLog(state.log);
+}
 
 /** Returns the cluster that the started programs play. */
 export function createCluster(servers: readonly string[], roles: readonly ExternalRole[]): Cluster {
   const roleByServer = indexRolesByActor(roles);
-  const roleOf = (server: string) => roleByServer.get(server) as ExternalRole;
+  return createClusterOf(servers, roleByServer, (step) => {
+    const { actor, event, before } = step;
+    if (event.type === 'crash' || isBreak(step)) return [];
+    const result = roleByServer.get(actor)!.getResult(actor, toRecordedState(before.state), event as Input);
+    return result.kind === 'valid' ? result.response.send : [];
+  });
+}
+
+export function createClusterOf(
+  servers: readonly string[],
+  programByServer: ReadonlyMap<string, StartedProgram>,
+  sentIn: Cluster['sentIn'],
+): Cluster {
+  const [first] = programByServer.values();
+  const helloOf = (server: string) => programByServer.get(server)!.hello;
   return {
     servers,
-    quorums: quorumsOf(roles[0], servers.length),
-    announcedQuorums: roles[0]?.hello.quorums ?? {},
-    capabilitiesOf: (server) => roleOf(server).hello,
-    canRestart: (server) => roleOf(server).hello.restart === true,
-    logOf: (server, state) =>
-      roleOf(server).hello.snapshots ? readCompactedLog(state) : readWholeLog(state),
-    sentIn(step) {
-      const { actor, event, before } = step;
-      if (event.type === 'crash' || isBreak(step)) return [];
-      const result = roleOf(actor).getResult(actor, toRecordedState(before.state), event as Input);
-      return result.kind === 'valid' ? result.response.send : [];
-    },
+    quorums: quorumsOf(first, servers.length),
+    announcedQuorums: first?.hello.quorums ?? {},
+    capabilitiesOf: helloOf,
+    canRestart: (server) => helloOf(server).restart === true,
+    logOf: (server, state) => readLog(state, helloOf(server)),
+    sentIn,
   };
 }
 

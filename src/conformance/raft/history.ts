@@ -44,6 +44,7 @@ export type LeaderRecord = readonly (readonly [term: number, leader: string])[];
 function listNewlyCommitted(cluster: Cluster, { actor, event, before, after }: ServerLocalStep) {
   const oldLog = cluster.logOf(actor, before.state);
   const log = cluster.logOf(actor, after.state);
+  if (log === oldLog && after.state.commit === before.state.commit) return [];
   const { snapshot } = log;
   const { role, term } = after.state;
   // A step may commit entries and compact them at once. They are then found in the log before the step.
@@ -74,6 +75,7 @@ export function createServerObservers(cluster: Cluster): ServerObserver[] {
       const added = (label as CommitRecord).filter(
         (entry) => !known.some((other) => other.index === entry.index && isSameEntry(other, entry)),
       );
+      if (added.length === 0) return known;
       // Sorting makes the record independent of the order in which the entries were committed.
       return [...known, ...added].sort((a, b) => a.index - b.index || (showEntry(a) < showEntry(b) ? -1 : 1));
     },
@@ -107,10 +109,8 @@ export function createServerObservers(cluster: Cluster): ServerObserver[] {
  * checks that the snapshot stands for exactly these entries.
  */
 export function expandLog({ snapshot, entries }: CompactedLog, record: CommitRecord): ServerLogEntry[] {
-  const compacted = Array.from(
-    { length: snapshot.index },
-    (_, position) =>
-      record.find(({ index }) => index === position + 1) ?? { term: snapshot.term, command: null },
-  );
+  const compacted = Array<ServerLogEntry>(snapshot.index).fill({ term: snapshot.term, command: null });
+  for (const entry of record.toReversed())
+    if (entry.index <= snapshot.index) compacted[entry.index - 1] = entry;
   return [...compacted, ...entries];
 }

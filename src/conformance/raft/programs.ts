@@ -61,6 +61,10 @@ export class RunningServers {
     if (running) return running;
 
     const { walkCommands, callOptions, connect, adaptedProtocol } = this.programs;
+    if (callOptions.createServer)
+      throw new InputError(
+        'the run of a search needs a server that is a program: expected a command instead of a function',
+      );
     const commands = (isUnbounded && walkCommands) || this.programs.commands;
     const { servers } = raftTopologyOf(configuration);
     const serversByCommand = assignServers(commands, servers);

@@ -8,6 +8,7 @@
  * A clause or a step property returns a description of the violation, or undefined if it holds. Of the
  * messages `sent` so far, the properties read only the votes and the requests for votes.
  */
+import { z } from 'zod';
 import { selectSent } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/internal.ts';
 import { findLogMismatch } from '../../../spec/raft/model/properties.ts';
@@ -37,7 +38,7 @@ import {
   showEntry,
 } from './history.ts';
 import { createMatchIndexLemmas } from './match-indexes.ts';
-import { parseStandardMessages } from './messages.ts';
+import { StandardMessage } from './messages.ts';
 import { createRestartLemma } from './restarts.ts';
 
 const SAFETY_PROPERTY = 'state-machine-safety';
@@ -68,7 +69,8 @@ export const recordVotes = (messages: readonly ServerMessage[]): ServerMessage[]
     })),
   );
 
-const listVotes = (server: ServerLocalState) => selectSent(server, selectVotes).flat();
+const flatten = memoize((lists: readonly NonNullable<ReturnType<typeof selectVotes>>[]) => lists.flat());
+const listVotes = (server: ServerLocalState) => flatten(selectSent(server, selectVotes));
 
 /** Returns whether a log has an entry at an index. A snapshot counts as having all entries up to its index. */
 const hasEntry = (log: CompactedLog, index: number, entry: ServerLogEntry) =>
@@ -279,13 +281,21 @@ function findForeignEntry(
   return undefined;
 }
 
-const parseMessage = memoize((message: ServerMessage) => parseStandardMessages([message]));
-const parseReceived = ({ event }: ServerLocalStep) =>
-  event.type === 'receive' ? parseMessage(event.message)[0] : undefined;
+const CompiledMessage = z.compile(StandardMessage);
+
+/** Returns the received message in its standard form, if it has the given type and all its standard fields. */
+function parseReceived(
+  { event }: ServerLocalStep,
+  type: StandardMessage['type'],
+): StandardMessage | undefined {
+  return event.type === 'receive' && event.message.type === type
+    ? CompiledMessage.safeParse(event.message).data
+    : undefined;
+}
 
 /** Checks the election restriction (section 5.4.1 of the Raft paper). Repeating a vote is always allowed. */
 function checkVoteRespectsLog(cluster: Cluster, step: ServerLocalStep): string | undefined {
-  const request = parseReceived(step);
+  const request = parseReceived(step, 'request-vote');
   if (request?.type !== 'request-vote') return undefined;
   const hasVotedBefore = () =>
     listVotes(step.before).some(([term, candidate]) => term === request.term && candidate === request.from);
@@ -308,7 +318,7 @@ function checkVoteRespectsLog(cluster: Cluster, step: ServerLocalStep): string |
  * Checks that a server which confirms an append has the entry that precedes the new entries (section 5.3).
  */
 function checkConfirmedAppendMatches(cluster: Cluster, step: ServerLocalStep): string | undefined {
-  const request = parseReceived(step);
+  const request = parseReceived(step, 'append');
   if (request?.type !== 'append') return undefined;
   const { prevIndex, prevTerm } = request;
   const log = cluster.logOf(step.actor, step.before.state);

@@ -1,8 +1,10 @@
 /** Judges the recorded responses of Raft servers as a whole, where no single run can show what is wrong. */
+
 import type { Warning } from '../../../model-check/index.ts';
 import { uniqueBy } from '../../support/collections.ts';
 import { InputError, previewValue } from '../../support/input-error.ts';
 import { inputKey, type LocalState } from '../programs/local-state.ts';
+import type { StartedProgram } from '../programs/no-restart.ts';
 import type { ScopePart } from '../programs/plan/scope.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
@@ -12,36 +14,66 @@ import { showInput } from './show.ts';
 /** Unwraps the state that the server reported from the checker's record of a local state. */
 export const serverStateOf = ({ state }: LocalState) => (state as { readonly state: RaftServerState }).state;
 
+export interface ObservedTransition {
+  readonly before: RaftServerState;
+  readonly after: RaftServerState;
+  readonly isRestart: boolean;
+}
+
+/** What the warnings about a wrapper read of a process or a function. */
+export interface ObservedProgram extends StartedProgram {
+  readonly transitions: readonly ObservedTransition[];
+}
+
+export const toObservedProgram = (role: ExternalRole): ObservedProgram => ({
+  options: role.options,
+  hello: role.hello,
+  transitions: role.successfulTransitions().flatMap(({ localState, transition: { input, result } }) =>
+    result.kind === 'valid'
+      ? {
+          before: serverStateOf(localState),
+          after: serverStateOf(result.nextState),
+          isRestart: input === 'restart',
+        }
+      : [],
+  ),
+});
+
 /**
  * Refuses a wrapper whose indices do not count from 1, since the lemmas would blame a correct server. The
  * schema of the state refuses a negative commit index and a placeholder entry.
  *
+ * @param requests the messages that the server sends if it times out in its initial state
  * @throws InputError
  */
+export function refuseShiftedStart(
+  command: string,
+  { commit, log, snapshot }: RaftServerState,
+  requests: readonly unknown[],
+): void {
+  const refuse = (problem: string) => new InputError(`--server: ${previewValue(command)}: ${problem}`);
+  if (log.length > 0 || Object(snapshot).index > 0) return;
+  if (commit > 0)
+    throw refuse(
+      `starts with commit ${commit} and an empty log: expected 0, since commit is the index of the last committed entry, and no placeholder entry counts`,
+    );
+  for (const { type, lastIndex } of requests.map(Object))
+    if (type === 'request-vote' && lastIndex < 0)
+      throw refuse(
+        `sends request-vote with lastIndex ${lastIndex} for an empty log: expected 0, since indices count from 1; add 1 to lastIndex, prevIndex, index and commit`,
+      );
+}
+
 export function refuseShiftedIndices(roles: readonly ExternalRole[]): void {
-  for (const role of roles) {
-    const refuse = (problem: string) =>
-      new InputError(`--server: ${previewValue(role.options.command)}: ${problem}`);
+  for (const role of roles)
     for (const actor of role.actors) {
       const initial = role.getInitialState(actor);
-      const { commit, log, snapshot } = serverStateOf(initial);
-      if (log.length > 0 || Object(snapshot).index > 0) continue;
-      if (commit > 0)
-        throw refuse(
-          `starts with commit ${commit} and an empty log: expected 0, since commit is the index of the last committed entry, and no placeholder entry counts`,
-        );
-
       const result = [...initial.transitions.values()].find(
         ({ input }) => Object(input).type === 'time-out',
       )?.result;
       const requests = result?.kind === 'valid' ? result.response.send : [];
-      for (const { type, lastIndex } of requests.map(Object))
-        if (type === 'request-vote' && lastIndex < 0)
-          throw refuse(
-            `sends request-vote with lastIndex ${lastIndex} for an empty log: expected 0, since indices count from 1; add 1 to lastIndex, prevIndex, index and commit`,
-          );
+      refuseShiftedStart(role.options.command, serverStateOf(initial), requests);
     }
-  }
 }
 
 /**
@@ -124,19 +156,18 @@ const CAPABILITY_FIELDS = [
 ] as const;
 
 /** Returns a warning for each capability whose field is in the states, but which `hello` does not mention. */
-function warnOfUnannouncedCapabilities(role: ExternalRole): string[] {
-  const states = role.successfulTransitions().map(({ localState }) => serverStateOf(localState));
+function warnOfUnannouncedCapabilities({ hello, transitions }: ObservedProgram): string[] {
   return CAPABILITY_FIELDS.filter(
     ({ capability, field, isUsed }) =>
-      role.hello[capability] === undefined && states.some((state) => isUsed(state[field])),
+      hello[capability] === undefined && transitions.some(({ before }) => isUsed(before[field])),
   ).map(
     ({ capability, field, gap }) =>
       `the state has the field "${field}", but the response to hello does not announce ${capability}, so ${gap}; add "${capability}":true, or "${capability}":false if you mean to leave that out`,
   );
 }
 
-export function listCapabilityWarnings(roles: readonly ExternalRole[]): Warning[] {
-  const texts = new Set(roles.flatMap(warnOfUnannouncedCapabilities));
+export function listCapabilityWarnings(programs: readonly ObservedProgram[]): Warning[] {
+  const texts = new Set(programs.flatMap(warnOfUnannouncedCapabilities));
   return [...texts].map((text) => ({ name: 'unannounced-capability', text }));
 }
 
@@ -146,7 +177,7 @@ export function listWarnings(roles: readonly ExternalRole[]): Warning[] {
     role.actors.flatMap((actor) => warnOfCountedPastResponses(role, actor)),
   );
   return [
-    ...listCapabilityWarnings(roles),
+    ...listCapabilityWarnings(roles.map(toObservedProgram)),
     ...counted.slice(0, 1).map((text): Warning => ({ name: 'counted-old-response', text })),
   ];
 }

@@ -1,7 +1,6 @@
 /** Judges what a server reads from its disk after a crash. */
 import { isSameJson, selectSent, type Warning } from '../../../model-check/internal.ts';
 import { groupBy } from '../../support/collections.ts';
-import type { ExternalRole } from '../programs/role.ts';
 import {
   type Cluster,
   entryAt,
@@ -10,7 +9,7 @@ import {
   type ServerProperty,
 } from './cluster.ts';
 import { isSameEntry, showEntry } from './history.ts';
-import { isFilledList, serverStateOf } from './recorded-responses.ts';
+import { isFilledList, type ObservedProgram } from './recorded-responses.ts';
 
 /**
  * A restart may lose entries that the server has not confirmed, and `majority-keeps` notices if it loses others.
@@ -54,15 +53,9 @@ function mayWriteBePending(cluster: Cluster, { actor, before }: ServerLocalStep,
 }
 
 /** Warns of programs in which no restart changes anything. That alone is normal for a follower, but not for a leader. */
-export const listRestartWarnings = (roles: readonly ExternalRole[]): Warning[] =>
-  [...groupBy(roles, ({ options }) => options.command)].flatMap(([command, same]): Warning[] => {
-    const restarts = same
-      .flatMap((role) => role.successfulTransitions())
-      .flatMap(({ localState, transition: { input, result } }) =>
-        input === 'restart' && result.kind === 'valid'
-          ? { before: serverStateOf(localState), after: serverStateOf(result.nextState) }
-          : [],
-      );
+export const listRestartWarnings = (programs: readonly ObservedProgram[]): Warning[] =>
+  [...groupBy(programs, ({ options }) => options.command)].flatMap(([command, same]): Warning[] => {
+    const restarts = same.flatMap(({ transitions }) => transitions.filter(({ isRestart }) => isRestart));
     if (!restarts.some(({ before }) => before.role === 'leader')) return [];
     if (!restarts.every(({ before, after }) => isSameJson(before, after))) return [];
     const text = `${command} loses nothing in a restart, not even the role of leader, so what it writes to disk is not checked. On "restart", build a new server from its disk alone`;

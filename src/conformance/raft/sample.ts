@@ -2,7 +2,6 @@
 import type { SimulationOptions, Warning } from '../../../model-check/internal.ts';
 import type { SamplePlan } from '../programs/kind.ts';
 import { describeWalks, listSampleStages, type SampledClusters } from '../servers/sample.ts';
-import { createCluster } from './cluster.ts';
 import { describeBounds, describeLimits } from './coverage.ts';
 import type { ServerPrograms } from './programs.ts';
 import { listCapabilityWarnings } from './recorded-responses.ts';
@@ -14,18 +13,22 @@ import { walkServers } from './walks.ts';
 const PARTS = [
   ...DEFAULT_WALKS.map(({ scenario, walks }) => ({ servers: scenario.configuration.servers, walks })),
   // The default check leaves clusters of even size to its searches.
-  { servers: 4, walks: 50 },
+  { servers: 4, walks: 100 },
 ].sort((a, b) => a.servers - b.servers);
+/** These walks take about 3,000,000 steps. */
+const FUNCTION_PARTS = [
+  { servers: 3, walks: 9000 },
+  { servers: 4, walks: 500 },
+  { servers: 5, walks: 2500 },
+];
+const MAX_FUNCTION_STEPS = 600;
 
 export function planRaftSample(programs: ServerPrograms, options: SimulationOptions): SamplePlan {
+  const isFunction = programs.callOptions.createServer !== undefined;
   const walk: SampledClusters['walk'] = async (servers, walkOptions) => {
     const scenario = { ...createUnboundedScenario(servers), skippedLemmas: programs.skippedLemmas };
     const result = await walkServers(scenario, programs, walkOptions);
-    const { report: sample, system, roles } = result;
-    const cluster = createCluster(
-      system.actors.map(({ name }) => name),
-      roles,
-    );
+    const { report: sample, system, roles, cluster } = result;
     const sizeAndLimits = describeBounds(scenario, cluster);
     return {
       sample,
@@ -43,5 +46,8 @@ export function planRaftSample(programs: ServerPrograms, options: SimulationOpti
       ],
     };
   };
-  return { stages: listSampleStages({ parts: PARTS, walk }, options), goal: 'committed' };
+  const stages = isFunction
+    ? listSampleStages({ parts: FUNCTION_PARTS, walk }, { steps: MAX_FUNCTION_STEPS, ...options })
+    : listSampleStages({ parts: PARTS, walk }, options);
+  return { stages, goal: 'committed' };
 }

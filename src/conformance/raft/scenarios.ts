@@ -138,4 +138,4 @@ const planWalks = (servers: number, walks: number): WalkPlan => ({
 });
 
 export const QUICK_WALKS: readonly WalkPlan[] = [planWalks(3, 20), planWalks(5, 4)];
-export const DEFAULT_WALKS: readonly WalkPlan[] = [planWalks(3, 400), planWalks(5, 250)];
+export const DEFAULT_WALKS: readonly WalkPlan[] = [planWalks(3, 600), planWalks(5, 300)];

@@ -9,6 +9,7 @@ import { isEndOfTurn } from '../programs/plan/run.ts';
 import type { Evidence, FirstTurn, Stage } from '../programs/plan/stage.ts';
 import { Repetitions } from '../programs/repetition.ts';
 import { countFailures } from '../programs/system.ts';
+import { FRESH_READS } from '../servers/reads.ts';
 import { createCluster } from './cluster.ts';
 import { describeBounds } from './coverage.ts';
 import type { RunningServers, ServerPrograms } from './programs.ts';
@@ -199,7 +200,9 @@ export class ServerStages {
       system,
       {
         ...options,
-        ...(properties && { properties: properties.filter((name) => name !== RECOVERS.name) }),
+        ...(properties && {
+          properties: properties.filter((name) => name !== RECOVERS.name && name !== FRESH_READS.name),
+        }),
         configuration: toReportedConfiguration(scenario),
         // The search calls `enough` after each level that has a new violation, and stops if the result is true.
         enough: () => true,

@@ -1,9 +1,11 @@
 /** Combines the searches of several scenarios into one report. */
+
 import { type DraftReport, findCoverageGaps, type Report } from '../../../model-check/internal.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { groupBy, sumOf } from '../../support/collections.ts';
 import { formatInteger } from '../../support/words.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
+import type { StartedProgram } from '../programs/no-restart.ts';
 import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
 import type { HelloResponse } from '../programs/protocol.ts';
 import type { ExternalRole } from '../programs/role.ts';
@@ -51,7 +53,7 @@ export function describeSearch(
 /** Returns the limits that the lines of the scenarios' systems state in full. */
 export function listRemarks(
   scenarios: readonly ServerScenario[],
-  roles: readonly ExternalRole[],
+  roles: readonly StartedProgram[],
 ): ScopePart[] {
   const lostKinds = new Set(scenarios.flatMap(listLostKinds).map(({ name }) => name));
   const searchers = scenarios.length > 1 ? 'some searches never deliver' : 'the search never delivers';

@@ -8,8 +8,9 @@ import type { Break, System } from '../../../model-check/index.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import type { RaftServerState } from '../programs/server-state.ts';
+import { ANSWER_RECORD, type RaftServerState } from '../programs/server-state.ts';
 import { type ProgramLimits, withPrograms } from '../programs/system.ts';
+import { createRead } from '../servers/reads.ts';
 import {
   type Cluster,
   type CompactedLog,
@@ -17,6 +18,7 @@ import {
   type ExternalServerEvent,
   findTermAt,
   lastIndexOf,
+  listServersWith,
   type ServerLocalStep,
   type ServerMessage,
 } from './cluster.ts';
@@ -25,18 +27,22 @@ import { createServerObservers } from './history.ts';
 import { describeBreak, withLinks } from './links.ts';
 import { listLostKinds } from './lost-messages.ts';
 import { createServerProperties } from './properties.ts';
+import { createReadGoal, createReadObserver, createReadProperty, describeAnswers } from './reads.ts';
 import type { ServerScenario } from './scenarios.ts';
 import { showMessage } from './show.ts';
 
-/** Returns the system of a scenario, whose servers the started programs in `roles` play. */
-export function createExternalRaftSystem(
-  scenario: ServerScenario,
-  roles: readonly ExternalRole[],
-): OpaqueSystem {
-  const { servers, campaigns, asks, entries, crashes } = raftTopologyOf(scenario.configuration);
-  const cluster = createCluster(servers, roles);
+export type ServerSystem = System<RaftServerState, ServerMessage, ExternalServerEvent>;
+
+/** Each read has a new id, which would make a search endless. */
+const sendsReads = ({ isUnbounded }: ServerScenario, cluster: Cluster): boolean =>
+  isUnbounded === true && listServersWith(cluster, 'reads').length > 0;
+
+/** Returns the system of a scenario without its transitions, which come from the programs. */
+export function createServerSystem(scenario: ServerScenario, cluster: Cluster): ServerSystem {
+  const { servers, asks, entries, crashes } = raftTopologyOf(scenario.configuration);
+  const hasReads = sendsReads(scenario, cluster);
   const [firstServer = ''] = servers;
-  const system: System<RaftServerState, ServerMessage, ExternalServerEvent> = {
+  return {
     name: 'raft',
     covers: describeServerCoverage(scenario, cluster),
     actors: servers.map((name) => ({
@@ -60,12 +66,27 @@ export function createExternalRaftSystem(
       },
     })),
     crashes: { budget: crashes },
-    observers: createServerObservers(cluster),
-    properties: createServerProperties(cluster).filter(({ name }) => !scenario.skippedLemmas?.includes(name)),
-    coverageGoals: createServerCoverageGoals(scenario, cluster),
-    describe: describeStep,
+    observers: [...createServerObservers(cluster), ...(hasReads ? [createReadObserver(cluster)] : [])],
+    properties: [
+      ...createServerProperties(cluster).filter(({ name }) => !scenario.skippedLemmas?.includes(name)),
+      ...(hasReads ? [createReadProperty()] : []),
+    ],
+    coverageGoals: [
+      ...createServerCoverageGoals(scenario, cluster),
+      ...(hasReads ? [createReadGoal(cluster)] : []),
+    ],
+    describe: (step) => `${describeStep(step)}${hasReads ? describeAnswers(cluster, step) : ''}`,
   };
+}
 
+/** Returns the system of a scenario, whose servers the started programs in `roles` play. */
+export function createExternalRaftSystem(
+  scenario: ServerScenario,
+  roles: readonly ExternalRole[],
+): OpaqueSystem {
+  const { servers, campaigns } = raftTopologyOf(scenario.configuration);
+  const cluster = createCluster(servers, roles);
+  const system = createServerSystem(scenario, cluster);
   const lostKinds = listLostKinds(scenario);
   const limitsOf = (server: string): ProgramLimits => ({
     // Commands need no budget, because a leader gets none once its log has no room for commands.
@@ -75,9 +96,12 @@ export function createExternalRaftSystem(
       timer: scenario.timers,
       fail: scenario.failedCalls,
       compact: scenario.compactions,
+      // A finite budget makes the state count the reads.
+      ...(sendsReads(scenario, cluster) && { read: Number.MAX_SAFE_INTEGER }),
     },
     freeIfUnchanged: ['timer', 'fail'],
     isLost: (message, input) =>
+      Object(message).type === ANSWER_RECORD ||
       lostKinds.some(({ matches }) => matches(message as ServerMessage, Object(input).message)),
   });
   const limits = new Map(servers.map((server) => [server, limitsOf(server)]));
@@ -107,7 +131,7 @@ function listOptionalEvents(
   server: string,
   state: RaftServerState,
 ): ExternalServerEvent[] {
-  const { timers, failingCalls, snapshots } = cluster.capabilitiesOf(server);
+  const { timers, failingCalls, snapshots, reads } = cluster.capabilitiesOf(server);
   const events: ExternalServerEvent[] = [];
   if (timers && scenario.timers > 0)
     for (const name of new Set(state['timers'] as string[])) events.push({ type: 'timer', name });
@@ -120,6 +144,7 @@ function listOptionalEvents(
     const first = Math.max(log.snapshot.index + 1, scenario.isUnbounded ? last - 1 : 0);
     for (let index = first; index <= last; index++) events.push({ type: 'compact', index });
   }
+  if (reads && scenario.isUnbounded) events.push(createRead(server, Object(state['taken']).read ?? 0));
   return events;
 }
 
@@ -137,6 +162,8 @@ function describeStep(step: ServerLocalStep): string {
       return `the timer ${event.name} of ${actor} fires`;
     case 'fail':
       return `the call ${event.call} of ${actor} fails`;
+    case 'read':
+      return `${actor} gets the read ${event.id}`;
     case 'compact':
       return `${actor} compacts its log up to index ${event.index}`;
     default:

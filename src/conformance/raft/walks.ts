@@ -1,17 +1,21 @@
 /** Takes random walks through a cluster of external Raft servers. */
+
 import type { Counterexample, Report, SimulationOptions, Warning } from '../../../model-check/internal.ts';
 import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { buildProgramReport } from '../programs/verdict.ts';
 import { walkPrograms } from '../programs/walks.ts';
+import { FRESH_READS } from '../servers/reads.ts';
 import { MAX_PLANNED_STEPS } from '../servers/sample.ts';
 import { type SteeringHooks, type WalkResult, walkOnThreads } from '../servers/walks.ts';
 import { createCluster } from './cluster.ts';
+import { type RaftWalkResult, walkFunctions } from './function-walks.ts';
 import { type ServerPrograms, withRunningServers } from './programs.ts';
-import { refuseShiftedIndices } from './recorded-responses.ts';
+import { type ObservedProgram, refuseShiftedIndices, toObservedProgram } from './recorded-responses.ts';
 import { RECOVERS, Recovery } from './recovery.ts';
 import { type ServerScenario, toReportedConfiguration, type WalkPlan } from './scenarios.ts';
+import { createSteering } from './styles.ts';
 import { createExternalRaftSystem } from './system.ts';
 
 /** Returns whether a scenario leaves room for the fair schedule of `recovers`. */
@@ -23,13 +27,13 @@ export const canTestRecovery = ({ isUnbounded, timers, failedCalls }: ServerScen
  *
  * @param stall the recorded end of the faults, whose servers must recover instead of randomly chosen ones
  */
-export function walkServers(
+export function walkProcesses(
   scenario: ServerScenario,
   programs: ServerPrograms,
   options: SimulationOptions,
   hooks: SteeringHooks = {},
   stall?: Counterexample['recovery'],
-): Promise<WalkResult<ExternalRole>> {
+): Promise<RaftWalkResult<ExternalRole>> {
   return withRunningServers(programs, async (servers) => {
     const roles = servers.getRoles(scenario);
     const system = createExternalRaftSystem(scenario, roles);
@@ -42,6 +46,10 @@ export function walkServers(
       canTestRecovery(scenario) && !scenario.skipsRecovery && isSelected !== false
         ? new Recovery(cluster, isSelected === true, stall?.connected, scenario.wrapperGap)
         : undefined;
+    const steer = scenario.isUnbounded && (createSteering(cluster) as never);
+    // The frame warns of a selected property that the report lacks.
+    const hasReads = system.properties.some(({ name }) => name === FRESH_READS.name);
+    const properties = options.properties?.filter((name) => hasReads || name !== FRESH_READS.name);
     const { commands, walkCommands, callOptions, walkThreads } = programs;
     const shared = {
       commands,
@@ -56,15 +64,31 @@ export function walkServers(
         scenario,
         programs: shared,
       },
-      { ...options, configuration: toReportedConfiguration(scenario) },
+      { ...options, ...withoutUndefined({ properties }), configuration: toReportedConfiguration(scenario) },
       hooks,
       recovery,
       (walkOptions, walkHooks) =>
-        walkPrograms(system, roles, walkOptions, { ending: recovery as never, ...walkHooks }, !walkCommands),
+        walkPrograms(
+          system,
+          roles,
+          walkOptions,
+          { steer, ending: recovery as never, ...walkHooks },
+          !walkCommands,
+        ),
     );
     refuseShiftedIndices(roles);
-    return { report, system, roles };
+    return { report, system, roles, cluster };
   });
+}
+
+/** Takes walks through processes or functions. Only the results that both have are returned. */
+export async function walkServers(
+  ...args: Parameters<typeof walkProcesses>
+): Promise<RaftWalkResult<ObservedProgram>> {
+  const [, programs] = args;
+  if (programs.callOptions.createServer) return await walkFunctions(...args);
+  const result = await walkProcesses(...args);
+  return { ...result, roles: result.roles.map(toObservedProgram) };
 }
 
 /** The walks of one plan, which a time limit may interrupt and continue. */
@@ -109,7 +133,7 @@ export class PlannedWalks {
       steps: MAX_PLANNED_STEPS,
     };
     const hooks = { firstWalk: this.walked, ...(shouldPause && { shouldPause }) };
-    this.results.push(await walkServers(plan.scenario, programs, options, hooks));
+    this.results.push(await walkProcesses(plan.scenario, programs, options, hooks));
   }
 }
 

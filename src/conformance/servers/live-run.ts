@@ -98,6 +98,14 @@ export abstract class LiveRun<S, M extends Envelope, E extends AnyServerEvent>
     return this.moves.length;
   }
 
+  get hasOrderedLinks(): boolean {
+    return this.inTransit !== undefined;
+  }
+
+  get isInProcess(): boolean {
+    return [...this.live.servers.values()].some(({ options }) => options.createServer);
+  }
+
   get isOver(): boolean {
     return this.violated.length > 0;
   }
@@ -164,8 +172,7 @@ export abstract class LiveRun<S, M extends Envelope, E extends AnyServerEvent>
   async repeat(shown?: Counterexample): Promise<Counterexample | undefined> {
     const isFailure = shown?.property === WELL_BEHAVED.name;
     // A function fails once more, so that its latest exception is that of the shown run.
-    const throwsAgain = [...this.live.servers.values()].some(({ options }) => options.createServer);
-    if (isFailure && (!throwsAgain || this.hasHung)) return undefined;
+    if (isFailure && (!this.isInProcess || this.hasHung)) return undefined;
     const again = await this.createUnjudged().begin(/* needsNewProcesses */ shown !== undefined);
     for (const step of this.moves.slice(0, shown?.length ?? MAX_REPEATED_STEPS)) {
       if (again.isOver) break;

@@ -1,4 +1,8 @@
-/** What the checks of reads share. A server that announces `reads` gets the event `read`, and answers in `reads`. */
+/** What the checks of reads share. A server that announces `reads` gets the event `read`, and answers in `reads`. */ import type {
+  SimulationReport,
+  Warning,
+} from '../../../model-check/internal.ts';
+
 export interface ReadEvent {
   readonly type: 'read';
   readonly id: string;
@@ -21,3 +25,11 @@ export const ANSWERS_READ = { name: 'answers-read', statement: 'A read is answer
 
 export const describeUnknownRead = (id: string): string =>
   `answers the read ${JSON.stringify(id)}, which nobody has requested`;
+
+/** @param reports the reports of all walks of a check, which have the goal only if they check reads */
+export function warnOfUnansweredReads(reports: readonly SimulationReport[]): Warning[] {
+  const goals = reports.flatMap(({ reached }) => reached.filter(({ name }) => name === ANSWERS_READ.name));
+  if (goals.length === 0 || goals.some(({ walks }) => walks > 0)) return [];
+  const text = `the servers announce reads, but answer none, so ${FRESH_READS.name} is not checked. Put each answer into the field "reads" of a response`;
+  return [{ name: 'unchecked-property', text }];
+}

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { createUnboundedScenario } from '../../../src/conformance/raft/scenarios.ts';
-import { walkServers } from '../../../src/conformance/raft/walks.ts';
+import { walkProcesses } from '../../../src/conformance/raft/walks.ts';
 import { temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { example } from './python.ts';
@@ -14,7 +14,7 @@ async function walk(command: string, count: number) {
     checkOptions: {},
     walkThreads: { count, minSeconds: 0 },
   };
-  const { report, roles } = await walkServers(createUnboundedScenario(3), programs, {
+  const { report, roles } = await walkProcesses(createUnboundedScenario(3), programs, {
     episodes: true,
     walks: 12,
     steps: 60,

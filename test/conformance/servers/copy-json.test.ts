@@ -1,0 +1,39 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { copyJson, type NotJsonError } from '../../../src/conformance/servers/copy-json.ts';
+
+test('a copy is what a pipe would deliver', () => {
+  fc.assert(
+    fc.property(fc.json(), (text) => {
+      expect(JSON.stringify(copyJson(JSON.parse(text)))).toBe(JSON.stringify(JSON.parse(text)));
+    }),
+  );
+  class Ballot {
+    round = 1;
+  }
+  const value = [
+    new Ballot(),
+    new Date(0),
+    undefined,
+    { absent: undefined },
+    JSON.parse('{"__proto__":{"a":1}}'),
+  ];
+  expect(copyJson(value)).toStrictEqual(JSON.parse(JSON.stringify(value)));
+});
+
+const cycle: unknown[] = [];
+cycle.push(cycle);
+
+test.each([
+  [new Map(), 'send.0: Map(0) {}: expected a JSON value'],
+  [Number.NaN, 'send.0: NaN: expected a JSON value'],
+  [1n, 'send.0: 1n: expected a JSON value'],
+  [cycle, 'send.0.0.0.0.0: nested more than 100 levels deep'],
+])('a value that JSON would distort is refused with its place (%#)', (value, text) => {
+  expect.assertions(1);
+  try {
+    copyJson({ send: [value] });
+  } catch (error) {
+    expect((error as NotJsonError).describe()).toBe(text);
+  }
+});

@@ -1,0 +1,124 @@
+/** Whole servers that are functions in this process. */
+import { describe, expect, test } from 'vitest';
+import type { ServerRole } from '../../../spec/raft/states.ts';
+import { checkPrograms } from '../../../src/conformance/frame.ts';
+import { sampleLogServers } from '../../../src/conformance/kinds/log-servers.ts';
+import { assertMultiPaxosSample, assertRaftSample } from '../../../src/index.ts';
+import { budget, everyNth } from '../../budget.ts';
+import { playing, unsafe } from '../raft/in-process.ts';
+import { asProgram, changeSteps, failureOf, KINDS, type Respond } from './samples.ts';
+
+describe.each(KINDS)('a function for $system', ({ assertSample, createServer }) => {
+  const FEW = { walks: 6 };
+
+  test('passes if it is correct', async () => {
+    const report = await assertSample(createServer, budget({ ci: { walks: 150 }, night: {} }));
+    expect(report.scope?.sampled[0]).toContain('crashes, reads and the recovery');
+    expect(report.stepsTaken).toBeGreaterThan(budget({ ci: 10_000, night: 2_500_000 }));
+  });
+
+  test('shares no object with the checker', async () => {
+    const vandal = changeSteps(createServer, (response, event) => {
+      if (event.message) event.message.type = 'destroyed';
+      const send = structuredClone(response.send);
+      queueMicrotask(() =>
+        setImmediate(() => send.map((message: object) => Object.assign(message, { type: 'late' }))),
+      );
+      return { ...response, send };
+    });
+    expect((await assertSample(vandal, FEW)).stepsTaken).toBe(
+      (await assertSample(createServer, FEW)).stepsTaken,
+    );
+  });
+
+  test('fails with the exception of the shown run as its cause', async () => {
+    function throwAtCommand(response: object, { command }: { command?: string }) {
+      if (command) throw new RangeError(`cannot take ${command}`);
+      return response;
+    }
+    const { cause, report } = await failureOf(assertSample(changeSteps(createServer, throwAtCommand)));
+    expect((cause as Error).stack).toContain('throwAtCommand');
+    expect(report.counterexample).toMatchObject({
+      property: 'well-behaved',
+      facts: expect.stringContaining(`throws ${cause}`),
+    });
+  });
+
+  test.each<[string, (response: object) => unknown]>([
+    ['send: Set(0) {}: expected a JSON value', (response) => ({ ...response, send: new Set() })],
+    ['returns undefined: expected a response object', () => undefined],
+    ['returns a value that is not a valid response', (response) => ({ ...response, send: [{}] })],
+    ['"reset" leaves something', (response) => ({ ...response, send: [{ to: 's1', at: Math.random() }] })],
+  ])('that misbehaves is told: %s', async (text, change) => {
+    const error = await failureOf(
+      assertSample(
+        changeSteps(() => ignoresStrangers(createServer()), change),
+        FEW,
+      ),
+    );
+    expect(error.report.counterexample).toMatchObject({
+      property: 'well-behaved',
+      facts: expect.stringContaining(text),
+    });
+  });
+
+  test('that ignores restart does not pass', async () => {
+    const keepsMemory = () => {
+      const respond = createServer();
+      let latest: object;
+      return async (call: { type: string }) => {
+        latest = call.type === 'restart' ? { ...latest, send: [], reads: [] } : await respond(call);
+        return latest;
+      };
+    };
+    const { report } = await failureOf(assertSample(keepsMemory, { walks: 40 }));
+    expect(report.namedWarnings?.map(({ name }) => name)).toContain('ignored-restart');
+  });
+
+  test('must make respond', async () => {
+    await expect(assertSample((() => ({})) as never)).rejects.toThrow('expected the function respond');
+    await expect(assertSample(7 as never)).rejects.toThrow('expected a command, or a function');
+  });
+});
+
+/** Keeps the random messages of a test away from the server. */
+const ignoresStrangers =
+  (respond: Respond): Respond =>
+  (call) =>
+    respond(call.event?.message?.at ? { ...call, event: { type: 'ignored' } } : call);
+
+test('a Multi-Paxos server takes the same walks as a function and as a process', async () => {
+  const options = { servers: 3, walks: 12 } as const;
+  const { stepsTaken, rules } = await assertMultiPaxosSample(KINDS[0]!.createServer, options);
+  expect(await assertMultiPaxosSample(asProgram('multi-paxos'), options)).toMatchObject({
+    stepsTaken,
+    rules,
+  });
+});
+
+test('the asynchronous disk of the example shows a vote that leaves before its fsync', async () => {
+  const { report } = await failureOf(
+    assertMultiPaxosSample(() => KINDS[0]!.createServer('acks-before-fsync')),
+  );
+  expect(report.counterexample?.property).toBe('decided-is-chosen');
+});
+
+test('a promise that never settles is a hang', async () => {
+  const createServer = changeSteps(KINDS[0]!.createServer, () => new Promise(() => {}));
+  const { report } = await checkPrograms(sampleLogServers({ commands: ['a function'] }), {
+    options: {},
+    callOptions: { timeout: 0.3, maxDeliveries: 1, createServer },
+  });
+  expect(report.counterexample?.facts).toContain('does not respond within 0.3 s');
+});
+
+describe("Synod's own Raft server as a stateless function", () => {
+  const asFunction = (role: ServerRole) => (): Respond => (call) =>
+    call.type === 'hello' ? { protocol: 1, kind: 'stateless', restart: true } : playing(role)(call);
+
+  test.each(everyNth(unsafe, 6))('is caught with the mistake $name', async ({ server }) => {
+    const { report } = await failureOf(assertRaftSample(asFunction(server)));
+    expect(report.verdict).toBe('violated');
+    expect(report.counterexample?.property).not.toBe('well-behaved');
+  });
+});
