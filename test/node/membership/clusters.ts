@@ -11,9 +11,9 @@ import { place } from '../../store/node/machine.ts';
 import { askUntilAnswered, Processes } from '../../store/node/processes.ts';
 import { key } from '../cluster.ts';
 import { journal } from '../journal.ts';
-import { GATED_SETTINGS, type Gate, startGate } from './gate.ts';
+import { GATED_SETTINGS, type Gate, startSlowGate } from './gate.ts';
 
-const SETTINGS = { timeout: 60_000, keptSlots: 5, window: 8, changesAfter: 8 };
+export const SETTINGS = { timeout: 60_000, keptSlots: 5, window: 8, changesAfter: 8 };
 /** After this many writes, a node that has missed them needs a snapshot. */
 const WRITES = 2 * SETTINGS.keptSlots;
 
@@ -74,7 +74,7 @@ export async function startStore(release?: string) {
     start,
     write,
     async startBehind(number: number): Promise<Gate> {
-      const gate = await startGate(nodes[nameOf(number)]!.peer);
+      const gate = await startSlowGate(nodes[nameOf(number)]!.peer);
       const settings = { ...where.configs[0]!.settings, ...GATED_SETTINGS };
       await start(number, { listen: { peer: gate.listen }, settings });
       return gate;
@@ -142,7 +142,7 @@ export async function startEmbedded(release?: string, size = 3) {
     /** Waits until n1 is connected to a node, which shows that a new node has joined. */
     reaches: (number: number) => expect.poll(() => node(1).status().connected).toContain(nameOf(number)),
     async startBehind(number: number): Promise<Gate> {
-      const gate = await startGate(addressOf(number));
+      const gate = await startSlowGate(addressOf(number));
       await start(number, { listen: gate.listen, settings: { ...SETTINGS, ...GATED_SETTINGS } });
       return gate;
     },

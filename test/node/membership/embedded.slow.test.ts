@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LevelStorage } from '../../../src/node/storage/level-storage.ts';
 import { freePorts } from '../../ports.ts';
-import { startEmbedded } from './clusters.ts';
+import { SETTINGS, startEmbedded } from './clusters.ts';
+import { GATED_SETTINGS, startGate } from './gate.ts';
 import { type Row, releaseForAll, testRows } from './rows.ts';
 
 /** Gives calls that must keep waiting the time to end by mistake. A slow machine cannot fail this check. */
@@ -282,5 +283,16 @@ test('replace refuses to leave two voters whose link works in one direction', as
   await expect
     .poll(() => cluster.replace(2, 4))
     .toContain('n3 runs, but the link between n1 and n3 does not work');
+  expect(cluster.voters()).toBe('n1,n2,n3');
+});
+
+test('replace refuses to leave two voters whose link stays open, but swallows one direction', async () => {
+  const cluster = await startEmbedded();
+  await cluster.stop(3);
+  const { listen } = await startGate(cluster.addressOf(3));
+  await cluster.start(3, { listen, settings: { ...SETTINGS, ...GATED_SETTINGS } });
+  await cluster.reaches(3);
+  await expect.poll(() => cluster.node(1).status().connected).toEqual(['n2']);
+  expect(await cluster.replace(2, 4)).toContain('n3 runs, but the link between n1 and n3 does not work');
   expect(cluster.voters()).toBe('n1,n2,n3');
 });

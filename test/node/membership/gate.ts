@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { onTestFinished } from 'vitest';
+import { onTestFinished, vi } from 'vitest';
 import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
+import { FlowControl } from '../../../src/node/runtime/flow-control.ts';
 import { freePorts } from '../../ports.ts';
 
 /** A node behind a closed gate hears no heartbeats, and would otherwise keep deposing the leader. */
@@ -44,4 +45,11 @@ export async function startGate(address: string): Promise<Gate> {
       for (const peer of held) peer.resume();
     },
   };
+}
+
+/** Starts a gate that stands for a slow copy. Pulses get through during a real copy, so the peers still count the node. */
+export function startSlowGate(address: string): Promise<Gate> {
+  const spy = vi.spyOn(FlowControl.prototype, 'isEchoing').mockReturnValue(true);
+  onTestFinished(() => spy.mockRestore());
+  return startGate(address);
 }
