@@ -42,7 +42,8 @@ test('a node also stops if the peer that knows returns only after the node has v
   await first.submit('early');
   await Promise.all([first.stop(), n3.stop()]);
   replaceFolder(first.folder, `${first.folder}-older`);
-  const second = await restart('n2');
+  // n1 must lead. If n2 led, its older copy could use the same ballot again, which hides the missing vote.
+  const second = await startPeer('n2', { firstStart: false, settings: { election: 3_600_000 } });
   await n1.submit('lost');
   await Promise.all([second.stop(), n1.stop()]);
   replaceFolder(`${first.folder}-older`, first.folder);

@@ -5,11 +5,15 @@
 import { z } from 'zod';
 import { Ballot } from '../../../spec/ballot.ts';
 
+const Vote = z.object({ ballot: Ballot, slot: z.int() });
+
 export const Mark = z.object({
   /** The highest ballot that the node has started, promised or voted in. */
   ballot: Ballot.optional(),
   /** The vote in the highest slot of the highest ballot. */
-  vote: z.object({ ballot: Ballot, slot: z.int() }).optional(),
+  vote: Vote.optional(),
+  /** The last vote of an earlier ballot. A returning peer may hear of newer votes before it has sent its own marks. */
+  earlierVote: Vote.optional(),
   /** The highest sequence number of a read. It proves nothing, but the node must continue above it. */
   read: z.int().optional(),
   /** Set by a node in its own mark, so that a restart does not clear the node. */

@@ -89,14 +89,19 @@ export class OlderCopyGuard {
     const known = this.marks?.[id] ?? {};
     let mark = known;
     if (isAbove(ballot, known.ballot)) mark = { ...mark, ballot };
+    if (known.vote && isAbove(vote?.ballot, known.vote.ballot)) mark = { ...mark, earlierVote: known.vote };
     if (isLater(vote, known.vote)) mark = { ...mark, vote };
     if (read > (known.read ?? 0)) mark = { ...mark, read };
     if (mark !== known) this.marks = { ...this.marks, [id]: mark };
   }
 
-  private remembers({ ballot, vote }: Mark): boolean {
+  private remembers({ ballot, vote, earlierVote }: Mark): boolean {
     const { promised } = this.roles.acceptor.state;
     if (isAbove(ballot, promised) && isAbove(ballot, this.roles.leader.state.ballot)) return false;
+    return this.remembersVote(vote) && this.remembersVote(earlierVote);
+  }
+
+  private remembersVote(vote: Mark['vote']): boolean {
     if (!vote || vote.slot <= Math.max(this.atStart.truncated, this.askedUpTo.get(keyOf(vote.ballot)) ?? 0))
       return true;
     return !isAbove(vote.ballot, this.atStart.ballotBySlot.get(vote.slot));

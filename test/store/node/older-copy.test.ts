@@ -44,3 +44,21 @@ test.each([1, 2, 3, 4])(
     expect(cluster.ask(cluster.leader()!.id, get('count'))).toEqual(['1']);
   },
 );
+
+test('a peer still proves a forgotten vote after it has heard of a vote in a higher ballot', () => {
+  const roles = {
+    acceptor: { state: { promised: { round: 2, proposer: 'l2' }, accepted: [], truncated: 0 } },
+    leader: { state: { ballot: null } },
+  } as never;
+  const forgotten = { ballot: { round: 1, proposer: 'l1' }, slot: 1 };
+  const newer = { ballot: { round: 2, proposer: 'l2' }, slot: 5 };
+  const older = new OlderCopyGuard('n2', roles, undefined);
+  older.noteProposal(newer);
+  older.merge({ n2: { vote: newer } });
+  expect(older.isOlderCopy).toBe(false);
+
+  const witness = new OlderCopyGuard('n1', roles, { n2: { vote: forgotten } });
+  witness.merge(older.marks!);
+  older.merge(witness.marks!);
+  expect(older.isOlderCopy).toBe(true);
+});
