@@ -254,7 +254,9 @@ describe.each(Object.entries(PROGRAMS))('%s', (_, toArguments) => {
     const lock = join(temporaryFolder(), 'synod.lock');
     const args = ['check', ...toArguments({ program: 'no-restart' }), '--lock', lock, '--json'];
     expect((await synod(...args)).status).toBe(3);
-    expect(reportIn(await synod(...args, '--accept-warning', 'no-restart'))).toMatchObject({
+    // Without a restart, the goal that an acceptor comes back is not reached either.
+    const accepted = ['no-restart', 'unreached-goal'].flatMap((name) => ['--accept-warning', name]);
+    expect(reportIn(await synod(...args, ...accepted))).toMatchObject({
       verdict: 'holds',
       lock: { unchanged: true },
     });
