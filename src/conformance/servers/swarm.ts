@@ -53,6 +53,11 @@ const CHANCES = {
 };
 /** Ends a walk in which the chosen steps keep being impossible. */
 const MAX_CHOICES_PER_STEP = 3;
+/**
+ * A walk ends at a new decision if one comes within this many steps of its planned end. Only one server then knows the
+ * decision, so that a mistake lets the others decide otherwise.
+ */
+const MAX_STEPS_TO_DECISION = 40;
 /** The messages of a start leave as quickly as other messages arrive. */
 const START_WEIGHT = 1;
 const REQUEST_TYPES = ['command', 'read', 'start'];
@@ -65,23 +70,28 @@ export async function takeSwarmWalk<S, M extends Envelope, E extends AnyServerEv
   guide: SwarmGuide<S>,
 ): Promise<void> {
   const swarm = new Swarm(run, random, guide);
-  const end = Math.min(maxSteps, run.length + swarm.rates.steps);
+  const plannedEnd = run.length + swarm.rates.steps;
+  const end = Math.min(maxSteps, plannedEnd + MAX_STEPS_TO_DECISION);
   for (
-    let left = MAX_CHOICES_PER_STEP * swarm.rates.steps;
+    let left = MAX_CHOICES_PER_STEP * (end - run.length);
     left > 0 && run.length < end && !run.isOver;
     left--
   ) {
+    const { decisionCount } = swarm;
     const choice = swarm.choose();
     const { member, letter } = choice;
     const firstSend = run.sends.length;
     const event = letter ? undefined : swarm.findEvent(choice);
     const isTaken = letter ? await run.deliver(letter.send) : event && (await run.take(member.name, event));
     if (isTaken) swarm.absorb(choice, event, firstSend);
+    if (swarm.decisionCount > decisionCount && run.length > plannedEnd - MAX_STEPS_TO_DECISION) return;
   }
 }
 
 class Swarm<S, M extends Envelope, E extends AnyServerEvent> {
   readonly rates: SwarmRates;
+  /** The most decisions that any server has had. */
+  decisionCount: number;
   private readonly run: SteeredRun<S, M, E>;
   private readonly random: RandomStream;
   private readonly guide: SwarmGuide<S>;
@@ -94,7 +104,6 @@ class Swarm<S, M extends Envelope, E extends AnyServerEvent> {
   private latest: Member<M, E>;
   /** The server that had the latest timeout or command. */
   private initiator: Member<M, E> | undefined;
-  private decisionCount: number;
   private hasReads = false;
 
   constructor(run: SteeredRun<S, M, E>, random: RandomStream, guide: SwarmGuide<S>) {
