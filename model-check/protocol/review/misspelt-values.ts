@@ -16,32 +16,37 @@ export function findMisspeltValues(subject: Subject): Warning[] {
       listComparedStrings(read).map((found) => ({ name, ...found })),
     ),
   );
-  if (compared.length === 0) return [];
+  // A correct design may never reach a value that a property forbids, but then a handler names that value too.
+  const handlerTexts = listHandlerTexts(subject);
+  const suspects = compared.filter(
+    ({ text }) => !new RegExp(`\\b${text.replace(/\W/g, '.')}\\b`).test(handlerTexts),
+  );
+  if (suspects.length === 0) return [];
 
   const values = new Set<string>();
   const keys = new Set([...RESULTS_OF_TYPEOF, ...actors.map(({ name }) => name)]);
   const collect = (value: unknown): void => {
     if (typeof value === 'string') values.add(value);
-    else if (Array.isArray(value)) value.forEach(collect);
+    else if (Array.isArray(value)) value.forEach(collectPart);
     else if (typeof value === 'object' && value !== null)
       for (const [key, part] of Object.entries(value)) {
         keys.add(key);
-        collect(part);
+        collectPart(part);
       }
+  };
+  // States share their equal parts.
+  const visited = new Set<unknown>();
+  const collectPart = (part: unknown): void => {
+    if (visited.has(part)) return;
+    visited.add(part);
+    collect(part);
   };
   for (const { name } of actors) explored.statesOf(name).forEach(collect);
   const readers = claims.flatMap(({ [SOURCE]: source }) => source?.readers ?? []);
   for (const { name, pick } of new Set(readers.flatMap(({ views }) => views)))
     if (pick) attempt(() => explored.statesOf(name).map(pick).forEach(collect));
-  // A correct design may never reach a value that a property forbids, but then a handler names that value too.
-  const handlerTexts = listHandlerTexts(subject);
-  return compared.flatMap(({ name, text, isComputed }): Warning[] => {
-    if (
-      values.has(text) ||
-      keys.has(text) ||
-      new RegExp(`\\b${text.replace(/\W/g, '.')}\\b`).test(handlerTexts)
-    )
-      return [];
+  return suspects.flatMap(({ name, text, isComputed }): Warning[] => {
+    if (values.has(text) || keys.has(text)) return [];
     const similar = [...values].find((value) => isMisspelling(text, value));
     if (isComputed && !similar) return [];
     const hint = similar ? `; did you mean "${similar}"?` : '';
