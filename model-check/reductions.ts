@@ -95,7 +95,7 @@ async function checkBreadthFirst<S, M extends Envelope, E>(
   whyNoCovering: string,
 ): Promise<DraftReport> {
   const whyNoDeadMessages = usesCheckpoints(options) ? CHECKPOINTS : explainNoDeadMessages(system);
-  const whyNoReceiveOnly = explainNoReceiveOnly(options);
+  const whyNoReceiveOnly = explainNoReceiveOnly(system, options);
   let whyNoSymmetry = explainNoSymmetry(system, options);
   const isSymmetryRequired = options.symmetry === true;
   const run = () =>
@@ -165,9 +165,14 @@ function explainNoSymmetry<S, M extends Envelope, E>(
   return observers.length > 0 ? 'the system has observers, which cannot be renamed' : undefined;
 }
 
-function explainNoReceiveOnly(options: InternalCheckOptions): string | undefined {
+function explainNoReceiveOnly<S, M extends Envelope, E>(
+  { actors }: System<S, M, E>,
+  options: InternalCheckOptions,
+): string | undefined {
   if (options.passive === false) return SWITCHED_OFF;
-  return usesCheckpoints(options) ? CHECKPOINTS : undefined;
+  if (usesCheckpoints(options)) return CHECKPOINTS;
+  // Deriving the only actor would visit all states, and more slowly than the search does.
+  return actors.length === 1 && !options.passive ? 'the system has only one actor' : undefined;
 }
 
 /** @param reasonByActor why each actor has been explored instead of derived */

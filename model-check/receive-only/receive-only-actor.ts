@@ -3,6 +3,8 @@ import { PairTable } from '../containers/pair-table.ts';
 import type { Actor, Crash, Envelope, Local, LocalStep, Receive } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { Interner } from '../tables/interner.ts';
+import { StateTree } from '../tables/state-tree.ts';
+import { DEFAULT_TUNING } from '../tables/tuning.ts';
 
 /** Thrown when an actor that was assumed to be receive-only turns out not to be. */
 export class NotReceiveOnly extends SystemError {
@@ -78,7 +80,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   private readonly actor: Actor<S, M, E>;
   private readonly stepTests: readonly StepTest<S, M, E>[];
   private readonly crashEvents: readonly Crash[];
-  private readonly states = new Interner<S>();
+  private readonly states = new StateTree<S>(DEFAULT_TUNING.runsPerObservation);
   private readonly events = new Interner<E | Receive<M>>();
   /**
    * The id of each message's receive event, keyed by object identity because the same objects recur often.

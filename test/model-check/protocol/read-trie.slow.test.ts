@@ -1,5 +1,6 @@
 /** A search runs a handler once for the values that it reads. The simple checker runs it in every state. */
 import { afterEach, expect, test, vi } from 'vitest';
+import { LivenessSearch } from '../../../model-check/eventually/eventually.ts';
 import { check, exploreByReference } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/json/canonical.ts';
 import { Observation } from '../../../model-check/protocol/parts/observation.ts';
@@ -10,7 +11,17 @@ import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-se
 import { budget } from '../../budget.ts';
 import { checkTuned } from '../compare.ts';
 import { type Any, type AnySystem, prototypeOf } from '../untyped.ts';
-import { alone, checkAll, choose, expectReplay, lengthsOf, range } from './helpers.ts';
+import {
+  actor,
+  alone,
+  checkAll,
+  choose,
+  eventually,
+  expectReplay,
+  lengthsOf,
+  range,
+  system,
+} from './helpers.ts';
 import { randomRecords } from './random-records.ts';
 
 const SEEDS = range(budget({ ci: 60, night: 1500 }));
@@ -154,4 +165,27 @@ test('a handler may cache a result by the identity of a list', async () => {
     ({ log, total }) => total === sum(log),
   );
   expect(await checkTuned(design, OBSERVE_ALL, {})).toMatchObject({ verdict: 'holds', distinctStates: 127 });
+});
+
+test('the option reduce does not derive the only actor, which would be slower', async () => {
+  const design = counters((row) => {
+    if (row.count < 2) row.count++;
+  });
+  const { distinctStates, reductions } = await checkAll(design, { reduce: true });
+  expect(distinctStates).toBe(3 ** 7);
+  expect(reductions).toContainEqual({ name: 'receive-only', skipped: 'the system has only one actor' });
+});
+
+test('the liveness check runs no step that the safety search has run', async () => {
+  const tick = vi.fn((self: Any) => {
+    if (self.count < 600) self.count++;
+  });
+  const decide = vi.spyOn(LivenessSearch.prototype, 'decide');
+  const node = actor('node', { state: { count: 0 }, steps: { tick } });
+  const properties = [eventually('ends', [node], ({ count }) => count === 600)];
+  const report = await checkAll(
+    system('counter', { actors: [node], fairness: { weak: ['tick'] }, properties }),
+  );
+  expect(report.verdict).toBe('holds');
+  expect(tick.mock.invocationCallOrder.at(-1)).toBeLessThan(decide.mock.invocationCallOrder[0]!);
 });
