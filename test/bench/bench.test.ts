@@ -256,7 +256,7 @@ describe('the time to a verdict', () => {
 
   test('is in the table of a page if TLC has measured it too', () => {
     const page = '<!-- checker -->\nold\n<!-- end -->';
-    const queue = { ...(timings[3] as Timing), tlcCosts: row('synod', [6]).costs };
+    const queue: Timing = { ...(timings[3] as Timing), part: 'gather', tlcCosts: row('synod', [6]).costs };
     const text = squeeze(filled(page, { ...run, timings: [queue] }));
     expect(text).toContain('| 8,000,000 | 4.0 | 300 | Spin | 8.0 | 200 |');
     expect(text).toContain('| `queue.ts` | 21,527 | 1.5 | 100 | TLC | 6.0 | 100 |');
@@ -312,7 +312,14 @@ test('--only selects parts and single systems, and --full adds the largest searc
     const selected = selectMeasurements({ spaces, questions, walkSamples }, { full, only });
     return [...selected.spaces, ...selected.questions, ...selected.walkSamples].map(({ name }) => name);
   };
-  expect(select(['large-records'])).toEqual(['readers-writers', 'blocking-queue', 'large-blocking-queue']);
+  expect(select(['large-records'])).toEqual([
+    'scheduler',
+    'large-scheduler',
+    'scheduler-with-rows',
+    'readers-writers',
+    'blocking-queue',
+    'large-blocking-queue',
+  ]);
   expect(select(['paxos-in-tlc', 'walks'])).toEqual([
     'paxos-agreement',
     'node-server',
@@ -376,9 +383,11 @@ describe('docs/benchmark.md', () => {
   const text = (name: string) =>
     readFileSync(new URL(`../../docs/benchmark.${name}`, import.meta.url), 'utf8');
 
-  test('matches the run that is stored in docs/benchmark.json', () => {
+  test('matches the runs that are stored next to it', () => {
     const kept = readRun([{ path: 'docs/benchmark.json', text: text('json') }]);
-    expect(filled(text('md'), kept)).toBe(text('md'));
+    const path = new URL('../../docs/benchmark-records.json', import.meta.url);
+    const records = readRun([{ path: path.pathname, text: readFileSync(path, 'utf8') }]);
+    expect(filled(text('md'), kept, records)).toBe(text('md'));
     expect(kept.rows.some(({ bits = 0 }) => bits > 64)).toBe(true);
     expect(picture(kept)).toBe(text('svg'));
   });

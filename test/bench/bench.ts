@@ -11,7 +11,7 @@
  *   --times N     run each row N times and take the median; 3 by default
  *   --json FILE   write the run
  *   --svg FILE    draw it
- *   --docs        write it to docs/benchmark.json, .svg and .md
+ *   --docs        write it to docs/benchmark.json, .svg and .md, and the part large-records to benchmark-records.json
  *   --from FILE   do all that with a run that was written, and measure nothing
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ import { type Run, readRun } from './results.ts';
 import { runBenchmark } from './run.ts';
 import { selectMeasurements } from './select.ts';
 import { smallestSpaces, spaces } from './spaces.ts';
-import { document, filled } from './table.ts';
+import { document, filled, selectTimings } from './table.ts';
 import { smallestWalkSamples, walkSamples } from './walks.ts';
 
 const DOCS = new URL('../../docs/', import.meta.url);
@@ -52,7 +52,8 @@ async function main(args: readonly string[]) {
       );
   process.stdout.write(`${document(run)}\n`);
   if (json !== undefined) writeFileSync(json, jsonOf(run));
-  if ((svg !== undefined || docs) && run.rows.length === 0)
+  const hasRecords = selectTimings(run, /* areRecords */ true).length > 0;
+  if ((svg !== undefined || (docs && !hasRecords)) && run.rows.length === 0)
     throw new InputError('--svg and --docs need the part same-space, which this run has not measured');
   if (svg !== undefined) writeFileSync(svg, picture(run));
   if (docs) writeDocs(run);
@@ -87,10 +88,29 @@ function jsonOf(run: Run): string {
 }
 
 function writeDocs(run: Run) {
-  const page = new URL('benchmark.md', DOCS);
-  writeFileSync(new URL('benchmark.json', DOCS), jsonOf(run));
-  writeFileSync(new URL('benchmark.svg', DOCS), picture(run));
-  writeFileSync(page, filled(readFileSync(page, 'utf8'), run));
+  const write = (name: string, text: string) => writeFileSync(new URL(name, DOCS), text);
+  const readDoc = (name: string) => readFileSync(new URL(name, DOCS), 'utf8');
+  const readStored = (path: string) => readRun([{ path, text: readDoc(path) }]);
+  if (run.rows.length > 0) {
+    write('benchmark.json', jsonOf({ ...run, timings: selectTimings(run, /* areRecords */ false) }));
+    write('benchmark.svg', picture(run));
+  }
+  const timings = selectTimings(run, /* areRecords */ true);
+  if (timings.length > 0)
+    write(
+      'benchmark-records.json',
+      jsonOf({
+        ...run,
+        skipped: run.skipped.filter((what) => what.startsWith('TLC:')),
+        rows: [],
+        timings,
+        walks: [],
+      }),
+    );
+  write(
+    'benchmark.md',
+    filled(readDoc('benchmark.md'), readStored('benchmark.json'), readStored('benchmark-records.json')),
+  );
 }
 
 try {

@@ -92,9 +92,22 @@ const readersWriters: ModuleQuestion = {
   tlc: createDesignModel('AccessQueue', 'Names = {p1, p2, p3}'),
 };
 
+const toSet = (prefix: string, length: number) => `{${Array.from({ length }, (_, index) => prefix + index)}}`;
+
+function scheduler(name: string, jobs: number, workers: number, form: 'record' | 'rows'): ModuleQuestion {
+  const constants = `Jobs = ${toSet('j', jobs)} Workers = ${toSet('w', workers)} None = None`;
+  return {
+    part: 'large-records',
+    name,
+    file: 'scheduler.ts',
+    sources: new URL('./', import.meta.url),
+    options: Object.entries({ jobs, workers, form }).flatMap((entry) => ['--param', entry.join('=')]),
+    invariants: ['one result'],
+    ...(form === 'record' && { tlc: createDesignModel('Scheduler', constants) }),
+  };
+}
+
 function blockingQueue(name: string, producers: number, consumers: number, capacity: number): ModuleQuestion {
-  const toSet = (prefix: string, length: number) =>
-    `{${Array.from({ length }, (_, index) => prefix + index)}}`;
   const parameters = Object.entries({ producers, consumers, capacity });
   return {
     part: 'large-records',
@@ -127,6 +140,9 @@ export const questions: readonly Question[] = [
   largeCluster('paxos-seven', { acceptors: 7, proposers: 2 }),
   { ...builtIn('paxos-proposers', 'paxos', { proposers: 3, ballots: 2 }), isOnlyReduced: true, large: true },
   paxosInTlc([2, 1], 119_865),
+  { ...scheduler('scheduler', 4, 2, 'record'), states: 47_952 },
+  { ...scheduler('large-scheduler', 4, 3, 'record'), states: 686_080 },
+  { ...scheduler('scheduler-with-rows', 4, 3, 'rows'), states: 686_080 },
   { ...readersWriters, states: 21_527 },
   { ...blockingQueue('blocking-queue', 4, 3, 3), states: 10_524 },
   blockingQueue('large-blocking-queue', 5, 4, 3),
@@ -144,6 +160,8 @@ export const smallestQuestions: readonly Question[] = [
     tlc: createDesignModel('AccessQueue', 'Names = {p1, p2}'),
   },
   blockingQueue('blocking-queue', 4, 3, 1),
+  { ...scheduler('scheduler', 2, 2, 'record'), states: 444 },
+  { ...scheduler('scheduler-with-rows', 2, 2, 'rows'), states: 444 },
   paxosInTlc([1, 1], 2_905),
   { ...fastPaxos('on', '--param', 'fastBallots=[1]', '--param', 'classicBallots=[2]'), states: 519 },
   commitOverLinks(3, 368),

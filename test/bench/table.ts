@@ -89,13 +89,21 @@ export function document(run: Run): string {
   return [preface(run).join('\n'), ...parts].join('\n\n');
 }
 
-/** Regenerates the regions of a page. A region starts with its name, as in `<!-- run -->`, and ends with `<!-- end -->`. */
-export function filled(page: string, run: Run): string {
+/**
+ * Regenerates the regions of a page. A region starts with its name, as in `<!-- run -->`, and ends with `<!-- end -->`.
+ *
+ * @param records the run of the part `large-records`, which takes only minutes and so may be newer than `run`
+ */
+export function filled(page: string, run: Run, records = run): string {
+  const others = selectTimings(run, /* areRecords */ false);
+  const timings = [...others, ...selectTimings(records, /* areRecords */ true)];
   const regions = new Map<string, string>([
-    ['summary', formatSummary(run)],
-    ['checker', formatOtherCheckers(run)],
+    ['summary', formatSummary({ ...run, timings })],
+    ['checker', formatOtherCheckers({ ...run, timings: others })],
+    ['records', formatAgainstTlc(records, 'large-records') ?? ''],
     ['reductions', formatReductions(run)],
     ['run', preface(run).join('\n')],
+    ['records-run', preface(records).join('\n')],
   ]);
   return page.replace(/<!-- ([a-z-]+) -->\n[\s\S]*?<!-- end -->/g, (_all, name: string) => {
     const text = regions.get(name);
@@ -103,6 +111,9 @@ export function filled(page: string, run: Run): string {
     return `<!-- ${name} -->\n\n${text}\n\n<!-- end -->`;
   });
 }
+
+export const selectTimings = ({ timings = [] }: Run, areRecords: boolean): Timing[] =>
+  timings.filter(({ part }) => (part === 'large-records') === areRecords);
 
 function compareWithSpin(rows: readonly Row[]): Comparison[] {
   return spacesOf(rows.filter(({ compared }) => compared)).flatMap((space) =>
