@@ -80,7 +80,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   private readonly actor: Actor<S, M, E>;
   private readonly stepTests: readonly StepTest<S, M, E>[];
   private readonly crashEvents: readonly Crash[];
-  private readonly states = new StateTree<S>(DEFAULT_TUNING.runsPerObservation);
+  private readonly states = new StateTree<S>(DEFAULT_TUNING);
   private readonly events = new Interner<E | Receive<M>>();
   /**
    * The id of each message's receive event, keyed by object identity because the same objects recur often.

@@ -111,7 +111,7 @@ export class LocalStates<S, M extends Envelope, E> {
     this.actors = system.actors.map((actor, sender) => ({
       actor,
       index: sender,
-      states: trees?.[sender] ?? new StateTree<S>(tuning.runsPerObservation),
+      states: trees?.[sender] ?? new StateTree<S>(tuning),
       locals: [],
       stateIds: new IntArray(),
       sentSets: new IntSetInterner(),

@@ -16,6 +16,7 @@ import {
   sortTexts,
 } from '../json/canonical.ts';
 import { growSlots } from './interner.ts';
+import type { ReuseTuning } from './tuning.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -34,9 +35,12 @@ export interface Shape {
 interface KeyOrder {
   readonly shape: Shape;
   readonly keys: readonly string[];
-  /** The index of each key in the sorted keys of the shape. */
-  readonly indexes: readonly number[];
+  /** The index of each key in the sorted keys of the shape, or null if the keys are sorted. */
+  readonly indexes: readonly number[] | null;
 }
+
+/** A record that serves as a set has many orders of its keys. Beyond this number, a place keeps only the sorted ones. */
+const MAX_KEY_ORDERS = 64;
 
 export class Place {
   readonly fields = new Map<string, Place>();
@@ -79,8 +83,8 @@ export class StateTree<S> {
   /** A frozen copy of each state, indexed by id. */
   readonly values: S[] = [];
   private readonly root = new Place();
-  /** See `Tuning`. */
-  readonly runsPerObservation: number;
+  /** A design's handlers learn the tuning of the search from its states. */
+  readonly tuning: ReuseTuning;
   private readonly words = new IntArray();
   private readonly partValues: unknown[] = [];
   /** 1 plus the id of the state, indexed like `partValues`. A part gets an id only when `id` is called for it. */
@@ -92,8 +96,8 @@ export class StateTree<S> {
   /** The children of the parts that are being built. Nested parts use the elements after those of their parent. */
   readonly stack = new IntArray();
 
-  constructor(runsPerObservation: number) {
-    this.runsPerObservation = runsPerObservation;
+  constructor(tuning: ReuseTuning) {
+    this.tuning = tuning;
     // No part has the offset 0.
     this.words.push(0);
   }
@@ -170,7 +174,8 @@ export class StateTree<S> {
     for (const key in record) {
       const field = record[key];
       if (field === undefined || !hasOwnKey.call(record, key)) continue;
-      const index = indexes[position++]!;
+      const index = indexes ? indexes[position]! : position;
+      position += 1;
       this.stack.put(top + index, this.intern(field, shape.places[index]!, top + shape.length));
     }
     return this.combine(shape, top, order);
@@ -195,7 +200,7 @@ export class StateTree<S> {
   findKeyOrder(place: Place, keys: readonly string[]): KeyOrder {
     const text = JSON.stringify(keys);
     const order = place.keyOrders.get(text) ?? this.createKeyOrder(place, keys);
-    place.keyOrders.set(text, order);
+    if (!order.indexes || place.keyOrders.size < MAX_KEY_ORDERS) place.keyOrders.set(text, order);
     place.latestKeyOrder = order;
     return order;
   }
@@ -209,7 +214,7 @@ export class StateTree<S> {
     }
     for (const key of keys) if (!place.fields.has(key)) place.fields.set(key, new Place());
     const places = keys.map((key) => place.fields.get(key)!);
-    return { shape: this.addShape(place, keys, keys.length, places), keys, indexes: [...keys.keys()] };
+    return { shape: this.addShape(place, keys, keys.length, places), keys, indexes: null };
   }
 
   private addShape(place: Place, keys: Shape['keys'], length: number, places: readonly Place[]): Shape {
@@ -267,7 +272,7 @@ export class StateTree<S> {
     for (let index = 0; index < length; index++) words.push(this.stack.data[top + index]!);
     const value = keys ? {} : new Array<unknown>(length);
     for (let position = 0; position < length; position++) {
-      const index = order ? order.indexes[position]! : position;
+      const index = order?.indexes ? order.indexes[position]! : position;
       const child = this.valueAt(this.childOf(part, index));
       if (keys) addField(value as Fields, keys[index]!, child);
       else (value as unknown[])[index] = child;

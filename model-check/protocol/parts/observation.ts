@@ -2,8 +2,10 @@
  * Observes which parts of the states one run of a handler reads, and describes the states after the run in terms of
  * the parts that it has not read.
  *
- * The handler gets ordinary lists and records whose fields are getters, because `structuredClone` refuses a proxy.
- * Reading a field reveals the value of a scalar, but only the keys of a record or the length of a list.
+ * The handler gets lists and records whose fields are getters. Reading a field reveals the value of a scalar, but only
+ * the keys of a record or the length of a list. No one observation sees every read. Getters miss a read through a
+ * property descriptor. A proxy around the getters sees that read, but `structuredClone` refuses a proxy without a trace.
+ * A run is therefore observed in both ways.
  */
 import { isPlainObject, sortTexts } from '../../json/canonical.ts';
 import type { Place, Shape, StateTree } from '../../tables/state-tree.ts';
@@ -42,6 +44,8 @@ interface Opened {
   readonly slot: number;
   readonly part: number;
   readonly shape: Shape;
+  /** The object with the getters, which the handler may see through a proxy. */
+  readonly target: Fields;
   /** The fields that the handler has neither read nor assigned, by key. */
   readonly untouched: Map<string | number, { readonly index: number; readonly get: () => unknown }>;
 }
@@ -58,8 +62,15 @@ export class Observation {
   /** The part in each slot. */
   readonly parts: number[] = [];
   private readonly opened = new Map<object, Opened>();
-  /** Whether a getter or a setter was copied to another object, or inherited by one. */
-  private hasLentField = false;
+  /** The places of the parts that the run has read. */
+  private readonly readPlaces = new Set<Place>();
+  private readonly usesProxies: boolean;
+  /** Whether the handler has used a getter in a way in which a plain field would have behaved differently. */
+  private hasExposedGetter = false;
+
+  constructor(usesProxies: boolean) {
+    this.usesProxies = usesProxies;
+  }
 
   /** Returns the writable value of a part, and logs the read. */
   read(tree: Tree, part: number, parent: number, index: number): unknown {
@@ -67,40 +78,74 @@ export class Observation {
     this.log.push({ tree, slot, parent, index, token: tree.tokenOf(part) });
     const shape = tree.shapeOf(part);
     if (!shape) return tree.valueAt(part);
-    const object = shape.keys ? {} : [];
-    const opened: Opened = { slot, part, shape, untouched: new Map() };
+    const target = (shape.keys ? {} : []) as Fields;
+    const object = this.usesProxies ? this.hideGetters(target) : target;
+    const opened: Opened = { slot, part, shape, target, untouched: new Map() };
     for (let child = 0; child < shape.length; child++) this.addField(tree, object, opened, child);
-    Object.defineProperty(object, INSPECT, { value: () => copyJson(object), configurable: true });
+    Object.defineProperty(target, INSPECT, { value: () => copyJson(object), configurable: true });
+    // Without that method, Node's `inspect` looks past the proxy and calls no getter. It does read this tag.
+    Object.defineProperty(target, Symbol.toStringTag, {
+      get: () => void this.noteExposedGetter(),
+      configurable: true,
+    });
     this.opened.set(object, opened);
     return object;
+  }
+
+  /** Returns a proxy whose descriptors have the values of the getters. `Object.keys` asks for descriptors too. */
+  private hideGetters(object: Fields): Fields {
+    const isGetter = (key: string | symbol) =>
+      typeof key === 'string' && Reflect.getOwnPropertyDescriptor(object, key)?.get !== undefined;
+    const proxy: Fields = new Proxy(object, {
+      getOwnPropertyDescriptor: (target, key) =>
+        isGetter(key)
+          ? { value: Reflect.get(target, key, proxy), writable: true, enumerable: true, configurable: true }
+          : Reflect.getOwnPropertyDescriptor(target, key),
+      defineProperty: (target, key, descriptor) => {
+        if (isGetter(key)) this.noteExposedGetter();
+        return Reflect.defineProperty(target, key, descriptor);
+      },
+    });
+    return proxy;
+  }
+
+  private noteExposedGetter(): void {
+    this.hasExposedGetter = true;
   }
 
   private addField(
     tree: Tree,
     object: object,
-    { slot, part, shape, untouched }: Opened,
+    { slot, part, shape, target, untouched }: Opened,
     index: number,
   ): void {
     const key = shape.keys ? shape.keys[index]! : index;
     const observation = this;
     let value: unknown;
     function get(this: unknown) {
-      observation.hasLentField ||= this !== object;
-      if (untouched.delete(key)) value = observation.read(tree, tree.childOf(part, index), slot, index);
+      if (this !== object) observation.noteExposedGetter();
+      if (!untouched.delete(key)) return value;
+      observation.readPlaces.add(shape.places[index]!);
+      value = observation.read(tree, tree.childOf(part, index), slot, index);
       return value;
     }
     function set(this: unknown, assigned: unknown) {
-      observation.hasLentField ||= this !== object;
+      if (this !== object) observation.noteExposedGetter();
       untouched.delete(key);
       value = assigned;
     }
     untouched.set(key, { index, get });
-    Object.defineProperty(object, key, { get, set, enumerable: true, configurable: true });
+    Object.defineProperty(target, key, { get, set, enumerable: true, configurable: true });
   }
 
   /** Returns whether the getters have behaved as the fields of a plain copy would have. */
   isFaithful(): boolean {
-    return !this.hasLentField && [...this.opened.keys()].every(Object.isExtensible);
+    return !this.hasExposedGetter && [...this.opened.keys()].every(Object.isExtensible);
+  }
+
+  /** Returns whether this run has read everything that another run in the same states has read. */
+  includesReadsOf(other: Observation): boolean {
+    return [...other.readPlaces].every((place) => this.readPlaces.has(place));
   }
 
   /**
@@ -114,40 +159,56 @@ export class Observation {
     const object = value as Fields;
     const found = this.opened.get(object);
     const opened = found?.shape.place === place ? found : undefined;
+    // The keys of a proxy cannot be listed without reading its fields.
+    const target = found?.target ?? object;
     const findUntouched = (key: string | number) => {
       const field = opened?.untouched.get(key);
       // The handler may have deleted the field, and then added another with the same key.
-      return field && Object.getOwnPropertyDescriptor(object, key)?.get === field.get ? field : undefined;
+      return field && Object.getOwnPropertyDescriptor(target, key)?.get === field.get ? field : undefined;
     };
 
     if (!Array.isArray(value) && !isPlainObject(value)) throw new Unobservable();
     const isPresent = (key: string) => findUntouched(key) !== undefined || object[key] !== undefined;
     const shape = Array.isArray(value)
       ? tree.findListShape(place, value.length)
-      : tree.findKeyOrder(place, sortTexts(Object.keys(object).filter(isPresent))).shape;
+      : tree.findKeyOrder(place, sortTexts(Object.keys(target).filter(isPresent))).shape;
     const children = Array.from({ length: shape.length }, (_, index): Template => {
       const key = shape.keys ? shape.keys[index]! : index;
       const field = findUntouched(key);
-      return field
-        ? { kind: 'child', slot: opened!.slot, index: field.index }
-        : this.describe(tree, object[key], shape.places[index]!);
+      if (field) return { kind: 'child', slot: opened!.slot, index: field.index };
+      const child = this.describe(tree, object[key], shape.places[index]!);
+      if (!opened || child.kind !== 'fixed') return child;
+      const oldIndex = opened.shape.keys ? opened.shape.keys.indexOf(key as string) : index;
+      return this.keepsScalar(tree, opened, oldIndex, child.part)
+        ? { kind: 'child', slot: opened.slot, index: oldIndex }
+        : child;
     });
-    const isUnchanged =
-      opened?.shape === shape &&
-      children.every((child, index) => this.keepsChild(tree, opened, child, index));
+    const isUnchanged = opened?.shape === shape && children.every(isKept);
     return isUnchanged ? { kind: 'slot', slot: opened.slot } : { kind: 'built', shape, children };
   }
 
-  /** Returns whether a child is the same as before in every state for which the log is the same. */
-  private keepsChild(tree: Tree, { slot, part }: Opened, child: Template, index: number): boolean {
-    // A child that is described by a slot or by its parent is in its old place.
-    if (child.kind !== 'fixed') return child.kind !== 'built';
-    // An assignment without a read may change the field in other states.
-    const wasRead = this.log.some(
-      (entry) => 'parent' in entry && entry.parent === slot && entry.index === index,
+  /** An assignment of the old value without a read may change the field in other states. */
+  private keepsScalar(tree: Tree, { part, shape }: Opened, index: number, scalar: number): boolean {
+    return (
+      index < shape.length &&
+      this.readPlaces.has(shape.places[index]!) &&
+      scalar === tree.childOf(part, index)
     );
-    return wasRead && child.part === tree.childOf(part, index);
   }
+}
+
+/** A part that is described by a slot or by its parent is unchanged, and in its old place. */
+export const isKept = ({ kind }: Template): boolean => kind === 'slot' || kind === 'child';
+
+/** Returns whether the templates of two observations make the same writes. */
+export function areAlike(first: Template, second: Template): boolean {
+  if (first.kind === 'fixed') return second.kind === 'fixed' && first.part === second.part;
+  if (first.kind !== 'built') return isKept(second);
+  return (
+    second.kind === 'built' &&
+    first.shape === second.shape &&
+    first.children.every((child, index) => areAlike(child, second.children[index]!))
+  );
 }
 
 /**

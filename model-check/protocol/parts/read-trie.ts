@@ -8,6 +8,7 @@
 import { partOf, type StateTree } from '../../tables/state-tree.ts';
 import type { Choice } from './choices.ts';
 import { type ChooseCall, fillTemplate, type Read, type Template } from './observation.ts';
+import type { ReusePolicy } from './reuse-policy.ts';
 import type { AnyMessage } from './types.ts';
 
 /** The result of one alternative of a handler. */
@@ -71,36 +72,35 @@ class TrieNode {
   }
 }
 
-/** Appends the runs that the trie lacks: all those whose first calls of `choose` return the options with these indexes. */
-export type RunMissing = (prefix: readonly number[], runs: Run[]) => void;
-
-/** A new leaf may be used only much later, so each trie starts as if it had this many used leaves. */
-const GRACE_LEAVES = 64;
+/** Makes runs of the handler. `prefix` has the indexes of the options that the first calls of `choose` return. */
+export interface RunSource {
+  /** Appends the runs that the trie lacks, which are all those with this prefix. */
+  appendRuns(prefix: readonly number[], runs: Run[]): void;
+  /** Throws unless the handler really makes a run of the trie. */
+  verifyRun(prefix: readonly number[], expected: Run): void;
+}
 
 export class ReadTrie {
   /** The tree of each state that the handler gets. */
   readonly trees: readonly StateTree<unknown>[];
-  /** The number of missing runs since the last one that was observed. */
-  private unobservedRuns = 0;
-  private observedRuns = 0;
-  /** The number of leaves that have spared a run. */
-  private usedLeaves = 0;
+  readonly policy: ReusePolicy;
   /** The root is the branch 0 of this node. */
   private readonly start = new TrieNode({ optionCount: 1, index: 0 });
   /** While the trie is followed: the part in each slot, and the indexes of the options so far. */
   private readonly parts: number[] = [];
   private readonly prefix: number[] = [];
 
-  constructor(trees: readonly StateTree<unknown>[]) {
+  constructor(trees: readonly StateTree<unknown>[], policy: ReusePolicy) {
     this.trees = trees;
+    this.policy = policy;
   }
 
   /** Returns the runs of all alternatives in these states, in the order of their options. */
-  list(states: readonly unknown[], runMissing: RunMissing): Run[] {
+  list(states: readonly unknown[], source: RunSource): Run[] {
     const runs: Run[] = [];
     // An error may have ended the previous call halfway.
     if (this.prefix.length > 0) this.prefix.length = 0;
-    this.follow(this.start.branchAt(0), states, runs, runMissing);
+    this.follow(this.start.branchAt(0), states, runs, source);
     return runs;
   }
 
@@ -108,7 +108,7 @@ export class ReadTrie {
     from: TrieNode | undefined,
     states: readonly unknown[],
     runs: Run[],
-    runMissing: RunMissing,
+    source: RunSource,
   ): void {
     const { parts, prefix } = this;
     let node = from;
@@ -118,27 +118,19 @@ export class ReadTrie {
       parts[slot] = part;
       node = node.branchAt(tree.tokenOf(part));
     }
-    if (!node) runMissing(prefix, runs);
+    if (!node) source.appendRuns(prefix, runs);
     else if (node.leaf) {
-      if (!node.isUsed) this.usedLeaves += 1;
+      if (!node.isUsed) this.policy.noteUsedLeaf();
       node.isUsed = true;
-      runs.push(this.applyLeaf(node.leaf, parts));
+      const run = this.applyLeaf(node.leaf, parts);
+      if (this.policy.shouldVerify()) source.verifyRun(prefix, run);
+      runs.push(run);
     } else
       for (let index = 0; index < node.optionCount; index++) {
         prefix.push(index);
-        this.follow(node.branchAt(index), states, runs, runMissing);
+        this.follow(node.branchAt(index), states, runs, source);
         prefix.pop();
       }
-  }
-
-  /** Counts a run that the trie lacks, and returns whether to observe it. The fewer leaves are used, the fewer are added. */
-  shouldObserve(): boolean {
-    const wasteFactor = (GRACE_LEAVES + this.observedRuns) / (GRACE_LEAVES + this.usedLeaves);
-    if (++this.unobservedRuns < Math.floor(this.trees[0]!.runsPerObservation * wasteFactor ** 2))
-      return false;
-    this.unobservedRuns = 0;
-    this.observedRuns += 1;
-    return true;
   }
 
   /** Returns the run that a leaf stands for, given the part in each slot. */

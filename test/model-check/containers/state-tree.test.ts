@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { StateTree } from '../../../model-check/tables/state-tree.ts';
+import { DEFAULT_TUNING } from '../../../model-check/tables/tuning.ts';
 import type { Any } from '../untyped.ts';
 
-const createTree = () => new StateTree<Any>(/* runsPerObservation */ 1);
+const createTree = () => new StateTree<Any>(DEFAULT_TUNING);
 
 test('states share an equal part, but one state never has the same object twice', () => {
   const states = createTree();

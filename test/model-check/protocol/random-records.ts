@@ -55,6 +55,16 @@ function pickBit(pick: Pick): (state: Any) => number {
     (state) => inspect(row(state).tag).includes('1'),
     (state) => isDeepStrictEqual(row(state), otherRow(state)),
     (state) => row(state) === otherRow(state),
+    (state) => Object.getOwnPropertyDescriptor(row(state), 'bit')?.value,
+    (state) => inspect(row(state).tag, { customInspect: false }).includes('1'),
+    (state) => {
+      const found = row(state);
+      try {
+        return structuredClone(found).bit;
+      } catch {
+        return 0;
+      }
+    },
     (state) => Object.create(row(state)).bit,
     (state) => {
       const copy = { ...row(state) };

@@ -26,7 +26,7 @@ import { randomRecords } from './random-records.ts';
 
 const SEEDS = range(budget({ ci: 60, night: 1500 }));
 const MAX_STATES = 600;
-const OBSERVE_ALL = { runsPerObservation: 1 };
+const OBSERVE_ALL = { runsPerObservation: 1, verifiedRuns: 0 };
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -84,21 +84,21 @@ test('a whole check finds the same violations, and they replay', async () => {
 });
 
 const { add } = ReadTrie.prototype;
-const { keepsChild } = prototypeOf(Observation) as Any;
 
 function addWithoutLastScalar(this: ReadTrie, ...[log, leaf]: Parameters<typeof add>) {
   const last = log.at(-1)!;
   add.call(this, 'token' in last && last.token < 0 ? log.slice(0, -1) : log, leaf);
 }
 
-function keepsEqualChild(this: Observation, tree: Any, opened: Any, child: Any, index: number) {
-  return child.part === tree.childOf(opened.part, index) || keepsChild.call(this, tree, opened, child, index);
-}
+const keepsEqualScalar = (tree: Any, { part }: Any, index: number, scalar: number) =>
+  scalar === tree.childOf(part, index);
 
 test.each([
   ['the last read of a run is missed', ReadTrie, 'add', addWithoutLastScalar],
-  ['an assignment of the old value is taken for no write', Observation, 'keepsChild', keepsEqualChild],
-  ['a handler may freeze a record of getters', Observation, 'isFaithful', () => true],
+  ['an assignment of the old value is taken for no write', Observation, 'keepsScalar', keepsEqualScalar],
+  ['a read through a descriptor is missed', Observation, 'hideGetters', (object: object) => object],
+  ['a read by structuredClone is missed', Observation, 'includesReadsOf', () => true],
+  ['a read by inspect is missed', Observation, 'isFaithful', () => true],
 ])('planted fault is detected: %s', (_, owner, method, fault) => {
   vi.spyOn(prototypeOf(owner), method).mockImplementation(fault);
   const compareAll = () => {
@@ -120,6 +120,7 @@ test('the calls of a handler do not grow with the states', () => {
       calls++;
       if (row.count < 2) row.count++;
     }),
+    { tuning: { verifiedRuns: 0 } },
   );
   while (!search.done) search.run(Infinity);
   expect(search.size).toBe(3 ** 7);
@@ -141,8 +142,21 @@ test('the test of purity runs the handler, and so notices a missed read', async 
   const design = counters((row) => {
     if (row.count < 2) row.count++;
   });
-  await expect(checkAll(design)).rejects.toThrow('a repeated call returned a different result');
+  await expect(checkTuned(design, { verifiedRuns: 0 })).rejects.toThrow(
+    'a repeated call returned a different result',
+  );
 });
+
+test.each([{}, { reduce: true }])(
+  'a hidden counter is noticed in a handler that reads little: %o',
+  async (options) => {
+    let calls = 0;
+    const design = counters((row) => {
+      if (row.count < (calls++ < 10_000 ? 2 : 1)) row.count++;
+    });
+    await expect(checkAll(design, options)).rejects.toThrow(/^the handler "tick" of node in .* must be pure/);
+  },
+);
 
 test('the clock is noticed in a handler whose runs are all in its trie', async () => {
   const design = counters((row) => {
