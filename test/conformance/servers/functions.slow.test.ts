@@ -103,6 +103,21 @@ test('the asynchronous disk of the example shows a vote that leaves before its f
   expect(report.counterexample?.property).toBe('decided-is-chosen');
 });
 
+test('a shallow bug of five servers does not wait for all walks of three', async () => {
+  let resetCount = 0;
+  const failsWithFive = (): Respond => {
+    const respond = KINDS[0]!.createServer();
+    let size = 0;
+    return async (call) => {
+      if (call.type === 'reset') [size, resetCount] = [call.self.servers.length, resetCount + 1];
+      return size === 5 && call.type === 'step' ? { decided: [[0, 'invented']] } : await respond(call);
+    };
+  };
+  const { report } = await failureOf(assertMultiPaxosSample(failsWithFive));
+  expect([report.counterexample?.property, report.configuration['servers']]).toEqual(['validity', 5]);
+  expect(resetCount).toBeLessThan(5000);
+});
+
 test('a promise that never settles is a hang', async () => {
   const createServer = changeSteps(KINDS[0]!.createServer, () => new Promise(() => {}));
   const { report } = await checkPrograms(sampleLogServers({ commands: ['a function'] }), {
