@@ -108,6 +108,9 @@ export function replayRun<S, M extends Envelope, E>(
     for (const property of [...(own ? [own] : []), ...others])
       if (isSafety(property as never)) earlier ??= judge(property);
   }
+  if (steps.length === 0 && recorded.length > 0) differences.doubt ??= 'none of its steps is possible';
+  // Any further step may open a cycle or a final state again, while the bug is only one step further away.
+  if (own?.eventually || own?.finalStates) differences.doubt ??= `one run cannot show that ${name} holds now`;
   // The unchanged run violates its own property at its end, whatever else it has violated on the way.
   return { steps, replayed: (own && judge(own, cycleLength)) ?? earlier, differences, offered };
 }
@@ -143,6 +146,17 @@ function findStep<S, M extends Envelope, E>(
   const changed = originals.length > 0 ? findEvent({ ...Object(event), ...fields }) : undefined;
   for (const match of matches) differences.noteDelivery(recorded, match!);
   if (changed) return changed;
+
+  // The options of `choose` may have changed, and any of them may lead to the bug.
+  const withoutChoice = (full: unknown) => toComparisonKey({ ...Object(full), choice: null });
+  const wanted = withoutChoice({ ...Object(event), ...fields });
+  const otherChoice = enabled.find(
+    ({ steps: [first] }) => first?.actor === actor && withoutChoice(first.event) === wanted,
+  );
+  if (otherChoice) {
+    differences.doubt ??= `step ${number} has other choices now`;
+    return otherChoice;
+  }
 
   if (!system.actors.some(({ name }) => name === actor))
     differences.doubt ??= `step ${number} needs the actor ${actor}`;

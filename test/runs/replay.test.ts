@@ -4,14 +4,21 @@ import { type Counterexample, check, protocol } from '../../model-check/index.ts
 import { toReplayResult } from '../../src/report/replay.ts';
 import { replayRun } from '../../src/runs/replay.ts';
 
-function createShop({ isFixed = false, fields = {}, step = 'pay', overcharges = false } = {}) {
-  const { actor, always, system } = protocol<{ type: 'payment' }>();
+function createShop({
+  isFixed = false,
+  fields = {},
+  step = 'pay',
+  overcharges = false,
+  chooses = false,
+} = {}) {
+  const { actor, always, choose, system } = protocol<{ type: 'payment' }>();
   const client = actor('client', {
     state: { hasPaid: false },
     steps: {
       [step](self, send) {
         if (self.hasPaid) return;
         self.hasPaid = true;
+        if (chooses) choose(['card', 'cash']);
         send('shop', { type: 'payment', ...fields });
       },
     },
@@ -41,6 +48,8 @@ beforeAll(async () => {
 test.each([
   ['no change', {}, { outcome: 'violated', violated: 'charged-once', replayed: 3, skipped: 0 }],
   ['a new field', { fields: { version: 2 } }, { outcome: 'violated', violated: 'charged-once', replayed: 3 }],
+  ['a new choice', { chooses: true }, { outcome: 'violated' }],
+  ['a new choice and the fix', { chooses: true, isFixed: true }, { outcome: 'unmatched' }],
   ['the fix', { isFixed: true }, { outcome: 'passed' }],
   ['a fix that breaks another property', { isFixed: true, overcharges: true }, { violated: 'right-price' }],
   [
@@ -51,4 +60,24 @@ test.each([
 ])('after %s', (_, change, result) => {
   const run = replayRun(createShop(change), saved, ['charged-once', 'right-price']);
   expect(toReplayResult(run, saved.length)).toMatchObject(result);
+});
+
+test('a livelock whose cycle now closes one step later does not pass', async () => {
+  const createClient = (remembers: boolean) => {
+    const { actor, eventually, system } = protocol<never>();
+    const client = actor('client', {
+      state: { isWaiting: false, hasRetried: false },
+      steps: {
+        retry(self) {
+          self.isWaiting = !self.isWaiting;
+          self.hasRetried = remembers;
+        },
+      },
+    });
+    return system('retries', { actors: [client], properties: [eventually('ends', [client], () => false)] });
+  };
+  const livelock = (await check(createClient(false))).counterexample!;
+  const replay = (remembers: boolean) =>
+    toReplayResult(replayRun(createClient(remembers), livelock), livelock.length);
+  expect([replay(false).outcome, replay(true).outcome]).toEqual(['violated', 'unmatched']);
 });

@@ -8,6 +8,7 @@ import type { CallOptions } from '../programs/limits.ts';
 import { withNestedChanges } from '../programs/nested-changes.ts';
 import { Self } from '../programs/protocol.ts';
 import {
+  listReplayedProperties,
   NOTHING_DELIVERED,
   type Replay,
   replayOnAny,
@@ -73,7 +74,13 @@ export async function replayRoles(
     const { selves, labelSet } = parseInput(LargeRunReport, report, locate).largeRun;
     const cluster = toCluster(selves);
     const programs = { commands, callOptions, checkOptions: {} };
-    const { failure, skipped } = await replayLargeRun(programs, cluster, labelSet, counterexample);
+    const { failure, skipped } = await replayLargeRun(
+      programs,
+      cluster,
+      labelSet,
+      counterexample,
+      listReplayedProperties(report),
+    );
     const replayed = failure && toCounterexample(failure);
     const differences = Object.assign(new Differences(), { skipped });
     const deliveries = counterexample.steps.filter(({ message }) => message !== null);
