@@ -89,7 +89,7 @@ export class JsonLineParser {
     const hasWholeOutcome = alwaysSucceeds || (hasNoResult && rawReply !== undefined);
     for (const name in raw) {
       if (Object.hasOwn(line, name) || name === 'command') continue;
-      if (lacksResult && reportsError(name, raw[name]))
+      if (lacksResult && reportsError(name, raw[name]) && !this.fields.isIgnored(name))
         throw new InputError(
           `${place}: ${name}: ${previewValue(raw[name])}: expected a "reply", or the type "fail" or "unknown"`,
         );

@@ -166,6 +166,7 @@ describe('the unknown fields of JSON lines', () => {
     ['line 2: the field "command"', json(set, { command: { ...set, value: 2 } })],
     ['line 2: the field "reply"', json(get, { type: 'unknown', reply: { value: 1 } })],
     ['line 2: error: "timeout": expected a "reply", or the type', json(set, { error: 'timeout' })],
+    ['line 2: commitError: "not leader"', json(set, { commitError: 'not leader' })],
     ['line 2: reply: {"value":"false"}', json({ op: 'acquire', key: 'x' }, { reply: { value: false } })],
     ['line 2: reply: {"value":"1"}', json({ ...set, op: 'append' }, { reply: { value: 1 } })],
   ])('are refused: %s', async (expected, text) => {
