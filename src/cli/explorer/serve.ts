@@ -12,8 +12,7 @@ export interface StaticServer {
 }
 
 /**
- * Serves the files of a folder on the loopback interface. The files are listed once at startup, and only
- * listed files are served, so no request can reach outside the folder.
+ * Serves the files of a folder on the loopback interface.
  *
  * @param port the TCP port, or 0 for any free port
  * @throws Node's own error if the port cannot be used (`EADDRINUSE`, `EACCES`)
@@ -22,13 +21,15 @@ export async function serveFolder(folder: string, port = 0): Promise<StaticServe
   const { default: sirv } = await import('sirv');
   const sendFile = sirv(folder, {
     gzip: true,
-    // The URLs stay the same when the site is rebuilt, so browsers must not keep their copies.
-    maxAge: 0,
+    // The site may be rebuilt meanwhile, so neither this server nor the browser may remember its files.
+    dev: true,
     setHeaders: (response) => response.setHeader('x-content-type-options', 'nosniff'),
   });
   const server = createServer((request, response) => {
     // The package ships only compressed files.
     request.headers['accept-encoding'] = 'gzip';
+    // sirv throws on an invalid range, and no page needs one.
+    delete request.headers.range;
     sendFile(request, response, () => {
       response.writeHead(404, { 'content-type': 'text/plain' }).end('not found\n');
     });

@@ -1,5 +1,5 @@
 /** The site's server serves only the files in its folder, with the correct content types. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -89,6 +89,12 @@ describe('the static file server', () => {
       type: 'text/plain',
       text: 'not found\n',
     });
+  });
+
+  test('survives a deleted file and an invalid range', async () => {
+    rmSync(join(folder, 'explorer.html'));
+    expect((await ask(served.url, '/explorer')).status).toBe(404);
+    expect((await fetch(served.url, { headers: { range: 'bytes=5-2' } })).status).toBe(200);
   });
 
   test('listens on the loopback address, and accepts HEAD', async () => {
