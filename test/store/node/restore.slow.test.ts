@@ -112,6 +112,12 @@ test('the backup of a new, empty cluster does not replace the file that is to be
   expect((await run('restore', file)).stdout).toMatch(/^✓ 3 keys/);
 });
 
+test('nor does the backup of a new cluster to which a client has written a key', async () => {
+  const [file, { run, ask }] = [await writeBackup(3), await startStore()];
+  await ask('SET', 'session', '1');
+  expect(await run('backup', file)).toMatchObject(refused('restore that file'));
+});
+
 test('a client cannot write a reserved key', async () => {
   const { ask } = await startStore();
   for (const request of [
