@@ -22,6 +22,7 @@ import type { AnySystem } from '../systems/registry.ts';
 type Subject = string | NonNullable<CallOptions['createServer']> | AnySystem;
 
 export async function assertFixed(file: string | URL, subject: Subject): Promise<ReplayResult> {
+  if (!subject) throw new InputError('assertFixed: expected a server or a system as the second argument');
   const path = file instanceof URL ? fileURLToPath(file) : file;
   const locate: PlaceFormatter = (field) => [path, ...field.map(String)].join(': ');
   const saved = parseSavedViolation(readJson(path), locate);
@@ -44,7 +45,7 @@ async function replayDesign(
   system: AnySystem,
   locate: PlaceFormatter,
 ): Promise<Replay> {
-  if (system?.name !== saved.system)
+  if (system.name !== saved.system)
     throw new InputError(`assertFixed: expected the system ${saved.system}, which the report is about`);
   if (filterProgramActors(system.actors).length > 0)
     return await replayPrograms(searchDesignPrograms(system), saved, DEFAULT_CALL_LIMITS, locate);

@@ -80,7 +80,11 @@ export class Counterparts {
           current.filter((each) => isOfNewType(each, recorded)),
         ];
     const position = rivals.findIndex((each) => toComparisonKey(each) === key);
-    const candidate = candidates[position] ?? candidates.at(-1);
+    // The messages of a program's response are sorted, so a new format can change their positions.
+    const candidate = findMostSimilar(message, [
+      ...candidates.slice(position),
+      ...candidates.slice(0, position),
+    ]);
     if (candidate)
       return { message: candidate, match: rivals.length === candidates.length ? 'by-position' : 'guessed' };
 
@@ -105,3 +109,11 @@ const listDifferences = (route: Route, { recorded, current }: Batch): Batch => (
   recorded: recorded.filter((each) => !route.current.has(toComparisonKey(each))),
   current: current.filter((each) => !route.recorded.has(toComparisonKey(each))),
 });
+
+/** Returns the first of the candidates that have the most words and numbers in common with a message. */
+function findMostSimilar(message: Envelope, candidates: readonly Envelope[]): Envelope | undefined {
+  const listWords = (value: Envelope) => new Set(JSON.stringify(value).toLowerCase().match(/\w+/g));
+  const wanted = [...listWords(message)];
+  const scores = candidates.map(listWords).map((words) => wanted.filter((word) => words.has(word)).length);
+  return candidates[scores.indexOf(Math.max(...scores))];
+}

@@ -62,19 +62,22 @@ test.each([
   expect(toReplayResult(run, saved.length)).toMatchObject(result);
 });
 
-test('a livelock whose cycle now closes one step later does not pass', async () => {
+test('a livelock whose cycle now closes later does not pass', async () => {
   const createClient = (remembers: boolean) => {
     const { actor, eventually, system } = protocol<never>();
     const client = actor('client', {
-      state: { isWaiting: false, hasRetried: false },
+      state: { isWaiting: false, retries: 0 },
       steps: {
         retry(self) {
           self.isWaiting = !self.isWaiting;
-          self.hasRetried = remembers;
+          self.retries = Math.min(self.retries + 1, remembers ? 5 : 0);
         },
       },
     });
-    return system('retries', { actors: [client], properties: [eventually('ends', [client], () => false)] });
+    return system('retries', {
+      actors: [client],
+      properties: [eventually('ends', [client], () => false, { weak: ['retry'] })],
+    });
   };
   const livelock = (await check(createClient(false))).counterexample!;
   const replay = (remembers: boolean) =>

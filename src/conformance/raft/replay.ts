@@ -26,11 +26,18 @@ function findScenario(
     : createScenario({ ...configuration, ...bounds });
 }
 
-export function replayRaftServers(
+export async function replayRaftServers(
   programs: ServerPrograms,
   saved: SavedViolation,
   locate: PlaceFormatter,
 ): Promise<Replay> {
+  const replay = await followRun(programs, saved, locate);
+  // Several lemmas read the standard messages, and cannot be violated by messages of other types.
+  if (replay.differences.hasOtherTypes) replay.differences.doubt ??= 'its messages have other types now';
+  return replay;
+}
+
+function followRun(programs: ServerPrograms, saved: SavedViolation, locate: PlaceFormatter): Promise<Replay> {
   const {
     configuration: { skipped: _, ...bounds },
     counterexample,
