@@ -66,15 +66,20 @@ const MAX_FLOOD_MESSAGES = 8;
 const MIN_EPISODES = 8;
 const DOUBLING_CHANCE = 0.65;
 
-/** Extends a run by random episodes, until it has at most `maxSteps` steps. Returns false if nothing could happen. */
+/**
+ * Extends a run by random episodes, until it has at most `maxSteps` steps. Returns false if nothing could happen.
+ *
+ * @param ignoredType a type of event that no actor takes
+ */
 export async function takeEpisodes<S, M extends Envelope, E>(
   run: SteeredRun<S, M, E>,
   random: RandomStream,
   maxSteps: number,
+  ignoredType?: string,
 ): Promise<boolean> {
   let episodeCount = MIN_EPISODES;
   while (episodeCount < maxSteps && random.nextChance(DOUBLING_CHANCE)) episodeCount *= 2;
-  const episodes = new Episodes(run, random, maxSteps);
+  const episodes = new Episodes(run, random, maxSteps, ignoredType);
   for (let count = 0; count < episodeCount && !episodes.isOver; count++)
     if (!(await episodes.takeOne())) return false;
   return true;
@@ -90,6 +95,7 @@ class Episodes<S, M extends Envelope, E> {
   private readonly run: SteeredRun<S, M, E>;
   private readonly random: RandomStream;
   private readonly maxSteps: number;
+  private readonly ignoredType: string | undefined;
   private readonly chances: Readonly<Record<Disturbance, number>>;
   private readonly style: Style;
   private readonly weightByType = new Map<string, number>();
@@ -97,7 +103,8 @@ class Episodes<S, M extends Envelope, E> {
   private readonly everyone: readonly string[];
   private group: readonly string[] = [];
 
-  constructor(run: SteeredRun<S, M, E>, random: RandomStream, maxSteps: number) {
+  constructor(run: SteeredRun<S, M, E>, random: RandomStream, maxSteps: number, ignoredType?: string) {
+    this.ignoredType = ignoredType;
     this.run = run;
     this.random = random;
     this.maxSteps = maxSteps;
@@ -152,7 +159,7 @@ class Episodes<S, M extends Envelope, E> {
     );
     const mayCrash = this.happens('crashes');
     const types = [...new Set(options.map(({ type }) => type))].filter(
-      (type) => mayCrash || type !== 'crash',
+      (type) => type !== this.ignoredType && (mayCrash || type !== 'crash'),
     );
     const type =
       givenType ?? random.pick(types.sort().flatMap((each) => Array<string>(this.weightOf(each)).fill(each)));

@@ -8,8 +8,8 @@ import { type Cluster, listServersWith } from './cluster.ts';
 import type { ServerRun } from './recovery-schedule.ts';
 
 /**
- * Episodes find the classic mistakes soonest, so the first walks of each size of cluster take only episodes, unless
- * the servers have reads.
+ * Episodes find the classic mistakes soonest, so each size of cluster opens with this many walks by episodes. These
+ * episodes have no reads, so that a server is checked no less if it announces reads. Its walk goes on as a swarm walk.
  */
 const OPENING_WALKS: Readonly<Record<number, number>> = { 3: 400, 4: 50, 5: 250 };
 const CHANCES = {
@@ -27,9 +27,10 @@ export function createSteering(cluster: Cluster) {
   return async (run: ServerRun, random: RandomStream, maxSteps: number, walk: number): Promise<boolean> => {
     const isOpening = walk < (OPENING_WALKS[cluster.servers.length] ?? 0);
     if (isOpening && !hasReads) return await takeEpisodes(run, random, maxSteps);
-    const hasEpisodes = random.nextChance(CHANCES.startsWithEpisodes);
-    const hasSwarm = !hasEpisodes || random.nextChance(CHANCES.endsWithSwarm);
-    if (hasEpisodes) await takeEpisodes(run, random, hasSwarm ? Math.ceil(maxSteps / 3) : maxSteps);
+    const hasEpisodes = isOpening || random.nextChance(CHANCES.startsWithEpisodes);
+    const hasSwarm = isOpening || !hasEpisodes || random.nextChance(CHANCES.endsWithSwarm);
+    if (isOpening) await takeEpisodes(run, random, maxSteps, /* ignoredType */ 'read');
+    else if (hasEpisodes) await takeEpisodes(run, random, hasSwarm ? Math.ceil(maxSteps / 3) : maxSteps);
     if (hasEpisodes && hasReads) await takeLateReads(run, random, guide);
     if (hasSwarm) await takeSwarmWalk(run, random, maxSteps, guide);
     if (hasSwarm && hasReads) await takeLateReads(run, random, guide);

@@ -46,7 +46,7 @@ export function walkProcesses(
       canTestRecovery(scenario) && !scenario.skipsRecovery && isSelected !== false
         ? new Recovery(cluster, isSelected === true, stall?.connected, scenario.wrapperGap)
         : undefined;
-    const steer = scenario.isUnbounded && (createSteering(cluster) as never);
+    const steer = scenario.isUnbounded ? (createSteering(cluster) as never) : undefined;
     // The frame warns of a selected property that the report lacks.
     const hasReads = system.properties.some(({ name }) => name === FRESH_READS.name);
     const properties = options.properties?.filter((name) => hasReads || name !== FRESH_READS.name);
