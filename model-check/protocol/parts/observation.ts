@@ -101,6 +101,9 @@ export class Observation {
         isGetter(key)
           ? { value: Reflect.get(target, key, proxy), writable: true, enumerable: true, configurable: true }
           : Reflect.getOwnPropertyDescriptor(target, key),
+      // A proxy may hide no key of an object that is not extensible, but such a run is not faithful anyway.
+      ownKeys: (target) =>
+        Reflect.ownKeys(target).filter((key) => typeof key === 'string' || !Object.isExtensible(target)),
       defineProperty: (target, key, descriptor) => {
         if (isGetter(key)) this.noteExposedGetter();
         return Reflect.defineProperty(target, key, descriptor);

@@ -1,7 +1,7 @@
 /** A search runs a handler once for the values that it reads. The simple checker runs it in every state. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { LivenessSearch } from '../../../model-check/eventually/eventually.ts';
-import { check, exploreByReference } from '../../../model-check/index.ts';
+import { check, exploreByReference, protocol } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/json/canonical.ts';
 import { Observation } from '../../../model-check/protocol/parts/observation.ts';
 import { ReadTrie } from '../../../model-check/protocol/parts/read-trie.ts';
@@ -202,4 +202,24 @@ test('the liveness check runs no step that the safety search has run', async () 
   );
   expect(report.verdict).toBe('holds');
   expect(tick.mock.invocationCallOrder.at(-1)).toBeLessThan(decide.mock.invocationCallOrder[0]!);
+});
+
+test('Reflect.ownKeys does not hide the reads that follow it', async () => {
+  const { actor, action, always, choose, system } = protocol();
+  const a = actor('a', { state: { counts: [0, 0, 0], locks: {}, isArmed: false, isBad: false, writes: 0 } });
+  const actions = [
+    action('work', [a], (self) => {
+      const index = choose([0, 1, 2]);
+      if (self.counts[index]! === 9) return;
+      self.counts[index]!++;
+      self.isArmed = self.counts.join() === '8,8,7';
+    }),
+    action('write', [a], (self) => {
+      choose(range(12));
+      if (Reflect.ownKeys(self.locks).length === 0 && self.isArmed) self.isBad = true;
+      else self.writes = 1;
+    }),
+  ];
+  const properties = [always('is not bad', [a], ({ isBad }) => !isBad)];
+  expect((await check(system('locks', { actors: [a], actions, properties }))).verdict).toBe('violated');
 });
