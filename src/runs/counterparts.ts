@@ -8,7 +8,7 @@ import { toComparisonKey } from './follow.ts';
 
 export interface Counterpart {
   readonly message: Envelope;
-  /** `guessed` means that the sender's messages differ in number, so that another one may be the right one. */
+  /** `guessed` means that the sender's messages differ in number or in order, so that another one may be the right one. */
   readonly match: 'equal' | 'by-position' | 'guessed';
 }
 
@@ -85,8 +85,17 @@ export class Counterparts {
       ...candidates.slice(position),
       ...candidates.slice(0, position),
     ]);
-    if (candidate)
-      return { message: candidate, match: rivals.length === candidates.length ? 'by-position' : 'guessed' };
+    if (candidate) {
+      const indexIn = (messages: Envelope[], one: Envelope) =>
+        messages.findIndex((each) => toComparisonKey(each) === toComparisonKey(one));
+      const hasMoved =
+        batch.recorded.length === batch.current.length &&
+        indexIn(batch.recorded, message) !== indexIn(batch.current, candidate);
+      return {
+        message: candidate,
+        match: rivals.length === candidates.length && !hasMoved ? 'by-position' : 'guessed',
+      };
+    }
 
     // The sender may have moved the message to another step.
     const moved = route.batches

@@ -31,13 +31,10 @@ export class Differences {
   skipped = 0;
   /** The deliveries of another message than the recorded one. */
   changed = 0;
-  /** Whether a delivered message has had another type than the recorded one. */
-  hasOtherTypes = false;
   /** Why the replay may not be the saved run at all, so that it cannot show that the bug is gone. */
   doubt: string | undefined;
 
-  noteDelivery({ number, message: recorded }: CounterexampleStep, { match, message }: Counterpart): void {
-    this.hasOtherTypes ||= Object(recorded).type !== Object(message).type;
+  noteDelivery({ number }: CounterexampleStep, { match }: Counterpart): void {
     if (match !== 'equal') this.changed += 1;
     if (match === 'guessed')
       this.doubt ??= `the message of step ${number} matches none of those that its sender sends now`;
@@ -157,7 +154,8 @@ function findStep<S, M extends Envelope, E>(
     ({ steps: [first] }) => first?.actor === actor && withoutChoice(first.event) === wanted,
   );
   if (otherChoice) {
-    differences.doubt ??= `step ${number} has other choices now`;
+    if (Object(otherChoice.steps[0]?.event).choice)
+      differences.doubt ??= `step ${number} has other choices now`;
     return otherChoice;
   }
 

@@ -14,8 +14,9 @@ test.each([
   [
     'wrapped messages in another order',
     [prepare, promise].map(wrap),
-    { message: wrap(promise), match: 'by-position' },
+    { message: wrap(promise), match: 'guessed' },
   ],
+  ['wrapped messages', [promise, prepare].map(wrap), { message: wrap(promise), match: 'by-position' }],
   ['one wrapped message instead of two', [wrap(promise)], { match: 'guessed' }],
   ['only the other message', [prepare], undefined],
 ])('the counterpart among %s', (_, current, expected) => {

@@ -33,7 +33,11 @@ export async function replayRaftServers(
 ): Promise<Replay> {
   const replay = await followRun(programs, saved, locate);
   // Several lemmas read the standard messages, and cannot be violated by messages of other types.
-  if (replay.differences.hasOtherTypes) replay.differences.doubt ??= 'its messages have other types now';
+  const [before, now] = [saved.counterexample, replay].map(({ steps }) =>
+    steps.flatMap(({ sent }) => sent.map((message) => Object(message).type)),
+  ) as [unknown[], unknown[]];
+  const isRenamed = before.some((type) => !now.includes(type)) && now.some((type) => !before.includes(type));
+  if (isRenamed) replay.differences.doubt ??= 'its messages have other types now';
   return replay;
 }
 
