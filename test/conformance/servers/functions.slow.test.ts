@@ -8,13 +8,16 @@ import { budget, everyNth } from '../../budget.ts';
 import { playing, unsafe } from '../raft/in-process.ts';
 import { asProgram, changeSteps, failureOf, KINDS, type Respond } from './samples.ts';
 
+// The guides begin with these tests, whose whole samples take minutes.
+if (budget({ ci: false, night: true })) await import('../../../examples/typescript-servers/servers.test.ts');
+
 describe.each(KINDS)('a function for $system', ({ assertSample, createServer }) => {
   const FEW = { walks: 6 };
 
   test('passes if it is correct', async () => {
-    const report = await assertSample(createServer, budget({ ci: { walks: 150 }, night: {} }));
+    const report = await assertSample(createServer, { walks: 150 });
     expect(report.scope?.sampled[0]).toContain('crashes, reads and the recovery');
-    expect(report.stepsTaken).toBeGreaterThan(budget({ ci: 10_000, night: 2_500_000 }));
+    expect(report.stepsTaken).toBeGreaterThan(10_000);
   });
 
   test('shares no object with the checker', async () => {
