@@ -24,6 +24,6 @@ test("a copy of the example passes its own tests, with the guides' option for fe
     '--no-cache',
     '--configLoader=native',
   ];
-  const { status, stdout, stderr } = await start(vitest, { cwd, env: { NO_COLOR: '1' } }).ended;
+  const { status, stdout, stderr } = await start(['env', ...vitest], { cwd, env: { NO_COLOR: '1' } }).ended;
   expect([status, stdout], stderr).toEqual([0, expect.stringContaining('2 passed')]);
 });
