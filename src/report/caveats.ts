@@ -2,10 +2,12 @@
  * Formats the parts of a search's report that qualify its verdict. The site shows the same lines, so this file
  * must not load anything of Node.
  */
+
 import { describeStopReason, listWarnings, type Report } from '../../model-check/internal.ts';
 import { formatCount, formatInteger } from '../support/words.ts';
 import type { PrintedSystem } from './counterexample.ts';
-import { type AnyReport, isWalkReport } from './rows.ts';
+import { isWalkReport } from './formats.ts';
+import type { AnyReport } from './rows.ts';
 
 /** Says where the search has ended: in states without a successor, and beyond a constraint. */
 export function formatSearchEnds(report: Report, system: PrintedSystem, verbose = true): string[] {

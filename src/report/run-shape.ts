@@ -1,8 +1,10 @@
 /** Says whether a counterexample is a shortest run, and where its cycle starts. The site uses this file too. */
+
 import { type Counterexample, selectPropertyToShow } from '../../model-check/internal.ts';
 import { formatInteger } from '../support/words.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { type AnyReport, isWalkReport } from './rows.ts';
+import { isWalkReport } from './formats.ts';
+import type { AnyReport } from './rows.ts';
 
 /**
  * Returns the remark that says whether the counterexample is a shortest run. For random walks, it also names

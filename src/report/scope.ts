@@ -1,5 +1,6 @@
 /** Formats what a verdict applies to. */
-import { type AnyReport, isWalkReport } from './rows.ts';
+import { isWalkReport } from './formats.ts';
+import type { AnyReport } from './rows.ts';
 
 const HEADING_COLUMNS = 14;
 
