@@ -64,7 +64,11 @@ export class Graph<S, M extends Envelope, E> {
    */
   constructor(
     system: System<S, M, E>,
-    shouldKeepStuttering: (step: LocalStep<S, M, E>, sendsMessages: boolean) => boolean = () => false,
+    shouldKeepStuttering: (
+      step: LocalStep<S, M, E>,
+      sendsMessages: boolean,
+      transition: number,
+    ) => boolean = () => false,
     known?: KnownOutcomes<S, M, E>,
   ) {
     this.system = system;
@@ -83,7 +87,7 @@ export class Graph<S, M extends Envelope, E> {
         const id = this.affectedLinks.push(affected) - 1;
         const sendsMessages = this.tabulation.effectOf(id).messages.length > 0;
         this.enabledSteps.recordTransition(transition, affected.length > 0);
-        return shouldKeepStuttering(transition.step, sendsMessages) || affected.length > 0;
+        return shouldKeepStuttering(transition.step, sendsMessages, id) || affected.length > 0;
       },
       /* replayLog */ null,
       /* tuning */ undefined,
@@ -106,6 +110,7 @@ export class Graph<S, M extends Envelope, E> {
     return true;
   }
 
+  /** Returns a new object for each call, so compare transitions by their ids. */
   stepOf(transition: number): LocalStep<S, M, E> {
     return this.tabulation.transitionOf(transition).step;
   }

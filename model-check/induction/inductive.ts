@@ -110,8 +110,8 @@ class InductionSearch<S, M extends Envelope, E> {
   private readonly conjuncts: readonly Conjunct[];
   /** The clauses of the system's own properties, which the invariant must imply. */
   private readonly propertyClauses: readonly Conjunct[];
-  /** The violation caused by each local step that a property forbids. */
-  private readonly stepViolations = new Map<LocalStep<S, M, E>, Violation>();
+  /** The violation caused by each local step that a property forbids, keyed by transition id. */
+  private readonly stepViolations = new Map<number, Violation>();
   /** The values to enumerate, indexed by the field of a global state. */
   private readonly domains: Set<number>[];
   /** For each kind, the counterexample with the fewest sent messages so far, and that number of messages. */
@@ -127,7 +127,7 @@ class InductionSearch<S, M extends Envelope, E> {
   ) {
     // The graph calls this function once for each distinct local step. The result `true` keeps a forbidden
     // step in the graph even if it changes nothing.
-    this.graph = new Graph(system, (step) => this.recordIfForbidden(step));
+    this.graph = new Graph(system, (step, _, transition) => this.recordIfForbidden(step, transition));
     const { names } = this.graph;
     const unknownName = Object.keys(locals).find((name) => !names.includes(name));
     if (unknownName !== undefined)
@@ -179,8 +179,8 @@ class InductionSearch<S, M extends Envelope, E> {
   /** Checks the properties in a state that satisfies the invariant, and checks every step from that state. */
   private checkState(state: GlobalState): void {
     this.recordCounterexample('violation', state, [], findFirstViolation(this.propertyClauses, state));
-    for (const { steps, next } of this.graph.moves(state)) {
-      const stepViolation = steps.map((step) => this.stepViolations.get(step)).find(Boolean);
+    for (const { steps, transitions, next } of this.graph.moves(state)) {
+      const stepViolation = transitions.map((id) => this.stepViolations.get(id)).find(Boolean);
       this.recordCounterexample(
         'violation',
         state,
@@ -246,11 +246,11 @@ class InductionSearch<S, M extends Envelope, E> {
    * Returns whether a property forbids a local step, and if so records the violation in `stepViolations`. A
    * property's `step` function describes the violation, or returns undefined.
    */
-  private recordIfForbidden(step: LocalStep<S, M, E>): boolean {
+  private recordIfForbidden(step: LocalStep<S, M, E>, transition: number): boolean {
     for (const { name, step: checkStep } of this.graph.system.properties) {
       const message = checkStep?.(step);
       if (message === undefined) continue;
-      this.stepViolations.set(step, { name, message });
+      this.stepViolations.set(transition, { name, message });
       return true;
     }
     return false;
