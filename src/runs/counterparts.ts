@@ -105,7 +105,7 @@ export class Counterparts {
   }
 
   private findRoute(from: string, to: string): Route {
-    return getOrAdd(this.routes, JSON.stringify([from, to]), () => ({
+    return getOrAdd(this.routes, toComparisonKey([from, to]), () => ({
       batches: [],
       recorded: new Map(),
       current: new Set(),

@@ -124,11 +124,12 @@ function findStep<S, M extends Envelope, E>(
   differences: Differences,
 ): ReferenceStep<S, M, E> | undefined {
   const { actor, event, rule, number } = recorded;
+  const isActor = (name = '') => toComparisonKey(name) === toComparisonKey(actor);
   // A step in which several actors take part is identified by its first local step.
   const findEvent = (wanted: unknown) =>
     enabled.find(
       ({ steps: [first] }) =>
-        first?.actor === actor && toComparisonKey(first.event) === toComparisonKey(wanted),
+        isActor(first?.actor) && toComparisonKey(first?.event) === toComparisonKey(wanted),
     );
   const unchanged = findEvent(event);
   if (unchanged) return unchanged;
@@ -151,7 +152,7 @@ function findStep<S, M extends Envelope, E>(
   const withoutChoice = (full: unknown) => toComparisonKey({ ...Object(full), choice: null });
   const wanted = withoutChoice({ ...Object(event), ...fields });
   const otherChoice = enabled.find(
-    ({ steps: [first] }) => first?.actor === actor && withoutChoice(first.event) === wanted,
+    ({ steps: [first] }) => isActor(first?.actor) && withoutChoice(first?.event) === wanted,
   );
   if (otherChoice) {
     if (Object(otherChoice.steps[0]?.event).choice)
@@ -159,11 +160,11 @@ function findStep<S, M extends Envelope, E>(
     return otherChoice;
   }
 
-  if (!system.actors.some(({ name }) => name === actor))
+  if (!system.actors.some(({ name }) => isActor(name)))
     differences.doubt ??= `step ${number} needs the actor ${actor}`;
   if (rule !== null && system.rules?.includes(rule) === false && !['crash', 'break'].includes(rule))
     differences.doubt ??= `step ${number} needs the rule ${rule}`;
-  if (message && linksOf(system).some((link) => link.from === message.from && link.to === actor))
+  if (message && linksOf(system).some((link) => link.from === message.from && isActor(link.to)))
     differences.doubt ??= `another message is ahead of that of step ${number} on its link`;
   return undefined;
 }
