@@ -206,7 +206,7 @@ export function refuseUnknownFairness(
   messageTypes: readonly string[],
 ): void {
   const options = toOptions(declared);
-  // A plain list has always been allowed to name message types, which has no effect.
+  // A plain list may also name message types, which has no effect.
   const known = Array.isArray(declared) ? [...stepNames, ...messageTypes] : stepNames;
   const unknownStep = STRENGTHS.flatMap((strength) => options[strength] ?? [])
     .flat()

@@ -14,7 +14,7 @@ import { findRuleViolation, type ServerStep } from './rules.ts';
 import { showInput } from './show.ts';
 import { toVectorStep } from './vector-format.ts';
 
-/** A wrong response as it appears in a report, where wrong responses have the older name `guiltyAnswers`. */
+/** A wrong response as it appears in the field `guiltyAnswers` of a report. */
 type ReportedResponse = NonNullable<Report['guiltyAnswers']>['answers'][number];
 
 /**

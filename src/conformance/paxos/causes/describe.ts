@@ -10,7 +10,7 @@ import { describeEvent, describeHistory, type RunEvent } from '../walks/step.ts'
 import type { DifferingResponse } from './differing.ts';
 import type { WrongResponses } from './wrong-responses.ts';
 
-/** The section of a report about wrong responses, which has the older name `guiltyAnswers`. */
+/** The section of a report about wrong responses. */
 type WrongResponsesSection = NonNullable<Report['guiltyAnswers']>;
 type ReportedResponse = WrongResponsesSection['answers'][number];
 

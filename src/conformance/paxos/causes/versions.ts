@@ -32,9 +32,8 @@ export async function withWrongMutantResponses(
 }
 
 /**
- * Adds the wrong responses of the counterexample to a report. Reports list them under the older name
- * `guiltyAnswers`. The report stays unchanged if none are found. `versions.specification` is the system that
- * supplies the properties.
+ * Adds the wrong responses of the counterexample to a report, as `guiltyAnswers`. The report stays unchanged if
+ * none are found. `versions.specification` is the system that supplies the properties.
  */
 export async function withWrongResponses<R extends ReportBody>(
   report: R,
