@@ -7,6 +7,7 @@ import type {
   WalkEnding,
   Warning,
 } from '../../../model-check/internal.ts';
+import { sumOf } from '../../support/collections.ts';
 import type { CheckLimits } from '../programs/limits.ts';
 import { RECOVERS_PROPERTY } from '../servers/walks.ts';
 import { countDecisions, Group, listServers, majorityOf, sortByLastReceipt } from './group.ts';
@@ -35,6 +36,17 @@ const SHOWN_ROUNDS = 3;
 const MAX_STEPS = 20_000;
 /** Replaces `MAX_STEPS` while a stall is shortened, because shortening takes the rounds many times. */
 const MAX_BRIEF_STEPS = 400;
+/**
+ * A long walk may leave a backlog of hundreds of commands, behind which a new command has to wait. The rounds therefore
+ * go on beyond their limits, until no command of the backlog has been decided for this fraction of a limit.
+ */
+const BACKLOG_PATIENCE = 0.5;
+
+/** The end of the latest round in which a server has decided a command of the backlog for the first time. */
+interface Progress {
+  readonly round: number;
+  readonly length: number;
+}
 
 export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEvent> {
   readonly property = RECOVERS;
@@ -75,9 +87,15 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
       new Group(run, random.shuffle(members)).firePromptTimers(promptTimers, isDone);
     const findStall = (listCandidates?: () => string[]) => {
       const maxLength = run.length + maxSteps;
-      return takeRounds(run, members, endWaits, listCandidates, (round) => {
+      return takeRounds(run, members, endWaits, listCandidates, (round, progress) => {
         this.stopReason ??= this.limits.getStopReason();
-        return !this.stopReason && round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength);
+        if (this.stopReason) return false;
+        if (round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength)) return true;
+        if (!progress || this.onStall === 'ignore') return false;
+        return (
+          round - progress.round < BACKLOG_PATIENCE * maxRounds &&
+          run.length - progress.length < BACKLOG_PATIENCE * maxSteps
+        );
       });
     };
     const stall = await findStall();
@@ -120,7 +138,7 @@ async function takeRounds(
   members: readonly string[],
   endWaits: (isDone: () => boolean) => Promise<void>,
   listCandidates: (() => string[]) | undefined,
-  mayBegin: (round: number) => boolean,
+  mayBegin: (round: number, progress: Progress | undefined) => boolean,
 ): Promise<FailedEnding | undefined> {
   const group = new Group(run, members);
   const newCommands = new Set<unknown>();
@@ -130,10 +148,18 @@ async function takeRounds(
     isRecovering(server) || !Object.values(run.stateOf(server).decided).some(isNew);
   const act = (server: string, type: ServerEvent['type']) =>
     group.act(server, type, () => endWaits(() => !members.some(isBehind)));
+  const oldCommands: string[] = [];
+  for (const { event } of run.moves) if (event.type === 'command') oldCommands.push(event.command);
+  const countOldCommands = (server: string) => {
+    const decided = new Set(Object.values(run.stateOf(server).decided).flatMap(listCommandsOfSlot));
+    return oldCommands.filter((command) => decided.has(command)).length;
+  };
   const roundStarts: number[] = [];
+  let progress: Progress | undefined;
+  let oldCommandCount: number | undefined;
   // A message from before the end of the faults could do the work of a missing timer.
   run.undelivered.clear();
-  for (let round = 0; mayBegin(round); round++) {
+  for (let round = 0; mayBegin(round, progress); round++) {
     roundStarts.push(run.length + 1);
     if (listCandidates && round % ROUNDS_PER_ELECTION === 0) {
       const candidates = listCandidates();
@@ -151,6 +177,9 @@ async function takeRounds(
       if (members.some(isBehind)) await act(server, 'timer');
       if (run.isOver || !members.some(isBehind)) return undefined;
     }
+    const count = sumOf(members, countOldCommands);
+    if (count > (oldCommandCount ?? count)) progress = { round, length: run.length };
+    oldCommandCount = count;
   }
   const connected = members.toSorted();
   let failure = `no new command is decided by ${connected.filter(isBehind).join(', ')}`;
