@@ -2,6 +2,7 @@ import { assertJson, frozenCopy, hasOwnKey, partsOf, WritableCopies } from '../j
 import { isSameJson } from '../json/equality.ts';
 import { isLostInCopy } from '../json/plain-data.ts';
 import { ImpureFunction, SystemError, toSystemError } from '../system/system-error.ts';
+import { noteSystemCall } from './call-count.ts';
 import { withoutReuse } from './reuse.ts';
 
 /**
@@ -263,6 +264,7 @@ function respondsAgainWith(
   copies?: WritableCopies,
 ): boolean {
   try {
+    noteSystemCall();
     const newResponse = withoutReuse(() => callee.call(copies ? args.map(copies.copy) : args));
     const isSame = callee.isInterned ? isSameJson(response, newResponse) : isDeepEqual(response, newResponse);
     if (callee.isViolation) return (response === undefined) === (newResponse === undefined);

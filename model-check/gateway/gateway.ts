@@ -1,6 +1,7 @@
 import { frozenCopy, isDeepFrozen } from '../json/canonical.ts';
 import type { System } from '../system/system.ts';
 import { toSystemError } from '../system/system-error.ts';
+import { noteSystemCall } from './call-count.ts';
 import { type Callee, CallLog, isKnownPure } from './call-log.ts';
 import { refuseMisspeltFields } from './declaration.ts';
 import type { ReplayLog } from './replay-log.ts';
@@ -113,6 +114,7 @@ export class ValidatingGateway {
     const counts = { calls: 0, nextRecorded: 1, reuses: 0 };
     const createCaller = (makesCopy: boolean): WrappedFunction => {
       const call = (...args: readonly unknown[]) => {
+        noteSystemCall();
         if (isTransition) this.transitionCalls += 1;
         const reusesBefore = countReuses();
         let response: unknown;

@@ -1,92 +1,89 @@
 /**
- * Lets SIGINT and SIGTERM end a check while a function of the user's module loops. A listener in the main thread would
- * never run, so a second thread listens too, and interrupts the main thread through the inspector.
+ * Ends a check in which one call of the user's code does not return. Such a call blocks the event loop, so neither the
+ * time limit nor Ctrl-C could end the check. A second thread looks into the main thread through the inspector.
  */
-import { writeSync } from 'node:fs';
-import { constants } from 'node:os';
+import { url as findDebuggerUrl } from 'node:inspector';
 import { Worker } from 'node:worker_threads';
-import { killAllPrograms } from '../conformance/processes.ts';
-import { renderWithoutColors } from '../report/terminal.ts';
+import { countSystemCalls } from '../../model-check/internal.ts';
+import { LimitError } from '../support/input-error.ts';
 import type { RunOptions } from './run-options.ts';
 import { findUserModule, locateRunningUserCode } from './user-code.ts';
 
-/** How long a check has to notice a signal by itself, which lets it print a report. */
-const GRACE_MS = 2000;
-/** A batch of slow handlers looks like a loop, and ending that batch would lose the work since the last checkpoint. */
-const CHECKPOINT_GRACE_MS = 60_000;
-const START_TIMEOUT_MS = 5000;
-const OVERDUE_EVENT = 'synod:signal-overdue';
+const DEFAULT_HANDLER_TIMEOUT_SECONDS = 10;
+const SAMPLE_INTERVAL_MS = 250;
+const SAMPLE_EVENT = 'synod:watchdog-sample';
+
+/** The values of the cell that the threads share. The main thread sets `responsive` whenever its event loop turns. */
+const State = { responsive: 0, silent: 1, sampling: 2, overdue: 3 } as const;
 
 /**
- * No public API does this job: `process.on` gives a worker no signals, and `breakOnSigint` of `node:vm` covers neither
- * SIGTERM nor asynchronous code. Removing the check's listeners during a loop would lose a signal that has already come.
- * If Node lacks the internal module or the inspector, the thread fails before it listens. The check then runs without a
- * watchdog, and notices a signal only between two calls of the user's code.
+ * The thread waits for each sample, so a suspended process or a long garbage collection counts as only one interval.
+ * The main thread must leave the user's function before it exits, or Node would print that it waits for a debugger.
  */
 const THREAD_SOURCE = `
-  const { parentPort, workerData: { hasStarted, graceMs } } = require('node:worker_threads');
-  try {
-    const { Session } = require('node:inspector');
-    const { startListeningIfSignal, stopListeningIfSignal } = require('internal/process/signal');
-    process.on('newListener', startListeningIfSignal).on('removeListener', stopListeningIfSignal);
-    const remind = (signal) => {
-      const session = new Session();
-      session.connectToMainThread();
-      session.post('Runtime.evaluate', { expression: 'process.emit("${OVERDUE_EVENT}", "' + signal + '")' });
-      session.disconnect();
-    };
-    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => setInterval(remind, graceMs, signal));
-    parentPort.on('message', (signal) => process.kill(process.pid, signal));
-  } finally {
-    Atomics.store(hasStarted, 0, 1);
-    Atomics.notify(hasStarted, 0);
+  const { parentPort, workerData: cell } = require('node:worker_threads');
+  const { Session } = require('node:inspector');
+  function post(method, parameters) {
+    const session = new Session();
+    session.connectToMainThread();
+    session.post(method, parameters);
+    session.disconnect();
   }
+  function watch() {
+    if (Atomics.compareExchange(cell, 0, ${State.silent}, ${State.sampling}) === ${State.silent}) {
+      post('Runtime.evaluate', { expression: 'process.emit("${SAMPLE_EVENT}")' });
+      Atomics.wait(cell, 0, ${State.sampling});
+    }
+    Atomics.compareExchange(cell, 0, ${State.responsive}, ${State.silent});
+    if (Atomics.load(cell, 0) !== ${State.overdue}) return setTimeout(watch, ${SAMPLE_INTERVAL_MS});
+    post('Runtime.terminateExecution');
+    parentPort.postMessage('terminated');
+  }
+  watch();
 `;
 
-/** Returns undefined if Node refuses the thread or its flag, since a check must not fail for want of a watchdog. */
-function startThread(graceMs: number): Worker | undefined {
-  const hasStarted = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  try {
-    const thread = new Worker(THREAD_SOURCE, {
-      eval: true,
-      execArgv: ['--expose-internals'],
-      env: {},
-      workerData: { hasStarted, graceMs },
-    });
-    thread.on('error', () => {}).unref();
-    Atomics.wait(hasStarted, 0, 0, START_TIMEOUT_MS);
-    return thread;
-  } catch {
-    return undefined;
-  }
-}
+/** Runs a check, and ends the process with a `LimitError` if a call of the user's module exceeds `--handler-timeout`. */
+export async function withLoopWatchdog<T>(
+  { handlerTimeout = DEFAULT_HANDLER_TIMEOUT_SECONDS }: RunOptions,
+  check: () => Promise<T>,
+): Promise<T> {
+  if (findUserModule() === undefined) return await check();
+  const cell = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const thread = new Worker(THREAD_SOURCE, { eval: true, execArgv: [], env: {}, workerData: cell });
+  thread.unref();
+  let sampledCall = countSystemCalls();
+  let stalledMs = 0;
 
-/**
- * Returns the function that stops the watchdog.
- *
- * @param noticed is aborted when the check has noticed the signal
- */
-export function startLoopWatchdog(noticed: AbortSignal, { checkpoint, resume }: RunOptions): () => void {
-  if (findUserModule() === undefined) return () => {};
-  const thread = startThread(checkpoint || resume ? CHECKPOINT_GRACE_MS : GRACE_MS);
-  if (thread === undefined) return () => {};
-  const onOverdue = (signal: NodeJS.Signals) => {
-    // Synod's own work, such as the growth of a large table, ends by itself.
-    const place = noticed.aborted ? undefined : locateRunningUserCode();
-    if (place === undefined) return;
-    const text = `synod: ${place} is still running, and may be in an endless loop; ${signal} ends the check without a verdict`;
-    writeSync(process.stderr.fd, `\n${renderWithoutColors(text)}\n`);
-    killAllPrograms();
-    // On Windows, a process that raises a signal ends with status 1, which would mean "violated".
-    if (process.platform === 'win32')
-      process.removeAllListeners('exit').exit(128 + constants.signals[signal]);
-    process.removeAllListeners(signal);
-    // If this thread raised the signal, Node would print that it waits for a debugger.
-    thread.postMessage(signal);
+  const sample = (): void => {
+    // Synod's own work, such as the growth of a large table, ends by itself. A breakpoint is no loop either.
+    const place = findDebuggerUrl() === undefined ? locateRunningUserCode() : undefined;
+    const isSameCall = place !== undefined && countSystemCalls() === sampledCall;
+    stalledMs = isSameCall ? stalledMs + SAMPLE_INTERVAL_MS : 0;
+    sampledCall = countSystemCalls();
+    const isOverdue = stalledMs >= handlerTimeout * 1000;
+    if (isOverdue) {
+      clearInterval(heartbeat);
+      thread.once('message', () => {
+        throw new LimitError(
+          `${place} has not returned after ${handlerTimeout} s, so the check ends without a verdict. If the function is slow and does not loop, raise --handler-timeout`,
+        );
+      });
+      thread.ref();
+    }
+    Atomics.store(cell, 0, isOverdue ? State.overdue : State.silent);
+    Atomics.notify(cell, 0);
   };
-  process.on(OVERDUE_EVENT, onOverdue);
-  return () => {
-    process.off(OVERDUE_EVENT, onOverdue);
+  const heartbeat = setInterval(() => {
+    stalledMs = 0;
+    Atomics.compareExchange(cell, 0, State.silent, State.responsive);
+  }, SAMPLE_INTERVAL_MS / 2).unref();
+
+  process.on(SAMPLE_EVENT, sample);
+  try {
+    return await check();
+  } finally {
+    clearInterval(heartbeat);
     void thread.terminate();
-  };
+    process.off(SAMPLE_EVENT, sample);
+  }
 }

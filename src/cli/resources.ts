@@ -9,7 +9,6 @@ import { withoutUndefined } from '../support/collections.ts';
 import { formatInteger } from '../support/words.ts';
 import type { BuiltSystem } from '../systems/registry.ts';
 import { withWorkerPool } from '../workers/worker-pool.ts';
-import { startLoopWatchdog } from './loop-watchdog.ts';
 import type { CheckRequest } from './request.ts';
 import type { RunOptions } from './run-options.ts';
 import { createReduceSuggester } from './suggest-reduce.ts';
@@ -36,20 +35,17 @@ export function withWalkOptions<T>(
   walk: (options: SimulationOptions, status: Status) => Promise<T>,
 ): Promise<T> {
   const { seed, shard, walks, steps, episodes } = request.run;
-  return withInterruptibleProgress(
-    request.run,
-    (signal, statusLine) =>
-      walk(
-        {
-          ...getCommonOptions({ configuration }, request),
-          ...withoutUndefined({ seed, shard, walks, steps }),
-          ...(episodes && { episodes }),
-          signal,
-          onProgress: (progress) => statusLine.note(describeWalkProgress(progress)),
-        },
-        statusLine,
-      ),
-    { onListening: (signal) => startLoopWatchdog(signal, request.run) },
+  return withInterruptibleProgress(request.run, (signal, statusLine) =>
+    walk(
+      {
+        ...getCommonOptions({ configuration }, request),
+        ...withoutUndefined({ seed, shard, walks, steps }),
+        ...(episodes && { episodes }),
+        signal,
+        onProgress: (progress) => statusLine.note(describeWalkProgress(progress)),
+      },
+      statusLine,
+    ),
   );
 }
 
@@ -121,7 +117,7 @@ export async function withSearchOptions<T>(
           },
           statusLine,
         ),
-      { hasLongSetUp, onListening: (signal) => startLoopWatchdog(signal, request.run) },
+      { hasLongSetUp },
     );
   }).finally(() => disk.close());
 }

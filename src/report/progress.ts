@@ -65,30 +65,23 @@ interface SignalOptions {
    * a signal keeps its default effect and ends the process at once.
    */
   readonly hasLongSetUp?: boolean;
-  /** Called when the signals lose their default effect. Returns a function that is called when the task has ended. */
-  readonly onListening?: (signal: AbortSignal) => () => void;
 }
 
 /** Runs a task with a progress line, and with a signal that is aborted on SIGINT or SIGTERM. */
 export async function withInterruptibleProgress<T>(
   options: OutputOptions,
   task: (signal: AbortSignal, line: ProgressLine) => Promise<T>,
-  { hasLongSetUp = false, onListening }: SignalOptions = {},
+  { hasLongSetUp = false }: SignalOptions = {},
 ): Promise<T> {
   const controller = new AbortController();
   const abort = () => controller.abort();
-  let onEnd: (() => void) | undefined;
-  const listen = () => {
-    onEnd = onListening?.(controller.signal);
-    process.once('SIGINT', abort).once('SIGTERM', abort);
-  };
+  const listen = () => process.once('SIGINT', abort).once('SIGTERM', abort);
   const afterSetUp = hasLongSetUp ? setImmediate(listen) : undefined;
   if (!hasLongSetUp) listen();
   try {
     return await withProgress(options, async (line) => task(controller.signal, line));
   } finally {
     clearImmediate(afterSetUp);
-    onEnd?.();
     process.off('SIGINT', abort).off('SIGTERM', abort);
   }
 }

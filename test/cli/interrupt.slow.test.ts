@@ -82,41 +82,15 @@ describe('SIGINT', () => {
   });
 });
 
-test.each([
-  ['SIGINT', '--strict'],
-  ['SIGTERM', '--random-walks'],
-] as const)('%s ends a check with %s whose handler loops, and names the handler', async (signal, option) => {
-  const path = join(temporaryFolder(), 'loops.mjs');
-  writeFileSync(
-    path,
-    `function spin(state) {
-      if (state === 2) process.kill(process.pid, '${signal}');
-      while (state === 2) {}
-      return { rule: 'count', state: state + 1, send: [] };
-    }
-    export default {
-      name: 'loops',
-      covers: [],
-      actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'count' }], transition: spin }],
-      properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
-    };`,
-  );
-  const { child, ended } = start([...command, 'check', path, option]);
-  expect((await ended).stderr).toMatch(/^\nsynod: .*loops\.mjs: line 3: spin is still running.*\n$/);
-  expect(child.signalCode).toBe(signal);
-});
-
-/** Writes a design whose handler sends SIGTERM once, and then takes this long to return. */
-const writeSignallingDesign = (delayMs: number) =>
+/** Writes a design that counts up to 20, and runs a statement in each call of its handler. */
+const writeCounter = (statement: string) =>
   temporaryFile(
     'counts.mjs',
-    `let isSent = false;
+    `const sleep = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+    let isSent = false;
     function transition(state) {
-      if (state === 2 && !isSent) {
-        isSent = process.kill(process.pid, 'SIGTERM');
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${delayMs});
-      }
-      return { rule: 'count', state: state + 1, send: [] };
+      ${statement}
+      return { rule: 'count', state: Math.min(state + 1, 20), send: [] };
     }
     export default {
       name: 'counts',
@@ -126,38 +100,39 @@ const writeSignallingDesign = (delayMs: number) =>
     };`,
   );
 
-test('SIGTERM during a slow handler still saves the checkpoint', async () => {
-  const design = writeSignallingDesign(4000);
-  const checkpoint = join(temporaryFolder(), 'checkpoint');
-  const check = (...options: string[]) => spawnSynod(['check', design, '--workers', '1', ...options]);
-  const [saving, other] = await Promise.all([check('--checkpoint', checkpoint), check()]);
-  expect([saving.status, existsSync(checkpoint)]).toEqual([3, true]);
-  expect(other.stderr).toContain('is still running');
+describe('a handler that does not return', () => {
+  test.each([
+    [[], 10],
+    [['--random-walks', '--handler-timeout', '1'], 1],
+  ])('ends a check with %j after %i s, and is named', async (options, seconds) => {
+    const design = writeCounter('while (state === 2) sleep(10);');
+    expect(await spawnSynod(['check', design, ...options])).toEqual({
+      status: 3,
+      stdout: '',
+      stderr: expect.stringMatching(
+        `^synod: .*counts\\.mjs: line 4: transition has not returned after ${seconds} s, .*--handler-timeout\n$`,
+      ),
+    });
+  });
+
+  test('is not suspected if many calls together exceed the limit', async () => {
+    const design = writeCounter('sleep(100);');
+    const { stdout, stderr } = await spawnSynod(['check', design, '--handler-timeout', '1', '--json']);
+    expect(stderr).toBe('');
+    expect(JSON.parse(stdout).distinctStates).toBe(21);
+  });
 });
 
-test.each([
-  ['lacks the internal module', []],
-  ['refuses the flag', ['--unknown-flag']],
-])('SIGTERM still gives a report if Node %s that the watchdog needs', async (_, flags) => {
-  const otherNode = temporaryFile(
-    'other-node.cjs',
-    `const threads = require('node:worker_threads');
-    threads.Worker = class extends threads.Worker {
-      constructor(source, options) {
-        const isWatchdog = options?.execArgv?.includes('--expose-internals');
-        if (isWatchdog) console.error('no watchdog');
-        super(source, isWatchdog ? { ...options, execArgv: ${JSON.stringify(flags)} } : options);
-      }
-    };`,
-  );
-  const design = writeSignallingDesign(0);
-  const [node, ...entry] = command;
-  const { ended } = start([node, '--require', otherNode, ...entry, 'check', design, '--workers', '1']);
-  expect(await ended).toMatchObject({
-    status: 3,
-    stdout: expect.stringContaining('stopped by an interrupt'),
-    stderr: 'no watchdog\n',
-  });
+test('SIGTERM during a slow handler still saves the checkpoint', async () => {
+  const design = writeCounter(`
+    if (state === 2 && !isSent) {
+      isSent = process.kill(process.pid, 'SIGTERM');
+      sleep(3000);
+    }
+    return { rule: 'count', state: state + 1, send: [] };`);
+  const checkpoint = join(temporaryFolder(), 'checkpoint');
+  const { status } = await spawnSynod(['check', design, '--checkpoint', checkpoint]);
+  expect([status, existsSync(checkpoint)]).toEqual([3, true]);
 });
 
 describe('SIGTERM in a system with very many initial states', () => {
