@@ -16,7 +16,7 @@ export interface WorkerData extends PoolMemory {
  * @param receive returns the next message without blocking, or undefined if none has arrived
  */
 export function work(
-  { worker, words, desks: errors }: WorkerData,
+  { worker, words, errorBuffers: errors }: WorkerData,
   receive: () => WorkerMessage | undefined,
 ): void {
   const control = new ControlBlock(words, errors);

@@ -46,9 +46,9 @@ export class ParallelSearch<S, M extends Envelope, E> extends BreadthFirstSearch
     super(system, { ...tableOptions, keepLevels: false });
     this.onSingleThread = onSingleThread;
     this.pool = pool;
-    this.control = new ControlBlock(pool.words, pool.desks);
+    this.control = new ControlBlock(pool.words, pool.errorBuffers);
     this.helpers = {
-      count: pool.desks.length,
+      count: pool.errorBuffers.length,
       control: this.control,
       sendSetup: (setup) => this.broadcast({ kind: 'kernel', setup }),
       runCommand: (command, runOwnShare) => this.runOnAllThreads(command, runOwnShare),

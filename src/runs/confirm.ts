@@ -12,9 +12,9 @@ import {
   type System,
   withExceptionsAsViolations,
 } from '../../model-check/internal.ts';
-import { InputError, LimitError, type PlaceFormatter, previewValue } from '../support/input-error.ts';
+import { InputError, type PlaceFormatter, previewValue } from '../support/input-error.ts';
 import { findRecordedInitialState, followRecordedSteps, toComparisonKey } from './follow.ts';
-import { findViolationOfRun, MAX_REPLAYED_LATER_STATES, TOO_MANY_STATES } from './violation.ts';
+import { findViolationOfReplay } from './violation.ts';
 
 /**
  * Replays a counterexample, and checks that it still violates its property.
@@ -65,16 +65,12 @@ export function replayCounterexample<S, M extends Envelope, E>(
       `${locateField('steps', takenSteps.length)}: ${previewValue(disabledStep.text)}: expected a step that is enabled in that state`,
     );
 
-  const facts = findViolationOfRun(
+  const facts = findViolationOfReplay(
     system,
     property,
     { initialState, steps: takenSteps, repeated },
-    MAX_REPLAYED_LATER_STATES,
+    locateField(),
   );
-  if (facts === TOO_MANY_STATES)
-    throw new LimitError(
-      `${locateField()}: cannot confirm the violation: more than ${MAX_REPLAYED_LATER_STATES} states can follow the last step, too many for a replay to explore`,
-    );
   if (facts === undefined) {
     throw new InputError(
       `${locateField()}: cannot confirm the violation: ${propertyName} is not violated after ${length} steps`,

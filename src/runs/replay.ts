@@ -12,10 +12,9 @@ import {
   stepsFromUnvalidated,
   withExceptionsAsViolations,
 } from '../../model-check/internal.ts';
-import { LimitError } from '../support/input-error.ts';
 import { type Counterpart, Counterparts } from './counterparts.ts';
 import { findRecordedInitialState, toComparisonKey } from './follow.ts';
-import { findViolationOfRun, MAX_REPLAYED_LATER_STATES, TOO_MANY_STATES } from './violation.ts';
+import { findViolationOfReplay } from './violation.ts';
 
 export interface ReplayedRun {
   /** The steps as the system takes them now. */
@@ -70,11 +69,7 @@ export function replayRun<S, M extends Envelope, E>(
   const offered: unknown[] = [];
   const judge = (property: Property<S, M, E>, cycleLength = 0): Counterexample | undefined => {
     const run = { initialState, steps: taken, repeated: cycleLength };
-    const facts = findViolationOfRun(system, property, run, MAX_REPLAYED_LATER_STATES);
-    if (facts === TOO_MANY_STATES)
-      throw new LimitError(
-        `cannot confirm the violation: more than ${MAX_REPLAYED_LATER_STATES} states can follow the last step, too many for a replay to explore`,
-      );
+    const facts = findViolationOfReplay(system, property, run);
     if (facts === undefined) return undefined;
     const fields = { ...(initial && { initial }), ...(property.eventually && { repeated: cycleLength }) };
     return {

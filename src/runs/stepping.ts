@@ -228,8 +228,8 @@ function isGoalReached(
 }
 
 /**
- * Encodes a run for a link, as in `0.2.1_k3x9a`: the indices of the choices, and a checksum of the steps'
- * descriptions. The checksum reveals when the indices have come to mean other steps.
+ * Encodes a run for a link, as in `0.2.1_k3x9a`: the indices of the choices, and a checksum of the steps.
+ * The checksum reveals when the indices have come to mean other steps.
  */
 export function encodeRun(run: readonly Moment[], choiceIndices: readonly number[]): string {
   return choiceIndices.length === 0 ? '' : `${choiceIndices.join('.')}_${computeChecksum(run)}`;
@@ -263,11 +263,11 @@ export function decodeRun(
 const FNV_OFFSET_BASIS = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
-/** Hashes the descriptions of a run's steps with 32-bit FNV-1a, and returns the hash in base 36. */
+/** Hashes the actors and events of a run's steps with 32-bit FNV-1a, and returns the hash in base 36. */
 function computeChecksum(run: readonly Moment[]): string {
   let hash = FNV_OFFSET_BASIS;
   for (const { step } of run) {
-    for (const character of step?.text ?? '')
+    for (const character of step ? canonical([step.actor, step.event]) : '')
       hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), FNV_PRIME);
   }
   return (hash >>> 0).toString(36);

@@ -12,6 +12,7 @@ import {
   type ReferenceStep,
   type System,
 } from '../../model-check/internal.ts';
+import { LimitError } from '../support/input-error.ts';
 import { findViolationAfterStep } from './follow.ts';
 import { confirmLivenessViolation } from './liveness.ts';
 
@@ -23,7 +24,7 @@ export interface TakenRun<S, M extends Envelope, E> {
 }
 
 /** The most states that `synod replay` explores to confirm that a goal is unreachable. */
-export const MAX_REPLAYED_LATER_STATES = 20_000;
+const MAX_REPLAYED_LATER_STATES = 20_000;
 
 /** Means that more states can follow a run than may be explored. */
 export const TOO_MANY_STATES = Symbol('too many states');
@@ -48,6 +49,24 @@ export function findViolationOfRun<S, M extends Envelope, E>(
   if (property.finalStates) return findDeadlock(system, property, finalState);
   if (property.globalStep) return findGlobalStepViolation(property, states.at(-2) ?? finalState, finalState);
   return findViolationAfterStep(property, finalState, steps.at(-1));
+}
+
+/**
+ * Like `findViolationOfRun`, within the limit of a replay.
+ *
+ * @param place names the report in the error
+ * @throws LimitError if too many states can follow the run
+ */
+export function findViolationOfReplay<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  property: Property<S, M, E>,
+  run: TakenRun<S, M, E>,
+  place?: string,
+): string | undefined {
+  const facts = findViolationOfRun(system, property, run, MAX_REPLAYED_LATER_STATES);
+  if (facts !== TOO_MANY_STATES) return facts;
+  const problem = `cannot confirm the violation: more than ${MAX_REPLAYED_LATER_STATES} states can follow the last step, too many for a replay to explore`;
+  throw new LimitError(place === undefined ? problem : `${place}: ${problem}`);
 }
 
 /** Returns undefined if the goal is reachable, or if the property's condition `unless` exempts the state. */

@@ -50,8 +50,8 @@ export function createWorkerThreads(workerCount: number): WorkerThreads {
   return {
     ...memory,
     start: () => {
-      // `desks` holds one shared buffer for each worker, in which the worker reports errors.
-      if (threads.length === 0) threads = memory.desks.map((_, workerIndex) => spawnWorker(workerIndex));
+      if (threads.length === 0)
+        threads = memory.errorBuffers.map((_, workerIndex) => spawnWorker(workerIndex));
     },
     post: (workerIndex, message) => threads[workerIndex]?.port.postMessage(message),
     stop: async () => {

@@ -5,10 +5,10 @@ import { checkPrograms } from '../../src/conformance/frame.ts';
 import { searchDesignPrograms } from '../../src/conformance/kinds/design-programs.ts';
 import { sampleLogServers as createKind } from '../../src/conformance/kinds/log-servers.ts';
 import type { LogServerPrograms } from '../../src/conformance/log-servers/walks.ts';
-import { createPaxosPart } from '../../src/conformance/paxos/lock.ts';
+import { createPaxosPart } from '../../src/conformance/paxos/part.ts';
 import type { CallOptions, ExternalCheckOptions } from '../../src/conformance/programs/limits.ts';
 import { searchPart } from '../../src/conformance/programs/plan/run.ts';
-import { createRaftPart } from '../../src/conformance/raft/lock.ts';
+import { createRaftPart } from '../../src/conformance/raft/part.ts';
 import type { AnySystem } from '../../src/systems/registry.ts';
 
 export const checkPlan = (...part: Parameters<typeof createPaxosPart>) =>

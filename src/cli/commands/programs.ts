@@ -2,7 +2,6 @@
 import { checkPrograms } from '../../conformance/frame.ts';
 import type { ProgramKind, Status } from '../../conformance/index.ts';
 import type { BuiltSystem } from '../../systems/registry.ts';
-import { loadRequestedSystem } from '../load-system.ts';
 import { openLockFile } from '../lock.ts';
 import { outputReport } from '../output.ts';
 import {
@@ -16,7 +15,7 @@ import { withSearchOptions, withWalkOptions } from '../resources.ts';
 /**
  * Returns the exit status.
  *
- * @param built the built-in system with the user's bounds, unless the kind chooses the bounds of its walks
+ * @param built the built-in system with the user's bounds, which only a kind that chooses the bounds of its walks leaves out
  */
 export async function runPrograms(
   kind: ProgramKind,
@@ -35,9 +34,8 @@ export async function runPrograms(
   });
 
   if (kind.method === 'search') {
-    const searched = built ?? (await loadRequestedSystem(request));
     const since = performance.now();
-    const { report, system, overview } = await withSearchOptions(searched, request, (options, status) =>
+    const { report, system, overview } = await withSearchOptions(built!, request, (options, status) =>
       checkPrograms(kind, createRequest({ ...options, since }, status)),
     );
     return outputReport(report, system, run, { overview });

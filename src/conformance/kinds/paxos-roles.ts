@@ -1,7 +1,7 @@
 /** Programs, or roles in this process, that play some roles of Paxos or Multi-Paxos. */
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
-import { createPaxosPart } from '../paxos/lock.ts';
+import { createPaxosPart } from '../paxos/part.ts';
 import { createScenario } from '../paxos/plan.ts';
 import { type PortOptions, planPort, planRoles, withDefaultLearners } from '../paxos/port.ts';
 import { replayRoles } from '../paxos/replay.ts';

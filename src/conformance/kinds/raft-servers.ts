@@ -13,7 +13,7 @@ import type {
 } from '../programs/kind.ts';
 import { type ScopePart, withRemarks } from '../programs/plan/scope.ts';
 import { withWalkWarnings } from '../programs/walks.ts';
-import { createRaftPart } from '../raft/lock.ts';
+import { createRaftPart } from '../raft/part.ts';
 import type { ServerPrograms } from '../raft/programs.ts';
 import { RAFT_PROPERTIES } from '../raft/property-names.ts';
 import { listCapabilityWarnings, toObservedProgram } from '../raft/recorded-responses.ts';

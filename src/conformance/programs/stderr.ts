@@ -21,7 +21,10 @@ export function withQuotedStderr(failure: string, stderr = ''): string {
   return quote === '' ? failure : `${failure}${QUOTE_MARK}${quote}`;
 }
 
-/** Reverses `withQuotedStderr`. A text without a quote has no `stderrLines`. */
+/**
+ * Reverses `withQuotedStderr`. The JSON formats have no field for standard error, so a saved report holds the quote
+ * only in this form. A text without a quote has no `stderrLines`.
+ */
 export function splitQuotedStderr(text: string): { failure: string; stderrLines: string[] } {
   const index = text.indexOf(QUOTE_MARK);
   return index === -1

@@ -60,35 +60,39 @@ export class ServerStages {
     return this.scenarios.filter((scenario) => this.searches.get(scenario)?.report.verdict !== 'holds');
   }
 
+  /** Lists the cheap searches, the walks, the test of determinism, and then the searches that have not begun. */
   list(): Stage[] {
     const { scenarios, walks } = this;
-    const createSearch = (scenario: ServerScenario, index: number, isBeforeWalks: boolean): Stage => {
-      let isOwn = false;
+    const remainingSearches = this.listSearches((scenario) => !this.searches.has(scenario));
+    if (walks.length === 0) return remainingSearches;
+    // The walks find most bugs sooner than a large search, so they start after the first scenario that is not cheap.
+    const earlySearches = this.listSearches(
+      (scenario) => scenarios.indexOf(scenario) < QUICK_SCENARIOS.length || this.unfinished[0] === scenario,
+    );
+    // Each plan gets an equal part of the walks' share.
+    const part = WALKS_SHARE / walks.length;
+    const walkStages = walks.map(
+      (each, index): Stage => ({
+        firstTurn: { share: part / (1 - index * part) },
+        run: (options) => this.walk(each, options),
+      }),
+    );
+    return [...earlySearches, ...walkStages, { run: () => this.repeatCalls() }, ...remainingSearches];
+  }
+
+  /** Returns a stage for each scenario. A stage is skipped unless its scenario is due when the stage's first turn comes. */
+  private listSearches(isDue: (scenario: ServerScenario) => boolean): Stage[] {
+    const { scenarios, walks } = this;
+    return scenarios.map((scenario, index) => {
+      let hasBegun = false;
       return {
         firstTurn: walks.length > 0 ? CHEAP_SEARCH : { share: 1 / (scenarios.length - index) },
         run: async (options) => {
-          // The walks find most bugs sooner than a large search, so they start after the first scenario that is not cheap.
-          const isEarly = index < QUICK_SCENARIOS.length || this.unfinished[0] === scenario;
-          isOwn ||= isBeforeWalks ? isEarly : !this.searches.has(scenario);
-          return isOwn ? await this.search(scenario, options) : {};
+          hasBegun ||= isDue(scenario);
+          return hasBegun ? await this.search(scenario, options) : {};
         },
       };
-    };
-    const later = scenarios.map((scenario, index) => createSearch(scenario, index, false));
-    if (walks.length === 0) return later;
-    // Each plan gets an equal part of the walks' share.
-    const part = WALKS_SHARE / walks.length;
-    return [
-      ...scenarios.map((scenario, index) => createSearch(scenario, index, true)),
-      ...walks.map(
-        (each, index): Stage => ({
-          firstTurn: { share: part / (1 - index * part) },
-          run: (options) => this.walk(each, options),
-        }),
-      ),
-      { run: () => this.repeatCalls() },
-      ...later,
-    ];
+    });
   }
 
   private get isViolated(): boolean {
@@ -99,7 +103,7 @@ export class ServerStages {
   }
 
   /** check.ts takes the results from this object, so a stage only tells the frame whether to go on. */
-  private conclude(postponedBy: StopReason | null = null): Evidence {
+  private toEvidence(postponedBy: StopReason | null = null): Evidence {
     return { stopped: this.isViolated ? { kind: 'violation' } : postponedBy };
   }
 
@@ -120,7 +124,7 @@ export class ServerStages {
     const seconds = this.limits.elapsedSeconds() - startedAt;
     this.note(`${name}: ${outcome} (${formatCount(walks.walked, 'walk')}, ${seconds.toFixed(1)} s)`);
     const isOutOfTime = !walks.isFinished && timeLimit < Infinity;
-    return this.conclude(isOutOfTime ? { kind: 'time-limit', seconds: timeLimit } : null);
+    return this.toEvidence(isOutOfTime ? { kind: 'time-limit', seconds: timeLimit } : null);
   }
 
   /** @param turn the options of the check, with the limits of this turn */
@@ -149,14 +153,14 @@ export class ServerStages {
     );
     if (verdict === 'incomplete' && !isPostponed) this.searchStop = stopped;
     if (counterexample) await this.withFindings(() => this.repetitions.replay(counterexample, result.roles));
-    return this.conclude(isPostponed ? stopped : null);
+    return this.toEvidence(isPostponed ? stopped : null);
   }
 
   async repeatCalls(): Promise<Evidence> {
     this.programs.callOptions.status?.beginStage('test of determinism');
     if (!this.isViolated)
       await this.withFindings(() => this.repetitions.repeatNewCalls(this.servers.started.flat()));
-    return this.conclude();
+    return this.toEvidence();
   }
 
   /** Repeats calls. A finding replaces a recorded response, so the searches are then repeated, for a run to it. */

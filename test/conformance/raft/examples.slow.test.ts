@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openLockFile } from '../../../src/cli/lock.ts';
 import { LockedParts } from '../../../src/conformance/programs/lock/reuse.ts';
-import { createRaftPart } from '../../../src/conformance/raft/lock.ts';
+import { createRaftPart } from '../../../src/conformance/raft/part.ts';
 import {
   createScenario,
   DEFAULT_SCENARIOS,
