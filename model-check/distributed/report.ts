@@ -1,7 +1,7 @@
 import type { Report, Verdict } from '../report/report.ts';
 import type { StopReason } from '../report/stop-reason.ts';
 import { summarizeCoverageGoals, summarizeRules } from '../search/report-parts.ts';
-import type { System } from '../system/system.ts';
+import type { Review, System } from '../system/system.ts';
 import type { LevelSearch } from './level-search.ts';
 
 /**
@@ -13,6 +13,7 @@ import type { LevelSearch } from './level-search.ts';
 export function summarizeSearch(
   { systemTables, counts }: LevelSearch,
   selectedProperties: System['properties'],
+  { covers, idleRules }: Review,
   stopped: StopReason | null,
 ) {
   const { system, checker, gateway } = systemTables;
@@ -51,18 +52,19 @@ export function summarizeSearch(
     verdict,
     stopped: stopReason,
     // Descriptions of the bounds and faults that a verdict of `holds` applies to.
-    covers: [...system.covers],
+    covers: [...covers],
     ...(restricted === undefined ? {} : { restricted }),
     distinctStates: counts.states,
     transitions: counts.transitions,
     // The depth of the last level that was checked.
     diameter: counts.depth,
     frontier: counts.frontier,
+    ...(system.acceptedWarnings?.length && { acceptedWarnings: [...system.acceptedWarnings] }),
     // `questions` is the published name for the number of calls of transition functions.
     questions: gateway.transitionCalls,
     properties,
     // `reached` is the published name for the results of the coverage goals.
     reached: summarizeCoverageGoals(systemTables),
-    rules: summarizeRules(systemTables),
+    rules: summarizeRules(systemTables, idleRules),
   };
 }

@@ -6,6 +6,7 @@ import type { Report, Verdict } from '../report/report.ts';
 import type { StopReason } from '../report/stop-reason.ts';
 import { addWarnings } from '../report/warnings.ts';
 import type { Envelope, Explored, Review, System } from '../system/system.ts';
+import type { Warning } from '../system/warning.ts';
 import { OrderedLink } from '../tables/ordered-link.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
 import type { Reachability } from './reachability.ts';
@@ -33,18 +34,26 @@ interface ReportOptions {
   readonly peakMemory?: () => number;
 }
 
+/** A review in which every warning has a name. */
+export type NamedReview = Omit<Review, 'warnings'> & { readonly warnings: readonly Warning[] };
+
 /** Lets the system look back at its search. */
 export async function reviewSearch<S, M extends Envelope, E>(
   system: System<S, M, E>,
   explored: Explored<S, M, E>,
-): Promise<Review> {
-  return (await system.reviewExploration?.(explored)) ?? { covers: system.covers, warnings: [] };
+): Promise<NamedReview> {
+  const { warnings = [], ...review } = (await system.reviewExploration?.(explored)) ?? {
+    covers: system.covers,
+  };
+  const toNamed = (warning: Warning | string): Warning =>
+    typeof warning === 'string' ? { name: 'custom', text: warning } : warning;
+  return { ...review, warnings: warnings.map(toNamed) };
 }
 
 export function buildReport<S, M extends Envelope, E>(
   search: CountedSearch<S, M, E>,
   decided: DecidedReachability<S, M, E>,
-  { covers, warnings = [], idleRules }: Review,
+  { covers, warnings, idleRules }: NamedReview,
   options: ReportOptions,
   stopped: StopReason | null,
   seconds: number,
@@ -132,10 +141,7 @@ export function buildReport<S, M extends Envelope, E>(
     reached: summarizeCoverageGoals(search),
     rules: summarizeRules(search, idleRules),
   };
-  return addWarnings(
-    report,
-    warnings.map((warning) => (typeof warning === 'string' ? { name: 'custom', text: warning } : warning)),
-  );
+  return addWarnings(report, warnings);
 }
 
 /** A link that never holds this many messages is not suspected of growing without bound. */
@@ -156,7 +162,7 @@ function findGrowingLinks<S, M extends Envelope, E>({
 
 /** Presents the tables of a search in the form that `System.reviewExploration` receives. */
 export function summarizeExploration<S, M extends Envelope, E>(
-  { tabulation, steps, done }: CountedSearch<S, M, E>,
+  { tabulation, steps, done }: Pick<CountedSearch<S, M, E>, 'tabulation' | 'steps' | 'done'>,
   properties: readonly string[],
 ): Explored<S, M, E> {
   return {

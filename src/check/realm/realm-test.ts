@@ -32,7 +32,7 @@ export class RealmTest {
       );
       this.outcome = await repeatInNewProcess({ ...source.target, recordings, programs }, source.label);
       if (this.outcome.kind === 'omitted') return testInThisProcess();
-      // `addResultTo` adds the warnings, because Spark's engine would drop them.
+      // `addResultTo` adds the warnings of the outcome.
       return [];
     });
   };
