@@ -110,11 +110,14 @@ test('the backup of a new, empty cluster does not replace the file that is to be
   const [file, { run }] = [await writeBackup(3), await startStore()];
   expect(await run('backup', file)).toMatchObject(refused('restore that file'));
   expect((await run('restore', file)).stdout).toMatch(/^✓ 3 keys/);
+  expect((await run('backup', file)).stdout).toMatch(/^✓ 3 keys/);
 });
 
-test('nor does the backup of a new cluster to which a client has written a key', async () => {
+test('nor does the backup of a new cluster to which a client has written keys', async () => {
   const [file, { run, ask }] = [await writeBackup(3), await startStore()];
   await ask('SET', 'session', '1');
+  expect(await run('backup', file)).toMatchObject(refused('restore that file'));
+  await ask('MSET', 'a', '1', 'b', '1', 'c', '1');
   expect(await run('backup', file)).toMatchObject(refused('restore that file'));
 });
 
