@@ -108,6 +108,11 @@ describe('a fake disk', () => {
   const keep = (value: Any) => value;
   const asText = { write: JSON.stringify, read: JSON.parse };
   const holdsRecord = { write: keep, read: keep };
+  class Saved {}
+  const holdsInstance = {
+    write: (record: Any) => (record instanceof Saved ? record : Object.assign(new Saved(), record)),
+    read: keep,
+  };
   const copiesShallowly = { write: (record: Any) => ({ ...record }), read: (record: Any) => ({ ...record }) };
 
   /** The record has an inner object, which a shallow copy shares. */
@@ -146,6 +151,7 @@ describe('a fake disk', () => {
   test.each([
     ['holds text', asText],
     ['holds the record itself', holdsRecord],
+    ['holds an instance', holdsInstance],
     ['copies shallowly', copiesShallowly],
   ])('that %s passes if every change is written', async (_name, disk) => {
     expect((await checkDisk(disk, /* writesVote */ true)).verdict).toBe('holds');
@@ -154,6 +160,7 @@ describe('a fake disk', () => {
   test.each([
     ['holds text', asText, /^[\w-]+ is violated/],
     ['holds the record itself', holdsRecord, /^assertRoles: no verdict.*Let the fake disk hold text/],
+    ['holds an instance', holdsInstance, /^assertRoles: no verdict.*Let the fake disk hold text/],
     ['copies shallowly', copiesShallowly, /^assertRoles: no verdict.*Let the fake disk hold text/],
   ])('that %s does not hide a missing write', async (_name, disk, message) => {
     await expect(checkDisk(disk, /* writesVote */ false)).rejects.toThrow(message);

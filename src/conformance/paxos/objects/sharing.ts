@@ -13,13 +13,25 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 const holdsOnlyText = (object: object) =>
   read(object).every(([, value]) => typeof (value ?? '') === 'string');
 
+/** Lists an object and the plain objects inside it. */
+const listOwnData = (root: object): object[] => [
+  ...listObjects(root, (each) => each !== root && !isData(each)),
+];
+
+/** An instance with a number, such as a ballot's round, may be a record. A logger or a disk of text is none. */
+const isRecord = (object: object): boolean =>
+  !ArrayBuffer.isView(object) &&
+  listOwnData(object).some((part) =>
+    read(part).some(([, value]) => typeof value === 'number' || typeof value === 'bigint'),
+  );
+
 interface Place {
   readonly owner: object;
   readonly key: unknown;
   readonly shared: object;
 }
 
-/** Lists each place of a plain object but the first, unless that place is inside the object itself. */
+/** Lists each place of a plain object or a record but the first, unless that place is inside the object itself. */
 function listFurtherPlaces(state: unknown): Place[] {
   const places: Place[] = [];
   const seen = new Set<object>();
@@ -30,7 +42,7 @@ function listFurtherPlaces(state: unknown): Place[] {
     for (const [key, value] of read(owner)) {
       if (!isObject(value) || ancestors.has(value)) continue;
       if (!seen.has(value)) visit(value);
-      else if (isData(value)) places.push({ owner, key, shared: value });
+      else if (isData(value) || isRecord(value)) places.push({ owner, key, shared: value });
     }
     ancestors.delete(owner);
   }
@@ -41,7 +53,7 @@ function listFurtherPlaces(state: unknown): Place[] {
 /** Returns a function that tells whether a shared object of the state has changed since. */
 export function watchSharedObjects(state: unknown): () => boolean {
   const watched = listFurtherPlaces(state)
-    .flatMap(({ shared }) => [...listObjects(shared, (each) => !isData(each))])
+    .flatMap(({ shared }) => listOwnData(shared))
     .map((object) => ({ object, before: read(object) }));
   return () => watched.some(({ object, before }) => !areSame(read(object), before) && !holdsOnlyText(object));
 }
@@ -59,7 +71,7 @@ export function separateSharedObjects(state: unknown): void {
 
 /** Copies an object deeply, but keeps the instances and functions in it, which `structuredClone` would not. */
 function copyData(root: object): object {
-  const originals = [...listObjects(root, (each) => !isData(each))];
+  const originals = listOwnData(root);
   const copies = new Map<unknown, object>(originals.map((each) => [each, createEmptyLike(each)]));
   const replace = (value: unknown) => copies.get(value) ?? value;
   for (const original of originals)
