@@ -14,6 +14,9 @@ import { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
 type JsonObject = Readonly<Record<string, unknown>>;
 type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
 
+/** Matches the error with which a client says that a key is absent. */
+const ABSENT_KEY = /not.?found|no.?such|no.?key|not.?exist|nil/i;
+
 /** Converts the JSON objects of one history to its lines. */
 export class JsonLineParser {
   private readonly fields: FieldRules;
@@ -76,6 +79,19 @@ export class JsonLineParser {
 
     const succeeded = !('refused' in reply);
     const rawReply = raw['reply'] as JsonObject | undefined;
+    // A client that has timed out may log an empty reply, which would look like the read of an absent key.
+    const isAbsence = (error: unknown) =>
+      'value' in reply && reply.value === null && ABSENT_KEY.test(String(error));
+    for (const [name, value] of [...Object.entries(raw), ...Object.entries(rawReply ?? {})]) {
+      if (!succeeded || !reportsError(name, value) || isAbsence(value) || this.fields.isIgnored(name))
+        continue;
+      const expected = rawReply
+        ? 'no error next to a successful reply (--ignore-fields skips a harmless one)'
+        : 'a "reply"';
+      throw new InputError(
+        `${place}: ${name}: ${previewValue(value)}: expected ${expected}, or the type "fail" or "unknown"`,
+      );
+    }
     for (const name in rawReply) {
       if (Object.hasOwn(reply, name) || rawReply[name] === null) continue;
       const isConsistentFlag = (SUCCESS_FLAG.test(name) || name === 'done') && rawReply[name] === succeeded;
@@ -89,10 +105,6 @@ export class JsonLineParser {
     const hasWholeOutcome = alwaysSucceeds || (hasNoResult && rawReply !== undefined);
     for (const name in raw) {
       if (Object.hasOwn(line, name) || name === 'command') continue;
-      if (lacksResult && reportsError(name, raw[name]) && !this.fields.isIgnored(name))
-        throw new InputError(
-          `${place}: ${name}: ${previewValue(raw[name])}: expected a "reply", or the type "fail" or "unknown"`,
-        );
       if (this.fields.isLabel(name)) continue;
       const isFlag = SUCCESS_FLAG.test(name) && typeof raw[name] === 'boolean';
       const mightBeReply = name === 'refused' || (lacksResult && !hasWholeOutcome);

@@ -166,11 +166,18 @@ describe('the unknown fields of JSON lines', () => {
     ['line 2: the field "command"', json(set, { command: { ...set, value: 2 } })],
     ['line 2: the field "reply"', json(get, { type: 'unknown', reply: { value: 1 } })],
     ['line 2: error: "timeout": expected a "reply", or the type', json(set, { error: 'timeout' })],
+    ['line 2: error: "timeout": expected no error', json(get, { reply: { value: null }, error: 'timeout' })],
+    ['line 2: err: "timeout": expected no error', json(get, { reply: { value: null, err: 'timeout' } })],
     ['line 2: commitError: "not leader"', json(set, { commitError: 'not leader' })],
     ['line 2: reply: {"value":"false"}', json({ op: 'acquire', key: 'x' }, { reply: { value: false } })],
     ['line 2: reply: {"value":"1"}', json({ ...set, op: 'append' }, { reply: { value: 1 } })],
   ])('are refused: %s', async (expected, text) => {
     await expect(judge([text])).rejects.toThrow(expected);
+  });
+
+  test('may say that a key is absent', async () => {
+    const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error: 'ErrNoKey' });
+    expect(await verdictOn(json(set), absent)).toBe('holds');
   });
 
   test("may stand next to a lock's explicit reply", async () => {
