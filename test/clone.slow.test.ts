@@ -27,7 +27,7 @@ test('a build runs only while its sources are unchanged, unless it is installed'
     stdout: '',
     stderr: expect.stringContaining('npm run -s synod --'),
   });
-  for (const name of ['synod', 'synod/spec'])
+  for (const name of ['synod', 'synod/spec', 'synod/model-check', 'synod/node'])
     expect(await importLibrary(name)).toMatchObject({
       status: 1,
       stderr: expect.stringContaining('npm run build'),

@@ -27,8 +27,9 @@ function listSources(root: string, folder: string): string[] {
 
 /** Returns the text of an error if an entry point, such as dist/cli/main.js, belongs to an outdated build in a clone. */
 export function describeStaleBuild(entryUrl: string): string | undefined {
-  if (!/^file:.*\/dist\/\w+\/\w+\.js$/.test(entryUrl)) return undefined;
-  const root = join(fileURLToPath(entryUrl), '../../..');
+  const [, rootUrl] = /^(file:.*)\/dist\/(?:\w+\/){1,2}[\w-]+\.js$/.exec(entryUrl) ?? [];
+  if (rootUrl === undefined) return undefined;
+  const root = fileURLToPath(rootUrl);
   // An installed package has the sources too, but not their loader.
   const isBuiltClone = ['register.mjs', DIGEST_FILE, ...SOURCE_FOLDERS].every((file) =>
     existsSync(join(root, file)),

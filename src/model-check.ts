@@ -1,0 +1,6 @@
+/** The entry point `synod/model-check` in Node. A browser gets model-check/index.ts, which cannot look at files. */
+import { assertCurrentBuild } from './support/stale-build.ts';
+
+export * from '../model-check/index.ts';
+
+assertCurrentBuild(import.meta.url);
