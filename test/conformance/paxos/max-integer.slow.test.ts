@@ -24,6 +24,7 @@ describe('an acceptor whose rounds have 32 bits', () => {
     expect(scope?.assumed).toEqual([
       'no round exceeds 134,217,727, and no other number exceeds 2,147,483,647, the declared maxInteger',
       expect.stringContaining('no overlapping handlers'),
+      expect.stringContaining('a restart forgets everything'),
     ]);
     expect(covers.join()).toContain('rounds above 2^24');
   });
