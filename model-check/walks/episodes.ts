@@ -5,7 +5,7 @@
  */
 import type { Envelope } from '../system/system.ts';
 import type { RandomStream } from './random.ts';
-import { type Send, type SteeredRun, typeOfEvent } from './steered-run.ts';
+import { type Send, type SteeredRun, type StepEvent, typeOfEvent } from './steered-run.ts';
 
 /** How a walk chooses its actors and groups. Actors *gain* the types of events that are not enabled at the start. */
 interface Style {
@@ -101,6 +101,7 @@ class Episodes<S, M extends Envelope, E> {
   private readonly weightByType = new Map<string, number>();
   private readonly initialTypes: ReadonlySet<string>;
   private readonly everyone: readonly string[];
+  private readonly actorsByRole: readonly (readonly string[])[];
   private group: readonly string[] = [];
 
   constructor(run: SteeredRun<S, M, E>, random: RandomStream, maxSteps: number, ignoredType?: string) {
@@ -109,6 +110,9 @@ class Episodes<S, M extends Envelope, E> {
     this.random = random;
     this.maxSteps = maxSteps;
     this.everyone = run.actors.map(({ name }) => name);
+    this.actorsByRole = [...new Set(run.actors.map(({ role }) => role))].map((role) =>
+      run.actors.filter((actor) => actor.role === role).map(({ name }) => name),
+    );
     this.initialTypes = new Set(this.everyone.flatMap((actor) => run.listOwnEvents(actor).map(typeOfEvent)));
     const unrest = random.pick(UNREST) as number;
     const drawChance = (values: readonly number[]) => (random.nextChance(unrest) ? random.pick(values) : 0);
@@ -139,7 +143,7 @@ class Episodes<S, M extends Envelope, E> {
     if (!keptAct) this.group = this.drawGroup(center, leftOut, isGained);
 
     const catchesUp = act === undefined || this.happens('catchesUp');
-    await this.exchange(new Set(catchesUp ? [] : run.sends.slice(0, firstNewSend)));
+    await this.exchange(catchesUp ? 0 : firstNewSend);
     if (this.happens('floods')) {
       const target = random.nextChance(0.5) ? center : (random.pick(this.group) as string);
       for (let count = 0; count < MAX_FLOOD_MESSAGES; count++) await this.deliverLate([target]);
@@ -154,18 +158,23 @@ class Episodes<S, M extends Envelope, E> {
   /** Lets one of some actors act. The type of the event is drawn first, by its weight, unless it is given. */
   private async act(actors: readonly string[], givenType?: string): Promise<Act | undefined> {
     const { run, random } = this;
-    const options = actors.flatMap((actor) =>
-      run.listOwnEvents(actor).map((event) => ({ actor, event, type: typeOfEvent(event) })),
-    );
+    const options: (Act & { readonly event: StepEvent<M, E> })[] = [];
+    for (const actor of actors)
+      for (const event of run.listOwnEvents(actor)) options.push({ actor, event, type: typeOfEvent(event) });
     const mayCrash = this.happens('crashes');
     const types = [...new Set(options.map(({ type }) => type))].filter(
       (type) => type !== this.ignoredType && (mayCrash || type !== 'crash'),
     );
-    const type =
-      givenType ?? random.pick(types.sort().flatMap((each) => Array<string>(this.weightOf(each)).fill(each)));
+    const type = givenType ?? this.drawType(types.sort());
     const chosen = random.pick(options.filter((option) => option.type === type));
     if (chosen && !this.isOver) await run.take(chosen.actor, chosen.event);
     return chosen;
+  }
+
+  private drawType(types: readonly string[]): string | undefined {
+    const lots: string[] = [];
+    for (const type of types) for (let left = this.weightOf(type); left > 0; left--) lots.push(type);
+    return this.random.pick(lots);
   }
 
   private weightOf(type: string): number {
@@ -176,10 +185,9 @@ class Episodes<S, M extends Envelope, E> {
 
   /** Returns a group with the given actor. It has a bare majority of every role, or one actor less. */
   private drawGroup(member: string, preferred: readonly string[], mayBeMinority: boolean): string[] {
-    const { run, random } = this;
+    const { random } = this;
     const isMinority = mayBeMinority && random.nextChance(this.style.reachesMinority);
-    return [...new Set(run.actors.map(({ role }) => role))].flatMap((role) => {
-      const peers = run.actors.filter((actor) => actor.role === role).map(({ name }) => name);
+    return this.actorsByRole.flatMap((peers) => {
       const size = this.happens('hasAnySize')
         ? 1 + random.nextIntBelow(peers.length)
         : Math.max(1, Math.floor(peers.length / 2) + (isMinority ? 0 : 1));
@@ -188,13 +196,17 @@ class Episodes<S, M extends Envelope, E> {
     });
   }
 
-  /** Delivers messages within the group, except those that are `held` back. */
-  private async exchange(held: ReadonlySet<Send<M, E>>): Promise<void> {
+  /** Delivers messages within the group. The sends before `firstSend` are held back. */
+  private async exchange(firstSend: number): Promise<void> {
     const { run, random, group } = this;
+    let ready: Send<M, E>[] = [];
+    let nextSend = firstSend;
     for (let count = 0; count < MAX_DELIVERIES_PER_ACTOR * group.length; count++) {
-      const ready = [...run.undelivered].filter(
-        (send) => !held.has(send) && group.includes(send.to) && group.includes(send.message.from),
-      );
+      for (; nextSend < run.sends.length; nextSend++) {
+        const send = run.sends[nextSend]!;
+        if (group.includes(send.to) && group.includes(send.message.from)) ready.push(send);
+      }
+      ready = ready.filter((send) => run.undelivered.has(send));
       if (ready.length === 0 || this.isOver || this.happens('endsEarly')) return;
       if (this.happens('interjects')) await this.act(group);
       else if (this.happens('isLate')) await this.deliverLate(group);

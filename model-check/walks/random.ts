@@ -103,7 +103,7 @@ export class RandomStream {
   /** Returns the elements in a random order. */
   shuffle<T>(items: readonly T[]): T[] {
     const remaining = [...items];
-    return items.flatMap(() => remaining.splice(this.nextIntBelow(remaining.length), 1));
+    return items.map(() => remaining.splice(this.nextIntBelow(remaining.length), 1)[0] as T);
   }
 
   /** Returns a uniformly distributed integer from 0 to 2^32 - 1. */

@@ -1,5 +1,6 @@
 /** Learns how a server works from a few runs without faults, before the walks begin. */
 
+import { memoize } from '../../support/collections.ts';
 import { countDecisions, Group, listServers, majorityOf, type Send, type ServerRun } from './group.ts';
 import type { LogRun } from './log-run.ts';
 import { listSlots } from './properties.ts';
@@ -26,10 +27,13 @@ const MAX_ROUNDS = 20;
 const MAX_STEPS = { inOneRun: 1000, inAllRuns: 10_000 };
 
 /** Tells kinds of messages apart by their keys and words, without the numbers of ballots, slots and commands. */
-export function shapeOf({ message: { from, to, ...content } }: Send): string {
+export const shapeOf = ({ message }: Send): string => shapeOfMessage(message);
+
+/** The shape is cached, because a walk groups all old messages of a server again and again. */
+const shapeOfMessage = memoize(({ from, to, ...content }: Send['message']): string => {
   const keepFirstItem = (_key: string, value: unknown) => (Array.isArray(value) ? value.slice(0, 1) : value);
   return JSON.stringify({ from, ...content }, keepFirstItem).replace(/"[a-es]\d+"|\d+/g, '');
-}
+});
 
 /** @param startRun returns a new run, which ends the use of the one before */
 export async function findTraits(startRun: () => Promise<LogRun>): Promise<Traits> {

@@ -84,18 +84,17 @@ export function createServerObservers(cluster: Cluster): ServerObserver[] {
     name: LEADER_OBSERVER,
     initial: [],
     label(step) {
-      const { role, term } = step.after.state;
+      const [before, after] = [step.before.state, step.after.state];
+      const terms: unknown[] = [];
+      const addTerm = (term: unknown) => {
+        const hasLedBefore = before.role === 'leader' && term === before.term;
+        if (!hasLedBefore && !terms.includes(term)) terms.push(term);
+      };
       // A server that sends an append acts as the leader of the append's term, whatever role it reports.
-      const appendTerms = cluster
-        .sentIn(step)
-        .flatMap((message) =>
-          message.type === 'append' && Number.isInteger(message.term) ? message.term : [],
-        );
-      const wasLeader = step.before.state.role === 'leader';
-      const terms = [...new Set([...appendTerms, ...(role === 'leader' ? [term] : [])])].filter(
-        (ledTerm) => !wasLeader || ledTerm !== step.before.state.term,
-      );
-      return terms.length > 0 ? terms.map((ledTerm) => [ledTerm, step.actor]) : undefined;
+      for (const { type, term } of cluster.sentIn(step))
+        if (type === 'append' && Number.isInteger(term)) addTerm(term);
+      if (after.role === 'leader') addTerm(after.term);
+      return terms.length > 0 ? terms.map((term) => [term, step.actor]) : undefined;
     },
     observe(record, label) {
       return sortDistinct([...(record as LeaderRecord), ...(label as LeaderRecord)]);
@@ -108,7 +107,11 @@ export function createServerObservers(cluster: Cluster): ServerObserver[] {
  * Returns a log from index 1 on, with the committed entries in place of the snapshot. State Machine Safety
  * checks that the snapshot stands for exactly these entries.
  */
-export function expandLog({ snapshot, entries }: CompactedLog, record: CommitRecord): ServerLogEntry[] {
+export function expandLog(
+  { snapshot, entries }: CompactedLog,
+  record: CommitRecord,
+): readonly ServerLogEntry[] {
+  if (snapshot.index === 0) return entries;
   const compacted = Array<ServerLogEntry>(snapshot.index).fill({ term: snapshot.term, command: null });
   for (const entry of record.toReversed())
     if (entry.index <= snapshot.index) compacted[entry.index - 1] = entry;

@@ -46,8 +46,10 @@ const SAFETY_PROPERTY = 'state-machine-safety';
 /** The type of the records that `recordVotes` returns. */
 const VOTE_RECORD = '#vote';
 
-/** Returns the votes in a message, as `[term, candidate]`. A request for votes is a vote for its sender. */
-function selectVotes(message: ServerMessage): readonly (readonly [unknown, string])[] | undefined {
+type Vote = readonly [term: unknown, candidate: string];
+
+/** Returns the votes in a message. A request for votes is a vote for its sender. */
+function selectVotes(message: ServerMessage): readonly Vote[] | undefined {
   const { type, from, to, term, granted } = message;
   if (type === VOTE_RECORD) return [[term, Object(message).candidate]];
   if (type === 'request-vote') return [[term, from]];
@@ -69,8 +71,16 @@ export const recordVotes = (messages: readonly ServerMessage[]): ServerMessage[]
     })),
   );
 
-const flatten = memoize((lists: readonly NonNullable<ReturnType<typeof selectVotes>>[]) => lists.flat());
-const listVotes = (server: ServerLocalState) => flatten(selectSent(server, selectVotes));
+/** Describes two votes of one server in one term. The result is cached, because most steps add no vote. */
+const findDoubleVote = memoize((votesByMessage: readonly (readonly Vote[])[]): string | null => {
+  const votes: Vote[] = [];
+  for (const votesOfMessage of votesByMessage) votes.push(...votesOfMessage);
+  for (const [term, candidate] of votes) {
+    const rival = votes.find((vote) => vote[0] === term && vote[1] !== candidate);
+    if (rival) return `votes for ${candidate} and for ${rival[1]} in term ${String(term)}`;
+  }
+  return null;
+});
 
 /** Returns whether a log has an entry at an index. A snapshot counts as having all entries up to its index. */
 const hasEntry = (log: CompactedLog, index: number, entry: ServerLogEntry) =>
@@ -95,9 +105,11 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
   const ledTerms = viewsOf('led terms', servers, ({ state }: ServerLocalState) =>
     state.role === 'leader' ? state.term : null,
   );
-  const votes = viewsOf('votes', servers, listVotes);
+  const doubleVotes = viewsOf('double votes', servers, (server: ServerLocalState) =>
+    findDoubleVote(selectSent(server, selectVotes)),
+  );
   const countCopies = (entry: CommittedEntry, serverLogs: readonly CompactedLog[]) =>
-    serverLogs.filter((log) => hasEntry(log, entry.index, entry)).length;
+    serverLogs.reduce((count, log) => count + Number(hasEntry(log, entry.index, entry)), 0);
 
   return [
     {
@@ -124,14 +136,9 @@ export function createServerProperties(cluster: Cluster): ServerProperty[] {
       kind: 'lemma',
       statement: 'A server votes once in a term, crashes included.',
       clauses: [
-        clause([votes], (votesByServer) => {
-          for (const [serverIndex, serverVotes] of votesByServer.entries())
-            for (const [term, candidate] of serverVotes) {
-              const conflictingVote = serverVotes.find((vote) => vote[0] === term && vote[1] !== candidate);
-              if (conflictingVote)
-                return `${servers[serverIndex]} votes for ${candidate} and for ${conflictingVote[1]} in term ${String(term)}`;
-            }
-          return undefined;
+        clause([doubleVotes], (problems) => {
+          const position = problems.findIndex((problem) => problem !== null);
+          return position < 0 ? undefined : `${servers[position]} ${problems[position]}`;
         }),
       ],
     },
@@ -271,13 +278,17 @@ function findForeignEntry(
   ledTerms: readonly (number | null)[],
   logs: readonly CompactedLog[],
 ): string | undefined {
-  for (const [leader, leaderLog] of logs.entries())
-    for (const [holder, { snapshot, entries }] of logs.entries())
-      for (const [position, entry] of entries.entries()) {
-        const index = snapshot.index + position + 1;
-        if (entry.term === ledTerms[leader] && !hasEntry(leaderLog, index, entry))
-          return `${servers[holder]} has ${showEntry(entry)} at index ${index}, but ${servers[leader]}, the leader of that term, has not`;
-      }
+  for (const [leader, term] of ledTerms.entries()) {
+    if (term === null) continue;
+    for (const [holder, { snapshot, entries }] of logs.entries()) {
+      const firstIndex = snapshot.index + 1;
+      const position = entries.findIndex(
+        (entry, offset) => entry.term === term && !hasEntry(logs[leader]!, firstIndex + offset, entry),
+      );
+      if (position >= 0)
+        return `${servers[holder]} has ${showEntry(entries[position]!)} at index ${firstIndex + position}, but ${servers[leader]}, the leader of that term, has not`;
+    }
+  }
   return undefined;
 }
 
@@ -298,7 +309,9 @@ function checkVoteRespectsLog(cluster: Cluster, step: ServerLocalStep): string |
   const request = parseReceived(step, 'request-vote');
   if (request?.type !== 'request-vote') return undefined;
   const hasVotedBefore = () =>
-    listVotes(step.before).some(([term, candidate]) => term === request.term && candidate === request.from);
+    selectSent(step.before, selectVotes).some((votes) =>
+      votes.some(([term, candidate]) => term === request.term && candidate === request.from),
+    );
   const isGranted = cluster.sentIn(step).some(({ type, granted }) => type === 'vote' && granted !== false);
   if (!isGranted || hasVotedBefore()) return undefined;
   // The log that a request of a past term describes may have been replaced since.
@@ -342,12 +355,13 @@ function checkLogIsInOrder(
   const log = cluster.logOf(actor, state);
   if (state.commit > lastIndexOf(log))
     return `the commit index of ${actor} is ${state.commit}, but its log ends at index ${lastIndexOf(log)}`;
-  for (const [position, { term }] of log.entries.entries()) {
-    const index = log.snapshot.index + position + 1;
-    const previousTerm = findTermAt(log, index - 1) as number;
+  let { index, term: previousTerm } = log.snapshot;
+  for (const { term } of log.entries) {
+    index += 1;
     if (term > state.term) return `${actor} is in term ${state.term}, but has an entry of term ${term}`;
     if (term < previousTerm)
       return `in the log of ${actor}, an entry of term ${term} at index ${index} follows an entry of term ${previousTerm}`;
+    previousTerm = term;
   }
   return undefined;
 }

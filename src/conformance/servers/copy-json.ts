@@ -4,6 +4,8 @@ import { inspect } from 'node:util';
 const MAX_NESTING_DEPTH = 100;
 const MAX_SHOWN_KEYS = 6;
 
+const hasOwnKey = Object.prototype.hasOwnProperty;
+
 export class NotJsonError extends Error {
   /** The keys that lead to the value. */
   readonly path: string[] = [];
@@ -55,9 +57,10 @@ function copyFields(fields: Readonly<Record<string, unknown>>, depth: number): o
   let copy: Record<string, unknown> = {};
   let key = '';
   try {
-    for (key of Object.keys(fields)) {
+    // V8 reads fields much faster in this kind of loop than in one over `Object.keys`.
+    for (key in fields) {
       const field = fields[key];
-      if (field === undefined) continue;
+      if (field === undefined || !hasOwnKey.call(fields, key)) continue;
       // An assignment to this key would set the prototype.
       if (key === '__proto__') copy = { ...copy, [key]: copyJson(field, depth) };
       else copy[key] = copyJson(field, depth);
