@@ -116,8 +116,19 @@ describe('a handler that does not return', () => {
   });
 
   test('is not suspected if many calls together exceed the limit', async () => {
-    const design = writeCounter('sleep(100);');
-    const { stdout, stderr } = await spawnSynod(['check', design, '--handler-timeout', '1', '--json']);
+    // The review of a protocol runs the handler again, without a turn of the event loop.
+    const design = temporaryFile(
+      'slow.mjs',
+      `import { protocol } from 'synod';
+      const { actor, always, system } = protocol();
+      function count(self) {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+        if (self.count < 20) self.count += 1;
+      }
+      const a = actor('a', { state: { count: 0 }, steps: { count } });
+      export default system('slow', { actors: [a], properties: [always('small', [a], ({ count }) => count <= 20)] });`,
+    );
+    const { stdout, stderr } = await spawnSynod(['check', design, '--handler-timeout', '0.5', '--json']);
     expect(stderr).toBe('');
     expect(JSON.parse(stdout).distinctStates).toBe(21);
   });

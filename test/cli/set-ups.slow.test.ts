@@ -30,15 +30,11 @@ test(
   },
 );
 
-test(
-  'on Windows, Ctrl-C in a handler that loops does not give the status of a violation',
-  needsPosix,
-  async () => {
-    const folder = temporaryFolder();
-    writeFileSync(
-      join(folder, 'loops.mjs'),
-      `function spin() {
-      process.kill(process.pid, 'SIGINT');
+test('on Windows, a handler that loops does not give the status of a violation', needsPosix, async () => {
+  const folder = temporaryFolder();
+  writeFileSync(
+    join(folder, 'loops.mjs'),
+    `function spin() {
       for (;;);
     }
     export default {
@@ -47,13 +43,12 @@ test(
       actors: [{ name: 'a', role: 'a', initial: 0, internal: () => [{ type: 'spin' }], transition: spin }],
       properties: [{ name: 'p', kind: 'requirement', statement: 'p', step() {} }],
     };`,
-    );
-    const { status, stderr } = await runAsOnWindows(['check', 'loops.mjs'], folder);
-    expect(stderr).toContain('spin is still running');
-    expect(stderr).not.toContain('process.exit');
-    expect(status).toBe(130);
-  },
-);
+  );
+  const { status, stderr } = await runAsOnWindows(['check', 'loops.mjs', '--handler-timeout', '1'], folder);
+  expect(stderr).toContain('spin has not returned');
+  expect(stderr).not.toContain('process.exit');
+  expect(status).toBe(3);
+});
 
 test('a node continues its trace where a file that is open for appending cannot be truncated, as on Windows', async () => {
   const { openSync, ftruncateSync } = fs;

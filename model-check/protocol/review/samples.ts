@@ -1,5 +1,7 @@
 /** Samples calls of the user's functions on explored states. Each diagnosis of the review tries these calls again. */
+
 import { upTo } from '../../containers/int-array.ts';
+import { noteSystemCall } from '../../gateway/call-count.ts';
 import { getOwn } from '../../json/get-own.ts';
 import { actionEventOf, isFault } from '../../report/describe-step.ts';
 import type { Explored, LocalStep } from '../../system/system.ts';
@@ -54,7 +56,16 @@ export const sampleCalls = (parts: ProtocolParts, explored: Search): Subject => 
   ...parts,
   explored,
   handlerTrials: listHandlerTrials(parts, explored),
-  claimTrials: listClaimTrials(parts, explored),
+  claimTrials: listClaimTrials(parts, explored).map(withCountedCalls),
+});
+
+/** A trial bypasses the gateway. A handler's runs are counted where `choose` is set up for them. */
+const withCountedCalls = (trial: Trial): Trial => ({
+  ...trial,
+  run(...args) {
+    noteSystemCall();
+    return trial.run(...args);
+  },
 });
 
 export const placeOfAccepts = (actor: string): string => `"accepts" of ${actor}`;
