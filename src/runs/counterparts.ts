@@ -67,7 +67,8 @@ export class Counterparts {
     const key = toComparisonKey(message);
     const batch = route.recorded.get(key);
     // A message that no step has sent was in the network from the start.
-    if (!batch || route.current.has(key)) return { message, match: 'equal' };
+    if (!batch) return { message, match: 'equal' };
+    if (route.current.has(key)) return { message, match: isDisplaced(message, batch) ? 'guessed' : 'equal' };
 
     const { recorded, current } = listDifferences(route, batch);
     const hasType = (other: Envelope) => typeOf(other) === typeOf(message);
@@ -86,11 +87,10 @@ export class Counterparts {
       ...candidates.slice(0, position),
     ]);
     if (candidate) {
-      const indexIn = (messages: Envelope[], one: Envelope) =>
-        messages.findIndex((each) => toComparisonKey(each) === toComparisonKey(one));
+      const peers = hasType(candidate) ? selectType(message, batch) : batch;
       const hasMoved =
-        batch.recorded.length === batch.current.length &&
-        indexIn(batch.recorded, message) !== indexIn(batch.current, candidate);
+        peers.recorded.length === peers.current.length &&
+        indexIn(peers.recorded, message) !== indexIn(peers.current, candidate);
       return {
         message: candidate,
         match: rivals.length === candidates.length && !hasMoved ? 'by-position' : 'guessed',
@@ -111,6 +111,25 @@ export class Counterparts {
       current: new Set(),
     }));
   }
+}
+
+const indexIn = (messages: readonly Envelope[], one: Envelope): number =>
+  messages.findIndex((each) => toComparisonKey(each) === toComparisonKey(one));
+
+const selectType = (message: Envelope, { recorded, current }: Batch): Batch => ({
+  recorded: recorded.filter((each) => typeOf(each) === typeOf(message)),
+  current: current.filter((each) => typeOf(each) === typeOf(message)),
+});
+
+/** Returns whether another message has taken the place of this one, as it does if the sender has renumbered them. */
+function isDisplaced(message: Envelope, batch: Batch): boolean {
+  const { recorded, current } = selectType(message, batch);
+  const isOnlyReordered = current.every((each) => indexIn(recorded, each) !== -1);
+  return (
+    recorded.length === current.length &&
+    !isOnlyReordered &&
+    indexIn(recorded, message) !== indexIn(current, message)
+  );
 }
 
 /** Leaves out the messages that both runs have. */

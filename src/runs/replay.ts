@@ -4,6 +4,7 @@ import {
   type CounterexampleStep,
   describeStep,
   type Envelope,
+  isSameJson,
   linksOf,
   NO_EXCEPTION,
   type Property,
@@ -126,12 +127,15 @@ function findStep<S, M extends Envelope, E>(
       ({ steps: [first] }) =>
         isActor(first?.actor) && toComparisonKey(first?.event) === toComparisonKey(wanted),
     );
-  const unchanged = findEvent(event);
-  if (unchanged) return unchanged;
-
   const { message, messages, dropped, to } = Object(event);
   const originals: Envelope[] = [message ?? dropped ?? (Array.isArray(messages) ? messages : [])].flat();
   const matches = originals.map((each) => counterparts.find(each, dropped ? to : actor));
+  const unchanged = findEvent(event);
+  if (unchanged) {
+    for (const match of matches) if (match?.match === 'guessed') differences.noteDelivery(recorded, match);
+    return unchanged;
+  }
+
   if (matches.includes(undefined)) return undefined;
   const now = matches.map((each) => each!.message);
   const fields = {
@@ -150,7 +154,9 @@ function findStep<S, M extends Envelope, E>(
     ({ steps: [first] }) => isActor(first?.actor) && withoutChoice(first?.event) === wanted,
   );
   if (otherChoice) {
-    if (Object(otherChoice.steps[0]?.event).choice)
+    // A guard that ends the handler before its choice is a fix.
+    const { before, after, queued, event: taken } = otherChoice.steps[0]!;
+    if (Object(taken).choice || queued || !isSameJson(before, after))
       differences.doubt ??= `step ${number} has other choices now`;
     return otherChoice;
   }

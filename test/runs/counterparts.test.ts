@@ -24,3 +24,18 @@ test.each([
   counterparts.addStep({ sent: [promise, prepare] } as unknown as CounterexampleStep, current);
   expect({ found: counterparts.find(promise, 's1') }).toMatchObject({ found: expected });
 });
+
+test.each([
+  ['renumbered messages', [0, 1], 'guessed'],
+  ['messages of which only a later one has changed', [1, 3], 'equal'],
+  ['reordered messages', [2, 1], 'equal'],
+  ['one more message', [0, 1, 2], 'equal'],
+])('a message that is still sent among %s', (_, numbers, match) => {
+  const createWrite = (number: number) => ({ ...route, type: 'write', number });
+  const counterparts = new Counterparts();
+  counterparts.addStep(
+    { sent: [1, 2].map(createWrite) } as unknown as CounterexampleStep,
+    numbers.map(createWrite),
+  );
+  expect(counterparts.find(createWrite(1), 's1')).toMatchObject({ match });
+});

@@ -84,3 +84,31 @@ test('a livelock whose cycle now closes later does not pass', async () => {
     toReplayResult(replayRun(createClient(remembers), livelock), livelock.length);
   expect([replay(false).outcome, replay(true).outcome]).toEqual(['violated', 'unmatched']);
 });
+
+test.each([
+  ['a guard before the choice', [], 'passed'],
+  ['a handler that takes only the harmless option', [1], 'unmatched'],
+])('after a choice has given way to %s', async (_, amountsNow, outcome) => {
+  function createTill(amounts: number[]) {
+    const { actor, always, choose, system } = protocol<{ type: 'order' }>();
+    const client = actor('client', {
+      state: {},
+      steps: { order: (_, send) => send('till', { type: 'order' }) },
+    });
+    const till = actor('till', {
+      state: { amount: 0 },
+      receive: {
+        order(self) {
+          if (amounts.length === 0) return;
+          self.amount = amounts.length > 1 ? choose(amounts) : amounts[0]!;
+        },
+      },
+    });
+    return system('till', {
+      actors: [client, till],
+      properties: [always('small', [till], ({ amount }) => amount < 2)],
+    });
+  }
+  const { counterexample } = await check(createTill([1, 2]));
+  expect(toReplayResult(replayRun(createTill(amountsNow), counterexample!), 2)).toMatchObject({ outcome });
+});
