@@ -72,9 +72,12 @@ export class FieldRules {
   }
 }
 
-/** Returns whether a field has the text of an error. Go prints the absence of an error as `<nil>`. */
+/** Returns whether a field has the text of an error. Go prints the absence of an error as `<nil>`, and the MIT lab as `OK`. */
 export const reportsError = (name: string, value: unknown): boolean =>
-  /(err|error|exception)([-_]?(message|msg))?$/i.test(name) && Boolean(value) && value !== '<nil>';
+  /(err|error|exception)([-_]?(message|msg))?$/i.test(name) &&
+  Boolean(value) &&
+  value !== '<nil>' &&
+  value !== 'OK';
 
 /** Returns whether a field of a completion says that the operation has failed. */
 export function reportsFailure(name: string, value: unknown): boolean {

@@ -15,7 +15,7 @@ type JsonObject = Readonly<Record<string, unknown>>;
 type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
 
 /** Matches the error with which a client says that a key is absent. */
-const ABSENT_KEY = /not.?found|no.?such|no.?key|not.?exist|nil/i;
+const ABSENT_KEY = /^(not.?found|redis: nil)$|\bkey\b.*\bnot (found|exist)|(no.?(such.?)?key|keynotfound)\b/i;
 
 /** Converts the JSON objects of one history to its lines. */
 export class JsonLineParser {

@@ -168,6 +168,7 @@ describe('the unknown fields of JSON lines', () => {
     ['line 2: error: "timeout": expected a "reply", or the type', json(set, { error: 'timeout' })],
     ['line 2: error: "timeout": expected no error', json(get, { reply: { value: null }, error: 'timeout' })],
     ['line 2: err: "timeout": expected no error', json(get, { reply: { value: null, err: 'timeout' } })],
+    ['line 2: error: "leader not found"', json(get, { reply: { value: null }, error: 'leader not found' })],
     ['line 2: commitError: "not leader"', json(set, { commitError: 'not leader' })],
     ['line 2: reply: {"value":"false"}', json({ op: 'acquire', key: 'x' }, { reply: { value: false } })],
     ['line 2: reply: {"value":"1"}', json({ ...set, op: 'append' }, { reply: { value: 1 } })],
@@ -177,7 +178,7 @@ describe('the unknown fields of JSON lines', () => {
 
   test('may say that a key is absent', async () => {
     const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error: 'ErrNoKey' });
-    expect(await verdictOn(json(set), absent)).toBe('holds');
+    expect(await verdictOn(json(set, { err: 'OK' }), absent)).toBe('holds');
   });
 
   test("may stand next to a lock's explicit reply", async () => {
