@@ -1,4 +1,7 @@
-/** A *part* is the temporary file of a backup. Other backups may be writing to the same folder, or may have been killed. */
+/**
+ * A *part* is the temporary file of a backup. Other backups may be writing to the same folder, or may have been killed.
+ * `write-file-atomic` would neither stream the content, nor sync the folder, nor remove the part of a killed backup.
+ */
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
