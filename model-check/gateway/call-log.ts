@@ -29,6 +29,8 @@ export interface Callee {
   readonly isViolation?: boolean;
   /** Whether to leave the responses out of the digest that checkpoints store. */
   readonly skipsDigest?: boolean;
+  /** Whether the function is a design's, which gives the user's code only copies of its arguments. */
+  readonly makesOwnCopies?: boolean;
   /** Whether the calls count in `ValidatingGateway.transitionCalls`. */
   readonly isTransition?: boolean;
 }
@@ -265,7 +267,8 @@ function respondsAgainWith(
 ): boolean {
   try {
     noteSystemCall();
-    const newResponse = withoutReuse(() => callee.call(copies ? args.map(copies.copy) : args));
+    const passed = copies && !callee.makesOwnCopies ? args.map(copies.copy) : args;
+    const newResponse = withoutReuse(() => callee.call(passed), /* reversesKeys */ copies !== undefined);
     const isSame = callee.isInterned ? isSameJson(response, newResponse) : isDeepEqual(response, newResponse);
     if (callee.isViolation) return (response === undefined) === (newResponse === undefined);
     return isSame || callee.isAlike?.(response as never, newResponse as never) === true;

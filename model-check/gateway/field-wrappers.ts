@@ -32,8 +32,8 @@ interface CallContract<Part, F extends AnyFunction> {
 const selfValidatingFunctions = new WeakSet<AnyFunction>();
 
 /**
- * Marks an actor's or action's function of this package that does not use `this`, never modifies its arguments,
- * and validates whatever it takes from the user's code. The gateway does not validate its responses a second time.
+ * Marks an actor's or action's function of this package that does not use `this`, gives the user's code only drafts of
+ * its arguments, and validates whatever it takes from that code. The gateway does not validate its responses a second time.
  */
 export function markSelfValidating<F extends AnyFunction>(method: F): F {
   selfValidatingFunctions.add(method);
@@ -55,6 +55,7 @@ export function wrapCall<Part, F extends AnyFunction>(
         ? (args) => method(args[0] as never)
         : (args) => validate(invoke(method, part, args, copiesList), part),
       isSampled,
+      makesOwnCopies: isSelfValidating(method),
     });
   };
 }

@@ -5,7 +5,6 @@ import { noteSystemCall } from './call-count.ts';
 import { type Callee, CallLog, isKnownPure } from './call-log.ts';
 import { refuseMisspeltFields } from './declaration.ts';
 import type { ReplayLog } from './replay-log.ts';
-import { countReuses, REUSES_PER_RECORDED_CALL } from './reuse.ts';
 
 /** Returns the wrapped form of one field of a part of the system, such as the `transition` of an actor. */
 export type FieldWrapper<Part, Value> = (gateway: ValidatingGateway, value: Value, part: Part) => unknown;
@@ -111,12 +110,11 @@ export class ValidatingGateway {
     const record = this.callLog.createRecorder(callee);
     const replayLog = callee.skipsDigest ? null : this.replayLog;
     const { call: callAndValidate, isTransition } = callee;
-    const counts = { calls: 0, nextRecorded: 1, reuses: 0 };
+    const counts = { calls: 0, nextRecorded: 1 };
     const createCaller = (makesCopy: boolean): WrappedFunction => {
       const call = (...args: readonly unknown[]) => {
         noteSystemCall();
         if (isTransition) this.transitionCalls += 1;
-        const reusesBefore = countReuses();
         let response: unknown;
         try {
           response = callAndValidate(args);
@@ -124,8 +122,6 @@ export class ValidatingGateway {
         } catch (error) {
           throw describeFailure(callee, args, error);
         }
-        if (countReuses() !== reusesBefore && ++counts.reuses % REUSES_PER_RECORDED_CALL !== 0)
-          return response;
         if (++counts.calls === counts.nextRecorded)
           counts.nextRecorded = record(counts.calls, args, response);
         return response;

@@ -78,6 +78,7 @@ export const { treeOf, partOf } = Interned;
 /** A part is the offset of its words: the index of its value, its token, and then its children. */
 const TOKEN = 1;
 const CHILDREN = 2;
+const NO_PART = 0;
 
 export class StateTree<S> {
   /** A frozen copy of each state, indexed by id. */
@@ -143,42 +144,57 @@ export class StateTree<S> {
    * Returns the part for a value in a place.
    *
    * @param top the index of the first element of `stack` that is not in use
+   * @param before the part of which the value is a draft. What is unchanged then needs no look-up.
    * @throws TypeError if the value is not JSON
    */
-  intern(value: unknown, place: Place, top: number): number {
-    if (typeof value !== 'object' || value === null) return this.scalars.get(value) ?? this.addScalar(value);
-    if (treeOf(value) === this && this.placeOf(partOf(value)) === place) return partOf(value);
+  intern(value: unknown, place: Place, top: number, before = NO_PART): number {
+    if (typeof value !== 'object' || value === null) {
+      if (before !== NO_PART && this.valueAt(before) === value) return before;
+      return this.scalars.get(value) ?? this.addScalar(value);
+    }
+    if (before === NO_PART && treeOf(value) === this && this.placeOf(partOf(value)) === place)
+      return partOf(value);
     return Array.isArray(value)
-      ? this.internList(value, place, top)
-      : this.internRecord(value as Fields, place, top);
+      ? this.internList(value, place, top, before)
+      : this.internRecord(value as Fields, place, top, before);
   }
 
-  private internList(list: readonly unknown[], place: Place, top: number): number {
+  private internList(list: readonly unknown[], place: Place, top: number, before: number): number {
     const { length } = list;
     const shape = this.findListShape(place, length);
+    const keepsShape = before !== NO_PART && this.tokenOf(before) === shape.id;
+    let isUnchanged = keepsShape;
     // `assertJson` refuses a gap, and an empty list that was taken for a map.
     if (length === 0) assertJson(list);
     for (let index = 0; index < length; index++) {
       const element = list[index];
       if (element === undefined) assertJson(list);
-      this.stack.put(top + index, this.intern(element, shape.places[index]!, top + length));
+      const old = keepsShape ? this.childOf(before, index) : NO_PART;
+      const child = this.intern(element, shape.places[index]!, top + length, old);
+      isUnchanged &&= child === old;
+      this.stack.put(top + index, child);
     }
-    return this.combine(shape, top);
+    return isUnchanged ? before : this.combine(shape, top);
   }
 
-  private internRecord(record: Fields, place: Place, top: number): number {
+  private internRecord(record: Fields, place: Place, top: number, before: number): number {
     if (!isPlainObject(record)) assertJson(record);
     const order = this.matchLatestKeyOrder(record, place) ?? this.findKeyOrder(place, listKeys(record));
     const { shape, indexes } = order;
+    const keepsShape = before !== NO_PART && this.tokenOf(before) === shape.id;
+    let isUnchanged = keepsShape;
     let position = 0;
     for (const key in record) {
       const field = record[key];
       if (field === undefined || !hasOwnKey.call(record, key)) continue;
       const index = indexes ? indexes[position]! : position;
       position += 1;
-      this.stack.put(top + index, this.intern(field, shape.places[index]!, top + shape.length));
+      const old = keepsShape ? this.childOf(before, index) : NO_PART;
+      const child = this.intern(field, shape.places[index]!, top + shape.length, old);
+      isUnchanged &&= child === old;
+      this.stack.put(top + index, child);
     }
-    return this.combine(shape, top, order);
+    return isUnchanged ? before : this.combine(shape, top, order);
   }
 
   /** Most records have the same keys as the previous record in their place. */

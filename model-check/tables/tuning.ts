@@ -9,8 +9,10 @@ export interface Tuning {
   readonly maxChannelBitSets: number;
   /** At most one in this many runs of a design's handler is repeated to observe what it reads. See `ReadTrie`. */
   readonly runsPerObservation: number;
-  /** This many runs of each handler are made and compared, although its trie has them. Tests of the trie set it to 0. */
-  readonly verifiedRuns: number;
+  /** A handler gets a trie only after this many runs, because observing costs more than a small trie saves. */
+  readonly runsBeforeReuse: number;
+  /** In one of this many calls of a handler, the runs that its trie has are made all the same, and compared. */
+  readonly callsPerVerification: number;
   /** The number of states in a full chunk of the queue. */
   readonly queueChunkStates: number;
   /** The search uses the kernel from this many states on, where the kernel pays for its setup. */
@@ -47,13 +49,14 @@ export interface Tuning {
   readonly maxShortestRunStates: number;
 }
 
-export type ReuseTuning = Pick<Tuning, 'runsPerObservation' | 'verifiedRuns'>;
+export type ReuseTuning = Pick<Tuning, 'runsPerObservation' | 'runsBeforeReuse' | 'callsPerVerification'>;
 
 export const DEFAULT_TUNING: Tuning = {
   maxBitSetMessages: 30,
   maxChannelBitSets: 4,
   runsPerObservation: 32,
-  verifiedRuns: 1 << 14,
+  runsBeforeReuse: 1 << 14,
+  callsPerVerification: 16,
   queueChunkStates: 1 << 16,
   minKernelStates: 1 << 12,
   // This is 4 GiB less one WebAssembly page.

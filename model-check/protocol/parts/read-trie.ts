@@ -36,7 +36,6 @@ class TrieNode {
   readonly read: Read | undefined;
   readonly optionCount: number;
   readonly leaf: Leaf | undefined;
-  isUsed = false;
   /** The branches are keyed by the token of a read, or by the index of an option. Most nodes have only one. */
   private firstKey = 0;
   private first: TrieNode | undefined;
@@ -89,6 +88,8 @@ export class ReadTrie {
   /** While the trie is followed: the part in each slot, and the indexes of the options so far. */
   private readonly parts: number[] = [];
   private readonly prefix: number[] = [];
+  /** Whether to verify the runs of this call. All of them are verified together, so that they can share a draft. */
+  private isVerifying = false;
 
   constructor(trees: readonly StateTree<unknown>[], policy: ReusePolicy) {
     this.trees = trees;
@@ -100,6 +101,7 @@ export class ReadTrie {
     const runs: Run[] = [];
     // An error may have ended the previous call halfway.
     if (this.prefix.length > 0) this.prefix.length = 0;
+    this.isVerifying = this.policy.shouldVerify();
     this.follow(this.start.branchAt(0), states, runs, source);
     return runs;
   }
@@ -120,10 +122,9 @@ export class ReadTrie {
     }
     if (!node) source.appendRuns(prefix, runs);
     else if (node.leaf) {
-      if (!node.isUsed) this.policy.noteUsedLeaf();
-      node.isUsed = true;
       const run = this.applyLeaf(node.leaf, parts);
-      if (this.policy.shouldVerify()) source.verifyRun(prefix, run);
+      if (run.after) this.policy.noteSparedWrite();
+      if (this.isVerifying) source.verifyRun(prefix, run);
       runs.push(run);
     } else
       for (let index = 0; index < node.optionCount; index++) {

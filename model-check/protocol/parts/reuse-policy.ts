@@ -1,43 +1,46 @@
 import type { ReuseTuning } from '../../tables/tuning.ts';
 
-/** A new leaf may be used only much later, so each handler starts as if it had this many used leaves. */
-const GRACE_LEAVES = 64;
+/** A new leaf may be used only much later, so each handler starts as if this many observations had paid off. */
+const GRACE_OBSERVATIONS = 64;
+/** An observation costs about as much as this many runs that change a state. */
+const RUNS_THAT_PAY_FOR_OBSERVATION = 16;
 
 /** Decides, for all tries of one handler in one search, which runs are observed and which are verified. */
 export class ReusePolicy {
-  private readonly runsPerObservation: number;
-  private runsLeftToVerify: number;
-  /** The number of missing runs since the last one that was observed. */
-  private unobservedRuns = 0;
+  private readonly tuning: ReuseTuning;
+  /** The number of missing runs that must still be made before the next one is observed. */
+  private runsUntilObservation: number;
   private observedRuns = 0;
-  /** The number of leaves that have spared a run. */
-  private usedLeaves = 0;
+  private sparedWrites = 0;
+  private unverifiedCalls = 0;
 
-  constructor({ runsPerObservation, verifiedRuns }: ReuseTuning) {
-    this.runsPerObservation = runsPerObservation;
-    this.runsLeftToVerify = verifiedRuns;
+  constructor(tuning: ReuseTuning) {
+    this.tuning = tuning;
+    this.runsUntilObservation = tuning.runsBeforeReuse;
   }
 
-  noteUsedLeaf(): void {
-    this.usedLeaves += 1;
+  /** Counts a run from a trie that changes a state. Other runs cost no more than following the trie does. */
+  noteSparedWrite(): void {
+    this.sparedWrites += 1;
   }
 
-  /** Counts a run that a trie lacks, and returns whether to observe it. The fewer leaves are used, the fewer are added. */
+  /** Counts a run that a trie lacks, and returns whether to observe it. The less the tries spare, the less they grow. */
   shouldObserve(): boolean {
-    const wasteFactor = (GRACE_LEAVES + this.observedRuns) / (GRACE_LEAVES + this.usedLeaves);
-    if (++this.unobservedRuns < Math.floor(this.runsPerObservation * wasteFactor ** 2)) return false;
-    this.unobservedRuns = 0;
+    if (--this.runsUntilObservation > 0) return false;
     this.observedRuns += 1;
+    const paidObservations = Math.min(this.observedRuns, this.sparedWrites / RUNS_THAT_PAY_FOR_OBSERVATION);
+    const wasteFactor = (GRACE_OBSERVATIONS + this.observedRuns) / (GRACE_OBSERVATIONS + paidObservations);
+    this.runsUntilObservation = Math.floor(this.tuning.runsPerObservation * wasteFactor ** 2);
     return true;
   }
 
   /**
-   * Counts a run that a trie has, and returns whether the handler must make it all the same. A handler that reads
-   * little would otherwise run too seldom for a hidden counter or a random number to show.
+   * Counts a call of the handler, and returns whether the handler must make even the runs that its trie has. A handler
+   * that reads little would otherwise run too seldom for a hidden counter or a random number to show.
    */
   shouldVerify(): boolean {
-    if (this.runsLeftToVerify === 0) return false;
-    this.runsLeftToVerify -= 1;
+    if (++this.unverifiedCalls < this.tuning.callsPerVerification) return false;
+    this.unverifiedCalls = 0;
     return true;
   }
 }

@@ -26,7 +26,8 @@ import { randomRecords } from './random-records.ts';
 
 const SEEDS = range(budget({ ci: 60, night: 1500 }));
 const MAX_STATES = 600;
-const OBSERVE_ALL = { runsPerObservation: 1, verifiedRuns: 0 };
+const ONLY_TRIE = { runsBeforeReuse: 0, callsPerVerification: Infinity };
+const OBSERVE_ALL = { ...ONLY_TRIE, runsPerObservation: 1 };
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -107,20 +108,22 @@ test.each([
   expect(compareAll).toThrow(/^expected \{ .* to deeply equal \{ /);
 });
 
-/** Returns a design with 3 ** 7 states, whose handler reads one of seven counters. */
-function counters(increment: (row: { count: number }) => void) {
-  const state = { rows: range(7).map(() => ({ count: 0 })) };
-  return alone({ state, steps: { tick: (self) => increment(self.rows[choose(range(7))]) } });
+type Row = { count: number };
+
+/** Returns a design with 3 ** rowCount states, whose handler reads one of that many counters. */
+function counters(increment: (row: Row, self: { rows: Row[] }) => void, rowCount = 7) {
+  const state = { rows: range(rowCount).map(() => ({ count: 0 })), unread: 0 };
+  return alone({ state, steps: { tick: (self) => increment(self.rows[choose(range(rowCount))], self) } });
 }
 
-test('the calls of a handler do not grow with the states', () => {
+test('without verification, the calls of a handler do not grow with the states', () => {
   let calls = 0;
   const search = new BreadthFirstSearch(
     counters((row) => {
       calls++;
       if (row.count < 2) row.count++;
     }),
-    { tuning: { verifiedRuns: 0 } },
+    { tuning: ONLY_TRIE },
   );
   while (!search.done) search.run(Infinity);
   expect(search.size).toBe(3 ** 7);
@@ -132,9 +135,9 @@ test('a second check of a system does not use what the first has observed', asyn
   const design = counters((row) => {
     if (row.count < limit) row.count++;
   });
-  expect((await checkAll(design)).distinctStates).toBe(3 ** 7);
+  expect((await checkTuned(design, ONLY_TRIE)).distinctStates).toBe(3 ** 7);
   limit = 1;
-  expect((await checkAll(design)).distinctStates).toBe(2 ** 7);
+  expect((await checkTuned(design, ONLY_TRIE)).distinctStates).toBe(2 ** 7);
 });
 
 test('the test of purity runs the handler, and so notices a missed read', async () => {
@@ -142,26 +145,47 @@ test('the test of purity runs the handler, and so notices a missed read', async 
   const design = counters((row) => {
     if (row.count < 2) row.count++;
   });
-  await expect(checkTuned(design, { verifiedRuns: 0 })).rejects.toThrow(
-    'a repeated call returned a different result',
-  );
+  await expect(checkTuned(design, ONLY_TRIE)).rejects.toThrow('a repeated call returned a different result');
 });
 
-test.each([{}, { reduce: true }])(
-  'a hidden counter is noticed in a handler that reads little: %o',
-  async (options) => {
-    let calls = 0;
-    const design = counters((row) => {
-      if (row.count < (calls++ < 10_000 ? 2 : 1)) row.count++;
-    });
-    await expect(checkAll(design, options)).rejects.toThrow(/^the handler "tick" of node in .* must be pure/);
-  },
-);
+test.each([
+  { limit: 10_000, rowCount: 7, options: {} },
+  { limit: 10_000, rowCount: 7, options: { reduce: true } },
+  { limit: 40_000, rowCount: 9, options: {} },
+])('a hidden counter is noticed in a handler that reads little: %o', async ({ limit, rowCount, options }) => {
+  let calls = 0;
+  const design = counters((row) => {
+    if (row.count < (calls++ < limit ? 2 : 1)) row.count++;
+  }, rowCount);
+  await expect(checkAll(design, options)).rejects.toThrow(/node .* must be pure/);
+});
 
-test('the clock is noticed in a handler whose runs are all in its trie', async () => {
+test('one wrong result late in the search is noticed', () => {
+  let calls = 0;
+  const design = counters((row) => {
+    if (++calls === 25_000) row.count = -1;
+    else if (row.count < 2) row.count++;
+  }, /* rowCount */ 9);
+  const search = new BreadthFirstSearch(design);
+  const searchAll = () => {
+    while (!search.done) search.run(Infinity);
+  };
+  expect(searchAll).toThrow(/^the handler "tick" of node in .* must be pure/);
+});
+
+test('a dependence on the order of keys is noticed in the few states in which it matters', async () => {
+  // With sorted keys, the handler never reads the other rows, so these states share their leaf with all others.
+  const design = counters((row, self) => {
+    const isBlocked = Object.keys(self)[0] !== 'rows' && self.rows.slice(1).every(({ count }) => count === 2);
+    if (row.count < 2 && !isBlocked) row.count++;
+  });
+  await expect(checkTuned(design, ONLY_TRIE)).rejects.toThrow("depends on the order of an object's keys");
+});
+
+test('the clock is noticed in a handler whose later runs are all in its trie', async () => {
   const design = counters((row) => {
     if (row.count < 2 && Date.now() > 0) row.count++;
-  });
+  }, /* rowCount */ 8);
   expect((await check(design)).warnings).toContainEqual(expect.stringContaining('reads the clock'));
 });
 
@@ -221,5 +245,6 @@ test('Reflect.ownKeys does not hide the reads that follow it', async () => {
     }),
   ];
   const properties = [always('is not bad', [a], ({ isBad }) => !isBad)];
-  expect((await check(system('locks', { actors: [a], actions, properties }))).verdict).toBe('violated');
+  const design = system('locks', { actors: [a], actions, properties });
+  expect((await checkTuned(design, ONLY_TRIE)).verdict).toBe('violated');
 });
