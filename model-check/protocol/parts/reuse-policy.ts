@@ -1,9 +1,9 @@
 import type { ReuseTuning } from '../../tables/tuning.ts';
 
 /** A new leaf may be used only much later, so each handler starts as if this many observations had paid off. */
-const GRACE_OBSERVATIONS = 64;
+const GRACE_OBSERVATIONS = 16;
 /** An observation costs about as much as this many runs that change a state. */
-const RUNS_THAT_PAY_FOR_OBSERVATION = 16;
+const RUNS_THAT_PAY_FOR_OBSERVATION = 64;
 
 /** Decides, for all tries of one handler in one search, which runs are observed and which are verified. */
 export class ReusePolicy {
