@@ -53,7 +53,13 @@ export function toFunctions(
     initial: () => validateState(role.initial),
     step(self, state, event) {
       const election = self.role === 'leader' && self.peers ? { peers: self.peers, backOff: 0 } : undefined;
-      const context = { ...self, nacks: true, election, ...('changesAfter' in self && { snapshots: true }) };
+      // V8 is slow to add fields to the result of a spread.
+      const context = Object.assign(
+        {},
+        self,
+        { nacks: true, election },
+        'changesAfter' in self && { snapshots: true },
+      );
       if (lacksFeatureOf(event as AnyEvent)) return { state };
       const given = copiesState ? validate('state', state) : state;
       const outcome = fire(role, context, given as object, validate('event', event));

@@ -162,8 +162,8 @@ export class ResponseReader {
 
   private createSchemas() {
     const { start, step } = createResponseSchemas(this.isAdapted ? 'actor' : this.role, this.hello);
-    // A Raft server reports its whole log in every step.
-    return { start, step: this.role === 'server' ? z.compile(step) : step };
+    // Nearly all responses are those of steps, and a compiled schema is several times as fast.
+    return { start, step: z.compile(step) };
   }
 
   /**
