@@ -85,9 +85,11 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
     const promptTimers = this.traits.hasOnlyPromptTimers ? [] : this.traits.promptTimers;
     const endWaits = (isDone: () => boolean) =>
       new Group(run, random.shuffle(members)).firePromptTimers(promptTimers, isDone);
+    // The commands of a stalled attempt are no backlog for the next one.
+    const oldCommands = run.moves.flatMap(({ event }) => (event.type === 'command' ? event.command : []));
     const findStall = (listCandidates?: () => string[]) => {
       const maxLength = run.length + maxSteps;
-      return takeRounds(run, members, endWaits, listCandidates, (round, progress) => {
+      return takeRounds(run, members, oldCommands, endWaits, listCandidates, (round, progress) => {
         this.stopReason ??= this.limits.getStopReason();
         if (this.stopReason) return false;
         if (round < maxRounds && (round <= SHOWN_ROUNDS || run.length < maxLength)) return true;
@@ -130,12 +132,14 @@ export class Recovery implements WalkEnding<ObservedServer, Envelope, ServerEven
 }
 
 /**
+ * @param oldCommands the commands that the servers have got before the faults ended
  * @param endWaits fires the timers that messages wait for
  * @param listCandidates returns the servers whose timer `election` may fire although another server leads
  */
 async function takeRounds(
   run: LogRun,
   members: readonly string[],
+  oldCommands: readonly string[],
   endWaits: (isDone: () => boolean) => Promise<void>,
   listCandidates: (() => string[]) | undefined,
   mayBegin: (round: number, progress: Progress | undefined) => boolean,
@@ -148,8 +152,6 @@ async function takeRounds(
     isRecovering(server) || !Object.values(run.stateOf(server).decided).some(isNew);
   const act = (server: string, type: ServerEvent['type']) =>
     group.act(server, type, () => endWaits(() => !members.some(isBehind)));
-  const oldCommands: string[] = [];
-  for (const { event } of run.moves) if (event.type === 'command') oldCommands.push(event.command);
   const countOldCommands = (server: string) => {
     const decided = new Set(Object.values(run.stateOf(server).decided).flatMap(listCommandsOfSlot));
     return oldCommands.filter((command) => decided.has(command)).length;
