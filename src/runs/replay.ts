@@ -128,7 +128,10 @@ function findStep<S, M extends Envelope, E>(
         isActor(first?.actor) && toComparisonKey(first?.event) === toComparisonKey(wanted),
     );
   const { message, messages, dropped, to } = Object(event);
-  const originals: Envelope[] = [message ?? dropped ?? (Array.isArray(messages) ? messages : [])].flat();
+  // An actor's own event may have fields of these names that hold something else.
+  const originals: Envelope[] = [message ?? dropped ?? messages]
+    .flat()
+    .filter((each) => typeof each?.from === 'string');
   const matches = originals.map((each) => counterparts.find(each, dropped ? to : actor));
   const unchanged = findEvent(event);
   if (unchanged) {
@@ -138,12 +141,12 @@ function findStep<S, M extends Envelope, E>(
 
   if (matches.includes(undefined)) return undefined;
   const now = matches.map((each) => each!.message);
-  const fields = {
+  const fields = originals.length > 0 && {
     ...(message && { message: now[0] }),
     ...(dropped && { dropped: now[0] }),
     ...(messages && { messages: now }),
   };
-  const changed = originals.length > 0 ? findEvent({ ...Object(event), ...fields }) : undefined;
+  const changed = fields ? findEvent({ ...Object(event), ...fields }) : undefined;
   for (const match of matches) differences.noteDelivery(recorded, match!);
   if (changed) return changed;
 

@@ -1,6 +1,6 @@
 /** The saved run of a design, after its author has changed the design. */
 import { beforeAll, expect, test } from 'vitest';
-import { type Counterexample, check, protocol } from '../../model-check/index.ts';
+import { type Counterexample, check, protocol, type System } from '../../model-check/index.ts';
 import { toReplayResult } from '../../src/report/replay.ts';
 import { replayRun } from '../../src/runs/replay.ts';
 
@@ -111,4 +111,23 @@ test.each([
   }
   const { counterexample } = await check(createTill([1, 2]));
   expect(toReplayResult(replayRun(createTill(amountsNow), counterexample!), 2)).toMatchObject({ outcome });
+});
+
+test("an actor's own event may have a field named message", async () => {
+  const system = {
+    name: 'radio',
+    covers: [],
+    actors: [
+      {
+        name: 'a',
+        role: 'a',
+        initial: 0,
+        internal: () => [{ type: 'broadcast', message: 'm1' }],
+        transition: () => ({ rule: 'broadcast', state: 1, send: [] }),
+      },
+    ],
+    properties: [{ name: 'silent', kind: 'requirement', statement: 'silent', step: () => 'a broadcasts' }],
+  } as System;
+  const { counterexample } = await check(system);
+  expect(toReplayResult(replayRun(system, counterexample!), 1)).toMatchObject({ outcome: 'violated' });
 });
