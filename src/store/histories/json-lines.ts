@@ -14,8 +14,16 @@ import { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
 type JsonObject = Readonly<Record<string, unknown>>;
 type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
 
-/** Matches the error with which a client says that a key is absent. */
-const ABSENT_KEY = /^(not.?found|redis: nil)$|\bkey\b.*\bnot (found|exist)|(no.?(such.?)?key|keynotfound)\b/i;
+/** Matches the whole of an error with which a client says that a key is absent, once its words are in lower case. */
+const ABSENT_KEY =
+  /^(\w+: )?(err )?(not found|nil|no (such )?key|key( \S+)? (not found|does not exist|not exists?))( error| exception)?$/;
+
+/** Turns `ErrNoKey` and `KEY_NOT_FOUND` into `err no key` and `key not found`. */
+const toWords = (error: unknown): string =>
+  String(error)
+    .replace(/([a-z])([A-Z])/g, '$1 $2')
+    .replace(/[-_]/g, ' ')
+    .toLowerCase();
 
 /** Converts the JSON objects of one history to its lines. */
 export class JsonLineParser {
@@ -81,7 +89,7 @@ export class JsonLineParser {
     const rawReply = raw['reply'] as JsonObject | undefined;
     // A client that has timed out may log an empty reply, which would look like the read of an absent key.
     const isAbsence = (error: unknown) =>
-      'value' in reply && reply.value === null && ABSENT_KEY.test(String(error));
+      'value' in reply && reply.value === null && ABSENT_KEY.test(toWords(error));
     for (const [name, value] of [...Object.entries(raw), ...Object.entries(rawReply ?? {})]) {
       if (!succeeded || !reportsError(name, value) || isAbsence(value) || this.fields.isIgnored(name))
         continue;

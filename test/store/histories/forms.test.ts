@@ -168,7 +168,10 @@ describe('the unknown fields of JSON lines', () => {
     ['line 2: error: "timeout": expected a "reply", or the type', json(set, { error: 'timeout' })],
     ['line 2: error: "timeout": expected no error', json(get, { reply: { value: null }, error: 'timeout' })],
     ['line 2: err: "timeout": expected no error', json(get, { reply: { value: null, err: 'timeout' } })],
-    ['line 2: error: "leader not found"', json(get, { reply: { value: null }, error: 'leader not found' })],
+    [
+      'line 2: error: "get key x: leader not found"',
+      json(get, { reply: { value: null }, error: 'get key x: leader not found' }),
+    ],
     ['line 2: commitError: "not leader"', json(set, { commitError: 'not leader' })],
     ['line 2: reply: {"value":"false"}', json({ op: 'acquire', key: 'x' }, { reply: { value: false } })],
     ['line 2: reply: {"value":"1"}', json({ ...set, op: 'append' }, { reply: { value: 1 } })],
@@ -176,8 +179,15 @@ describe('the unknown fields of JSON lines', () => {
     await expect(judge([text])).rejects.toThrow(expected);
   });
 
-  test('may say that a key is absent', async () => {
-    const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error: 'ErrNoKey' });
+  test.each([
+    'ErrNoKey',
+    'KEY_NOT_FOUND',
+    'NoSuchKeyException',
+    'leveldb: not found',
+    'redis: nil',
+    'key "y" not found',
+  ])('may say that a key is absent: %s', async (error) => {
+    const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error });
     expect(await verdictOn(json(set, { err: 'OK' }), absent)).toBe('holds');
   });
 
