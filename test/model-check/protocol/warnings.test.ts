@@ -398,3 +398,15 @@ describe('a mistake of shape', () => {
     ]);
   });
 });
+
+test('a system that accepts never-false has its predicates called only on explored states', async () => {
+  async function listTriedCounts(acceptedWarnings: 'never-false'[]) {
+    const counts = new Set<unknown>();
+    const node = actor('node', { state: { count: 0 }, steps: { raise: (self) => (self.count = 1) } });
+    const properties = [always('small', [node], ({ count }) => counts.add(count) && count <= 1)];
+    await check(system('counter', { actors: [node], properties, acceptedWarnings }));
+    return [...counts].sort();
+  }
+  expect(await listTriedCounts(['never-false'])).toEqual([0, 1]);
+  expect(await listTriedCounts([])).not.toEqual([0, 1]);
+});
