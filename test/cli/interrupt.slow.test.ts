@@ -144,6 +144,8 @@ test('SIGTERM during a slow handler still saves the checkpoint', async () => {
   const checkpoint = join(temporaryFolder(), 'checkpoint');
   const { status } = await spawnSynod(['check', design, '--checkpoint', checkpoint]);
   expect([status, existsSync(checkpoint)]).toEqual([3, true]);
+  const resumed = await spawnSynod(['check', '--resume', checkpoint, '--handler-timeout', '1']);
+  expect(resumed).toMatchObject({ status: 3, stderr: expect.stringContaining('has not returned after 1 s') });
 });
 
 describe('SIGTERM in a system with very many initial states', () => {
