@@ -14,16 +14,20 @@ import { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
 type JsonObject = Readonly<Record<string, unknown>>;
 type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
 
-/** Matches the whole of an error with which a client says that a key is absent, once its words are in lower case. */
+/** Matches the letters of an error with which a client says that a key is absent. */
 const ABSENT_KEY =
-  /^(\w+: )?(err )?(not found|nil|no (such )?key|key( \S+)? (not found|does not exist|not exists?))( error| exception)?$/;
+  /^(err|redis|leveldb|pebble)?(notfound|nil)$|(no(such)?key|key(notfound|doesnotexist|notexists?))(error|exception)?$/;
 
-/** Turns `ErrNoKey` and `KEY_NOT_FOUND` into `err no key` and `key not found`. */
-const toWords = (error: unknown): string =>
-  String(error)
-    .replace(/([a-z])([A-Z])/g, '$1 $2')
-    .replace(/[-_]/g, ' ')
-    .toLowerCase();
+/** Ignores the key itself, and the spelling of the words, as in `ErrNoKey` and `KEY_NOT_FOUND`. */
+function saysKeyIsAbsent(error: string, key: string): boolean {
+  const words = error.split(/[\s"']+/).filter((word) => word !== key);
+  return ABSENT_KEY.test(
+    words
+      .join('')
+      .toLowerCase()
+      .replace(/[^a-z]/g, ''),
+  );
+}
 
 /** Converts the JSON objects of one history to its lines. */
 export class JsonLineParser {
@@ -89,7 +93,10 @@ export class JsonLineParser {
     const rawReply = raw['reply'] as JsonObject | undefined;
     // A client that has timed out may log an empty reply, which would look like the read of an absent key.
     const isAbsence = (error: unknown) =>
-      'value' in reply && reply.value === null && ABSENT_KEY.test(toWords(error));
+      'value' in reply &&
+      reply.value === null &&
+      'key' in command &&
+      saysKeyIsAbsent(String(error), command.key);
     for (const [name, value] of [...Object.entries(raw), ...Object.entries(rawReply ?? {})]) {
       if (!succeeded || !reportsError(name, value) || isAbsence(value) || this.fields.isIgnored(name))
         continue;

@@ -172,6 +172,7 @@ describe('the unknown fields of JSON lines', () => {
       'line 2: error: "get key x: leader not found"',
       json(get, { reply: { value: null }, error: 'get key x: leader not found' }),
     ],
+    ['line 2: error: "host: not found"', json(get, { reply: { value: null }, error: 'host: not found' })],
     ['line 2: commitError: "not leader"', json(set, { commitError: 'not leader' })],
     ['line 2: reply: {"value":"false"}', json({ op: 'acquire', key: 'x' }, { reply: { value: false } })],
     ['line 2: reply: {"value":"1"}', json({ ...set, op: 'append' }, { reply: { value: 1 } })],
@@ -185,6 +186,8 @@ describe('the unknown fields of JSON lines', () => {
     'NoSuchKeyException',
     'leveldb: not found',
     'redis: nil',
+    'Key not found.',
+    'rpc error: key not found: y',
     'key "y" not found',
   ])('may say that a key is absent: %s', async (error) => {
     const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error });
