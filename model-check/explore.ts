@@ -1,7 +1,7 @@
 /** The breadth-first search of a check: creates the search, runs it (search-runner.ts), and builds its report. */
 import type { InternalCheckOptions } from './check-options.ts';
 import { searchWithoutDeadMessages } from './dead-messages/passes.ts';
-import { sampleExplored, verifyPurity } from './gateway/fresh-realm.ts';
+import { verifyPurity } from './gateway/fresh-realm.ts';
 import type { DraftReport } from './report/draft-report.ts';
 import type { StopReason } from './report/stop-reason.ts';
 import { BreadthFirstSearch } from './search/breadth-first-search.ts';
@@ -10,7 +10,6 @@ import {
   type CountedSearch,
   type DecidedReachability,
   reviewSearch,
-  summarizeExploration,
 } from './search/build-report.ts';
 import { createRecordedSearch, resumeSearch } from './search/checkpoint.ts';
 import { createThrottledYield } from './search/pacing.ts';
@@ -74,16 +73,14 @@ export async function concludeSearch<S, M extends Envelope, E>(
   context: CheckContext,
 ): Promise<DraftReport> {
   const { limits, seconds } = context;
-  // The review comes first, because it can name the cause of what the test for purity sees only as a difference.
-  const explored = summarizeExploration(search, context.properties);
-  const review = await reviewSearch(search.system, explored);
-  const { bytes } = search;
-  const limitReached = () => limits.reasonToStopReplay(bytes);
   // After an interrupt, a user is waiting, and the fresh realm may take seconds to load a large module.
   // A counterexample needs no fresh realm, because it can be judged on its own.
   const recordings =
     search.violated.length > 0 || stopped?.kind === 'interrupt' ? undefined : context.recordings;
-  if (recordings) recordings.explored = sampleExplored(search.system, explored);
+  // The review comes first, because it can name the cause of what the test for purity sees only as a difference.
+  const review = await reviewSearch(search, context.properties, recordings);
+  const { bytes } = search;
+  const limitReached = () => limits.reasonToStopReplay(bytes);
   // A search that a violation has stopped claims of no property that it holds, and a user is waiting for the run.
   if (stopped?.kind === 'violation') search.gateway.callLog.thinOut(MAX_CALLS_AFTER_VIOLATION);
   // `verifyPurity` throws if a function is not pure, and returns false if a limit cuts the test short.

@@ -1,11 +1,12 @@
 /** Summarizes a breadth-first search as a report, without a counterexample. */
 import { spreadIndexes } from '../containers/int-array.ts';
+import { type Recordings, sampleExplored } from '../gateway/fresh-realm.ts';
 import type { TrackedProperty } from '../properties/property-checker.ts';
 import type { DraftReport } from '../report/draft-report.ts';
 import type { Report, Verdict } from '../report/report.ts';
 import type { StopReason } from '../report/stop-reason.ts';
 import { addWarnings } from '../report/warnings.ts';
-import type { Envelope, Explored, Review, System } from '../system/system.ts';
+import type { Envelope, Explored, Review } from '../system/system.ts';
 import type { Warning } from '../system/warning.ts';
 import { OrderedLink } from '../tables/ordered-link.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
@@ -37,14 +38,28 @@ interface ReportOptions {
 /** A review in which every warning has a name. */
 export type NamedReview = Omit<Review, 'warnings'> & { readonly warnings: readonly Warning[] };
 
-/** Lets the system look back at its search. */
+/** The tables of a search that a review reads. A search on a cluster has them too. */
+type ReviewedSearch<S, M extends Envelope, E> = Pick<
+  CountedSearch<S, M, E>,
+  'system' | 'tabulation' | 'steps' | 'done'
+>;
+
+/**
+ * Lets the system look back at its search.
+ *
+ * @param recordings receives a sample of the search, which the fresh realm reviews again
+ */
 export async function reviewSearch<S, M extends Envelope, E>(
-  system: System<S, M, E>,
-  explored: Explored<S, M, E>,
+  search: ReviewedSearch<S, M, E>,
+  properties: readonly string[],
+  recordings: Recordings | undefined,
 ): Promise<NamedReview> {
+  const { system } = search;
+  const explored = summarizeExploration(search, properties);
   const { warnings = [], ...review } = (await system.reviewExploration?.(explored)) ?? {
     covers: system.covers,
   };
+  if (recordings) recordings.explored = sampleExplored(system, explored);
   const toNamed = (warning: Warning | string): Warning =>
     typeof warning === 'string' ? { name: 'custom', text: warning } : warning;
   return { ...review, warnings: warnings.map(toNamed) };
@@ -161,8 +176,8 @@ function findGrowingLinks<S, M extends Envelope, E>({
 }
 
 /** Presents the tables of a search in the form that `System.reviewExploration` receives. */
-export function summarizeExploration<S, M extends Envelope, E>(
-  { tabulation, steps, done }: Pick<CountedSearch<S, M, E>, 'tabulation' | 'steps' | 'done'>,
+function summarizeExploration<S, M extends Envelope, E>(
+  { tabulation, steps, done }: ReviewedSearch<S, M, E>,
   properties: readonly string[],
 ): Explored<S, M, E> {
   return {
