@@ -17,6 +17,11 @@ import { withSearchOptions, withWalkOptions } from '../resources.ts';
  *
  * @param built the built-in system with the user's bounds, which only a kind that chooses the bounds of its walks leaves out
  */
+export function runPrograms(kind: ProgramKind, given: CheckRequest, built: BuiltSystem): Promise<number>;
+export function runPrograms(
+  kind: Exclude<ProgramKind, { method: 'search' }>,
+  given: CheckRequest,
+): Promise<number>;
 export async function runPrograms(
   kind: ProgramKind,
   given: CheckRequest,

@@ -1,10 +1,9 @@
 import { inspect } from 'node:util';
+import { hasOwnKey } from '../../../model-check/internal.ts';
 
 /** The limit of a response in a pipe. It also ends the copy of a value that contains itself. */
 const MAX_NESTING_DEPTH = 100;
 const MAX_SHOWN_KEYS = 6;
-
-const hasOwnKey = Object.prototype.hasOwnProperty;
 
 export class NotJsonError extends Error {
   /** The keys that lead to the value. */
