@@ -25,6 +25,8 @@ import { replayWindow, type TraceWindow } from './window.ts';
 const WINDOW_LINES = 400;
 /** The limit on the hidden steps that a report describes. */
 const MAX_REPORTED_HIDDEN_STEPS = 20;
+const TRUNCATED_VALUES =
+  'a value that a replica reports for a slot that it has truncated is right, unless another line contradicts it';
 
 type Refusal = NonNullable<TraceReport['refusal']>;
 
@@ -134,9 +136,19 @@ export class TraceChecker {
     const { system } = this.participants.header;
     const { found: contradictions, hasForgottenVotes } = this.contradictionChecker;
     const explained = [...this.run.explainedLineCounts.values()].reduce((sum, count) => sum + count, 0);
-    return withVerdict(
+    const report = withVerdict(
       { system, lines: lineCount, explained, bounds, bridged, refusal, stopped, contradictions },
       hasForgottenVotes,
+    );
+    return report.verdict === 'holds' && this.hasTruncatingReplica()
+      ? { ...report, assumptions: [TRUNCATED_VALUES] }
+      : report;
+  }
+
+  private hasTruncatingReplica(): boolean {
+    // An acceptor truncates too, but only a replica has applied slots.
+    return [...this.run.locals.values()].some(
+      ({ state }) => 'applied' in state && Boolean(state['truncated']),
     );
   }
 

@@ -23,7 +23,7 @@ export const TraceReport = z.strictObject({
   explained: count,
   /** The number of lines in a log of etcd's Raft library that are not events. `lines` does not count them. */
   ignored: count.optional(),
-  /** What a verdict of `holds` rests on, although the trace cannot show it. */
+  /** What the verdict rests on, although the trace cannot show it. */
   assumptions: z.array(z.string()).optional(),
   bounds: z.strictObject({
     /** The maximum number of hidden steps, which no line records, between two lines of one actor. */

@@ -49,3 +49,12 @@ test('accepts identical replies to two clients, and refuses a wrong client or a 
   expect(verdict(['c1', reply], ['c3', reply])).toBe('violated');
   expect(verdict(['c1', reply], ['c2', 'x'])).toBe('violated');
 });
+
+test('a verdict says that it trusts the values of slots that a replica has truncated', () => {
+  const truncation = { event: 'truncated', actor: 'r1' } as TraceLine;
+  expect(checked(HEADER, traceWith([])).assumptions).toBeUndefined();
+  expect(checked(HEADER, [...traceWith([]), truncation])).toMatchObject({
+    verdict: 'holds',
+    assumptions: [expect.stringContaining('a slot that it has truncated')],
+  });
+});

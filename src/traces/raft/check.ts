@@ -6,7 +6,7 @@ import type { NumberedLine } from '../run.ts';
 import { findRootCause, withVerdict } from '../verdict.ts';
 import { describeRefusal, showMessage } from './describe.ts';
 import type { Fact, FactLine, Message } from './facts.ts';
-import { assumeSent, describeMissingTermSource, listAssumptions } from './gaps.ts';
+import { assumeSent, describeMissingTermSource, listAssumptions, NO_DROPPED_EVENTS } from './gaps.ts';
 import { IgnoredTermMonitor } from './ignored-terms.ts';
 import type { Log } from './log.ts';
 import type { Omissions } from './log-files.ts';
@@ -190,6 +190,8 @@ export class RaftTraceChecker {
       stopped: stopped ?? (cutAt && `${cutAt} is cut off, and might be an event`),
       contradictions: this.safety.contradictions,
     });
+    if (report.verdict === 'violated' && this.omissions)
+      return { ...report, assumptions: [NO_DROPPED_EVENTS] };
     return report.verdict === 'holds'
       ? { ...report, assumptions: [...listAssumptions(this.isOrderUncertain), ...this.ignoredTerms.finish()] }
       : report;

@@ -16,6 +16,9 @@ export const listAssumptions = (isOrderUncertain: boolean): string[] => [
     : []),
 ];
 
+/** What the verdict `violated` rests on in a log of etcd's Raft library, whose events have no sequence numbers. */
+export const NO_DROPPED_EVENTS = "the logger has dropped no event, as zap's sampling does under load";
+
 /**
  * Says which lines are missing, if a message that no line sends may have been sent in those lines.
  *

@@ -154,3 +154,11 @@ test('the report counts the ignored lines, and states its assumptions', async ()
   expect(stdout).toContain('1 other line ignored');
   expect(stdout).toContain('state was on disk before it was confirmed');
 });
+
+test('a violation says that it assumes a log without gaps', async () => {
+  const sampled = lines.filter((line) => !line.includes('"ReceiveRequestVoteResponse"'));
+  expect(await check(sampled)).toMatchObject({
+    verdict: 'violated',
+    assumptions: [expect.stringContaining('dropped no event')],
+  });
+});
