@@ -7,16 +7,37 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { budget } from '../budget.ts';
-import { fixturePath, RELEASED_COMMITS, releasesSince } from '../fixtures.ts';
+import { fixturePath, releasesSince } from '../fixtures.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
 import { built, folderForAll, reportIn, spawnSynod } from './run.ts';
 
-describe.each(releasesSince('03144a9'))('the release %s', needsTool('python3'), (commit) => {
-  const archive = fixturePath('released', `programs-${commit}.tar.gz`);
-  const cases: Any = JSON.parse(
-    execFileSync('tar', ['-xzOf', archive, '--no-anchored', 'cases.json']).toString(),
-  );
+const commits = releasesSince('03144a9');
+const archiveOf = (commit: string) => fixturePath('released', `programs-${commit}.tar.gz`);
+const extract = (commit: string, name: string): Any =>
+  JSON.parse(execFileSync('tar', ['-xzOf', archiveOf(commit), '--no-anchored', name]).toString());
+
+/** Returns whether the next release has saved another run for a case, or other fields. The last release has no successor. */
+function differsFromNext(commit: string, name: string): boolean {
+  const next = commits[commits.indexOf(commit) + 1];
+  if (next === undefined) return true;
+  const [own, later] = [commit, next].map((each) => {
+    const report = extract(each, `${name}.json`);
+    return JSON.stringify([Object.keys(report).sort(), report.counterexample]);
+  });
+  return own !== later;
+}
+
+describe.each(commits)('the release %s', needsTool('python3'), (commit) => {
+  const archive = archiveOf(commit);
+  const cases = extract(commit, 'cases.json');
+  const isLast = commit === commits.at(-1);
+  /** CI tries the cases that `isNeeded` selects, and one case of each release. The releases take turns with the cases. */
+  function selectNames(all: object, isNeeded: (name: string) => boolean): string[] {
+    const names = Object.keys(all);
+    const turn = names[commits.indexOf(commit) % names.length];
+    return budget({ ci: names.filter((name) => name === turn || isNeeded(name)), night: names });
+  }
   const cwd = folderForAll();
   const read = (name: string): Any => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
   const synod = (...args: string[]) => spawnSynod(args, { cwd });
@@ -27,7 +48,7 @@ describe.each(releasesSince('03144a9'))('the release %s', needsTool('python3'), 
     symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
   });
 
-  test.each(Object.keys(cases.counterexamples))(
+  test.each(selectNames(cases.counterexamples, (name) => differsFromNext(commit, name)))(
     'saved a counterexample that still replays: %s',
     async (name) => {
       const { property, length } = read(`${name}.json`).counterexample;
@@ -37,10 +58,11 @@ describe.each(releasesSince('03144a9'))('the release %s', needsTool('python3'), 
     },
   );
 
-  test.each(Object.keys(cases.locks))('wrote a lock file that is read and renewed: %s', async (name) => {
+  const locks = selectNames(cases.locks, () => isLast);
+  test.each(locks)('wrote a lock file that is read and renewed: %s', async (name) => {
     // The walks of --quick take most of the time, and an old lock is stale whatever their number.
     // The locks of the last release test the reuse without --walks.
-    const isShortened = commit !== RELEASED_COMMITS.at(-1) && cases.locks[name].includes('--quick');
+    const isShortened = !isLast && cases.locks[name].includes('--quick');
     const fewWalks = budget({ ci: isShortened ? ['--walks', '1'] : [], night: [] });
     const check = () => synod('check', ...cases.locks[name], ...fewWalks, '--lock', `${name}.lock`, '--json');
     const first = await check();
