@@ -3,6 +3,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
 import { expect, test } from 'vitest';
+import { budget } from '../budget.ts';
 import { type Ended, root, start, synodOnPath, temporaryFolder } from '../cli/run.ts';
 
 type Edit = readonly [file: string, from: string, to: string];
@@ -30,11 +31,13 @@ async function runExample(edits: readonly Edit[], testName: string): Promise<End
     .ended;
 }
 
-test('the example passes', async () => {
-  const { status, stdout, stderr } = await runExample([], '.');
-  expect(status, stderr).toBe(0);
-  expect(stdout).toMatch(/Tests +9 passed/);
-});
+// In CI, .ci/try-guide makes the same assertion about the unchanged example.
+if (budget({ ci: false, night: true }))
+  test('the example passes', async () => {
+    const { status, stdout, stderr } = await runExample([], '.');
+    expect(status, stderr).toBe(0);
+    expect(stdout).toMatch(/Tests +9 passed/);
+  });
 
 /** Replaces the way in which the proposer calls the acceptors. `body` pushes their replies to `all`. */
 const callWith = (body: string): Edit => [
