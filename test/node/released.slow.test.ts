@@ -84,7 +84,7 @@ test(
   'a rolling upgrade from the previous release under load, with a rollback halfway, loses no job',
   skipUnless(hasHistory, 'the git history is missing'),
   async () => {
-    const released = dirname(dirname(dirname(buildRelease(RELEASES.previous, temporaryFolder()))));
+    const released = dirname(dirname(dirname(buildRelease(RELEASES.previous))));
     const queue = await startJobQueue(released);
     const steps = [
       [0, built],

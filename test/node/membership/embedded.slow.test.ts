@@ -5,7 +5,7 @@ import { LevelStorage } from '../../../src/node/storage/level-storage.ts';
 import { freePorts } from '../../ports.ts';
 import { SETTINGS, startEmbedded } from './clusters.ts';
 import { GATED_SETTINGS, startGate } from './gate.ts';
-import { type Row, releaseForAll, testRows } from './rows.ts';
+import { type Row, testRows } from './rows.ts';
 
 /** Gives calls that must keep waiting the time to end by mistake. A slow machine cannot fail this check. */
 async function expectPending(...calls: Promise<string>[]): Promise<void> {
@@ -244,7 +244,7 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-testRows(ROWS, releaseForAll());
+testRows(ROWS);
 
 test('replace gives no vote to a new node that has applied the state, but has not stored it', async () => {
   const cluster = await startEmbedded();

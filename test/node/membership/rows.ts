@@ -2,7 +2,6 @@
 import { dirname } from 'node:path';
 import { test } from 'vitest';
 import { budget } from '../../budget.ts';
-import { folderForAll } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
 import { buildRelease, hasHistory, RELEASES } from '../../store/node/releases.ts';
 
@@ -22,17 +21,10 @@ export interface Row {
   readonly run: (release?: string) => Promise<void>;
 }
 
-/** Returns a function that builds 0.11.0 once for the calling test file, and gives its `dist` folder. */
-export function releaseForAll(): () => string {
-  const releases = folderForAll();
-  let release: string | undefined;
-  return () => {
-    release ??= dirname(dirname(buildRelease(RELEASES.previous, releases)));
-    return release;
-  };
-}
+/** Returns the `dist` folder of 0.11.0. */
+export const getRelease = (): string => dirname(dirname(buildRelease(RELEASES.previous)));
 
-export function testRows(rows: readonly Row[], getRelease: () => string): void {
+export function testRows(rows: readonly Row[]): void {
   for (const { action, trouble, outcome, ci, run } of rows) {
     const name = `${action}, if ${trouble}: ${outcome}`;
     const versions = budget<readonly Version[]>({ ci, night: ['today', '0.11.0'] });

@@ -11,7 +11,7 @@ import { skipUnless } from '../../needs.ts';
 import { freePorts } from '../../ports.ts';
 import { hasHistory } from '../../store/node/releases.ts';
 import { startStore } from './clusters.ts';
-import { type Row, releaseForAll, testRows } from './rows.ts';
+import { getRelease, type Row, testRows } from './rows.ts';
 
 const SUCCESS = /^0 /;
 const INCOMPLETE = /^3 /;
@@ -181,8 +181,7 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-const getRelease = releaseForAll();
-testRows(ROWS, getRelease);
+testRows(ROWS);
 
 function requestRemovalOfN2(store: Awaited<ReturnType<typeof startStore>>): Promise<Response | undefined> {
   const { n1, n3 } = store.nodes;

@@ -1,6 +1,7 @@
 /** Builds released versions from the history of the repository. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, renameSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../../cli/run.ts';
 
@@ -16,11 +17,27 @@ export const hasHistory: boolean = Object.values(RELEASES).every(
   (commit) => spawnSync('git', ['-C', root, 'cat-file', '-e', `${commit}^{commit}`]).status === 0,
 );
 
-/** Bundles the command line of a commit below `parent`, with today's dependencies. Returns its main file. */
-export function buildRelease(commit: string, parent: string): string {
-  const folder = join(parent, commit);
-  mkdirSync(folder);
-  const archive = join(parent, `${commit}.tar`);
+/**
+ * Bundles the command line of a commit with today's dependencies, and returns its main file. All tests of a run share
+ * the build, which is removed with the run's temporary folder (test/before-all.ts).
+ */
+export function buildRelease(commit: string): string {
+  const folder = join(tmpdir(), `release-${commit}`);
+  if (!existsSync(folder)) {
+    const draft = mkdtempSync(`${folder}-`);
+    bundleCommit(commit, draft);
+    try {
+      renameSync(draft, folder);
+    } catch (error) {
+      // Another worker may have finished the same build first.
+      if (!existsSync(folder)) throw error;
+    }
+  }
+  return join(folder, 'dist/cli/main.js');
+}
+
+function bundleCommit(commit: string, folder: string): void {
+  const archive = join(folder, 'sources.tar');
   const paths = ['src', 'spec', 'model-check', 'scripts', 'package.json', 'register.mjs', 'tsconfig.json'];
   execFileSync('git', ['-C', root, 'archive', '--output', archive, commit, ...paths]);
   execFileSync('tar', ['-xf', archive, '-C', folder]);
@@ -33,5 +50,4 @@ export function buildRelease(commit: string, parent: string): string {
       cwd: folder,
     },
   );
-  return join(folder, 'dist/cli/main.js');
 }

@@ -1,7 +1,7 @@
 /** Upgrades and rollbacks with processes of the released versions. The tests are skipped without git history. */
 
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { command, folderForAll, synod } from '../../cli/run.ts';
+import { command, synod } from '../../cli/run.ts';
 import { skipUnless } from '../../needs.ts';
 import { connectTo } from './heavy-load.ts';
 import { type Place, place } from './machine.ts';
@@ -49,10 +49,9 @@ async function startUnderLoad(program: readonly string[]) {
 }
 
 describe('with released versions', skipUnless(hasHistory, 'the git history is missing'), () => {
-  const folder = folderForAll();
   let previous: string[];
   beforeAll(() => {
-    previous = [buildRelease(RELEASES.previous, folder)];
+    previous = [buildRelease(RELEASES.previous)];
   });
 
   test('a rolling upgrade under load, with a rollback halfway, loses no write and no lock', async () => {
@@ -130,7 +129,7 @@ describe('with released versions', skipUnless(hasHistory, 'the git history is mi
   });
 
   test('an outdated peer is refused with the step to take, and that step keeps the data', async () => {
-    const { where, processes, ask, stop } = await startCluster(3, [buildRelease(RELEASES.outdated, folder)]);
+    const { where, processes, ask, stop } = await startCluster(3, [buildRelease(RELEASES.outdated)]);
     const STEP = 'stop all nodes, and upgrade them together';
     expect(await ask(0, `SET lock ann PX ${LOCK_MS}`)).toBe(OK);
     await stop(2);
