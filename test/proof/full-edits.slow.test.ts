@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { buildObligations } from '../../scripts/proof/obligations.ts';
 import { decide } from '../../scripts/proof/prover.ts';
-import { everyNth } from '../budget.ts';
+import { budget } from '../budget.ts';
 import { findProof, readEdited } from './edits.ts';
 import { solve } from './solver.ts';
 
@@ -34,6 +34,13 @@ const EDITS: Record<string, [name: string, file: string, before: string, after: 
   ],
 };
 
+/** An edit is expensive if the solver uses up its limit before it gives up, so CI tries only these. */
+const EDITS_OF_CI = [
+  'the last report of a slot wins',
+  'a large snapshot has no sessions',
+  'a replica that is behind serves a read',
+];
+
 describe.each(Object.entries(EDITS))('a harmful edit of %s', (role, edits) => {
   test('applies to the source', () => {
     for (const [, file, before, after] of edits) {
@@ -42,7 +49,8 @@ describe.each(Object.entries(EDITS))('a harmful edit of %s', (role, edits) => {
     }
   });
 
-  test.each(everyNth(edits, 4))('is not proved: %s', async (_name, file, before, after, claim) => {
+  const tried = budget({ ci: edits.filter(([name]) => EDITS_OF_CI.includes(name)), night: edits });
+  test.each(tried)('is not proved: %s', async (_name, file, before, after, claim) => {
     const obligations = buildObligations(
       ...findProof(role),
       readEdited([`spec/multi-paxos/full/${file}.ts`, before, after]),

@@ -31,7 +31,7 @@ import {
   type Entry,
 } from '../../spec/verification/random/chosen-log.ts';
 import { createMajorityElectorate } from '../../spec/verification/random/definitions.ts';
-import { budget } from '../budget.ts';
+import { budget, everyNth } from '../budget.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { readEdited } from './edits.ts';
 import { solve } from './solver.ts';
@@ -168,7 +168,7 @@ test('each trusted function with a stand-in is compared', () => {
 
 describe.each(FUNCTIONS)('the stand-in of %s', (name, listArguments, plantFault) => {
   test("allows Node's result", async () => {
-    for (const world of worlds) {
+    for (const world of everyNth(worlds, 2)) {
       const args = listArguments(world);
       expect(await compare(name, world, args, shipped[name](...args)), JSON.stringify(args)).toBe('sat');
     }

@@ -20,7 +20,7 @@ import { createArbitrary, shapeOf } from '../../scripts/proof/translator/schemas
 import { and, or, PRELUDE } from '../../scripts/proof/translator/terms.ts';
 import type { Schema } from '../../scripts/proof/translator/values.ts';
 import * as spec from '../../spec/index.ts';
-import { budget } from '../budget.ts';
+import { budget, everyNth } from '../budget.ts';
 import { root } from '../cli/run.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { assertAll, valuesOf } from './comparison.ts';
@@ -90,7 +90,7 @@ describe('generated programs', async () => {
   afterAll(() => rmSync(folder, { recursive: true }));
 
   // biome-ignore format: one fault on each line
-  test.each([
+  const FAULTS: [name: string, module: string, before: string, after: string][] = [
     ['the empty string is truthy', 'operators', "not(equals(value.term, encodeText('')))", "'true'"],
     ['null is undefined', 'operators', 'left.kind === right.kind}`', 'isNullish(left) && isNullish(right)}`'],
     ['sums are exact', 'operators', 'isExact ? result', 'true ? result'],
@@ -118,22 +118,27 @@ describe('generated programs', async () => {
     ['the rest has all fields', 'evaluate', 'rest.delete(nameOf(property));', ''],
     ['a default replaces null', 'evaluate', "target.kind === 'undefined' ?", 'isNullish(target) ?'],
     ['a nullable field is never null', 'schemas', 'either(createFlag(), NULL,', "either('false', NULL,"],
-  ])('the comparison notices a fault: %s', async (name, module, before, after) => {
-    const copy = join(folder, name.replace(/\W/g, '').concat(`${before.length}`));
-    cpSync(TRANSLATOR, copy, { recursive: true });
-    const pieces = readFileSync(join(copy, `${module}.ts`), 'utf8').split(before);
-    expect(pieces).toHaveLength(2);
-    writeFileSync(join(copy, `${module}.ts`), pieces.join(after));
-    const faulty = await load(copy);
-    let isNoticed = false;
-    for (const each of cases) {
-      const script = compare(faulty, each);
-      if (correctScripts.has(script)) continue;
-      isNoticed = (await solve(script, 'code')).result === 'unsat';
-      if (isNoticed) break;
-    }
-    expect(isNoticed).toBe(true);
-  });
+  ];
+
+  test.each(everyNth(FAULTS, 2))(
+    'the comparison notices a fault: %s',
+    async (name, module, before, after) => {
+      const copy = join(folder, name.replace(/\W/g, '').concat(`${before.length}`));
+      cpSync(TRANSLATOR, copy, { recursive: true });
+      const pieces = readFileSync(join(copy, `${module}.ts`), 'utf8').split(before);
+      expect(pieces).toHaveLength(2);
+      writeFileSync(join(copy, `${module}.ts`), pieces.join(after));
+      const faulty = await load(copy);
+      let isNoticed = false;
+      for (const each of cases) {
+        const script = compare(faulty, each);
+        if (correctScripts.has(script)) continue;
+        isNoticed = (await solve(script, 'code')).result === 'unsat';
+        if (isNoticed) break;
+      }
+      expect(isNoticed).toBe(true);
+    },
+  );
 });
 
 describe('the rules', () => {

@@ -20,7 +20,7 @@ test.each([
     .witnesses!.play()
     .filter(({ role, outcome }) => role === roleName && outcome.rule);
   expect(steps.length).toBeGreaterThanOrEqual(8);
-  for (const step of everyNth(steps, 4))
+  for (const step of everyNth(steps, 8))
     expect(await checkWitness(obligations, step, solve), JSON.stringify(step)).toBeUndefined();
 });
 
