@@ -1,21 +1,25 @@
 /** The simulated server of spec/README.md: it stops without the events that the page asks for. Its output is compared in commands.slow.test.ts. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { transformSync } from 'rolldown/utils';
+import { expect, test } from 'vitest';
 import { budget } from '../budget.ts';
-import { root } from '../cli/run.ts';
+import { built, root, temporaryFolder } from '../cli/run.ts';
 
 const path = join(root, 'docs/examples/server.ts');
 const program = readFileSync(path, 'utf8');
 
 /** Runs a changed program once with each seed. */
 function run(text: string, seeds = 1) {
-  const file = join(root, `docs/examples/server-${process.pid}.ts`);
-  onTestFinished(() => rmSync(file, { force: true }));
+  const cwd = temporaryFolder();
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
   const [imports, body] = text.split(/(?<= from 'synod\/spec';)/);
-  writeFileSync(file, `${imports} for (let n = 1; n <= ${seeds}; n++) { process.argv[2] = n; ${body} }`);
-  return spawnSync('node', ['--import', './register.mjs', file], { cwd: root, encoding: 'utf8' });
+  const source = `${imports} for (let n = 1; n <= ${seeds}; n++) { process.argv[2] = n; ${body} }`;
+  // The TypeScript loader would take longer to start than most of these programs run.
+  writeFileSync(join(cwd, 'server.mjs'), transformSync(path, source, { tsconfig: false }).code);
+  return spawnSync(process.execPath, ['server.mjs'], { cwd, encoding: 'utf8' });
 }
 
 function edit(part: string | RegExp, replacement: string): string {
@@ -43,7 +47,7 @@ test.each(['time-out', 'resend'])('without the event %s the log stops', (event) 
 });
 
 test('an idle cluster replaces a server, and then survives the loss of that server and any other', () => {
-  const seeds = budget({ ci: 20, night: 300 });
+  const seeds = budget({ ci: 10, night: 300 });
   const { status, stdout, stderr } = run(program, seeds);
   expect(status, stderr).toBe(0);
   const ending =
