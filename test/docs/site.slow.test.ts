@@ -186,18 +186,24 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
     await context.close();
   });
 
-  test.each([
-    ['livelock', 'Why a leader?'],
-    ['liveness', 'Liveness and fairness'],
-    ['deadlock', 'Why a leader?'],
-    ['Byzantine', 'The argument of the paper'],
-    ['membership', 'Change the membership'],
-  ] as const)('a search for %s finds the page on that topic', async (word, title) => {
+  test('a search for a word finds the page on that topic', async () => {
     const { page, context, complaints } = await open.page();
     await visit(page, `${open.url}/explorer.html`);
     await page.getByRole('button', { name: 'Search' }).click();
-    await page.getByRole('searchbox').fill(word);
-    await page.locator('.VPLocalSearchBox .result', { hasText: title }).first().waitFor();
+    const results = page.locator('.VPLocalSearchBox .result');
+    for (const [word, title] of Object.entries({
+      livelock: 'Why a leader?',
+      liveness: 'Liveness and fairness',
+      deadlock: 'Why a leader?',
+      Byzantine: 'The argument of the paper',
+      membership: 'Change the membership',
+    })) {
+      // The results of the previous word must not count.
+      await page.getByRole('searchbox').clear();
+      await results.first().waitFor({ state: 'detached' });
+      await page.getByRole('searchbox').fill(word);
+      await results.filter({ hasText: title }).first().waitFor();
+    }
     expect(complaints).toEqual([]);
     await context.close();
   });

@@ -54,10 +54,16 @@ export function testFigures(open: OpenSite): void {
 
   test('the front page opens with a rule off, plays its story, and ends with the rule on', async () => {
     const { page, context } = await open.page();
+    await page.clock.install();
     await visit(page, `${open.url}/index.html`);
     await page.locator('.front .switch.off').waitFor({ timeout: 120_000 });
-    await page.locator('.front .live .caption', { hasText: 'One seat is left' }).waitFor();
-    await page.locator('.front .live .knowledge', { hasText: 'Ann and Bo know it' }).waitFor();
+    // The story takes a minute. A jump of the clock fires the pending timer once, and so shows the next frame.
+    const readNextFrame = async () => {
+      await page.clock.fastForward(60_000);
+      return await page.locator('.front .live :is(.caption, .knowledge)').allTextContents();
+    };
+    for (const text of ['One seat is left', 'Ann and Bo know it'])
+      await expect.poll(readNextFrame).toContainEqual(expect.stringContaining(text));
     expect(await page.locator('.front .switch.off').count()).toBe(0);
     await context.close();
   });
