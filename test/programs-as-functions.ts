@@ -60,14 +60,19 @@ function parseCommand(command: string) {
 /** Returns a command that starts a process, even if its program is otherwise called as a function. */
 export const asProcess = (command: string): string => `env ${command}`;
 
-/** Applies to the tests of the calling file, in this thread. Any other program is still a process. */
-export function callAsFunctions(...files: readonly string[]): void {
+/**
+ * Applies to the tests of the calling file, in this thread. Any other program is still a process.
+ *
+ * @returns a function that adds a program which a test has written
+ */
+export function callAsFunctions(...files: readonly string[]): (file: string) => Promise<void> {
   const { exchange } = ChildProgram.prototype;
   const starters = new Map<string, Start>();
   const running = new WeakMap<ChildProgram, Exchange>();
+  const add = async (file: string) => void starters.set(file, await load(file));
 
   beforeAll(async () => {
-    for (const file of files.map((each) => resolve(root, each))) starters.set(file, await load(file));
+    for (const file of files) await add(resolve(root, file));
     ChildProgram.prototype.exchange = function (lines, startsNewProcess) {
       if (startsNewProcess || !running.has(this)) {
         const { file, args, env } = parseCommand(this.command);
@@ -81,4 +86,5 @@ export function callAsFunctions(...files: readonly string[]): void {
   afterAll(() => {
     ChildProgram.prototype.exchange = exchange;
   });
+  return add;
 }

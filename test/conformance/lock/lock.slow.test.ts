@@ -3,6 +3,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { refusal, reportIn, root, synod, temporaryFile, temporaryFolder, timeless } from '../../cli/run.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
+
+callAsFunctions('test/conformance/programs/misbehaving.mjs');
 
 const program = (kind: string, how = 'not') =>
   `${process.execPath} ${root}/test/conformance/programs/misbehaving.mjs ${kind} '${how}'`;

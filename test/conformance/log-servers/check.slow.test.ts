@@ -3,8 +3,11 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { assertMultiPaxosSample } from '../../../src/index.ts';
 import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { sampleLogServers } from '../parts.ts';
 import { check, dictator, node, python, SMALL, sample, variant } from './servers.ts';
+
+callAsFunctions('test/fixtures/programs/dictator.mjs');
 
 test('a violation replays on the same server, and not on the fixed one', python, async () => {
   const { status, report } = await sample(node('reuses-slot'), '--strict');

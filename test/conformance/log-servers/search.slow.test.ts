@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { searchLogServers } from '../../../src/conformance/log-servers/search.ts';
 import { describeScope } from '../../../src/conformance/programs/plan/scope.ts';
 import { synod, temporaryFile } from '../../cli/run.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { dictator, node, python, SMALL, sample, shiplog, variant } from './servers.ts';
+
+callAsFunctions('test/fixtures/programs/dictator.mjs', 'test/fixtures/programs/shiplog.mjs');
 
 const callOptions = { timeout: 60, maxDeliveries: 4 };
 const search = (command: string, scale: number, options = {}) =>

@@ -3,8 +3,11 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { report, synod, temporaryFile } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
+import { callAsFunctions } from '../../programs-as-functions.ts';
 import { mistaken } from '../programs/represents.ts';
 import { announcing, commandOf, editPort } from './port.ts';
+
+callAsFunctions('test/conformance/programs/represents.mjs');
 
 const SMALL = ['--acceptors', '1', '--quick', '--walks', '3'];
 

@@ -10,7 +10,7 @@ import { dictator } from '../log-servers/servers.ts';
 import { commandOf } from '../paxos/port.ts';
 import { example } from '../raft/python.ts';
 
-callAsFunctions('test/conformance/programs/represents.mjs');
+callAsFunctions('test/conformance/programs/represents.mjs', 'test/fixtures/programs/dictator.mjs');
 
 const python = needsTool('python3');
 const represents = (mistake: string) => `node test/conformance/programs/represents.mjs ${mistake}`;
