@@ -10,7 +10,7 @@ import {
   type Member,
   smallNumbers,
 } from './members.ts';
-import { check, search, walk } from './stages.ts';
+import { check, search, searchLastWithCrash, walk } from './stages.ts';
 
 /** The reasons are model-labelled. */
 const MAY_PASS = [
@@ -52,7 +52,9 @@ test.each(correctRoles)('$name passes', async (member) => {
 test.each(select(lostWrites, 1, /2b does not write promised|decision does not write sessions/))(
   'a search finds $name',
   async (member) => {
-    expect(await search(member)).toMatch(/^(agreement|no-gap|in-order|at-most-once)$/);
+    // That one search is much cheaper than all those that come before it.
+    const early = budget({ ci: true, night: false }) ? await searchLastWithCrash(member) : undefined;
+    expect(early ?? (await search(member))).toMatch(/^(agreement|no-gap|in-order|at-most-once)$/);
   },
 );
 
