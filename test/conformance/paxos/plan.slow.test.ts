@@ -40,7 +40,8 @@ test.each(budget({ ci: ['leader/begins-with-no-op'], night: [...correct, ...HARM
   '%s holds',
   python,
   async (variation) => {
-    const { verdict, covers } = await check(variation);
+    const options = budget({ ci: ['--slots', '1', '--walks', '40'], night: [] });
+    const { verdict, covers } = await check(variation, ...options);
     expect(verdict).toBe('holds');
     const unchecked = variation.startsWith('leader') ? [expect.stringMatching(/implement them: skips$/)] : [];
     expect(covers.slice(-1 - unchecked.length)).toEqual([

@@ -1,6 +1,7 @@
 /** A verdict on programs claims only what was explored. */
 import { expect, test } from 'vitest';
 import { normalizeForLinks } from '../../../src/conformance/programs/normalize-messages.ts';
+import { budget } from '../../budget.ts';
 import { report } from '../../cli/run.ts';
 import { fixturePath } from '../../fixtures.ts';
 
@@ -9,7 +10,8 @@ const acceptor = `node '${fixturePath('programs/memory-only-acceptor.mjs')}'`;
 test.each([[['--acceptors', '1']], [['--acceptors', '1', '--crashes', '1', '--quick']]])(
   'an acceptor without restart is incomplete with %j, and no line claims its crash',
   async (bounds) => {
-    const found = await report('paxos', '--acceptor', `${acceptor} silent`, ...bounds);
+    const walks = budget({ ci: ['--walks', '20'], night: [] });
+    const found = await report('paxos', '--acceptor', `${acceptor} silent`, ...bounds, ...walks);
     expect(found.verdict).toBe('incomplete');
     expect(found.namedWarnings?.map(({ name }) => name)).toContain('no-restart');
     const claims = found.covers.flatMap(
