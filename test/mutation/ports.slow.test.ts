@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { assertRoles } from '../../src/index.ts';
-import { everyNth } from '../budget.ts';
+import { budget, everyNth } from '../budget.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { editsOf, nameOfEdit } from './edits.ts';
 import { harmlessReasonFor } from './harmless.ts';
@@ -27,27 +27,33 @@ const REFUSAL = /^✗ violated|unbounded state growth|expected a first ballot wi
 
 const mayPass = (name: string) => PASSING_EDITS.includes(name) || harmlessReasonFor(name) !== undefined;
 const allEdits = editsOf(ROLES.map(([file]) => file));
+const sample = everyNth(
+  allEdits.filter((edit) => !mayPass(nameOfEdit(edit))),
+  16,
+);
+/** Most of these edits show only after the largest searches. The edits of the state machine test the replica in CI. */
+const SLOW_EDITS = /plain\/replica\.ts|leader\.ts (decided|propose|proposeReported):|applyAtMostOnce:/;
 const tried = compiling(
-  everyNth(
-    allEdits.filter((edit) => !mayPass(nameOfEdit(edit))),
-    16,
-  ),
+  budget({ ci: sample.filter((edit) => !SLOW_EDITS.test(nameOfEdit(edit))), night: sample }),
 );
 
-describe.each(ROLES)('%s', (file, system, role, exported) => {
-  const edits = tried.filter((edit) => edit.file === file);
+describe.each(ROLES.filter(([file]) => tried.some((edit) => edit.file === file)))(
+  '%s',
+  (file, system, role, exported) => {
+    const edits = tried.filter((edit) => edit.file === file);
 
-  test.each(edits.map((edit) => [nameOfEdit(edit), edit] as const))(
-    'fails with the edit %s',
-    async (_, edit) => {
-      const edited = Reflect.get(
-        editedModule(file === STATE_MACHINE ? 'spec/multi-paxos/plain/replica.ts' : file, edit),
-        exported,
-      );
-      await expect((assertRoles as Any)(system, { [role]: edited })).rejects.toThrow(REFUSAL);
-    },
-  );
-});
+    test.each(edits.map((edit) => [nameOfEdit(edit), edit] as const))(
+      'fails with the edit %s',
+      async (_, edit) => {
+        const edited = Reflect.get(
+          editedModule(file === STATE_MACHINE ? 'spec/multi-paxos/plain/replica.ts' : file, edit),
+          exported,
+        );
+        await expect((assertRoles as Any)(system, { [role]: edited })).rejects.toThrow(REFUSAL);
+      },
+    );
+  },
+);
 
 test('every listed edit exists, and the others are tried', () => {
   expect(allEdits.map(nameOfEdit)).toEqual(expect.arrayContaining([...PASSING_EDITS]));
