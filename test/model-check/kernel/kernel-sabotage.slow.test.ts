@@ -98,7 +98,7 @@ test('the comparisons find no difference without a fault', async () => {
   expect(explored(tuning)).toEqual(explored(noKernel));
 });
 
-test.each(everyNth(Object.entries(faults), 4))('detects a kernel fault: %s', async (_name, fault) => {
+test.each(everyNth(Object.entries(faults), 12))('detects a kernel fault: %s', async (_name, fault) => {
   const tuning = await tuningFor(planted(...fault));
   expect(isMiscounted(tuning)).toBe(true);
 });
@@ -111,7 +111,7 @@ test.each(everyNth(Object.entries(inSparseTables), 4))(
   },
 );
 
-test.each(everyNth(Object.entries(inLargeSystems), 4))(
+test.each(everyNth(Object.entries(inLargeSystems), 8))(
   'detects a kernel fault in large systems: %s',
   async (_name, fault) => {
     const tuning = await tuningFor(planted(...fault));

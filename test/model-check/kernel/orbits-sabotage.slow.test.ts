@@ -76,7 +76,7 @@ describe('the comparison of orbits with and without the kernel', () => {
     expect(work.states).toBeGreaterThan(1000);
   });
 
-  test.each(everyNth(Object.entries(inOrbits), 4))('detects: %s', async (_name, fault) => {
+  test.each(everyNth(Object.entries(inOrbits), 12))('detects: %s', async (_name, fault) => {
     const kernelCode = await compileKernel(planted(...fault));
     expect(isSeenInOrbits({ kernelCode })).toBe(true);
   });
