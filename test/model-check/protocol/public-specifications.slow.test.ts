@@ -23,7 +23,7 @@ const SPECIFICATIONS: readonly Specification[] = [
     file: 'blocking-queue.ts',
     states: 1_600,
     variantStates: { deadlock: 10_524, 'deadlock-ignored': 10_524 },
-    slowVariants: /ignored|unfair/,
+    slowVariants: /ignored|unfair|weak-producer-wake-ups/,
   },
   { file: 'dining-philosophers.ts', states: 67 },
   { file: 'ping-pong-messages.ts', states: 12 },

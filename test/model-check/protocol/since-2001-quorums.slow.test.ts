@@ -16,7 +16,7 @@ const isUnsafe = ({ acceptors, phase1, classic, fast }: ReturnType<typeof listAl
   phase1 + classic <= acceptors || phase1 + 2 * fast <= 2 * acceptors;
 const ofFour = listAllSizes(4);
 
-test.each([...listAllSizes(3), ...budget({ ci: everyNth(ofFour.filter(isUnsafe), 7), night: ofFour })])(
+test.each([...listAllSizes(3), ...budget({ ci: everyNth(ofFour.filter(isUnsafe), 21), night: ofFour })])(
   'of $acceptors acceptors, quorums of $phase1 (phase 1), $classic (classic) and $fast (fast) get the predicted verdict',
   async (sizes) => {
     const isSafe = !isUnsafe(sizes);

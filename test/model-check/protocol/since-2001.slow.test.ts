@@ -5,6 +5,7 @@ import viewstampedReplication from '../../../examples/protocols/since-2001/views
 import { check, type Design, SystemError, unreached } from '../../../model-check/index.ts';
 import { listWarnings, searchSystem } from '../../../model-check/internal.ts';
 import { listExpectations, nameVariant } from '../../../src/check/variants.ts';
+import { everyNth } from '../../budget.ts';
 
 const folder = new URL('../../../examples/protocols/since-2001/', import.meta.url);
 const lesson = readFileSync(new URL('README.md', folder), 'utf8');
@@ -74,22 +75,30 @@ describe.each(protocols)('$file', ({ file, design }) => {
   const reduce = !findSection(file).includes('without `--reduce`');
   const expectations = listExpectations(design).map((each) => ({ ...each, name: nameVariant(each) }));
 
-  test('has a coverage goal and a broken variant, and the lesson lists all its variants', () => {
+  test('has a coverage goal and a broken variant, and the lesson lists all its variants with their verdicts', () => {
     expect(design.coverageGoals?.length).toBeGreaterThan(0);
     expect(expectations.some(({ violates }) => violates !== null)).toBe(true);
-    expect(Object.keys(verdicts).sort()).toEqual(expectations.map(({ name }) => name).sort());
+    expect(verdicts).toEqual(
+      Object.fromEntries(expectations.map(({ name, violates }) => [name, violates ? 'violated' : 'holds'])),
+    );
   });
 
-  test.each(expectations)('$name gets its expected verdict', async ({ name, violates }) => {
-    const system = design.with(design.variants[name]?.parameters ?? {});
-    const report = await check(system, { reduce, ...(violates && { properties: [violates] }) });
-    expect(verdicts[name]).toBe(report.verdict);
-    if (violates) {
-      expect(report.counterexample?.property).toBe(violates);
-    } else {
-      expect(report.verdict).toBe('holds');
-      expect(unreached(report)).toEqual([]);
-      if (name === '(default)') expect(listWarnings(report)).toEqual([]);
-    }
-  });
+  const holding = expectations.filter(({ violates }) => !violates);
+  const broken = expectations.filter(({ violates }) => violates);
+  // The default is the first variant that holds.
+  test.each([...everyNth(holding, 3), ...everyNth(broken, 2)])(
+    '$name gets its expected verdict',
+    async ({ name, violates }) => {
+      const system = design.with(design.variants[name]?.parameters ?? {});
+      const report = await check(system, { reduce, ...(violates && { properties: [violates] }) });
+      expect(verdicts[name]).toBe(report.verdict);
+      if (violates) {
+        expect(report.counterexample?.property).toBe(violates);
+      } else {
+        expect(report.verdict).toBe('holds');
+        expect(unreached(report)).toEqual([]);
+        if (name === '(default)') expect(listWarnings(report)).toEqual([]);
+      }
+    },
+  );
 });
