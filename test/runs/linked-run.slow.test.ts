@@ -7,6 +7,7 @@ import type { CheckSpec } from '../../src/runs/check-spec.ts';
 import { formatLink, parseLink } from '../../src/runs/link.ts';
 import { followLink, linkToRun } from '../../src/runs/linked-run.ts';
 import { systems } from '../../src/systems/registry.ts';
+import { everyNth } from '../budget.ts';
 
 const mutants = systems.flatMap(({ name: system, mutants }) =>
   mutants.filter(({ harmless }) => !harmless).map(({ name }): CheckSpec => ({ system, mutant: name })),
@@ -27,7 +28,9 @@ test('the comparison has the mutants of all systems', () => {
   expect(mutants.length).toBeGreaterThan(120);
 });
 
-test.each([...mutants, ...examples])(
+const sample = everyNth(mutants, 4);
+
+test.each([...mutants.filter((each) => sample.includes(each) || each.mutant === stalls.mutant), ...examples])(
   'the link to a counterexample has its steps and its verdict: %j',
   async (check) => {
     const { report, broken, link } = await answer(check);

@@ -6,9 +6,12 @@ import { root, start } from '../cli/run.ts';
 
 test('the recorded entries of the galleries are what the checker finds today', async () => {
   const stride = budget({ ci: 12, night: 4 });
+  // The entries of these two mutants have three million states together.
+  const leftOut = budget({ ci: ['accepting-is-no-promise', 'older-snapshot-installed'], night: [] });
   const names = systems
     .filter(({ name }) => ['paxos', 'multi-paxos', 'raft'].includes(name))
-    .flatMap(({ mutants }) => mutants.filter((_, index) => index % stride === 0).map(({ name }) => name));
+    .flatMap(({ mutants }) => mutants.filter((_, index) => index % stride === 0).map(({ name }) => name))
+    .filter((name) => !leftOut.includes(name));
   expect(names.length).toBeGreaterThanOrEqual(9);
   const ended = await start(['npm', 'run', '-s', 'gallery', '--', '--check', ...names], { cwd: root }).ended;
   expect(ended).toMatchObject({ status: 0, stderr: '' });

@@ -115,12 +115,16 @@ const mutants = systems.flatMap(({ name: system, mutants }) =>
   mutants.map(({ name: mutant, smallest: configuration }) => ({ system, mutant, configuration })),
 );
 
-test.each(everyNth(mutants, 12))('$system with $mutant keeps its verdict', async (recipe) => {
-  const { system } = buildSystem({ ...recipe, demonstration: true }, String);
-  const report = await checkCovering(system);
-  expect(report.verdict).toBe((await searchSystem(system, { reduce: true })).verdict);
-  if (report.covering && report.counterexample) expectReplay(system, report);
-});
+// The first mutant has half a million states.
+test.each(everyNth(mutants, 12).slice(budget({ ci: 1, night: 0 })))(
+  '$system with $mutant keeps its verdict',
+  async (recipe) => {
+    const { system } = buildSystem({ ...recipe, demonstration: true }, String);
+    const report = await checkCovering(system);
+    expect(report.verdict).toBe((await searchSystem(system, { reduce: true })).verdict);
+    if (report.covering && report.counterexample) expectReplay(system, report);
+  },
+);
 
 describe('reduce', () => {
   const system = raft({ campaigns: [1, 0, 0], entries: 2, crashes: 1 });
