@@ -78,7 +78,7 @@ export async function concludeSearch<S, M extends Envelope, E>(
   const recordings =
     search.violated.length > 0 || stopped?.kind === 'interrupt' ? undefined : context.recordings;
   // The review comes first, because it can name the cause of what the test for purity sees only as a difference.
-  const review = await reviewSearch(search, context.properties, recordings);
+  const review = await reviewSearch(search, { ...options, properties: context.properties }, recordings);
   const { bytes } = search;
   const limitReached = () => limits.reasonToStopReplay(bytes);
   // A search that a violation has stopped claims of no property that it holds, and a user is waiting for the run.

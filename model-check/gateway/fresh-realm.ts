@@ -85,6 +85,7 @@ export const toExplored = ({
 }: ExploredSample): Explored<unknown, Envelope, unknown> => ({
   isComplete: false,
   properties: [],
+  acceptedWarnings: [],
   statesOf: (actor) => states.get(actor) ?? [],
   messages,
   sampleSteps: (maxCount) => steps.slice(0, maxCount),

@@ -5,7 +5,7 @@ import type { TrackedProperty } from '../properties/property-checker.ts';
 import type { DraftReport } from '../report/draft-report.ts';
 import type { Report, Verdict } from '../report/report.ts';
 import type { StopReason } from '../report/stop-reason.ts';
-import { addWarnings } from '../report/warnings.ts';
+import { addWarnings, type WarningPolicy } from '../report/warnings.ts';
 import type { Envelope, Explored, Review } from '../system/system.ts';
 import type { Warning } from '../system/warning.ts';
 import { OrderedLink } from '../tables/ordered-link.ts';
@@ -44,6 +44,11 @@ type ReviewedSearch<S, M extends Envelope, E> = Pick<
   'system' | 'tabulation' | 'steps' | 'done'
 >;
 
+interface ReviewedCheck extends Pick<WarningPolicy, 'acceptedWarnings'> {
+  /** The names of the properties that the check decides. */
+  readonly properties: readonly string[];
+}
+
 /**
  * Lets the system look back at its search.
  *
@@ -51,11 +56,15 @@ type ReviewedSearch<S, M extends Envelope, E> = Pick<
  */
 export async function reviewSearch<S, M extends Envelope, E>(
   search: ReviewedSearch<S, M, E>,
-  properties: readonly string[],
+  { properties, acceptedWarnings = [] }: ReviewedCheck,
   recordings: Recordings | undefined,
 ): Promise<NamedReview> {
   const { system } = search;
-  const explored = summarizeExploration(search, properties);
+  const explored = {
+    ...summarizeExploration(search),
+    properties,
+    acceptedWarnings: [...(system.acceptedWarnings ?? []), ...acceptedWarnings],
+  };
   const { warnings = [], ...review } = (await system.reviewExploration?.(explored)) ?? {
     covers: system.covers,
   };
@@ -176,13 +185,13 @@ function findGrowingLinks<S, M extends Envelope, E>({
 }
 
 /** Presents the tables of a search in the form that `System.reviewExploration` receives. */
-function summarizeExploration<S, M extends Envelope, E>(
-  { tabulation, steps, done }: ReviewedSearch<S, M, E>,
-  properties: readonly string[],
-): Explored<S, M, E> {
+function summarizeExploration<S, M extends Envelope, E>({
+  tabulation,
+  steps,
+  done,
+}: ReviewedSearch<S, M, E>): Omit<Explored<S, M, E>, keyof ReviewedCheck> {
   return {
     isComplete: done,
-    properties,
     statesOf: (actor) =>
       tabulation.actors[tabulation.actorIndex(actor, 'reviewExploration')]?.states.values ?? [],
     restartOffersOf: (actor) => steps.listRestartOffers(tabulation.actorIndex(actor, 'reviewExploration')),

@@ -1,5 +1,4 @@
 import type { Action, Link } from '../../system/system.ts';
-import type { WarningName } from '../../system/warning.ts';
 import type { ProtocolAction } from './action.ts';
 import type { ProtocolConstraint, ProtocolGoal, ProtocolProperty } from './claims.ts';
 import type { Restarts } from './crashes.ts';
@@ -26,7 +25,6 @@ export interface ProtocolParts {
   readonly crashes: number | undefined;
   readonly restarts: Restarts;
   readonly initialCount: number;
-  readonly acceptedWarnings: readonly WarningName[];
   /** The actions and claims that were created for each actor, and the descriptions of those in this system. */
   readonly definitions: readonly Definitions[];
   readonly usedDefinitions: ReadonlySet<string>;

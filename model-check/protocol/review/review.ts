@@ -49,7 +49,7 @@ export async function reviewProtocol(parts: ProtocolParts, explored: Search): Pr
   const diagnoses = [...DIAGNOSES, ...(explored.isComplete ? DIAGNOSES_OF_COMPLETE_SEARCH : [])];
   const warnings = diagnoses.flatMap((diagnose) => diagnose(subject));
   // The other warnings name a cause, so this vague one would only distract from them.
-  if (explored.isComplete && warnings.every(({ name }) => parts.acceptedWarnings.includes(name)))
+  if (explored.isComplete && warnings.every(({ name }) => explored.acceptedWarnings.includes(name)))
     warnings.push(...findNeverFalseClaims(subject));
   return {
     covers: [...describeExploration(parts, explored), ...describeOmittedCrashes(subject)],

@@ -399,14 +399,40 @@ describe('a mistake of shape', () => {
   });
 });
 
-test('a system that accepts never-false has its predicates called only on explored states', async () => {
-  async function listTriedCounts(acceptedWarnings: 'never-false'[]) {
+test('accepting never-false has the predicates called only on explored states', async () => {
+  async function listTriedCounts(acceptedWarnings: 'never-false'[], options = {}) {
     const counts = new Set<unknown>();
     const node = actor('node', { state: { count: 0 }, steps: { raise: (self) => (self.count = 1) } });
     const properties = [always('small', [node], ({ count }) => counts.add(count) && count <= 1)];
-    await check(system('counter', { actors: [node], properties, acceptedWarnings }));
+    await check(system('counter', { actors: [node], properties, acceptedWarnings }), options);
     return [...counts].sort();
   }
   expect(await listTriedCounts(['never-false'])).toEqual([0, 1]);
+  expect(await listTriedCounts([], { acceptedWarnings: ['never-false'] })).toEqual([0, 1]);
   expect(await listTriedCounts([])).not.toEqual([0, 1]);
 });
+
+test.each([false, true])(
+  'a warning that the check accepts does not hide never-false: reduce %s',
+  async (reduce) => {
+    const client = actor('client', {
+      state: {},
+      steps: { ask: (_, send) => send('server', { type: 'put' }) },
+    });
+    const server = actor('server', {
+      state: { count: 0 },
+      receive: {
+        put(self, _, send) {
+          self.count = 1;
+          send('client', { type: 'ack' });
+        },
+      },
+    });
+    const properties = [always('tautology', [server], ({ count }) => count !== 1 || count !== 2)];
+    const design = system('s', { actors: [client, server], properties });
+    expect(await check(design, { acceptedWarnings: ['unhandled-message'], reduce })).toMatchObject({
+      verdict: 'incomplete',
+      namedWarnings: [{ name: 'never-false' }],
+    });
+  },
+);
