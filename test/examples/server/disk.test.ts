@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -33,4 +33,20 @@ test('a machine that gives a stored command another reply does not start', () =>
   disk.sync();
   expect(openDisk(path, text, 3).replica.machine).toBe('a');
   expect(() => openDisk(path, { ...text, initial: 'other' }, 3)).toThrow('slot 1 now gets another reply');
+});
+
+test('a file without a format gets one line that names it, before any change', () => {
+  const path = join(temporaryFolder(), '1.jsonl');
+  writeFileSync(path, '{"decided":{"slot":1,"value":"no-op"}}\n');
+  for (const slot of [2, 3]) {
+    const disk = openDisk(path, text, 3);
+    disk.append({ decided: { slot, value: 'no-op' } });
+    disk.sync();
+  }
+  expect(readFileSync(path, 'utf8').match(/^\{"\w+/gm)).toEqual([
+    '{"decided',
+    '{"format',
+    '{"decided',
+    '{"decided',
+  ]);
 });

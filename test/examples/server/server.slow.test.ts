@@ -163,7 +163,7 @@ test('a torn last line loses nothing, and other damage stops the server', async 
   writeFileSync(file, damaged);
   expect(await cluster.spawnServer(1).ended).toMatchObject({
     status: 1,
-    stderr: expect.stringContaining('1.jsonl: line 2 is damaged'),
+    stderr: expect.stringContaining('1.jsonl: line 3 is damaged'),
   });
   expect(readFileSync(file, 'utf8')).toBe(damaged);
 });
