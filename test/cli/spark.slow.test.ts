@@ -2,12 +2,14 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { ClusterPosition } from '../../model-check/distributed/index.ts';
 import { openAnyCheckpoint } from '../../src/cli/checkpoint.ts';
 import { correctEntries } from '../../src/suite/entries.ts';
 import { needsTool } from '../needs.ts';
 import {
+  built,
   command,
   refusal,
   report,
@@ -69,6 +71,19 @@ describe('--engine spark', needsTool('spark-submit'), () => {
     expect(run).toMatchObject({ status: 0, stderr: '' });
     expect(timeless(reportIn(run))).toEqual(await expected(...args));
     expect(readdirSync(warehouse)).toEqual([]);
+  });
+
+  test('an accepted warning does not hide never-false', async () => {
+    const design = temporaryFile(
+      'design.mjs',
+      `import { protocol } from '${pathToFileURL(join(built, 'dist/src/index.js'))}';
+      const { actor, always, system } = protocol();
+      const node = actor('node', { state: { count: 0 }, steps: { raise: (self) => (self.count = 1) } });
+      const tautology = always('tautology', [node, node], ({ count }, _) => count !== 1 || count !== 2);
+      export default system('counter', { actors: [node], properties: [tautology] });`,
+    );
+    const run = await spark().check(design, '--accept-warning', 'repeated-actor', '--engine', 'spark').ended;
+    expect(reportIn(run)).toMatchObject({ verdict: 'incomplete', namedWarnings: [{ name: 'never-false' }] });
   });
 
   test('executors in separate processes find all states', async () => {
