@@ -17,24 +17,24 @@ export function findTrivialClaims({ properties, explored }: Subject): Warning[] 
     const views = source?.readers[0]?.views ?? [];
     if (views.length === 0 || !(clauses || step || globalStep) || !explored.properties.includes(name))
       return [];
+    // Each warning is given by itself, because the user may accept another one.
+    const warnings: Warning[] = [];
     const repeated = views.find((view, index) => views.indexOf(view) !== index);
     if (repeated)
-      return [{ name: 'repeated-actor', text: `property "${name}" lists ${repeated.name} twice` }];
+      warnings.push({ name: 'repeated-actor', text: `property "${name}" lists ${repeated.name} twice` });
     if (clauses && !source?.observer && takesTooFewStates(source?.readers[0] as Reader))
-      return [
-        {
-          name: 'missing-parameter',
-          text: `property "${name}" lists ${views.length} actors, but its function has fewer parameters; it gets one state for each actor`,
-        },
-      ];
+      warnings.push({
+        name: 'missing-parameter',
+        text: `property "${name}" lists ${views.length} actors, but its function has fewer parameters; it gets one state for each actor`,
+      });
     if (views.every(neverChanges))
-      return [
-        {
-          name: 'trivial-property',
-          text: `property "${name}" is trivially true, because nothing that it reads ever changes`,
-        },
-      ];
-    return source?.observer ? views.flatMap((view) => findUnansweredOperations(name, view, explored)) : [];
+      warnings.push({
+        name: 'trivial-property',
+        text: `property "${name}" is trivially true, because nothing that it reads ever changes`,
+      });
+    if (source?.observer)
+      warnings.push(...views.flatMap((view) => findUnansweredOperations(name, view, explored)));
+    return warnings;
   });
 }
 

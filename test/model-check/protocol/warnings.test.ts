@@ -436,3 +436,15 @@ test.each([false, true])(
     });
   },
 );
+
+test('the warnings about one property do not hide one another', async () => {
+  const idle = actor('idle', { state: { count: 0 } });
+  const busy = actor('busy', { state: { count: 0 }, steps: { raise: (self) => (self.count = 1) } });
+  const properties = [always('zero', [idle, idle], ({ count }) => count === 0)];
+  const { namedWarnings } = await check(system('s', { actors: [idle, busy], properties }));
+  expect(namedWarnings?.map(({ name }) => name)).toEqual([
+    'repeated-actor',
+    'missing-parameter',
+    'trivial-property',
+  ]);
+});
