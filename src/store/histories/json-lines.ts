@@ -14,18 +14,22 @@ import { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
 type JsonObject = Readonly<Record<string, unknown>>;
 type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
 
-/** Matches the letters of an error with which a client says that a key is absent. */
-const ABSENT_KEY =
-  /^(err|redis|leveldb|pebble)?(notfound|nil)$|(no(such)?key|key(notfound|doesnotexist|notexists?))(error|exception)?$/;
+/** Says that a key is absent, even after a prefix such as `rpc error:`. */
+const NO_SUCH_KEY = /^\d*(err)?(no(such)?key|key(notfound|doesnotexist|notexists?))(error|exception)?\d*$/;
+/** Says so only as a whole error, because a prefix may name something else that was not found. */
+const NOT_FOUND = /^(err|key|record|redis|leveldb|pebble)?(notfound|nil)(error|exception)?$/;
+
+const normalize = (text: string): string => text.toLowerCase().replace(/[^\p{L}\d]/gu, '');
 
 /** Ignores the key itself, and the spelling of the words, as in `ErrNoKey` and `KEY_NOT_FOUND`. */
 function saysKeyIsAbsent(error: string, key: string): boolean {
-  const words = error.split(/[\s"']+/).filter((word) => word !== key);
-  return ABSENT_KEY.test(
-    words
-      .join('')
-      .toLowerCase()
-      .replace(/[^a-z]/g, ''),
+  const normalKey = normalize(key);
+  const withoutKey = error.replace(/\S+/g, (word) =>
+    normalize(word) !== normalKey ? word : word.endsWith(':') ? ':' : '',
+  );
+  return [error, withoutKey].some(
+    (text) =>
+      NOT_FOUND.test(normalize(text)) || text.split(/[:=]/).some((part) => NO_SUCH_KEY.test(normalize(part))),
   );
 }
 
@@ -92,17 +96,16 @@ export class JsonLineParser {
     const succeeded = !('refused' in reply);
     const rawReply = raw['reply'] as JsonObject | undefined;
     // A client that has timed out may log an empty reply, which would look like the read of an absent key.
+    const isEmpty = 'value' in reply && reply.value === null;
     const isAbsence = (error: unknown) =>
-      'value' in reply &&
-      reply.value === null &&
-      'key' in command &&
-      saysKeyIsAbsent(String(error), command.key);
+      isEmpty && 'key' in command && saysKeyIsAbsent(String(error), command.key);
     for (const [name, value] of [...Object.entries(raw), ...Object.entries(rawReply ?? {})]) {
       if (!succeeded || !reportsError(name, value) || isAbsence(value) || this.fields.isIgnored(name))
         continue;
-      const expected = rawReply
-        ? 'no error next to a successful reply (--ignore-fields skips a harmless one)'
-        : 'a "reply"';
+      const hint = isEmpty
+        ? 'leave out an error which means that the key is absent'
+        : '--ignore-fields skips a harmless one';
+      const expected = rawReply ? `no error next to a successful reply (${hint})` : 'a "reply"';
       throw new InputError(
         `${place}: ${name}: ${previewValue(value)}: expected ${expected}, or the type "fail" or "unknown"`,
       );

@@ -189,9 +189,26 @@ describe('the unknown fields of JSON lines', () => {
     'Key not found.',
     'rpc error: key not found: y',
     'key "y" not found',
+    'key `y` not found',
+    'key y: not found',
+    'y: not found',
+    'key not found: y.',
+    'NotFoundError',
+    'record not found',
+    '100: Key not found (/y) [12]',
   ])('may say that a key is absent: %s', async (error) => {
     const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error });
     expect(await verdictOn(json(set, { err: 'OK' }), absent)).toBe('holds');
+  });
+
+  test.each([
+    'leader for key y not found',
+    'API key not found',
+    'tls: private key not found',
+    '127.0.0.1:2379: not found',
+  ])('are refused if something else is not found: %s', async (error) => {
+    const failed = json({ op: 'get', key: 'y' }, { reply: { value: null }, error });
+    await expect(judge([failed])).rejects.toThrow('leave out an error which means that the key is absent');
   });
 
   test("may stand next to a lock's explicit reply", async () => {
