@@ -50,3 +50,9 @@ test('a file without a format gets one line that names it, before any change', (
     '{"decided',
   ]);
 });
+
+test('a file of a later format is refused', () => {
+  const path = join(temporaryFolder(), '1.jsonl');
+  writeFileSync(path, '{"format":3}\n');
+  expect(() => openDisk(path, text, 3)).toThrow('line 1');
+});
