@@ -58,4 +58,6 @@ describe.each(ROLES.filter(([file]) => tried.some((edit) => edit.file === file))
 test('every listed edit exists, and the others are tried', () => {
   expect(allEdits.map(nameOfEdit)).toEqual(expect.arrayContaining([...PASSING_EDITS]));
   expect(tried.length).toBeGreaterThan(8);
+  const triedRoles = ROLES.filter(([file]) => tried.some((edit) => edit.file === file));
+  expect(new Set(triedRoles.map(([, , , exported]) => exported)).size).toBe(6);
 });

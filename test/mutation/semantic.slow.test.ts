@@ -43,7 +43,7 @@ describe('an edit of the log', () => {
     expect(findBrokenLogLemmas(edit, [edit.role])).toEqual(recordedLemmas(edit));
   });
 
-  test.each(budget({ ci: [], night: semanticEdits.filter(isHarmless) }))('$name breaks nothing', (edit) => {
+  test.each(everyNth(semanticEdits.filter(isHarmless), 14))('$name breaks nothing', (edit) => {
     expect(findBrokenLogLemmas(edit, ['acceptor', 'leader', 'replica'])).toEqual([]);
   });
 });

@@ -120,13 +120,17 @@ describe('generated programs', async () => {
     ['a nullable field is never null', 'schemas', 'either(createFlag(), NULL,', "either('false', NULL,"],
   ];
 
+  test('each fault replaces a text that occurs once', () => {
+    for (const [name, module, before] of FAULTS)
+      expect(readFileSync(join(TRANSLATOR, `${module}.ts`), 'utf8').split(before), name).toHaveLength(2);
+  });
+
   test.each(everyNth(FAULTS, 2))(
     'the comparison notices a fault: %s',
     async (name, module, before, after) => {
       const copy = join(folder, name.replace(/\W/g, '').concat(`${before.length}`));
       cpSync(TRANSLATOR, copy, { recursive: true });
       const pieces = readFileSync(join(copy, `${module}.ts`), 'utf8').split(before);
-      expect(pieces).toHaveLength(2);
       writeFileSync(join(copy, `${module}.ts`), pieces.join(after));
       const faulty = await load(copy);
       let isNoticed = false;
