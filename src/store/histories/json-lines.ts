@@ -14,10 +14,11 @@ import { HistoryCommand, HistoryLine, HistoryReply } from './format.ts';
 type JsonObject = Readonly<Record<string, unknown>>;
 type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
 
-/** Says that a key is absent, even after a prefix such as `rpc error:`. */
-const NO_SUCH_KEY = /^\d*(err)?(no(such)?key|key(notfound|doesnotexist|notexists?))(error|exception)?\d*$/;
+/** Says that a key is absent, as the last part of an error. A later part could name another key, such as that of a cipher. */
+const NO_SUCH_KEY =
+  /^\d*(err(or)?)?(no(such)?key|(thespecified)?key(notfound|doesnotexist|notexists?))(error|exception)?\d*$/;
 /** Says so only as a whole error, because a prefix may name something else that was not found. */
-const NOT_FOUND = /^(err|key|record|redis|leveldb|pebble)?(notfound|nil)(error|exception)?$/;
+const NOT_FOUND = /^(404|5|err|key|record|redis|leveldb|pebble)?(notfound|nil)(404|error|exception)?$/;
 
 const normalize = (text: string): string => text.toLowerCase().replace(/[^\p{L}\d]/gu, '');
 
@@ -27,10 +28,11 @@ function saysKeyIsAbsent(error: string, key: string): boolean {
   const withoutKey = error.replace(/\S+/g, (word) =>
     normalize(word) !== normalKey ? word : word.endsWith(':') ? ':' : '',
   );
-  return [error, withoutKey].some(
-    (text) =>
-      NOT_FOUND.test(normalize(text)) || text.split(/[:=]/).some((part) => NO_SUCH_KEY.test(normalize(part))),
-  );
+  const withoutPackage = error.replace(/^(\w+\.)+(?=\w+$)/, '');
+  return [withoutPackage, withoutKey].some((text) => {
+    const parts = text.split(/[:=]/).map(normalize).filter(Boolean);
+    return NOT_FOUND.test(parts.join('')) || NO_SUCH_KEY.test(parts.at(-1) ?? '');
+  });
 }
 
 /** Converts the JSON objects of one history to its lines. */

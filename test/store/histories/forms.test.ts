@@ -195,6 +195,10 @@ describe('the unknown fields of JSON lines', () => {
     'key not found: y.',
     'NotFoundError',
     'record not found',
+    '404 Not Found',
+    '5 NOT_FOUND',
+    'badger.ErrKeyNotFound',
+    'NoSuchKey: The specified key does not exist.',
     '100: Key not found (/y) [12]',
   ])('may say that a key is absent: %s', async (error) => {
     const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error });
@@ -204,6 +208,8 @@ describe('the unknown fields of JSON lines', () => {
   test.each([
     'leader for key y not found',
     'API key not found',
+    'decrypt: key not found: kms-1',
+    'server.key not found',
     'tls: private key not found',
     '127.0.0.1:2379: not found',
   ])('are refused if something else is not found: %s', async (error) => {
