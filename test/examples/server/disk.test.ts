@@ -54,5 +54,5 @@ test('a file without a format gets one line that names it, before any change', (
 test('a file of a later format is refused', () => {
   const path = join(temporaryFolder(), '1.jsonl');
   writeFileSync(path, '{"format":3}\n');
-  expect(() => openDisk(path, text, 3)).toThrow('line 1');
+  expect(() => openDisk(path, text, 3)).toThrow('from a later version');
 });
