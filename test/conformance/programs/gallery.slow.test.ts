@@ -15,8 +15,10 @@ const brokenIn = (requirements: readonly { name: string; length?: number | undef
     length === undefined || length > most ? [] : [{ name, length }],
   );
 
-/** One harmful and one harmless mutant. */
-const sample = mutants.filter(({ name }) => ['own-value', 'promises-again'].includes(name));
+/** A harmful rule, harmful quorums, and a harmless rule. */
+const sample = mutants.filter(({ name }) =>
+  ['own-value', 'half-is-a-quorum', 'promises-again'].includes(name),
+);
 
 describe.each<Kind>(['stateless', 'stateful'])('as %s programs, the mutants', (kind) => {
   test.each(budget<typeof mutants>({ ci: sample, night: mutants }))('$name', async (mutant) => {

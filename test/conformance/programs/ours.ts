@@ -9,7 +9,6 @@ import {
   paxosRoles,
   type Role,
   restart,
-  step,
   topologyOf,
 } from '../../../spec/index.ts';
 import type { ReplicaState } from '../../../spec/multi-paxos/full/states.ts';
@@ -17,6 +16,7 @@ import { logTopologyOf } from '../../../spec/multi-paxos/model/configuration.ts'
 import { logRoles } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
 import { findMutant } from '../../../spec/mutants/index.ts';
+import { stepInAnyContext } from '../../../spec/role.ts';
 import type { Call, Self } from '../../../src/conformance/programs/protocol.ts';
 
 const [mutant = '', kind = '', bounds = ''] = process.argv.slice(2);
@@ -73,7 +73,8 @@ function answer(call: Call): object {
   if (call.type === 'init' || call.type === 'reset') state = role.initial;
   else if (call.type === 'restart') state = restart(role, state);
   else {
-    const outcome = step(role, contextOf(self), state, call.event);
+    // Some mutants have quorums that do not intersect, which `step` refuses.
+    const outcome = stepInAnyContext(role, contextOf(self), state, call.event);
     send = [...outcome.send, ...learnedNow(state, outcome.state)];
     state = outcome.state;
   }
