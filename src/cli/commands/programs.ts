@@ -12,41 +12,47 @@ import {
 } from '../request.ts';
 import { withSearchOptions, withWalkOptions } from '../resources.ts';
 
+/** Returns what a search and walks both pass to `checkPrograms`, next to their options. */
+const toProgramSettings = ({ run, place }: CheckRequest, status: Status) => ({
+  callOptions: getExternalCallLimits(run, status),
+  skipLemmas: { names: run.skipLemma, place: place(['skipLemma']) },
+  acceptSampled: run.acceptSampled,
+  lock: run.lock === undefined ? undefined : openLockFile(run.lock),
+  ...getWarningPolicy(run),
+});
+
 /**
  * Returns the exit status.
  *
- * @param built the built-in system with the user's bounds, which only a kind that chooses the bounds of its walks leaves out
+ * @param built the built-in system with the user's bounds
  */
-export function runPrograms(kind: ProgramKind, given: CheckRequest, built: BuiltSystem): Promise<number>;
-export function runPrograms(
-  kind: Exclude<ProgramKind, { method: 'search' }>,
+export async function searchPrograms(
+  kind: Extract<ProgramKind, { method: 'search' }>,
   given: CheckRequest,
-): Promise<number>;
-export async function runPrograms(
-  kind: ProgramKind,
-  given: CheckRequest,
-  built?: BuiltSystem,
+  built: BuiltSystem,
 ): Promise<number> {
   const request = resolvePropertyNames(given, kind);
-  const { run, place } = request;
-  const createRequest = <Options>(options: Options, status: Status) => ({
-    options,
-    callOptions: getExternalCallLimits(run, status),
-    skipLemmas: { names: run.skipLemma, place: place(['skipLemma']) },
-    acceptSampled: run.acceptSampled,
-    lock: run.lock === undefined ? undefined : openLockFile(run.lock),
-    ...getWarningPolicy(run),
-  });
+  const since = performance.now();
+  const { report, system, overview } = await withSearchOptions(built, request, (options, status) =>
+    checkPrograms(kind, { options: { ...options, since }, ...toProgramSettings(request, status) }),
+  );
+  return outputReport(report, system, request.run, { overview });
+}
 
-  if (kind.method === 'search') {
-    const since = performance.now();
-    const { report, system, overview } = await withSearchOptions(built!, request, (options, status) =>
-      checkPrograms(kind, createRequest({ ...options, since }, status)),
-    );
-    return outputReport(report, system, run, { overview });
-  }
-  const { report, system } = await withWalkOptions(built?.configuration ?? {}, request, (options, status) =>
-    checkPrograms(kind, createRequest(options, status)),
+/**
+ * Returns the exit status.
+ *
+ * @param configuration the user's bounds, unless the kind chooses the bounds of its walks
+ */
+export async function walkPrograms(
+  kind: Exclude<ProgramKind, { method: 'search' }>,
+  given: CheckRequest,
+  configuration: BuiltSystem['configuration'] = {},
+): Promise<number> {
+  const request = resolvePropertyNames(given, kind);
+  const { run } = request;
+  const { report, system } = await withWalkOptions(configuration, request, (options, status) =>
+    checkPrograms(kind, { options, ...toProgramSettings(request, status) }),
   );
   return outputReport(
     report,
