@@ -11,3 +11,8 @@ export function budget<T>({ ci, night }: { readonly ci: T; readonly night: T }):
 export function everyNth<T>(items: readonly T[], nth: number): T[] {
   return items.filter((_, index) => isLongSuite || index % nth === 0);
 }
+
+/** The items that are not slow in CI, and all items in the long suite. */
+export function withoutSlow<T>(items: readonly T[], isSlow: (item: T) => boolean): T[] {
+  return items.filter((item) => isLongSuite || !isSlow(item));
+}

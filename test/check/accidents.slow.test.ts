@@ -1,5 +1,5 @@
 /** Without any option, a test is not green by accident. */
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { design, simulate } from '../../model-check/index.ts';
@@ -16,13 +16,12 @@ import {
   paxosRoles,
   voting,
 } from '../../src/index.ts';
-import { built, root, start, temporaryFolder } from '../cli/run.ts';
+import { linkPackage, root, start, temporaryFolder } from '../cli/run.ts';
 import { type Any, type AnyBehaviour, untypedProtocol } from '../model-check/untyped.ts';
 
 async function runVitest(tests: string) {
   const project = temporaryFolder();
-  mkdirSync(join(project, 'node_modules'));
-  symlinkSync(built, join(project, 'node_modules/synod'), 'junction');
+  linkPackage(project);
   symlinkSync(join(root, 'node_modules/vitest'), join(project, 'node_modules/vitest'), 'junction');
   writeFileSync(
     join(project, 'vitest.config.mjs'),

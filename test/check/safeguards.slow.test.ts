@@ -1,7 +1,7 @@
 /** Every safeguard meets every kind of system, through the command, `--variants` and `assertHolds`, in strict mode. */
 
 import processes, { type ForkOptions } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -9,6 +9,7 @@ import { assertHolds } from '../../src/index.ts';
 import {
   built,
   type Ended,
+  linkPackage,
   refusal,
   reportIn,
   root,
@@ -196,8 +197,7 @@ beforeAll(() => {
 
 function saveModule(source: string): string {
   const folder = temporaryFolder();
-  mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(built, join(folder, 'node_modules/synod'), 'junction');
+  linkPackage(folder);
   writeFileSync(join(folder, 'counter.mjs'), source);
   return join(folder, 'counter.mjs');
 }

@@ -3,10 +3,10 @@
  * cache, which exposes them.
  */
 
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { built, spawnSynod, start, temporaryFile } from './run.ts';
+import { built, linkPackage, spawnSynod, start, temporaryFile } from './run.ts';
 
 const cache = `const known = new Map();
   export const cached = (key, make) => known.get(key) ?? known.set(key, make()).get(key);`;
@@ -60,8 +60,7 @@ describe('a module that imports synod', () => {
 
   async function checkSource(source: string, ...options: string[]) {
     const file = temporaryFile('memo.mjs', source);
-    mkdirSync(join(dirname(file), 'node_modules'));
-    symlinkSync(built, join(dirname(file), 'node_modules/synod'), 'junction');
+    linkPackage(dirname(file));
     return await spawnSynod(['check', file, ...options]);
   }
 
@@ -245,8 +244,7 @@ test.each([
     export default system('one', { actors: [a], properties: [always('small', [a], ({ n }) => n < 2)] });`,
   );
   const cwd = dirname(file);
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+  linkPackage(cwd);
   // The design needs this module in both processes, as another design needs its loader.
   writeFileSync(join(cwd, 'one.mjs'), 'globalThis.one = 1;');
   const code = `import { assertHolds } from 'synod';

@@ -3,14 +3,14 @@
  * The archive's `cases.json` has the arguments with which each file was written.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { budget } from '../budget.ts';
 import { fixturePath, releasesSince } from '../fixtures.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
-import { built, folderForAll, reportIn, spawnSynod } from './run.ts';
+import { folderForAll, linkPackage, reportIn, spawnSynod } from './run.ts';
 
 const commits = releasesSince('03144a9');
 const archiveOf = (commit: string) => fixturePath('released', `programs-${commit}.tar.gz`);
@@ -44,8 +44,7 @@ describe.each(commits)('the release %s', needsTool('python3'), (commit) => {
 
   beforeAll(() => {
     execFileSync('tar', ['-xzf', archive, '-C', cwd]);
-    mkdirSync(join(cwd, 'node_modules'));
-    symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+    linkPackage(cwd);
   });
 
   test.each(selectNames(cases.counterexamples, (name) => differsFromNext(commit, name)))(

@@ -1,6 +1,6 @@
 /** Ways to run the command line in tests. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -64,6 +64,12 @@ export function start(
 
 /** The package without its libraries, as test/before-all.ts has built it. */
 export const built = join(tmpdir(), 'package');
+
+/** Lets the modules in a folder import `synod`, as if npm had installed the package there. */
+export function linkPackage(project: string, packageFolder: string = built): void {
+  mkdirSync(join(project, 'node_modules'));
+  symlinkSync(packageFolder, join(project, 'node_modules/synod'), 'junction');
+}
 
 const entry = join(built, 'dist/cli/main.js');
 const register = join(root, 'register.mjs');

@@ -1,6 +1,6 @@
 /** Warnings, on the command line and in the assertions: mistakes fail, and Synod's own examples pass. */
 
-import { mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
@@ -9,11 +9,10 @@ import { type CheckOptions, check } from '../../model-check/index.ts';
 import { listWarnings } from '../../model-check/internal.ts';
 import { normalised } from '../docs/documents.ts';
 import { fixturePath } from '../fixtures.ts';
-import { built, folderForAll, reportIn, root, spawnSynod, start } from './run.ts';
+import { folderForAll, linkPackage, reportIn, root, spawnSynod, start } from './run.ts';
 
 const project = folderForAll();
-mkdirSync(join(project, 'node_modules'));
-symlinkSync(built, join(project, 'node_modules/synod'), 'junction');
+linkPackage(project);
 symlinkSync(join(root, 'node_modules/vitest'), join(project, 'node_modules/vitest'), 'junction');
 
 function save(name: string, source: string): string {

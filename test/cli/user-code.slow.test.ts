@@ -1,14 +1,13 @@
 /** A module runs in the process of `synod`, but only a verdict may end that process with 0. */
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type Fault, writeDesign } from '../check/faulty-systems.ts';
-import { built, refusal, spawnSynod, temporaryFolder } from './run.ts';
+import { linkPackage, refusal, spawnSynod, temporaryFolder } from './run.ts';
 
 function check(fault: Fault) {
   const cwd = temporaryFolder();
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+  linkPackage(cwd);
   writeFileSync(join(cwd, 'counter.mjs'), writeDesign(fault, false));
   return spawnSynod(['check', 'counter.mjs'], { cwd });
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'vitest';
-import { budget } from '../budget.ts';
+import { withoutSlow } from '../budget.ts';
 import { root } from '../cli/run.ts';
 import { needsTool } from '../needs.ts';
 import { lookAlike, runInShell } from './console.ts';
@@ -10,7 +10,7 @@ import { documentsWithCommands, shownIn } from './documents.ts';
 import { expectTranscript } from './transcripts.ts';
 
 /** `npm run why` has no smaller size, and takes three CPU minutes. In CI, test/assurance/ makes its checks on samples. */
-const fitsBudget = (command: string) => budget({ ci: !command.startsWith('npm run -s why'), night: true });
+const isSlow = (command: string) => command.startsWith('npm run -s why');
 
 const needsPython = needsTool('python3');
 
@@ -24,7 +24,7 @@ function run(command: string, folder: string) {
 
 for (const page of documentsWithCommands()) {
   const text = readFileSync(join(root, page), 'utf8');
-  const shown = shownIn(text).filter(({ command }) => fitsBudget(command));
+  const shown = withoutSlow(shownIn(text), ({ command }) => isSlow(command));
   if (shown.length === 0) continue;
   describe(page, () => {
     const folder = lookAlike();

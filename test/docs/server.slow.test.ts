@@ -1,11 +1,11 @@
 /** The simulated server of spec/README.md: it stops without the events that the page asks for. Its output is compared in commands.slow.test.ts. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'rolldown/utils';
 import { expect, test } from 'vitest';
 import { budget } from '../budget.ts';
-import { built, root, temporaryFolder } from '../cli/run.ts';
+import { linkPackage, root, temporaryFolder } from '../cli/run.ts';
 
 const path = join(root, 'docs/examples/server.ts');
 const program = readFileSync(path, 'utf8');
@@ -13,8 +13,7 @@ const program = readFileSync(path, 'utf8');
 /** Runs a changed program once with each seed. */
 function run(text: string, seeds = 1) {
   const cwd = temporaryFolder();
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(built, join(cwd, 'node_modules/synod'), 'junction');
+  linkPackage(cwd);
   const [imports, body] = text.split(/(?<= from 'synod\/spec';)/);
   const source = `${imports} for (let n = 1; n <= ${seeds}; n++) { process.argv[2] = n; ${body} }`;
   // The TypeScript loader would take longer to start than most of these programs run.

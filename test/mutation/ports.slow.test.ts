@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { assertRoles } from '../../src/index.ts';
-import { budget, everyNth } from '../budget.ts';
+import { everyNth, withoutSlow } from '../budget.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { editsOf, nameOfEdit } from './edits.ts';
 import { harmlessReasonFor } from './harmless.ts';
@@ -33,31 +33,26 @@ const sample = everyNth(
 );
 /** Most of these edits show only after the largest searches. The edits of the state machine test the replica in CI. */
 const SLOW_EDITS = /plain\/replica\.ts|leader\.ts (decided|propose|proposeReported):|applyAtMostOnce:/;
-const tried = compiling(
-  budget({ ci: sample.filter((edit) => !SLOW_EDITS.test(nameOfEdit(edit))), night: sample }),
-);
+const tried = compiling(withoutSlow(sample, (edit) => SLOW_EDITS.test(nameOfEdit(edit))));
+const triedRoles = ROLES.filter(([file]) => tried.some((edit) => edit.file === file));
 
-describe.each(ROLES.filter(([file]) => tried.some((edit) => edit.file === file)))(
-  '%s',
-  (file, system, role, exported) => {
-    const edits = tried.filter((edit) => edit.file === file);
+describe.each(triedRoles)('%s', (file, system, role, exported) => {
+  const edits = tried.filter((edit) => edit.file === file);
 
-    test.each(edits.map((edit) => [nameOfEdit(edit), edit] as const))(
-      'fails with the edit %s',
-      async (_, edit) => {
-        const edited = Reflect.get(
-          editedModule(file === STATE_MACHINE ? 'spec/multi-paxos/plain/replica.ts' : file, edit),
-          exported,
-        );
-        await expect((assertRoles as Any)(system, { [role]: edited })).rejects.toThrow(REFUSAL);
-      },
-    );
-  },
-);
+  test.each(edits.map((edit) => [nameOfEdit(edit), edit] as const))(
+    'fails with the edit %s',
+    async (_, edit) => {
+      const edited = Reflect.get(
+        editedModule(file === STATE_MACHINE ? 'spec/multi-paxos/plain/replica.ts' : file, edit),
+        exported,
+      );
+      await expect((assertRoles as Any)(system, { [role]: edited })).rejects.toThrow(REFUSAL);
+    },
+  );
+});
 
 test('every listed edit exists, and the others are tried', () => {
   expect(allEdits.map(nameOfEdit)).toEqual(expect.arrayContaining([...PASSING_EDITS]));
   expect(tried.length).toBeGreaterThan(8);
-  const triedRoles = ROLES.filter(([file]) => tried.some((edit) => edit.file === file));
   expect(new Set(triedRoles.map(([, , , exported]) => exported)).size).toBe(6);
 });

@@ -1,9 +1,9 @@
 import { execSync } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { budget } from '../budget.ts';
-import { built, root, temporaryFolder } from '../cli/run.ts';
+import { built, linkPackage, root, temporaryFolder } from '../cli/run.ts';
 import { needsPosix } from '../needs.ts';
 import { clusterOf, start } from './cluster.ts';
 import { readExample, startJobQueue } from './job-queue.ts';
@@ -15,8 +15,7 @@ test.each(['queue.mjs', 'single.mjs', 'cluster.mjs'])('the guide shows %s', (nam
 
 test("the guide's first commands print one job, and a second run prints two", needsPosix, () => {
   const cwd = temporaryFolder();
-  mkdirSync(join(cwd, 'node_modules'));
-  symlinkSync(built, join(cwd, 'node_modules/synod'));
+  linkPackage(cwd);
   const guide = readFileSync(join(root, 'docs/your-own-server.md'), 'utf8');
   const [, commands, output] = /```sh\n(.*?)```\s+```text\n(.*?)```/s.exec(guide)!;
   expect(execSync(commands!, { cwd, encoding: 'utf8' })).toBe(output);

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { check, type Design, unreached } from '../../../model-check/index.ts';
 import { listWarnings } from '../../../model-check/internal.ts';
 import type { Permutation } from '../../../model-check/system/system.ts';
-import { budget } from '../../budget.ts';
+import { withoutSlow } from '../../budget.ts';
 
 const folder = new URL('../../../examples/protocols/public/', import.meta.url);
 
@@ -79,7 +79,7 @@ describe.each(loaded)('$file', ({ file, states, variantStates = {}, slowVariants
     expect(listWarnings(report)).toEqual([]);
   });
 
-  test.each(budget({ ci: variants.filter(({ name }) => !slowVariants?.test(name)), night: variants }))(
+  test.each(withoutSlow(variants, ({ name }) => slowVariants?.test(name) === true))(
     'the variant $name gets its expected verdict',
     async ({ name, parameters, violates }) => {
       const report = await check(design.with(parameters));
