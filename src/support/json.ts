@@ -94,7 +94,8 @@ export function countMembers(value: unknown, levels = MAX_NESTING_LEVELS): numbe
   if (levels === 0) return Infinity;
   let count = 0;
   if (Array.isArray(value)) for (const item of value) count += countMembers(item, levels - 1);
-  else for (const key in value) count += 1 + countMembers(value[key as keyof typeof value], levels - 1);
+  // A `for...in` loop here would stay several times slower once V8 has seen it visit an object that is a hash table.
+  else for (const item of Object.values(value)) count += 1 + countMembers(item, levels - 1);
   return count;
 }
 
