@@ -135,7 +135,9 @@ test('a constant invariant other than () => true gets a warning', async () => {
   const a = actor('a', { state, steps: { set: (self) => void Object.assign(self, { n: 1 }) } });
   const checkClaim = (holds: () => boolean) =>
     check(system('s', { actors: [a], properties: [always('zero', [a], holds)] }));
-  expect((await checkClaim(() => state.n === 0)).namedWarnings).toMatchObject([{ name: 'never-false' }]);
+  expect((await checkClaim(() => state.n === 0)).namedWarnings).toMatchObject([
+    { name: 'missing-parameter' },
+  ]);
   for (const placeholder of [
     () => true,
     () => {

@@ -437,6 +437,19 @@ test.each([false, true])(
   },
 );
 
+test('a claim about parameters is accepted without hiding never-false', async () => {
+  const node = actor('node', { state: { count: 0 }, steps: { raise: (self) => (self.count = 1) } });
+  const [quorum, nodes] = [2, 3];
+  const intersect = always('intersect', [node], () => 2 * quorum > nodes);
+  const tautology = always('tautology', [node], ({ count }) => count !== 1 || count !== 2);
+  async function listWarnings(accepted: 'missing-parameter' | 'never-false') {
+    const design = system('s', { actors: [node], properties: [intersect, tautology] });
+    return (await check(design, { acceptedWarnings: [accepted] })).namedWarnings?.map(({ name }) => name);
+  }
+  expect(await listWarnings('missing-parameter')).toEqual(['never-false']);
+  expect(await listWarnings('never-false')).toEqual(['missing-parameter']);
+});
+
 test('the warnings about one property do not hide one another', async () => {
   const idle = actor('idle', { state: { count: 0 } });
   const busy = actor('busy', { state: { count: 0 }, steps: { raise: (self) => (self.count = 1) } });
