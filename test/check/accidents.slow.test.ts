@@ -176,6 +176,17 @@ test.each([
   for (const run of [check, simulate, assertHolds]) await expect(run(system)).rejects.toThrow(message);
 });
 
+test.each([
+  ['readings', 'jointSteps'],
+  ['situations', 'coverageGoals'],
+])('an instance of a class with the former field %s is refused', async (former, current) => {
+  const fields = { ...paxos({ acceptors: 1 }), [former]: [] };
+  Reflect.deleteProperty(fields, current);
+  const system: Any = Object.assign(new (class Paxos {})(), fields);
+  for (const run of [check, simulate, assertHolds])
+    await expect(run(system)).rejects.toThrow(`now called "${current}"`);
+});
+
 describe('the labels of a report', () => {
   const counters = design({
     parameters: { size: 1 },
