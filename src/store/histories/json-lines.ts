@@ -18,7 +18,7 @@ type ReturnLine = Extract<HistoryLine, { type: 'return' }>;
 const NO_SUCH_KEY =
   /^\d*(err(or)?)?(no(such)?key|(thespecified)?key(notfound|doesnotexist|notexists?))(error|exception)?\d*$/;
 /** Says so only as a whole error, because a prefix may name something else that was not found. */
-const NOT_FOUND = /^(404|5|err|key|record|redis|leveldb|pebble)?(notfound|nil)(404|error|exception)?$/;
+const NOT_FOUND = /^(404|5|key|record|redis|leveldb|pebble)?(err)?(notfound|nil)(404|error|exception)?$/;
 
 const normalize = (text: string): string => text.toLowerCase().replace(/[^\p{L}\d]/gu, '');
 
@@ -29,10 +29,11 @@ function saysKeyIsAbsent(error: string, key: string): boolean {
     normalize(word) !== normalKey ? word : word.endsWith(':') ? ':' : '',
   );
   const withoutPackage = error.replace(/^(\w+\.)+(?=\w+$)/, '');
-  return [withoutPackage, withoutKey].some((text) => {
-    const parts = text.split(/[:=]/).map(normalize).filter(Boolean);
-    return NOT_FOUND.test(parts.join('')) || NO_SUCH_KEY.test(parts.at(-1) ?? '');
-  });
+  const findLastPart = (text: string) => text.split(/[:=]/).map(normalize).findLast(Boolean) ?? '';
+  return (
+    [error, withoutKey].some((text) => NOT_FOUND.test(normalize(text))) ||
+    [withoutPackage, withoutKey].some((text) => NO_SUCH_KEY.test(findLastPart(text)))
+  );
 }
 
 /** Converts the JSON objects of one history to its lines. */

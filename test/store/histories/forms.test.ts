@@ -198,6 +198,7 @@ describe('the unknown fields of JSON lines', () => {
     '404 Not Found',
     '5 NOT_FOUND',
     'badger.ErrKeyNotFound',
+    'leveldb.ErrNotFound',
     'NoSuchKey: The specified key does not exist.',
     '100: Key not found (/y) [12]',
   ])('may say that a key is absent: %s', async (error) => {
@@ -210,6 +211,8 @@ describe('the unknown fields of JSON lines', () => {
     'API key not found',
     'decrypt: key not found: kms-1',
     'server.key not found',
+    'session.not_found',
+    'bucket.NotFound',
     'tls: private key not found',
     '127.0.0.1:2379: not found',
   ])('are refused if something else is not found: %s', async (error) => {
