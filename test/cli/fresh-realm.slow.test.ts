@@ -89,6 +89,17 @@ describe('a module that imports synod', () => {
     ]);
   });
 
+  test('is still tested for random numbers if that warning is accepted', async () => {
+    const source = `import { mkdirSync } from 'node:fs';
+      import { protocol } from 'synod';
+      mkdirSync(new URL('out', import.meta.url));
+      const { actor, always, system } = protocol();
+      const a = actor('a', { state: { x: 0 }, steps: { go(self) { self.x = Math.random() < 1e-12 ? 2 : 1; } } });
+      export default system('once', { actors: [a], properties: [always('small', [a], ({ x }) => x < 2)] });`;
+    const { status, stdout } = await checkSource(source, '--accept-warning', 'not-isolated');
+    expect([status, stdout]).toEqual([3, expect.stringContaining('[uses-randomness]')]);
+  });
+
   const checkStep = (body: string) =>
     checkSource(`import { protocol } from 'synod';
       const { actor, always, system } = protocol();

@@ -31,7 +31,10 @@ export class RealmTest {
         actors.map((name) => ({ name, canRestart: !!hello.restart })),
       );
       this.outcome = await repeatInNewProcess({ ...source.target, recordings, programs }, source.label);
-      if (this.outcome.kind === 'omitted') return testInThisProcess();
+      // The user may accept `not-isolated`, and then still gets the weaker test.
+      const isIsolated =
+        this.outcome.kind === 'passed' && !this.outcome.warnings.some(({ name }) => name === 'not-isolated');
+      if (!isIsolated) return testInThisProcess();
       // `addResultTo` adds the warnings of the outcome.
       return [];
     });
