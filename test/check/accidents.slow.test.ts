@@ -136,7 +136,7 @@ test('a constant invariant other than () => true gets a warning', async () => {
   const checkClaim = (holds: () => boolean) =>
     check(system('s', { actors: [a], properties: [always('zero', [a], holds)] }));
   expect((await checkClaim(() => state.n === 0)).namedWarnings).toMatchObject([
-    { name: 'missing-parameter' },
+    { name: 'constant-property' },
   ]);
   for (const placeholder of [
     () => true,

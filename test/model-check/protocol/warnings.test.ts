@@ -437,17 +437,21 @@ test.each([false, true])(
   },
 );
 
-test('a claim about parameters is accepted without hiding never-false', async () => {
-  const node = actor('node', { state: { count: 0 }, steps: { raise: (self) => (self.count = 1) } });
+test('accepting a claim about parameters hides no other mistake', async () => {
+  const [a, b] = [counter('a', 1), counter('b', 1)];
   const [quorum, nodes] = [2, 3];
-  const intersect = always('intersect', [node], () => 2 * quorum > nodes);
-  const tautology = always('tautology', [node], ({ count }) => count !== 1 || count !== 2);
-  async function listWarnings(accepted: 'missing-parameter' | 'never-false') {
-    const design = system('s', { actors: [node], properties: [intersect, tautology] });
-    return (await check(design, { acceptedWarnings: [accepted] })).namedWarnings?.map(({ name }) => name);
+  const properties = [
+    always('intersect', [a], () => 2 * quorum > nodes),
+    always('tautology', [a], ({ count }) => count !== 1 || count !== 2),
+    always('small', [a, b], ({ count }) => count < 2),
+  ];
+  async function listWarnings(acceptedWarnings: Any) {
+    const { namedWarnings } = await check(system('s', { actors: [a, b], properties }), { acceptedWarnings });
+    return namedWarnings?.map(({ name }) => name).sort();
   }
-  expect(await listWarnings('missing-parameter')).toEqual(['never-false']);
-  expect(await listWarnings('never-false')).toEqual(['missing-parameter']);
+  expect(await listWarnings(['constant-property'])).toEqual(['missing-parameter']);
+  expect(await listWarnings(['constant-property', 'missing-parameter'])).toEqual(['never-false']);
+  expect(await listWarnings(['never-false', 'missing-parameter'])).toEqual(['constant-property']);
 });
 
 test('the warnings about one property do not hide one another', async () => {
