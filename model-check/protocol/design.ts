@@ -1,6 +1,7 @@
 /** A *design* is a family of systems: parameters with their defaults, and variants with their expected verdicts. */
 
-import { assertJson } from '../json/canonical.ts';
+import { toPlainSystem } from '../gateway/wrap-system.ts';
+import { assertJson, isPlainObject } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { getOwn } from '../json/get-own.ts';
 import { captureSite, setOrigin } from '../system/origin.ts';
@@ -105,8 +106,9 @@ export function design<P extends Parameters>(declaration: {
       // The parameters may be meant for another design of the module.
     }
   }
+  const built = build({});
   return setOrigin(
-    { ...build({}), parameters: defaults, variants, with: build },
+    { ...(isPlainObject(built) ? built : toPlainSystem(built)), parameters: defaults, variants, with: build },
     { site, labels: listLabels({}) },
   );
 }

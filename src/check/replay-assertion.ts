@@ -1,5 +1,6 @@
 /** Implements `assertFixed`, which src/index.ts loads on its first call. */
 import { fileURLToPath } from 'node:url';
+import { refuseUnknownFields } from '../../model-check/internal.ts';
 import { replayPrograms } from '../conformance/frame.ts';
 import {
   type CallOptions,
@@ -45,6 +46,7 @@ async function replayDesign(
   system: AnySystem,
   locate: PlaceFormatter,
 ): Promise<Replay> {
+  refuseUnknownFields(system);
   if (system.name !== saved.system)
     throw new InputError(`assertFixed: expected the system ${saved.system}, which the report is about`);
   if (filterProgramActors(system.actors).length > 0)

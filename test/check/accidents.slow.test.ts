@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { design, simulate } from '../../model-check/index.ts';
 import { logRoles } from '../../spec/index.ts';
 import {
+  assertFixed,
   assertHolds,
   check,
   learner,
@@ -16,7 +17,7 @@ import {
   paxosRoles,
   voting,
 } from '../../src/index.ts';
-import { linkPackage, root, start, temporaryFolder } from '../cli/run.ts';
+import { linkPackage, root, start, temporaryFile, temporaryFolder } from '../cli/run.ts';
 import { type Any, type AnyBehaviour, untypedProtocol } from '../model-check/untyped.ts';
 
 async function runVitest(tests: string) {
@@ -176,15 +177,13 @@ test.each([
   for (const run of [check, simulate, assertHolds]) await expect(run(system)).rejects.toThrow(message);
 });
 
-test.each([
-  ['readings', 'jointSteps'],
-  ['situations', 'coverageGoals'],
-])('an instance of a class with the former field %s is refused', async (former, current) => {
-  const fields = { ...paxos({ acceptors: 1 }), [former]: [] };
-  Reflect.deleteProperty(fields, current);
-  const system: Any = Object.assign(new (class Paxos {})(), fields);
-  for (const run of [check, simulate, assertHolds])
-    await expect(run(system)).rejects.toThrow(`now called "${current}"`);
+test('assertFixed replays the run of a system, but refuses an unknown field', async () => {
+  const { actor, always, system } = untypedProtocol();
+  const a = actor('a', { state: { n: 0 }, steps: { set: (self) => (self.n = 1) } });
+  const broken = system('s', { actors: [a], properties: [always('zero', [a], ({ n }) => n === 0)] });
+  const saved = temporaryFile('bug.json', await check(broken));
+  await expect(assertFixed(saved, broken)).rejects.toThrow('zero is violated');
+  await expect(assertFixed(saved, { ...broken, faults: 1 } as Any)).rejects.toThrow('unknown field "faults"');
 });
 
 describe('the labels of a report', () => {
