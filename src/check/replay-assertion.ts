@@ -1,6 +1,6 @@
 /** Implements `assertFixed`, which src/index.ts loads on its first call. */
 import { fileURLToPath } from 'node:url';
-import { refuseUnknownFields } from '../../model-check/internal.ts';
+import { refuseUnknownFields, toPlainSystem } from '../../model-check/internal.ts';
 import { replayPrograms } from '../conformance/frame.ts';
 import {
   type CallOptions,
@@ -43,10 +43,11 @@ export async function assertFixed(file: string | URL, subject: Subject): Promise
 
 async function replayDesign(
   saved: ReplayableReport,
-  system: AnySystem,
+  declared: AnySystem,
   locate: PlaceFormatter,
 ): Promise<Replay> {
-  refuseUnknownFields(system);
+  refuseUnknownFields(declared);
+  const system = toPlainSystem(declared);
   if (system.name !== saved.system)
     throw new InputError(`assertFixed: expected the system ${saved.system}, which the report is about`);
   if (filterProgramActors(system.actors).length > 0)

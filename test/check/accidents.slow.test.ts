@@ -184,6 +184,8 @@ test('assertFixed replays the run of a system, but refuses an unknown field', as
   const saved = temporaryFile('bug.json', await check(broken));
   await expect(assertFixed(saved, broken)).rejects.toThrow('zero is violated');
   await expect(assertFixed(saved, { ...broken, faults: 1 } as Any)).rejects.toThrow('unknown field "faults"');
+  const instance = Object.assign(new (class Instance {})(), broken, { readings: [] });
+  await expect(assertFixed(saved, instance)).rejects.toThrow('now called "jointSteps"');
 });
 
 describe('the labels of a report', () => {
