@@ -188,6 +188,22 @@ test('assertFixed replays the run of a system, but refuses an unknown field', as
   await expect(assertFixed(saved, instance)).rejects.toThrow('now called "jointSteps"');
 });
 
+test('a failing assertion shows its run with the methods of an instance', async () => {
+  const { actor, always, system } = untypedProtocol();
+  const a = actor('a', { state: { n: 0 }, steps: { set: (self) => (self.n = 1) } });
+  class Counter {
+    #verb = 'counts';
+    describe() {
+      return this.#verb;
+    }
+  }
+  const { describe: _, ...fields } = system('s', {
+    actors: [a],
+    properties: [always('zero', [a], ({ n }) => n === 0)],
+  });
+  await expect(assertHolds(Object.assign(new Counter(), fields))).rejects.toThrow('1  counts');
+});
+
 describe('the labels of a report', () => {
   const counters = design({
     parameters: { size: 1 },
