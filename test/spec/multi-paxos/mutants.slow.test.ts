@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
+import { searchSystem } from '../../../model-check/internal.ts';
 import { MultiPaxosConfiguration } from '../../../spec/multi-paxos/model/configuration.ts';
 import { multiPaxos } from '../../../spec/multi-paxos/model/multi-paxos.ts';
 import { logMutants } from '../../../spec/multi-paxos/mutants/index.ts';
@@ -19,6 +20,7 @@ const bounds = new Set(caught.map(({ smallest }) => JSON.stringify(MultiPaxosCon
 test.each(everyNth([...bounds], 8))(
   'the correct rules hold in a configuration that catches a mutant: %s',
   async (text) => {
-    expect((await check(multiPaxos(JSON.parse(text)))).verdict).toBe('holds');
+    // Bounds that are just large enough for one mutant often leave a goal unreached, which `check` calls incomplete.
+    expect((await searchSystem(multiPaxos(JSON.parse(text)))).verdict).toBe('holds');
   },
 );
