@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The commits of the releases, oldest first. Each has its files in `fixtures/released`. */
+/** The commits of the releases up to 0.10.0, oldest first. Each has its files in `fixtures/released`. */
 export const RELEASED_COMMITS = [
   '50f0789',
   '0c6d19c',

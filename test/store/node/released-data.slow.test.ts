@@ -13,6 +13,8 @@ import { fixturePath, RELEASED_COMMITS, releasesSince } from '../../fixtures.ts'
 import { freePorts } from '../../ports.ts';
 
 const WRITERS_OF_FORMAT_2 = ['50f0789', '0c6d19c', '53038f0'];
+/** A store that 0.12.0 has restored. Its data has the new row `marks`, and its backup has a `generation`. */
+const RESTORED_STORE = '0f697aa';
 const PATIENCE = { timeout: 120_000, interval: 100 };
 
 /** Keys and values are in base64; a long value is given by its hash. The oldest set has its keys as text. */
@@ -24,6 +26,8 @@ interface Expected {
   /** The duration of the leases in milliseconds, and the Unix time in seconds at which they were written. */
   readonly lasts?: number;
   readonly written?: number;
+  /** The generation of a store that was restored. Another restore raises it. */
+  readonly generation?: number;
 }
 
 /**
@@ -89,6 +93,7 @@ async function expectWholeStore(config: NodeConfig, commit: string): Promise<voi
     PATIENCE,
   );
   expect(size).toBe(entries.length);
+  expect(Number(await client.get('synod:generation'))).toBeGreaterThanOrEqual(expected.generation ?? 0);
   expect(absent).toEqual(expected.absent.map(() => null));
   expect(values.map((value) => value && hash('sha256', value))).toEqual(
     entries.map(([, value]) =>
@@ -106,27 +111,33 @@ async function expectWholeStore(config: NodeConfig, commit: string): Promise<voi
 }
 
 describe('data written by a released version', () => {
-  test.each(RELEASED_COMMITS)('has all its keys before and after the format upgrade: %s', async (commit) => {
-    const configs = (await unpack(commit)).files.map((file) => readConfig(file));
-    expect(configs).toHaveLength(3);
-    const formats = () =>
-      configs.map(({ data }) => JSON.parse(readFileSync(join(data, 'identity.json'), 'utf8')).format);
-    for (const format of WRITERS_OF_FORMAT_2.includes(commit) ? [2, 3] : [3]) {
-      expect(formats()).toEqual([format, format, format]);
-      const stopAll = await startNodes(configs);
-      for (const config of configs) await expectWholeStore(config, commit);
-      await expect.poll(formats).toEqual([3, 3, 3]);
-      await stopAll();
-    }
-  });
+  test.each([...RELEASED_COMMITS, RESTORED_STORE])(
+    'has all its keys before and after the format upgrade: %s',
+    async (commit) => {
+      const configs = (await unpack(commit)).files.map((file) => readConfig(file));
+      expect(configs).toHaveLength(3);
+      const formats = () =>
+        configs.map(({ data }) => JSON.parse(readFileSync(join(data, 'identity.json'), 'utf8')).format);
+      for (const format of WRITERS_OF_FORMAT_2.includes(commit) ? [2, 3] : [3]) {
+        expect(formats()).toEqual([format, format, format]);
+        const stopAll = await startNodes(configs);
+        for (const config of configs) await expectWholeStore(config, commit);
+        await expect.poll(formats).toEqual([3, 3, 3]);
+        await stopAll();
+      }
+    },
+  );
 
-  test.each(releasesSince('53038f0'))('is fully restored from the backup of %s', async (commit) => {
-    const { folder, files } = await unpack(commit, 'new-');
-    const configs = files.map((file) => readConfig(file));
-    for (const { data } of configs) rmSync(data, { recursive: true, force: true });
-    await startNodes(configs, true);
-    const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
-    expect(restored.status, restored.stdout).toBe(0);
-    for (const config of configs) await expectWholeStore(config, commit);
-  });
+  test.each([...releasesSince('53038f0'), RESTORED_STORE])(
+    'is fully restored from the backup of %s',
+    async (commit) => {
+      const { folder, files } = await unpack(commit, 'new-');
+      const configs = files.map((file) => readConfig(file));
+      for (const { data } of configs) rmSync(data, { recursive: true, force: true });
+      await startNodes(configs, true);
+      const restored = await synod('restore', join(folder, 'store.backup'), '--config', files[0] as string);
+      expect(restored.status, restored.stdout).toBe(0);
+      for (const config of configs) await expectWholeStore(config, commit);
+    },
+  );
 });
