@@ -12,7 +12,7 @@ import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
 import { folderForAll, linkPackage, reportIn, spawnSynod } from './run.ts';
 
-const commits = releasesSince('03144a9');
+const commits = [...releasesSince('03144a9'), '3b949a8'];
 const archiveOf = (commit: string) => fixturePath('released', `programs-${commit}.tar.gz`);
 const extract = (commit: string, name: string): Any =>
   JSON.parse(execFileSync('tar', ['-xzOf', archiveOf(commit), '--no-anchored', name]).toString());
