@@ -12,6 +12,7 @@ import {
   type System,
   stepsFromUnvalidated,
   withExceptionsAsViolations,
+  wrapSystem,
 } from '../../model-check/internal.ts';
 import { type Counterpart, Counterparts } from './counterparts.ts';
 import { findRecordedInitialState, toComparisonKey } from './follow.ts';
@@ -51,6 +52,8 @@ export function replayRun<S, M extends Envelope, E>(
   { property: name, steps: recorded, initial, repeated = 0 }: Counterexample,
   selected: readonly string[] = [],
 ): ReplayedRun & { readonly offered: readonly unknown[] } {
+  // A declaration that a check refuses, such as one with misspelt `clauses`, must not pass as a fix.
+  wrapSystem(declared);
   const system = name === NO_EXCEPTION ? withExceptionsAsViolations(declared) : declared;
   const own = system.properties.find((each) => toComparisonKey(each.name) === toComparisonKey(name));
   const others = system.properties.filter(

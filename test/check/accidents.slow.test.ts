@@ -177,7 +177,7 @@ test.each([
   for (const run of [check, simulate, assertHolds]) await expect(run(system)).rejects.toThrow(message);
 });
 
-test('assertFixed replays the run of a system, but refuses an unknown field', async () => {
+test('assertFixed replays the run of a system, but refuses what a check refuses', async () => {
   const { actor, always, system } = untypedProtocol();
   const a = actor('a', { state: { n: 0 }, steps: { set: (self) => (self.n = 1) } });
   const broken = system('s', { actors: [a], properties: [always('zero', [a], ({ n }) => n === 0)] });
@@ -186,6 +186,9 @@ test('assertFixed replays the run of a system, but refuses an unknown field', as
   await expect(assertFixed(saved, { ...broken, faults: 1 } as Any)).rejects.toThrow('unknown field "faults"');
   const instance = Object.assign(new (class Instance {})(), broken, { readings: [] });
   await expect(assertFixed(saved, instance)).rejects.toThrow('now called "jointSteps"');
+  const { clauses, ...property } = broken.properties[0]!;
+  const misspelt = { ...broken, properties: [{ ...property, clause: clauses }] };
+  await expect(assertFixed(saved, misspelt)).rejects.toThrow('did you mean "clauses"');
 });
 
 test('a failing assertion shows its run with the methods of an instance', async () => {
