@@ -16,8 +16,9 @@ export function refuseFalseLabels(caller: string, system: object, given: GivenLa
       `${caller}: ${place}: ${JSON.stringify(value)}: expected ${expected}; this option only labels the report, so build the system that you want to check`,
     );
   };
-  const { bounds, labels }: Partial<System> = Object(system);
-  const { configuration = Object(bounds), mutants = [] } = findOrigin(Object(system))?.labels ?? labels ?? {};
+  const { bounds, reportLabels }: Partial<System> = Object(system);
+  const { configuration = Object(bounds), mutants = [] } =
+    findOrigin(Object(system))?.labels ?? reportLabels ?? {};
   for (const [name, value] of Object.entries(given.configuration ?? {})) {
     const actualValue: unknown = Reflect.get(configuration, name);
     if (value === undefined || isSameJson(value, actualValue ?? false)) continue;

@@ -55,7 +55,7 @@ export function mutated(configuration: Bounds, mutant: Mutant): PaxosSystem {
   const topology = topologyOf(bounds);
   const system = paxos(bounds, mutant.roles?.(paxosRoles, topology) ?? paxosRoles);
   return {
-    ...asMutant({ ...system, labels: { configuration: given } }, mutant),
+    ...asMutant({ ...system, reportLabels: { configuration: given } }, mutant),
     properties: [...system.properties, ...(mutant.statements?.(topology) ?? [])],
   };
 }

@@ -48,7 +48,7 @@ export const FEATURES_BY_SYSTEM: ReadonlyMap<string, readonly Feature[]> = new M
 export const isFeatureOn = ({ option, isOn }: Feature, configuration: Configuration): boolean =>
   isOn?.(configuration) ?? Boolean(configuration[option]);
 
-/** Returns the field `features` of a built-in system. */
+/** Returns the field `requirementsByOption` of a built-in system. */
 export function listFeatures(
   system: string,
   configuration: Configuration,

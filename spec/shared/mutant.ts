@@ -43,8 +43,8 @@ export function asMutant<S, M extends Envelope, E>(
   system: System<S, M, E>,
   { name, breaks }: Pick<MutantOf<unknown>, 'name' | 'breaks'>,
 ): System<S, M, E> {
-  const labels = { ...system.labels, mutants: [name] };
-  return { ...system, labels, covers: [...system.covers, `mutant ${name}: ${breaks}`] };
+  const reportLabels = { ...system.reportLabels, mutants: [name] };
+  return { ...system, reportLabels, covers: [...system.covers, `mutant ${name}: ${breaks}`] };
 }
 
 /**

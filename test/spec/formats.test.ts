@@ -143,7 +143,10 @@ test('real reports satisfy both the Zod and the Effect schemas', async () => {
   if (!mutant) throw new Error('no such mutant');
   const configuration = PaxosConfiguration.parse(bounds);
   for (const system of [paxos(configuration), mutated(configuration, mutant)]) {
-    const made = await check(system, { configuration: bounds, mutant: system.labels?.mutants?.[0] ?? null });
+    const made = await check(system, {
+      configuration: bounds,
+      mutant: system.reportLabels?.mutants?.[0] ?? null,
+    });
     expect(accepts.zod(formats['Report']!, made)).toBe(true);
     expect(accepts.effect(formats['Report']!, JSON.parse(JSON.stringify(made)))).toBe(true);
     const walked = await simulate(system, { configuration: bounds, walks: 300 });
