@@ -12,7 +12,7 @@ import {
   type System,
   stepsFromUnvalidated,
   withExceptionsAsViolations,
-  wrapSystem,
+  wrapWithProperties,
 } from '../../model-check/internal.ts';
 import { type Counterpart, Counterparts } from './counterparts.ts';
 import { findRecordedInitialState, toComparisonKey } from './follow.ts';
@@ -46,16 +46,29 @@ export class Differences {
 const isSafety = ({ clauses, step, globalStep }: Property<never, never, never>): boolean =>
   (clauses ?? step ?? globalStep) !== undefined;
 
-/** @param selected the properties of the saved check. The run may now violate another of its requirements. */
+/**
+ * @param selected the properties of the saved check. The run may now violate another of its requirements.
+ * @param hasPrograms whether external programs play some actors. The gateway would turn their errors into SystemErrors.
+ * @throws SystemError for a mistake that a check refuses too, such as misspelt `clauses`, which must not pass as a fix
+ */
 export function replayRun<S, M extends Envelope, E>(
   declared: System<S, M, E>,
   { property: name, steps: recorded, initial, repeated = 0 }: Counterexample,
   selected: readonly string[] = [],
+  hasPrograms = false,
 ): ReplayedRun & { readonly offered: readonly unknown[] } {
-  // A declaration that a check refuses, such as one with misspelt `clauses`, must not pass as a fix.
-  wrapSystem(declared);
-  const system = name === NO_EXCEPTION ? withExceptionsAsViolations(declared) : declared;
-  const own = system.properties.find((each) => toComparisonKey(each.name) === toComparisonKey(name));
+  const base = name === NO_EXCEPTION ? withExceptionsAsViolations(declared) : declared;
+  const isOwn = (property: Property<S, M, E>): boolean =>
+    toComparisonKey(property.name) === toComparisonKey(name);
+  // The saved check may have ended before it validated the remaining properties.
+  const properties = base.properties.filter(
+    (each) => isOwn(each) || (selected.includes(each.name) && !each.eventually),
+  );
+  const wrapped = wrapWithProperties(base, properties);
+  // The gateway records calls for the purity test until it repeats them. No test is wanted here, so end that now.
+  wrapped.gateway.repeatCalls();
+  const system = hasPrograms ? base : wrapped.system;
+  const own = system.properties.find(isOwn);
   const others = system.properties.filter(
     (each) =>
       each !== own && selected.includes(each.name) && each.kind === 'requirement' && !each.notApplicable,

@@ -189,6 +189,19 @@ test('assertFixed replays the run of a system, but refuses what a check refuses'
   const { clauses, ...property } = broken.properties[0]!;
   const misspelt = { ...broken, properties: [{ ...property, clause: clauses }] };
   await expect(assertFixed(saved, misspelt)).rejects.toThrow('did you mean "clauses"');
+  const facts = [{ name: 'n', of: ['a'], view: ({ state }: Any) => state.count, combine: ([n]: Any) => n }];
+  const refuseOne = (n: unknown) => (n === 1 ? 'it is 1' : undefined);
+  const renamed = { ...broken, properties: [{ ...property, clauses: [{ facts, check: refuseOne }] }] };
+  await expect(assertFixed(saved, renamed)).rejects.toThrow('not a JSON value: undefined');
+});
+
+test('assertFixed replays a run whose check has not validated a later property', async () => {
+  const { actor, always, eventually, system } = untypedProtocol();
+  const a = actor('a', { state: { n: 0 }, steps: { set: (self) => (self.n = 1) } });
+  const properties = [always('zero', [a], ({ n }) => n === 0), eventually('copied', [], () => true)];
+  const broken = system('s', { actors: [a], fairness: { weak: ['set'] }, properties });
+  const saved = temporaryFile('bug.json', await check(broken));
+  await expect(assertFixed(saved, broken)).rejects.toThrow('zero is violated');
 });
 
 test('a failing assertion shows its run with the methods of an instance', async () => {

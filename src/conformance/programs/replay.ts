@@ -33,7 +33,12 @@ export function replayOnPrograms(
 ): Replay {
   const { counterexample } = saved;
   for (const role of roles) role.prepareForWalks();
-  const { offered, ...run } = replayRun(system, counterexample, listReplayedProperties(saved));
+  const { offered, ...run } = replayRun(
+    system,
+    counterexample,
+    listReplayedProperties(saved),
+    /* hasPrograms */ true,
+  );
   run.differences.doubt ??= findDoubt(counterexample, run.steps, offered);
   if (run.replayed || counterexample.property !== WELL_BEHAVED_PROPERTY) return { ...run, system };
 
