@@ -46,6 +46,12 @@ export class Differences {
 const isSafety = ({ clauses, step, globalStep }: Property<never, never, never>): boolean =>
   (clauses ?? step ?? globalStep) !== undefined;
 
+/** Keeps the system's own properties, because a wrong fix may only remove the assertion that has thrown. */
+function guardHandlers<S, M extends Envelope, E>(declared: System<S, M, E>): System<S, M, E> {
+  const guarded = withExceptionsAsViolations(declared);
+  return { ...guarded, properties: [...guarded.properties, ...declared.properties] };
+}
+
 /**
  * @param selected the properties of the saved check. The run may now violate another of its requirements.
  * @param hasPrograms whether external programs play some actors. The gateway would turn their errors into SystemErrors.
@@ -57,12 +63,16 @@ export function replayRun<S, M extends Envelope, E>(
   selected: readonly string[] = [],
   hasPrograms = false,
 ): ReplayedRun & { readonly offered: readonly unknown[] } {
-  const base = name === NO_EXCEPTION ? withExceptionsAsViolations(declared) : declared;
+  const isException = name === NO_EXCEPTION;
+  const base = isException ? guardHandlers(declared) : declared;
   const isOwn = (property: Property<S, M, E>): boolean =>
     toComparisonKey(property.name) === toComparisonKey(name);
+  // The report of a random walk to an exception does not say which of the system's properties were selected.
+  const isSelected = (property: Property<S, M, E>): boolean =>
+    selected.includes(property.name) || (isException && selected.every((each) => each === name));
   // The saved check may have ended before it validated the remaining properties.
   const properties = base.properties.filter(
-    (each) => isOwn(each) || (selected.includes(each.name) && !each.eventually),
+    (each) => isOwn(each) || (isSelected(each) && !each.eventually && !each.possibleRun),
   );
   const wrapped = wrapWithProperties(base, properties);
   // The gateway records calls for the purity test until it repeats them. No test is wanted here, so end that now.
@@ -70,8 +80,7 @@ export function replayRun<S, M extends Envelope, E>(
   const system = hasPrograms ? base : wrapped.system;
   const own = system.properties.find(isOwn);
   const others = system.properties.filter(
-    (each) =>
-      each !== own && selected.includes(each.name) && each.kind === 'requirement' && !each.notApplicable,
+    (each) => each !== own && isSelected(each) && each.kind === 'requirement' && !each.notApplicable,
   );
   const differences = new Differences();
   if (!own) differences.doubt = `the system has no property ${name}`;

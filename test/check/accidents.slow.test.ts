@@ -195,6 +195,25 @@ test('assertFixed replays the run of a system, but refuses what a check refuses'
   await expect(assertFixed(saved, renamed)).rejects.toThrow('not a JSON value: undefined');
 });
 
+test.each(Object.entries({ check, simulate }))(
+  'assertFixed judges the properties after an exception in %s',
+  async (_, run) => {
+    const build = (next: number, isAsserted: boolean) => {
+      const { actor, always, system } = untypedProtocol();
+      const set = (self: Any) => {
+        if (isAsserted) throw new Error('too far');
+        self.n = next;
+      };
+      const a = actor('a', { state: { n: 0 }, steps: { set } });
+      return system('s', { actors: [a], properties: [always('small', [a], ({ n }) => n < 2)] });
+    };
+    const saved = temporaryFile('bug.json', await run(build(2, true)));
+    await expect(assertFixed(saved, build(2, true))).rejects.toThrow('no handler throws is violated');
+    await expect(assertFixed(saved, build(2, false))).rejects.toThrow('small is violated');
+    expect(await assertFixed(saved, build(1, false))).toMatchObject({ outcome: 'passed' });
+  },
+);
+
 test('assertFixed replays a run whose check has not validated a later property', async () => {
   const { actor, always, eventually, system } = untypedProtocol();
   const a = actor('a', { state: { n: 0 }, steps: { set: (self) => (self.n = 1) } });
