@@ -91,7 +91,7 @@ export class CoveringSearch<S, M extends Envelope, E> extends SystemTables<S, M,
    */
   run(count: number, maxComparisons = Infinity): void {
     const violations = this.violated.length;
-    for (const end = this.cursor + count; this.cursor < Math.min(end, this.size); ) {
+    for (const end = this.cursor + count; this.cursor < Math.min(end, this.size);) {
       if (this.cursor === this.levelEnd) {
         this.levelEnd = this.size;
         this.depth += 1;

@@ -83,7 +83,7 @@ export class Deliveries<S, M extends Envelope, E> {
     this.delivered.fill(0);
     const maxWords = this.wordCount + MAX_NEW_WORDS;
     const maxChars = this.messageChars + MAX_NEW_CHARS;
-    for (let hasGrown = true; hasGrown; ) {
+    for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
       for (let actor = 0; actor < this.inboxes.length; actor++) {
         const local = locals[actor]!;

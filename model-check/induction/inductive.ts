@@ -155,7 +155,7 @@ class InductionSearch<S, M extends Envelope, E> {
 
     // `checkNewLocal` may extend the domains, so enumerate again until they stop growing.
     let distinctStates = 0;
-    for (let previousSize = -1; previousSize < this.totalDomainSize; ) {
+    for (let previousSize = -1; previousSize < this.totalDomainSize;) {
       previousSize = this.totalDomainSize;
       distinctStates = 0;
       const domains = this.domains.map((domain) => [...domain]);

@@ -87,7 +87,7 @@ export class ControlBlock {
   /** Ends the round before `block`, by atomically lowering `blockLimit` unless it is already lower. */
   endRoundBefore(block: number): void {
     const { words } = this;
-    for (let limit = Atomics.load(words, ControlWord.blockLimit); block < limit; ) {
+    for (let limit = Atomics.load(words, ControlWord.blockLimit); block < limit;) {
       const actual = Atomics.compareExchange(words, ControlWord.blockLimit, limit, block);
       if (actual === limit) return;
       limit = actual;

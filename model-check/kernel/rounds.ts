@@ -245,7 +245,7 @@ export class Rounds {
 
   /** Copies states from the queue to the kernel's memory in batches, so that the workers can start early. */
   private copyIn(queue: StateQueue, from: number, count: number): void {
-    for (let copied = 0; copied < count; )
+    for (let copied = 0; copied < count;)
       for (const records of queue.records(from + copied, from + Math.min(count, copied + COPY_BATCH))) {
         copyWords(records, this.blocks.inputRecords(copied, records.length / queue.recordWords));
         copied += records.length / queue.recordWords;

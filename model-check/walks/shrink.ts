@@ -61,7 +61,7 @@ export async function shrink<
     if (candidate && !isStopped && candidate.moves.length < best.moves.length) best = candidate;
   };
 
-  for (let length = Infinity; best.moves.length < length; ) {
+  for (let length = Infinity; best.moves.length < length;) {
     length = best.moves.length;
     await tryWithout(({ isIdle }, index) => isIdle && index < best.moves.length - 1);
     for (const name of new Set(best.moves.map(({ actor }) => actor)))

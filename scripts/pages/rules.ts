@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { listMistakes, listPlainLogMistakes } from '../../docs/.vitepress/build/mistakes.ts';
 import { withoutHeading } from '../../docs/.vitepress/site/source.ts';
-import { groupBy } from '../../src/support/collections.ts';
 import { formatCount } from '../../src/support/words.ts';
 import { GALLERY_FOLDERS, type GalleryEntry, type GalleryResult } from '../gallery-entry.ts';
 import { readGeneratedFile } from '../generated.ts';
@@ -94,7 +93,7 @@ function findHarm(mutant: string, requirements: GalleryResult['requirements']): 
 function renderMistakes(file: string, names: readonly string[]): string[] {
   const describe = file.startsWith('spec/multi-paxos/') ? describeLogMistake : describeMistake;
   const mistakes = names.map((name) => describe(file, name));
-  return [...groupBy(mistakes, ({ harm }) => harm)].flatMap(([harm, group]) => [
+  return [...Map.groupBy(mistakes, ({ harm }) => harm)].flatMap(([harm, group]) => [
     `With ${group.length === 1 ? 'this mistake' : 'each of these mistakes'}, ${harm}:`,
     group.map(({ item }) => `- ${item}`).join('\n'),
   ]);

@@ -99,7 +99,7 @@ export class TemporaryDisk implements Disk {
     data: Int32Array,
   ): void {
     try {
-      for (let bytesDone = 0; bytesDone < 4 * words; ) {
+      for (let bytesDone = 0; bytesDone < 4 * words;) {
         const bytesTransferred = readOrWrite(
           this.ensureOpen(),
           data,

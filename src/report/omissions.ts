@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { PaxosConfiguration } from '../../spec/model/configuration.ts';
 import { FEATURES_BY_SYSTEM, isFeatureOn } from '../../spec/shared/features.ts';
-import { groupBy } from '../support/collections.ts';
 import { formatList } from '../support/words.ts';
 import { RECOMMENDED_PAXOS_BOUNDS } from './recommended.ts';
 import type { AnyReport } from './rows.ts';
@@ -40,7 +39,7 @@ export function formatSelectedOmissions(report: AnyReport, selected: readonly st
 }
 
 function formatByReason(omitted: readonly Property[]): string[] {
-  return [...groupBy(omitted, ({ notApplicable }) => notApplicable)].map(
+  return [...Map.groupBy(omitted, ({ notApplicable }) => notApplicable)].map(
     ([reason, group]) => `not checked: ${formatList(group.map(({ name }) => name))} (${reason})`,
   );
 }

@@ -3,7 +3,6 @@ import type { Report } from '../../model-check/index.ts';
 import type { SuiteEntry } from '../suite/entry.ts';
 import { formatEffort, formatViolation, type StatementVerdict } from '../suite/statement.ts';
 import { statements } from '../suite/statements.ts';
-import { groupBy } from '../support/collections.ts';
 import { formatCount, formatInteger } from '../support/words.ts';
 import { colors as pc } from './colors.ts';
 import { wrapWithHangingIndent } from './fit.ts';
@@ -33,7 +32,7 @@ export function formatOverview(
   entryResults: readonly EntryResult[],
   statementResults: readonly StatementResult[],
 ): string[] {
-  const systemLines = [...groupBy(entries, ({ system }) => system)].map(([system, { length }]) =>
+  const systemLines = [...Map.groupBy(entries, ({ system }) => system)].map(([system, { length }]) =>
     formatSystemLine(
       system,
       entryResults.filter(({ entry }) => entry.system === system),

@@ -138,7 +138,7 @@ class FairnessJudge<S, M extends Envelope, E> {
    */
   private withSilentSteps(cycle: readonly JudgedStep<S, M, E>[], enabled: readonly JudgedStep<S, M, E>[]) {
     let silent = enabled.filter(({ changes }) => !changes);
-    for (let count = Infinity; silent.length < count; ) {
+    for (let count = Infinity; silent.length < count;) {
       count = silent.length;
       const delivered = new Set([...cycle, ...silent].map(({ receives }) => receives));
       silent = silent.filter(({ sends }) =>

@@ -1,4 +1,4 @@
-/** Helpers for lists, maps and objects that Node 20 lacks. */
+/** Helpers for lists, maps and objects. */
 
 /** The methods that `Map` and `WeakMap` have in common. */
 interface MapLike<K, V> {
@@ -8,7 +8,7 @@ interface MapLike<K, V> {
 
 /**
  * Returns the value of a key. If the key is missing or its value is undefined, creates the value and stores
- * it first.
+ * it first. The site runs this code too, and only recent browsers have `getOrInsertComputed`.
  */
 export function getOrAdd<K, V>(map: MapLike<K, V>, key: K, create: (key: K) => NoInfer<V>): V {
   const existing = map.get(key);
@@ -24,13 +24,6 @@ export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) =
   return (key) => getOrAdd(results, key, compute);
 }
 
-/** Groups items by key, like `Map.groupBy`. The groups and their items keep the order of the input. */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) getOrAdd(groups, keyOf(item), () => []).push(item);
-  return groups;
-}
-
 /** Appends any number of items. `list.push(...items)` overflows the stack at about 120,000 items. */
 export function pushAll<T>(list: T[], items: Iterable<T>): void {
   for (const item of items) list.push(item);
@@ -38,7 +31,7 @@ export function pushAll<T>(list: T[], items: Iterable<T>): void {
 
 /** Removes items with duplicate keys, keeping the first item for each key. */
 export const uniqueBy = <T>(items: Iterable<T>, keyOf: (item: T) => unknown): T[] =>
-  [...groupBy(items, keyOf).values()].map(([first]) => first as T);
+  [...Map.groupBy(items, keyOf).values()].map(([first]) => first as T);
 
 export const sumOf = <T>(items: readonly T[], count: (item: T) => number): number =>
   items.reduce((sum, item) => sum + count(item), 0);

@@ -11,7 +11,6 @@
  */
 
 import type { ActorId } from '../../spec/index.ts';
-import { groupBy } from '../support/collections.ts';
 import type { TraceMessage } from '../systems/trace-format.ts';
 import type { TraceBounds } from './bounds.ts';
 import { explainerOf } from './explainer.ts';
@@ -62,7 +61,7 @@ export class BridgeSearch {
     this.window = window;
     this.target = target;
     this.bounds = bounds;
-    this.linesByActor = groupBy(window.lines, ({ content }) => content.actor);
+    this.linesByActor = Map.groupBy(window.lines, ({ content }) => content.actor);
 
     const values = new Set<string>();
     for (const { content } of window.lines) {

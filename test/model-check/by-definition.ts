@@ -133,7 +133,7 @@ export function inductiveByDefinition(
   const locals = Object.fromEntries(Object.entries(given).map(([name, each]) => [name, [...each]]));
   const all = [...invariant, ...system.properties];
   if (initialStatesUnvalidated(system).some((state) => breaks(invariant, state))) return 'violated';
-  for (let grown = true; grown; ) {
+  for (let grown = true; grown;) {
     grown = false;
     const states = combined(system, locals);
     if (states.length > 3000) return undefined;

@@ -7,8 +7,7 @@ import type { Edit } from './edits.ts';
 import type { Judgement, Sound } from './judge.ts';
 
 export type Task =
-  | { readonly kind: 'record'; readonly entry: SuiteEntry }
-  | { readonly kind: 'judge'; readonly edit: Edit };
+  { readonly kind: 'record'; readonly entry: SuiteEntry } | { readonly kind: 'judge'; readonly edit: Edit };
 
 /** What each worker begins with: the configurations in which an edit is tried. */
 export type Sounds = readonly Sound[];

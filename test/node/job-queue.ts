@@ -47,7 +47,7 @@ export async function startJobQueue(firstRelease: string, settings = {}) {
     };
     let count = 0;
     const load = async () => {
-      for (let reply: string | undefined = ''; isLoaded && reply !== undefined; ) {
+      for (let reply: string | undefined = ''; isLoaded && reply !== undefined;) {
         const body = `job ${sent++}`;
         reply = await ask(`add ${body}`);
         if (Number(reply) > 0) count = acknowledged.push({ id: Number(reply), body });

@@ -1,7 +1,6 @@
 /** Copies the sources that the documents link to into the site, where the source viewer loads them. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { groupBy } from '../../../src/support/collections.ts';
 import { withForwardSlashes } from '../../../src/support/paths.ts';
 import { type AnnotatedFile, type Source, sourceDataPath } from '../site/source.ts';
 import { annotate, formatForPhones } from './annotations.ts';
@@ -85,5 +84,5 @@ export function writeSources(siteFolder: string): void {
       next: annotated[index + 1],
     });
   }
-  for (const [folder, itsFiles] of groupBy(files, dirname)) write(folder, { files: itsFiles });
+  for (const [folder, itsFiles] of Map.groupBy(files, dirname)) write(folder, { files: itsFiles });
 }

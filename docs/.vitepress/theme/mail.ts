@@ -9,6 +9,4 @@ export type Request = CheckSpec | { readonly rules: string } | { readonly quorum
 
 /** Answers to a question: how it goes, and at last what is found or what is wrong. */
 export type Response =
-  | { readonly progress: Progress }
-  | { readonly found: Answer }
-  | { readonly wrong: string };
+  { readonly progress: Progress } | { readonly found: Answer } | { readonly wrong: string };

@@ -2,7 +2,6 @@
 
 import { colors as pc } from '../../report/colors.ts';
 import { print, printJson } from '../../report/terminal.ts';
-import { groupBy } from '../../support/collections.ts';
 import { InputError, previewValue } from '../../support/input-error.ts';
 import { findMatchingName, listNamesWithSuggestion } from '../../support/names.ts';
 import { systems as allSystems, type NamedSystem } from '../../systems/registry.ts';
@@ -61,7 +60,8 @@ function selectSystem(input: string): NamedSystem {
 }
 
 function formatCatalogue(catalogue: ReturnType<typeof buildCatalogue>): string[] {
-  const groupBySystem = <T extends { system: string }>(items: T[]) => groupBy(items, ({ system }) => system);
+  const groupBySystem = <T extends { system: string }>(items: T[]) =>
+    Map.groupBy(items, ({ system }) => system);
   const rulesBySystem = groupBySystem(catalogue.rules);
   return [
     ...[...groupBySystem(catalogue.properties)].flatMap(([system, properties]) => [

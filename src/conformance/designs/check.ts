@@ -7,7 +7,6 @@
 
 import type { Report } from '../../../model-check/index.ts';
 import { linksOf } from '../../../model-check/internal.ts';
-import { groupBy } from '../../support/collections.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { type ExploreSystem, searchAndRepeat } from '../programs/check.ts';
 import type { CallOptions, ExternalCheckOptions } from '../programs/limits.ts';
@@ -72,7 +71,7 @@ const createHost = (system: AnySystem): HostSystem => ({
 function createRoles(system: AnySystem, callOptions: CallOptions): ExternalRole[] {
   const { actors } = system;
   const allActorIds = actors.map(({ name }) => name);
-  const programsByCommand = groupBy(filterProgramActors(actors), ({ command }) => command);
+  const programsByCommand = Map.groupBy(filterProgramActors(actors), ({ command }) => command);
   return [...programsByCommand].map(([command, programs]) => {
     // A `self` tells the program which actor it plays. All user-defined actors have the role `actor`.
     const selves = programs.map(({ name: id }) => ({ role: 'actor' as const, id }));

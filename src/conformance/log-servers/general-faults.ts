@@ -2,7 +2,6 @@
  * Walks that stage no race. In each turn, one server tries to lead and to decide commands, while directed links pause
  * and resume. A turn may end at any message, so that elections and proposals overlap.
  */
-import { groupBy } from '../../support/collections.ts';
 import { Group, listServers, majorityOf } from './group.ts';
 import { drawRates, type Nemesis, type Sends } from './nemesis.ts';
 
@@ -124,7 +123,7 @@ export class GeneralFaults {
       for (const to of servers)
         if (isPartition ? !side.includes(from) || !side.includes(to) : from !== to && happens('pausesLink'))
           paused.add(nameLink(from, to));
-    const links = groupBy([...this.waiting, ...run.undelivered], linkOf);
+    const links = Map.groupBy([...this.waiting, ...run.undelivered], linkOf);
     run.undelivered.clear();
     this.waiting = [...links].flatMap(([link, sends]) => {
       if (paused.has(link) || !((isCandidate && sends[0]?.to === center) || happens('catchesUp')))

@@ -3,7 +3,6 @@
  * need no timer of a particular name, so that batches and ticks meet the same situations as named timers.
  */
 import type { RandomStream } from '../../../model-check/internal.ts';
-import { groupBy } from '../../support/collections.ts';
 import { countDecisions, listServers, type Send, type ServerRun, sortByLastReceipt } from './group.ts';
 import { drawGuesses, type Guesses } from './guesses.ts';
 import type { ServerEvent } from './protocol.ts';
@@ -188,7 +187,7 @@ export class Nemesis {
   async deliverOld(server: string, count = MAX_OLD_MESSAGES): Promise<void> {
     const { run, random } = this;
     const received = run.sends.filter(({ to }) => to === server);
-    const shapes = [...groupBy(received, shapeOf).values()].map((same) => random.shuffle(same));
+    const shapes = [...Map.groupBy(received, shapeOf).values()].map((same) => random.shuffle(same));
     for (let left = Math.min(count, received.length); left > 0; left--)
       await this.deliver(random.pick(shapes.filter(({ length }) => length > 0))?.pop() as Sends[number]);
   }

@@ -1,6 +1,6 @@
 /** Merges the reports of the roles of a port into one. */
 import { addWarnings, listWarnings, type Report, type Warning } from '../../../model-check/internal.ts';
-import { groupBy, sumOf } from '../../support/collections.ts';
+import { sumOf } from '../../support/collections.ts';
 import type { CombinedResult, PortOverview } from '../programs/kind.ts';
 import type { CheckLimits } from '../programs/limits.ts';
 import { measureExtent } from '../programs/plan/scope.ts';
@@ -103,7 +103,7 @@ function mergeLocks(results: readonly CheckResult[]): Pick<Report, 'lock'> {
 /** A property gets its worst verdict among the roles to which it applies. */
 function mergeProperties(results: readonly RoleResult[], isFinished: boolean): Property[] {
   const properties = results.flatMap(({ report }) => report.properties);
-  return [...groupBy(properties, ({ name }) => name)].map(([name, same]): Property => {
+  return [...Map.groupBy(properties, ({ name }) => name)].map(([name, same]): Property => {
     const { kind, statement } = same[0]!;
     if (results.some(({ internalProperties }) => internalProperties.includes(name)))
       return {
@@ -127,11 +127,11 @@ function mergeLines(
   const lines = results.flatMap((result) =>
     [...new Set(select(result))].map((text) => ({ role: result.role, text })),
   );
-  const merged = [...groupBy(lines, ({ text }) => text)].map(([text, same]) => {
+  const merged = [...Map.groupBy(lines, ({ text }) => text)].map(([text, same]) => {
     const isCommon = same.length === results.length && results.length > 1;
     return { prefix: isCommon ? '' : `${same.map(({ role }) => optionNameOf(role)).join(', ')}: `, text };
   });
-  return [...groupBy(merged, ({ prefix }) => prefix).values()]
+  return [...Map.groupBy(merged, ({ prefix }) => prefix).values()]
     .flat()
     .map(({ prefix, text }) => prefix + text);
 }

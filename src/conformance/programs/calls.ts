@@ -2,7 +2,6 @@
  * Builds the calls that make an external program take a transition. A stateless program needs one call. A
  * stateful program must first be reset, and then be given the path to the state again.
  */
-import { groupBy } from '../../support/collections.ts';
 import {
   type ExternalResponse,
   type Input,
@@ -88,7 +87,7 @@ function buildStatefulCall(input: Input): Call {
 
 /** Groups transitions that have the same `path` object, and therefore start in the same local state. */
 export const groupByPath = (transitions: readonly TransitionWithPath[]): TransitionWithPath[][] => [
-  ...groupBy(transitions, ({ path }) => path).values(),
+  ...Map.groupBy(transitions, ({ path }) => path).values(),
 ];
 
 /**

@@ -1,6 +1,5 @@
 import { canonical, isSameJson, type Link } from '../../../model-check/internal.ts';
 import { compareSlotProposals } from '../../../spec/multi-paxos/entry.ts';
-import { groupBy } from '../../support/collections.ts';
 import type { AnyMessage } from './local-state.ts';
 
 /**
@@ -23,7 +22,7 @@ export function normalizeMessages(messages: readonly AnyMessage[]): AnyMessage[]
     return Object.assign(content, { to: [...new Set(to)].sort() }) as unknown as AnyMessage;
   };
   if (groups.length === 1) return [merge(groups)];
-  const byContent = groupBy(groups, ({ content }) => canonical(content));
+  const byContent = Map.groupBy(groups, ({ content }) => canonical(content));
   return [...byContent.keys()].sort().map((key) => merge(byContent.get(key)!));
 }
 

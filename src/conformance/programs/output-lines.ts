@@ -24,7 +24,7 @@ export class OutputLines {
 
   /** The caller may reuse the chunk afterwards. */
   add(chunk: Buffer): void {
-    for (let start = 0; start < chunk.length && !this.problem; ) {
+    for (let start = 0; start < chunk.length && !this.problem;) {
       const newline = chunk.indexOf(NEWLINE_BYTE, start);
       const part = chunk.subarray(start, newline === -1 ? undefined : newline);
       start += part.length + 1;

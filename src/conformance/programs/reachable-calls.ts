@@ -4,7 +4,7 @@
  */
 import { type Actor, canonical, check, type Envelope, type System } from '../../../model-check/internal.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
-import { getOrAdd, groupBy } from '../../support/collections.ts';
+import { getOrAdd } from '../../support/collections.ts';
 import { InputError } from '../../support/input-error.ts';
 
 /** A call that occurs in some run: an input, and the state of the actor before that input. */
@@ -52,7 +52,7 @@ export async function collectReachableCalls<S, M extends Envelope, E>(system: Sy
 
 /** Groups the calls of one actor by the canonical JSON of the state before the call. */
 export const groupCallsByState = <S, I>(calls: readonly ReachableCall<S, I>[]) =>
-  groupBy(calls, ({ state }) => canonical(state));
+  Map.groupBy(calls, ({ state }) => canonical(state));
 
 /**
  * Returns a shortest sequence of inputs from the initial state to each state of one actor, by the canonical

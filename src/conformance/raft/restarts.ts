@@ -1,6 +1,5 @@
 /** Judges what a server reads from its disk after a crash. */
 import { isSameJson, selectSent, type Warning } from '../../../model-check/internal.ts';
-import { groupBy } from '../../support/collections.ts';
 import {
   type Cluster,
   entryAt,
@@ -54,7 +53,7 @@ function mayWriteBePending(cluster: Cluster, { actor, before }: ServerLocalStep,
 
 /** Warns of programs in which no restart changes anything. That alone is normal for a follower, but not for a leader. */
 export const listRestartWarnings = (programs: readonly ObservedProgram[]): Warning[] =>
-  [...groupBy(programs, ({ options }) => options.command)].flatMap(([command, same]): Warning[] => {
+  [...Map.groupBy(programs, ({ options }) => options.command)].flatMap(([command, same]): Warning[] => {
     const restarts = same.flatMap(({ transitions }) => transitions.filter(({ isRestart }) => isRestart));
     if (!restarts.some(({ before }) => before.role === 'leader')) return [];
     if (!restarts.every(({ before, after }) => isSameJson(before, after))) return [];

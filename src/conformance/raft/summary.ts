@@ -2,7 +2,7 @@
 
 import { type DraftReport, findCoverageGaps, type Report } from '../../../model-check/internal.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
-import { groupBy, sumOf } from '../../support/collections.ts';
+import { sumOf } from '../../support/collections.ts';
 import { formatInteger } from '../../support/words.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
@@ -75,7 +75,7 @@ export function listRemarks(
 export function combineReports(main: SearchResult, results: readonly SearchResult[]): DraftReport {
   const reports = results.map(({ report }) => report);
   const shown = main.report;
-  const goalsByName = groupBy(
+  const goalsByName = Map.groupBy(
     reports.flatMap(({ reached }) => reached),
     ({ name }) => name,
   );
@@ -124,7 +124,7 @@ type ProgramReports = NonNullable<Report['foreign']>;
 
 /** Adds up the figures of each command, which runs once for each size of cluster. */
 export function mergeProgramReports(programs: ProgramReports): ProgramReports {
-  return [...groupBy(programs, ({ command }) => command).values()].map((runs) => ({
+  return [...Map.groupBy(programs, ({ command }) => command).values()].map((runs) => ({
     ...runs[0]!,
     actors: [...new Set(runs.flatMap(({ actors }) => actors))],
     questions: sumOf(runs, ({ questions }) => questions),

@@ -3,7 +3,6 @@
  * then hears from some of the others, and gets old replies, which a correct server does not take for a confirmation.
  */
 import type { Envelope, RandomStream, Send, SteeredRun } from '../../../model-check/internal.ts';
-import { groupBy } from '../../support/collections.ts';
 import type { AnyServerEvent } from './live-server.ts';
 import type { SwarmGuide } from './swarm.ts';
 import { kindOf } from './swarm-network.ts';
@@ -42,7 +41,7 @@ export async function takeLateReads<S, M extends Envelope, E extends AnyServerEv
     if (random.nextChance(CHANCES.firesTimers)) await takeAll(server, 'timer');
     await exchange(run, group, firstSend);
 
-    const kinds = random.shuffle([...groupBy(oldReplies, ({ message }) => kindOf(message)).values()]);
+    const kinds = random.shuffle([...Map.groupBy(oldReplies, ({ message }) => kindOf(message)).values()]);
     for (const replies of kinds.slice(0, MAX_OLD_KINDS))
       for (const reply of drawReplies(replies, random)) await run.deliver(reply);
   }

@@ -16,7 +16,7 @@ const PIECE_CHARS = 64 * 1024;
 
 export function withBase(json: string): SavedState {
   const base: string[] = [];
-  for (let start = 0; start < json.length; ) {
+  for (let start = 0; start < json.length;) {
     // Rows are stored as UTF-8, which cannot hold half of a surrogate pair.
     const end = start + PIECE_CHARS + ((json.codePointAt(start + PIECE_CHARS - 1) ?? 0) > 0xffff ? 1 : 0);
     base.push(json.slice(start, end));

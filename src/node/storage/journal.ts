@@ -131,7 +131,7 @@ export class Journal {
         done(error ?? undefined);
       };
       try {
-        for (let written = 0; written < bytes.length; )
+        for (let written = 0; written < bytes.length;)
           written += writeSync(file, bytes, written, bytes.length - written, this.position + written);
         this.position += bytes.length;
         fdatasync(file, finish);
@@ -151,7 +151,7 @@ export class Journal {
 function preallocate(path: string, length: number, capacity: number): void {
   const file = openSync(path, length === 0 ? 'w' : 'r+');
   const zeros = Buffer.alloc(capacity - length);
-  for (let written = 0; written < zeros.length; )
+  for (let written = 0; written < zeros.length;)
     written += writeSync(file, zeros, written, zeros.length - written, length + written);
   fsyncSync(file);
   closeSync(file);

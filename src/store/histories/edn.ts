@@ -76,7 +76,7 @@ export class EdnReader {
    */
   read({ lineNumber, text }: TextLine): readonly EdnForm[] {
     this.completedForms = [];
-    for (let offset = 0; offset < text.length; ) {
+    for (let offset = 0; offset < text.length;) {
       const pattern = this.stringParts ? STRING : TOKEN;
       pattern.lastIndex = offset;
       const match = pattern.exec(text)!;

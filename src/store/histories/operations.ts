@@ -7,7 +7,6 @@
  * operation are the line numbers of its invocation and its reply.
  */
 import type { KeyValues } from '../../../spec/multi-paxos/key-value.ts';
-import { groupBy } from '../../support/collections.ts';
 import { InputError } from '../../support/input-error.ts';
 import type { HistoryCommand, HistoryLine, HistoryReply, Operation } from './format.ts';
 
@@ -197,7 +196,7 @@ export function partitionByKey(operations: readonly Operation[]): Operation[][] 
         parents.set(findRoot(otherRoot), findRoot(firstRoot));
   }
 
-  const partitions = groupBy(operations, (operation) => {
+  const partitions = Map.groupBy(operations, (operation) => {
     // An `all` command with an empty list of commands has no key.
     const [key] = keysOf(operation);
     return key === undefined ? null : findRoot(key);

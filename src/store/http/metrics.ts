@@ -1,5 +1,5 @@
 /** The metrics of a node, for Prometheus. Most are fields of its status (status.ts, ../node/runtime.ts). */
-import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { Counter, collectDefaultMetrics, Gauge, Registry } from '@prometheus-io/client';
 import { collectNodeStatus, type NodeParts, type NodeStatus } from './status.ts';
 
 /** A metric: its name without the prefix `synod_`, its help text, and a function that reads its value. */

@@ -24,7 +24,7 @@ export class Scheduler {
   scheduleAt(time: number, callback: () => void): void {
     const { heap } = this;
     heap.push({ time: Math.max(time, this.now), order: this.nextOrder++, callback });
-    for (let index = heap.length - 1; index > 0; ) {
+    for (let index = heap.length - 1; index > 0;) {
       const parent = (index - 1) >> 1;
       if (!this.isBefore(index, parent)) break;
       this.swap(index, parent);
@@ -59,7 +59,7 @@ export class Scheduler {
   }
 
   private siftDownRoot(): void {
-    for (let index = 0; ; ) {
+    for (let index = 0; ;) {
       const left = 2 * index + 1;
       const right = 2 * index + 2;
       if (left >= this.heap.length) return;

@@ -24,7 +24,7 @@ export async function shrinkPlan(
       chunkSize >= 1;
       chunkSize = chunkSize === 1 ? 0 : Math.ceil(chunkSize / 2)
     ) {
-      for (let start = 0; start < best[list].length && tried < maxTries; ) {
+      for (let start = 0; start < best[list].length && tried < maxTries;) {
         const candidate = { ...best, [list]: best[list].toSpliced(start, chunkSize) };
         tried += 1;
         if (await fails(candidate)) best = candidate;

@@ -306,7 +306,7 @@ class Simulation {
     const deadline = this.scheduler.now + RECOVERY_TIMEOUT_MS;
     for (const host of this.getVotingHosts()) {
       const hostIndex = this.allNodes.indexOf(host.id);
-      for (let hasReply = false; !hasReply && this.firstFailure === null; ) {
+      for (let hasReply = false; !hasReply && this.firstFailure === null;) {
         if (host.isDiskRefused) break;
         const historyLength = this.clients.history.length;
         this.clients.start([

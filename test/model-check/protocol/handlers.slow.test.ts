@@ -8,9 +8,7 @@ import { checkUserSystem } from '../../conformance/parts.ts';
 import { needsTool } from '../../needs.ts';
 
 type Message =
-  | { type: 'batch'; items: number[] }
-  | { type: 'pay'; order: number }
-  | { type: 'receipt'; order: number };
+  { type: 'batch'; items: number[] } | { type: 'pay'; order: number } | { type: 'receipt'; order: number };
 const { action, actor, always, system, view } = protocol<Message>();
 const verdict = async (parts: Parameters<typeof system>[1]) => (await check(system('test', parts))).verdict;
 

@@ -229,7 +229,7 @@ describe('the purity check', () => {
       isSampled: true,
     };
     const record = log.createRecorder(callee);
-    for (let at = 1; at < 100_000; ) at = record(at, [at], false);
+    for (let at = 1; at < 100_000;) at = record(at, [at], false);
     late = true;
     expect(() => [...log.repeat()]).toThrow(/^call 9\d{4}: a repeated call returned a different result/);
   });

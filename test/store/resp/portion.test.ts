@@ -22,7 +22,7 @@ describe('the portions of a pipeline', () => {
   test('cover all requests in order, and a portion with writes has short replies or a single request', () => {
     fc.assert(
       fc.property(requests, (all) => {
-        for (let rest = all; rest.length > 0; ) {
+        for (let rest = all; rest.length > 0;) {
           const { count, replyBytes: bytes, isLongWrite: long } = nextPortion(rest, lengthsOf);
           expect(count).toBeGreaterThan(0);
           const commands = rest.slice(0, count).flat();

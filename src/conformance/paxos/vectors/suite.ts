@@ -14,7 +14,7 @@
  */
 import { canonical, canonicalSet } from '../../../../model-check/internal.ts';
 import { BreadthFirstQueue } from '../../../runs/breadth-first.ts';
-import { getOrAdd, groupBy, uniqueBy } from '../../../support/collections.ts';
+import { getOrAdd, uniqueBy } from '../../../support/collections.ts';
 import { inputKey, type PaxosInput } from '../../programs/local-state.ts';
 import { groupCallsByState } from '../../programs/reachable-calls.ts';
 import { isConsistent } from './consistency.ts';
@@ -210,7 +210,7 @@ function findCharacterizingSet(
 
     suffixes.push(suffix);
     pendingBlocks = [...pendingBlocks, block].flatMap((blockToSplit) => [
-      ...groupBy(blockToSplit, (state) => outputKey(state, suffix)).values(),
+      ...Map.groupBy(blockToSplit, (state) => outputKey(state, suffix)).values(),
     ]);
   }
   // If all states are equivalent, the empty suffix ensures that each call still gets a vector.

@@ -55,7 +55,7 @@ function isCircular(run: PortRun, start: number): boolean {
   const effects = new Map([...latest].map(([delivery, step]) => [delivery, listEffects(step)]));
   if ([...effects.values()].flat().some((delivery) => !effects.has(delivery))) return false;
   const lastFirst = [...effects].reverse();
-  for (let size = Infinity; effects.size < size; ) {
+  for (let size = Infinity; effects.size < size;) {
     size = effects.size;
     for (const [delivery, caused] of lastFirst) {
       if (!caused.some((each) => effects.has(each))) effects.delete(delivery);

@@ -89,7 +89,7 @@ export class FairRounds {
       );
     let best = measureProgress();
     let stall: Stall | undefined;
-    for (let idleRounds = 0; idleRounds < this.maxIdleRounds && findMissed(); ) {
+    for (let idleRounds = 0; idleRounds < this.maxIdleRounds && findMissed();) {
       await exchange(run, actor, event);
       if (findMissed() && measureProgress() <= best)
         await this.fireTimers(event.type === 'catch-up' ? actor : undefined);

@@ -4,7 +4,6 @@
  */
 import { compareBallots } from '../../../../spec/ballot.ts';
 import type { Choices } from '../../../../spec/verification/random/choices.ts';
-import { groupBy } from '../../../support/collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { chooseBareQuorum } from './cluster.ts';
 import type { PortRun } from './run.ts';
@@ -87,7 +86,7 @@ export class Faults {
   /** Returns the messages that were sent to an actor by type, since votes would crowd out the rare types. */
   private listOld(choose: Choices, id: string): AnyMessage[][] {
     const old = listSent(this.run.steps).filter(({ to }) => to.includes(id));
-    return choose.shuffle([...groupBy(old, ({ type }) => type).values()]);
+    return choose.shuffle([...Map.groupBy(old, ({ type }) => type).values()]);
   }
 
   private deliverOld(choose: Choices, victim: string): void {

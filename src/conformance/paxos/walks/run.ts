@@ -8,7 +8,7 @@ import { isDecided } from '../../../../spec/multi-paxos/state-machine.ts';
 import { fire, type Identity, type Role, restart } from '../../../../spec/role.ts';
 import { Network } from '../../../../spec/verification/random/network.ts';
 import type { RunningActor } from '../../../../spec/verification/random/run.ts';
-import { getOrAdd, groupBy } from '../../../support/collections.ts';
+import { getOrAdd } from '../../../support/collections.ts';
 import { skipToTarget } from '../../programs/fast-forward.ts';
 import { isHeapNearlyFull } from '../../programs/heap.ts';
 import type { AnyMessage, Finding } from '../../programs/local-state.ts';
@@ -274,7 +274,7 @@ export class PortRun {
     const lastFirst = messages
       .filter(({ type }) => type === 'decision')
       .sort((a, b) => slotOf(b) - slotOf(a));
-    for (const batch of groupBy(lastFirst, ({ to }) => to.join()).values()) {
+    for (const batch of Map.groupBy(lastFirst, ({ to }) => to.join()).values()) {
       for (const decision of batch.slice(1, -1)) this.innerDecisions.add(decision);
     }
     return messages.map((message) =>

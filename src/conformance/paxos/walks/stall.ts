@@ -4,7 +4,6 @@ import { compareBallots, showBallot } from '../../../../spec/ballot.ts';
 import { isDecided } from '../../../../spec/multi-paxos/state-machine.ts';
 import { includesQuorum } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
-import { groupBy } from '../../../support/collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { SLOTS_OF_READ_INDEX } from './advice.ts';
 import { type Cluster, toClusterOptions } from './cluster.ts';
@@ -41,7 +40,7 @@ export function explainStall(
 ): Cause | undefined {
   const lastBallot = keptBallot ?? steps.slice(Math.max(0, steps.findLastIndex(startsBallot)));
   const connected = steps.filter(({ actor }) => recovery?.connected.includes(actor));
-  const byActor = [...groupBy(connected, ({ actor }) => actor).values()];
+  const byActor = [...Map.groupBy(connected, ({ actor }) => actor).values()];
   const causes = [
     ...(keptBallot ? [] : blameBallot(steps, lastBallot)),
     ...blameAcceptors(lastBallot, ledger),
@@ -169,7 +168,7 @@ function blameMissingRule(own: readonly Step[], lastBallot: readonly Step[], led
 
   const isAnnounced = (slot: number) =>
     listSent(recent).some((sent) => tells(sent, slot) || (sent.type === 'truncated' && sent.last >= slot));
-  const votes = groupBy(selectByType(listReceived(recent), 'accepted'), slotOf);
+  const votes = Map.groupBy(selectByType(listReceived(recent), 'accepted'), slotOf);
   const [slot] =
     [...votes].find(([each, same]) => hasQuorum(ledger, 'phase2', same) && !isAnnounced(each)) ?? [];
   if (slot === undefined) return [];
@@ -266,7 +265,7 @@ function hasQuorum(
   phase: 'phase1' | 'phase2',
   messages: readonly Extract<AnyMessage, { ballot: unknown }>[],
 ): boolean {
-  return [...groupBy(messages, ({ ballot }) => showBallot(ballot)).values()].some((group) =>
+  return [...Map.groupBy(messages, ({ ballot }) => showBallot(ballot)).values()].some((group) =>
     includesQuorum(
       quorums[phase],
       group.map(({ from }) => from),

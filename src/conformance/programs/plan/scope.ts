@@ -1,6 +1,6 @@
 /** What the stages of a check have searched, sampled and left out. It stays data until the report is written. */
 import type { Report } from '../../../../model-check/internal.ts';
-import { groupBy, sumOf } from '../../../support/collections.ts';
+import { sumOf } from '../../../support/collections.ts';
 import { formatCount, formatInteger, formatList } from '../../../support/words.ts';
 
 type Summary = NonNullable<Report['scope']>;
@@ -268,7 +268,7 @@ function summarizeSearches([first, ...others]: readonly SearchScope[]): string[]
   }
 
   const allSizes = others.flatMap((other) => Object.entries(other.sizes ?? {}));
-  const larger = [...groupBy(allSizes, ([name]) => name)]
+  const larger = [...Map.groupBy(allSizes, ([name]) => name)]
     .map(([name, same]) => [name, Math.max(...same.map(([, count]) => count))] as const)
     .filter(([name, count]) => count > (sizes[name] ?? 0));
   const added = new Set([...others.flatMap((other) => other.features ?? []), ...larger.map(formatSize)]);
