@@ -9,13 +9,13 @@
 
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import * as nodeModule from 'node:module';
+import { createRequire, registerHooks, syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import threads, { threadId } from 'node:worker_threads';
 
-const require = nodeModule.createRequire(import.meta.url);
+const require = createRequire(import.meta.url);
 const root = fileURLToPath(new URL('.', import.meta.url));
 const cache = fileURLToPath(new URL('node_modules/.cache/synod-ts/', import.meta.url));
 const packageFolders = ['spec/', 'model-check/', 'src/'].map((folder) => join(root, folder));
@@ -54,15 +54,13 @@ function compileWithTsNode(source, path) {
   try {
     return compiler.compile(source, path);
   } catch (error) {
-    // ts-node's own error does not survive the way from the hooks' thread: Node 20 would print an empty object.
+    // Node would print ts-node's own error with the compiler's internal fields.
     throw new SyntaxError(error.message);
   }
 }
 
 function compile(source, path) {
-  // Node 21 to 22.11 cannot require rolldown, which is an ES module.
-  const usesRolldown =
-    process.features.require_module && packageFolders.some((folder) => path.startsWith(folder));
+  const usesRolldown = packageFolders.some((folder) => path.startsWith(folder));
   return usesRolldown ? compileWithRolldown(source, path) : compileWithTsNode(source, path);
 }
 
@@ -101,23 +99,19 @@ const sources = new Map([
   ['synod/model-check', './model-check/index.ts'],
 ]);
 
-export function resolve(specifier, context, nextResolve) {
+function resolve(specifier, context, nextResolve) {
   const source = sources.get(specifier);
   if (source === undefined) return nextResolve(specifier, context);
   return { url: new URL(source, import.meta.url).href, format: 'module', shortCircuit: true };
 }
 
-export function load(url, context, nextLoad) {
+function load(url, context, nextLoad) {
   if (!/^file:[^?#]*\.ts(?:[?#]|$)/.test(url)) return nextLoad(url, context);
   return { format: 'module', shortCircuit: true, source: translate(fileURLToPath(url)) };
 }
 
-// Without registerHooks (Node 20), Node loads this file a second time, in the thread that it keeps for such hooks.
-if (!import.meta.url.endsWith('?hooks')) {
-  process.setSourceMapsEnabled(true);
-  if (nodeModule.registerHooks) nodeModule.registerHooks({ resolve, load });
-  else nodeModule.register(`${import.meta.url}?hooks`);
-}
+process.setSourceMapsEnabled(true);
+registerHooks({ resolve, load });
 
 const isStartedByTsNode = Symbol.for('ts-node.register.instance') in process;
 if (isStartedByTsNode) {
@@ -129,5 +123,5 @@ if (isStartedByTsNode) {
       super(file, { execArgv: ['--import', import.meta.url], ...options });
     }
   };
-  nodeModule.syncBuiltinESMExports();
+  syncBuiltinESMExports();
 }

@@ -26,14 +26,10 @@ export function yieldToEventLoop(): Promise<void> {
     // Jest's environment for jsdom has no channels.
     if (typeof MessageChannel === 'undefined') return void setTimeout(resolve);
     const { port1, port2 } = new MessageChannel();
-    const finish = () => {
+    port1.onmessage = () => {
       port1.close();
       resolve();
     };
-    // Node 22 loads WebAssembly to create an event for `onmessage`, which fails under `--jitless` or `ulimit -v`.
-    const port = port1 as { on?: (type: string, listener: () => void) => void; onmessage?: unknown };
-    if (port.on) port.on('message', finish);
-    else port.onmessage = finish;
     port2.postMessage(null);
   });
 }

@@ -191,11 +191,6 @@ async function importModule(path: string): Promise<Record<string, unknown>> {
   try {
     return (await import(url)) as Record<string, unknown>;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException | null)?.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
-      throw new InputError(
-        `${path}: Node ${process.versions.node} does not load TypeScript: expected a .js or .mjs module, or Node 22.18 or newer, or NODE_OPTIONS=--import=tsx with the package tsx`,
-      );
-    }
     if (isSystemError(error)) throw new InputError(`${locateError(path, error)}: ${error.message}`);
     if (LOADED_AS_COMMONJS.test(describeThrownValue(error)))
       throw new InputError(

@@ -255,8 +255,8 @@ function listOptions(question: Question): readonly string[] {
 }
 
 /**
- * Writes a design as JavaScript into the built package, and returns the new path. Node 20 cannot load TypeScript,
- * and a loader's work would count as time of the check. The result imports the built library, as a user's module does.
+ * Writes a design as JavaScript into the built package, and returns the new path. Stripping the types
+ * would otherwise count as time of the check. The result imports the built library, as a user's module does.
  */
 async function compileModule({ file, sources = MODULES }: ModuleQuestion, folder: string): Promise<string> {
   const { default: ts } = await import('typescript');

@@ -8,7 +8,7 @@ import { needsPosix } from '../needs.ts';
 import { place } from '../store/node/machine.ts';
 import { imitateWindowsPlatform } from '../windows.ts';
 import { hasImitatedTaskkillRun, runAsOnWindows } from './as-on-windows.ts';
-import { command, refusal, root, start, synod, temporaryFolder } from './run.ts';
+import { command, refusal, root, start, synod, temporaryFile, temporaryFolder } from './run.ts';
 
 test.each([
   ['synod lab check', ['lab', 'check', '.']],
@@ -81,8 +81,7 @@ test('a node continues its trace where a file that is open for appending cannot 
 
 test.each([
   ['design.js', '.mjs'],
-  // Earlier versions of Node load no TypeScript, and say that instead.
-  ['design.ts', 'typescript' in process.features && process.features.typescript ? '.mts' : 'tsx'],
+  ['design.ts', '.mts'],
 ])('%s in a CommonJS project gets a hint', async (name, hint) => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'package.json'), '{ "type": "commonjs" }');
@@ -90,4 +89,14 @@ test.each([
   const { status, stderr } = await start([...command, 'check', name], { cwd }).ended;
   expect(status).toBe(2);
   expect(stderr.split('\n').at(-2)).toMatch(new RegExp(`^synod: ${name}: .*${hint}`));
+});
+
+test('a Node that is too old to load Synod gets a message, and not the status of a violation', async () => {
+  const preload = temporaryFile('old-node.cjs', "delete require('node:module').registerHooks;");
+  const [node, ...script] = command;
+  expect(await start([node, '--require', preload, ...script, 'check', 'paxos']).ended).toEqual({
+    status: 2,
+    stdout: '',
+    stderr: expect.stringContaining('expected Node 26 or newer'),
+  });
 });

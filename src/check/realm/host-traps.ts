@@ -98,15 +98,17 @@ export class HostTraps {
       },
     });
 
-    // Temporal exists from Node 26 on.
-    const temporalNow = Reflect.get(globalThis, 'Temporal')?.Now;
-    if (temporalNow) {
-      const { instant, timeZoneId } = temporalNow;
-      temporalNow.instant = () => instant().add({ milliseconds: readOffsetMs() });
-      const zoned = (zone: unknown = timeZoneId()) => temporalNow.instant().toZonedDateTimeISO(zone);
-      temporalNow.zonedDateTimeISO = zoned;
-      for (const kind of ['DateTime', 'Date', 'Time'])
-        temporalNow[`plain${kind}ISO`] = (zone: unknown) => zoned(zone)[`toPlain${kind}`]();
+    // Node can be built without Temporal.
+    if (typeof Temporal !== 'undefined') {
+      const { Now } = Temporal;
+      const { instant, timeZoneId } = Now;
+      Now.instant = () => instant().add({ milliseconds: readOffsetMs() });
+      const zoned = (zone: Temporal.TimeZoneLike = timeZoneId()): Temporal.ZonedDateTime =>
+        Now.instant().toZonedDateTimeISO(zone);
+      Now.zonedDateTimeISO = zoned;
+      Now.plainDateTimeISO = (zone) => zoned(zone).toPlainDateTime();
+      Now.plainDateISO = (zone) => zoned(zone).toPlainDate();
+      Now.plainTimeISO = (zone) => zoned(zone).toPlainTime();
     }
 
     // These clocks are not moved, so a function that reads them gets the warning, or differs when it is repeated.
@@ -149,10 +151,9 @@ export class HostTraps {
   }
 }
 
-/** Passes the results of a method through `change`, if this version of Node has the method. */
+/** Passes the results of a method through `change`. */
 function wrapResult<T>(owner: object, name: string, change: (result: T) => T): void {
-  const method: ((...args: unknown[]) => T) | undefined = Reflect.get(owner, name);
-  if (!method) return;
+  const method: (...args: unknown[]) => T = Reflect.get(owner, name);
   const apply = (target: typeof method, _self: unknown, args: unknown[]) => change(target.apply(owner, args));
   Reflect.set(owner, name, new Proxy(method, { apply }));
 }

@@ -39,50 +39,28 @@ export async function runNew(path: string): Promise<number> {
     : TYPE_SYNTAX_PATTERNS.reduce((text, pattern) => text.replace(pattern, ''), example);
   writeOutputFile(path, source);
 
-  const steps = await suggestSteps(path);
-  const notes = steps.flatMap(({ note }) => note ?? []);
+  const needsType = await needsModuleType(path);
+  // The note stands apart from the commands, because cmd.exe and zsh take `#` for a word.
+  const note = `Instead of setting the type, you can rename the file to .m${extname(path).slice(1)}.`;
   print(
     `${path}: a lock server with two clients, and a bug. Find it:`,
     '',
-    ...steps.map(({ command }) => `  ${command}`),
-    ...(notes.length > 0 ? ['', ...notes] : []),
+    ...(needsType ? ['  npm pkg set type=module'] : []),
+    `  npx synod check ${shellQuote(path)}`,
+    ...(needsType ? ['', note] : []),
   );
   return 0;
 }
 
-/** A command that is valid in every shell. Its note is printed apart, because cmd.exe and zsh take `#` for a word. */
-interface Step {
-  readonly command: string;
-  readonly note?: string;
-}
-
-/**
- * Returns the shell commands that check the new file. Tries to import the file, to find out whether the
- * user's project or this version of Node needs any setup first.
- */
-async function suggestSteps(path: string): Promise<Step[]> {
-  const check = `synod check ${shellQuote(path)}`;
+/** `npm init` creates a CommonJS package, in which only .mts and .mjs files are ES modules. */
+async function needsModuleType(path: string): Promise<boolean> {
+  if (/\.m.s$/i.test(path)) return false;
   const url = pathToFileURL(resolve(path)).href;
   provideOwnPackage(url);
-  try {
-    await import(url);
-    return [{ command: `npx ${check}` }];
-  } catch (error) {
-    // `npm init` creates a CommonJS package, in which only .mts and .mjs files are ES modules.
-    const note = `Instead of setting the type, you can rename the file to .m${extname(path).slice(1)}.`;
-    const moduleSetup = /\.m.s$/i.test(path) ? [] : [{ command: 'npm pkg set type=module', note }];
-    // Node reports an unknown file extension if it cannot load TypeScript by itself.
-    if ((error as NodeJS.ErrnoException).code !== 'ERR_UNKNOWN_FILE_EXTENSION')
-      return [...moduleSetup, { command: `npx ${check}` }];
-    return [
-      ...moduleSetup,
-      {
-        command: 'npm install --save-dev tsx@4',
-        note: `Node ${process.versions.node} needs tsx for TypeScript.`,
-      },
-      { command: `npx --node-options=--import=tsx ${check}` },
-    ];
-  }
+  return import(url).then(
+    () => false,
+    () => true,
+  );
 }
 
 const readExample = () => readFileSync(findPackageFile('examples/protocols/lock.ts') ?? '', 'utf8');

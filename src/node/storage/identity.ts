@@ -29,7 +29,7 @@ export function readIdentity(folder: string, owner?: Owner): Identity | null {
   try {
     statSync(path);
   } catch (error) {
-    // An unusable folder must not be mistaken for a new one. In Node 24, `throwIfNoEntry` would also hide ENOTDIR.
+    // An unusable folder must not be mistaken for a new one. `throwIfNoEntry` would also hide ENOTDIR.
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw toStorageError(`${folder}: the data cannot be opened`, error as Error);
   }
