@@ -1,5 +1,5 @@
 # A node of the replicated store; compose.yaml runs three. See docs/node.md.
-FROM node:22-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /synod
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
@@ -10,7 +10,7 @@ COPY model-check model-check
 COPY src src
 RUN npm run -s build && npm prune --omit=dev --ignore-scripts
 
-FROM node:22-bookworm-slim
+FROM node:26-bookworm-slim
 ENV NODE_ENV=production
 COPY --from=build /synod/package.json /synod/
 COPY --from=build /synod/node_modules /synod/node_modules

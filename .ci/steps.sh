@@ -36,32 +36,6 @@ run_vitest() {
   return "$status"
 }
 
-# install_nodes VERSION...: takes each version of Node from conda-forge. Debian has only one version, so a machine
-# without micromamba tests its own Node, and counts the others as skipped.
-install_nodes() {
-  local version
-  if ! command -v micromamba >/dev/null && [[ -z "${GITHUB_ACTIONS:-}" ]]; then
-    echo 0 0 $# >>"$counts"
-    echo "skipped: micromamba is missing, so only Node $(node --version) is tested, and not: $*" | tee -a "$notes"
-    return
-  fi
-  for version in "$@"; do
-    micromamba create -y -q -p "$work/node-$version/prefix" -c conda-forge "nodejs=$version" || return
-    # The other programs of the prefix, such as npm and openssl, must not replace those of the machine.
-    ln -s prefix/bin/node "$work/node-$version/node" || return
-  done
-}
-
-has_node() {
-  [[ -x "$work/node-$1/node" ]]
-}
-
-# with_node VERSION COMMAND...: a deprecation warning fails the command. Without that version, it has the machine's Node.
-with_node() {
-  has_node "$1" || echo "Node $1 is not installed, so this step uses Node $(node --version)."
-  PATH="$work/node-$1:$PATH" NODE_OPTIONS=--throw-deprecation "${@:2}"
-}
-
 summarize() {
   local passed=0 failed=0 skipped=0 p f s
   while read -r p f s; do

@@ -12,7 +12,7 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # Tests wait until the processes that they have killed are gone.
       options: --init
     timeout-minutes: 45
@@ -41,11 +41,6 @@ jobs:
           cache: false
       - run: GOBIN=/usr/local/bin go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
         if: matrix.part == 'package'
-      # This part tests several versions of Node, which it takes from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'package'
-        with:
-          init-shell: none
       - run: bash .ci/run ${{ matrix.part }}
   # The commands of the README, and the first step of every installation.
   other-systems:
@@ -59,7 +54,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run check
       - run: npm test
