@@ -26,7 +26,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: walks
-          image: node:24
+          image: node:26
           env:
             # The number of completions.
             - name: SHARDS
