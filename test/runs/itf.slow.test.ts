@@ -9,16 +9,18 @@ import { folderForAll, synod, temporaryFile } from '../cli/run.ts';
 const folder = folderForAll();
 
 type Itf = string | boolean | readonly Itf[] | { readonly [key: string]: Itf };
-const Value: S.Schema<Itf> = S.suspend(() =>
-  S.Union(S.String, S.Boolean, S.Array(Value), BigInteger, ASet, ATuple, AMap, ARecord),
-) as never;
-const BigInteger = S.Struct({ '#bigint': S.String.pipe(S.pattern(/^-?\d+$/)) });
+const Value: S.Codec<Itf> = S.suspend(() =>
+  S.Union([S.String, S.Boolean, S.Array(Value), BigInteger, ASet, ATuple, AMap, ARecord]),
+);
+const BigInteger = S.Struct({ '#bigint': S.String.check(S.isPattern(/^-?\d+$/)) });
 const ASet = S.Struct({ '#set': S.Array(Value) });
 const ATuple = S.Struct({ '#tup': S.Array(Value) });
-const AMap = S.Struct({ '#map': S.Array(S.Tuple(Value, Value)) });
-const ARecord = S.Record({ key: S.String.pipe(S.pattern(/^[^#]/)), value: Value });
+const AMap = S.Struct({ '#map': S.Array(S.Tuple([Value, Value])) });
+const ARecord = S.Record(S.String.check(S.isPattern(/^[^#]/)), Value);
 
-const isItf = S.is(Value, { onExcessProperty: 'error' });
+// `S.is` would ignore excess keys, and so take any object with a key such as `#odd` for a record.
+const decode = S.decodeUnknownResult(Value, { onExcessProperty: 'error' });
+const isItf = (value: unknown) => decode(value)._tag === 'Success';
 
 /** What is wrong with a file, or undefined. */
 function wrongWith(text: string): string | undefined {

@@ -1,6 +1,5 @@
-import * as Arbitrary from 'effect/Arbitrary';
 import * as S from 'effect/Schema';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
 import { check } from '../../model-check/check.ts';
@@ -33,12 +32,9 @@ import * as effect from './formats-in-effect.ts';
 
 interface Format {
   readonly zod: z.ZodType;
-  readonly effect: S.Schema<unknown>;
+  readonly effect: S.Codec<unknown>;
 }
-const format = <T, I>(zod: z.ZodType, schema: S.Schema<T, I>): Format => ({
-  zod,
-  effect: schema as unknown as S.Schema<unknown>,
-});
+const format = (zod: z.ZodType, schema: S.Codec<unknown>): Format => ({ zod, effect: schema });
 
 const formats: Record<string, Format> = {
   Ballot: format(Ballot, effect.Ballot),
@@ -65,16 +61,13 @@ const formats: Record<string, Format> = {
 };
 
 const arbitrary = ({ effect: schema }: Format) =>
-  // Effect derives arbitraries of its own fast-check; the project's takes them as they are.
   // Zod drops a key "__proto__" from records and objects; no actor has that name, and nothing else is lost by it.
-  (Arbitrary.make(schema) as unknown as fc.Arbitrary<unknown>).filter(
-    (value) => !JSON.stringify(value).includes('"__proto__":'),
-  );
+  effect.arbitraryOf(schema).filter((value) => !JSON.stringify(value).includes('"__proto__":'));
 
 const accepts = {
   zod: ({ zod }: Format, value: unknown) => zod.safeParse(value).success,
   effect: ({ effect: schema }: Format, value: unknown) =>
-    S.decodeUnknownEither(schema, { onExcessProperty: 'error' })(value)._tag === 'Right',
+    S.decodeUnknownResult(schema, { onExcessProperty: 'error' })(value)._tag === 'Success',
 };
 
 type Place = { readonly holder: Record<string, unknown>; readonly key: string };
@@ -103,8 +96,8 @@ function changedIn(value: unknown, how: number, where: number, what: number): un
 }
 
 describe.each(Object.entries(formats))('%s', (_name, each) => {
-  test('Zod accepts values generated from the Effect schema and returns them unchanged', () => {
-    fc.assert(
+  test('Zod accepts values generated from the Effect schema and returns them unchanged', async () => {
+    await fc.assert(
       fc.property(arbitrary(each), (value) => {
         expect(accepts.effect(each, value)).toBe(true);
         expect(each.zod.parse(value)).toEqual(value);
@@ -113,10 +106,10 @@ describe.each(Object.entries(formats))('%s', (_name, each) => {
     );
   });
 
-  test('Zod and Effect agree on valid values that were changed in one place', () => {
+  test('Zod and Effect agree on valid values that were changed in one place', async () => {
     const numRuns = budget({ ci: 50, night: 300 });
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary(each), fc.nat({ max: 2 }), fc.nat(), fc.nat(), (value, how, where, what) => {
         const changed = changedIn(value, how, where, what);
         const [zod, other] = [accepts.zod(each, changed), accepts.effect(each, changed)];
@@ -129,8 +122,8 @@ describe.each(Object.entries(formats))('%s', (_name, each) => {
     expect(refused).toBeGreaterThan(numRuns / 5);
   });
 
-  test('Zod and Effect agree on arbitrary JSON values', () => {
-    fc.assert(
+  test('Zod and Effect agree on arbitrary JSON values', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => accepts.zod(each, value) === accepts.effect(each, value)),
       { numRuns: budget({ ci: 20, night: 100 }) },
     );

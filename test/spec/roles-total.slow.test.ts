@@ -1,7 +1,6 @@
 /** What holds of every role in every state that its schema allows, with every event that it may be given. */
-import * as Arbitrary from 'effect/Arbitrary';
 import * as Schema from 'effect/Schema';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ZodError } from 'zod';
 import { deepFreeze } from '../../model-check/json/canonical.ts';
@@ -18,8 +17,6 @@ import { durablePart, type Role, restart, step, stepInAnyContext } from '../../s
 import { budget } from '../budget.ts';
 import * as effect from './formats-in-effect.ts';
 import { ACCEPTORS, ballot, QUORUMS, start } from './paper.ts';
-
-const any = <T, I>(schema: Schema.Schema<T, I>) => Arbitrary.make(schema) as unknown as fc.Arbitrary<unknown>;
 
 /** The same value with few names, values and rounds, so that a state and an event have something to do with each other. */
 function narrowed(value: unknown, key = ''): unknown {
@@ -65,8 +62,8 @@ function aligned([state, event]: readonly [unknown, unknown]): [unknown, unknown
   ];
 }
 
-const inputs = (state: Schema.Schema<never>, events: readonly Schema.Schema<never>[]) => {
-  const pair = fc.tuple(any(state), fc.oneof(...events.map((event) => any(event))));
+const inputs = (state: Schema.Top, events: readonly Schema.Top[]) => {
+  const pair = fc.tuple(effect.arbitraryOf(state), fc.oneof(...events.map(effect.arbitraryOf)));
   const narrow = pair.map((each): [unknown, unknown] => [narrowed(each[0]), narrowed(each[1])]);
   return fc.oneof(
     { weight: 1, arbitrary: pair },
@@ -78,7 +75,7 @@ const inputs = (state: Schema.Schema<never>, events: readonly Schema.Schema<neve
 /** The messages to a proposer, so that they come often. */
 const [, Promised, , , Refused] = effect.Message.members;
 const toProposer = [Promised, Refused].map((message) =>
-  Schema.Struct({ type: Schema.Literal('receive'), message: message as Schema.Schema<unknown> }),
+  Schema.Struct({ type: Schema.Literal('receive'), message }),
 );
 
 const [
@@ -99,10 +96,8 @@ const [
   Heartbeat,
   Ask,
 ] = effect.LogMessage.members;
-const received = (...messages: unknown[]) =>
-  messages.map((message) =>
-    Schema.Struct({ type: Schema.Literal('receive'), message: message as Schema.Schema<unknown> }),
-  );
+const received = (...messages: Schema.Top[]) =>
+  messages.map((message) => Schema.Struct({ type: Schema.Literal('receive'), message }));
 const [, Beat, Resend] = effect.LeaderEvent.members;
 const toLeader = received(
   LogPromised,
@@ -133,7 +128,6 @@ const asCase = <C extends { readonly id: string }, S extends object, E, M>(
   contexts: readonly C[],
   arbitrary: fc.Arbitrary<[unknown, unknown]>,
 ): Case => ({ role: role as unknown as Case['role'], contexts, inputs: arbitrary });
-const schema = (one: unknown) => one as Schema.Schema<never>;
 
 const cases: Record<string, Case> = {
   acceptor: asCase(
@@ -142,7 +136,7 @@ const cases: Record<string, Case> = {
       { id: 'a1', tells: [], nacks: false },
       { id: 'a1', tells: ['l1', 'l2'], nacks: true },
     ],
-    inputs(schema(effect.AcceptorState), [schema(effect.Receive)]),
+    inputs(effect.AcceptorState, [effect.Receive]),
   ),
   proposer: asCase(
     proposer,
@@ -150,7 +144,7 @@ const cases: Record<string, Case> = {
       { id: 'p1', acceptors: ACCEPTORS, quorums: QUORUMS },
       { id: 'p2', acceptors: ['a1'], quorums: { phase1: [['a1']], phase2: [['a1']] } },
     ],
-    inputs(schema(effect.ProposerState), [effect.ProposerEvent, ...toProposer].map(schema)),
+    inputs(effect.ProposerState, [effect.ProposerEvent, ...toProposer]),
   ),
   learner: asCase(
     learner,
@@ -158,7 +152,7 @@ const cases: Record<string, Case> = {
       { id: 'l1', quorums: QUORUMS, announcesTo: [] },
       { id: 'l1', quorums: { phase1: [['a1']], phase2: [['a2']] }, announcesTo: ['l2', 'l3'] },
     ],
-    inputs(schema(effect.LearnerState), [schema(effect.Receive)]),
+    inputs(effect.LearnerState, [effect.Receive]),
   ),
   'acceptor of the log': asCase(
     logAcceptor,
@@ -166,10 +160,7 @@ const cases: Record<string, Case> = {
       { id: 'a1', tells: [], nacks: false },
       { id: 'a1', tells: ['r1', 'r2'], nacks: true },
     ],
-    inputs(
-      schema(effect.LogAcceptorState),
-      [effect.LogReceive, ...received(Prepare, LogAccept, Confirm, Truncated)].map(schema),
-    ),
+    inputs(effect.LogAcceptorState, [effect.LogReceive, ...received(Prepare, LogAccept, Confirm, Truncated)]),
   ),
   leader: asCase(
     leader,
@@ -191,7 +182,7 @@ const cases: Record<string, Case> = {
         window: 1,
       },
     ],
-    inputs(schema(effect.LeaderState), [effect.LeaderEvent, Beat, Beat, Resend, ...toLeader].map(schema)),
+    inputs(effect.LeaderState, [effect.LeaderEvent, Beat, Beat, Resend, ...toLeader]),
   ),
   replica: asCase(
     replicaOf(journal),
@@ -207,12 +198,10 @@ const cases: Record<string, Case> = {
         changesAfter: 1,
       },
     ],
-    inputs(
-      schema(effect.ReplicaState),
-      [effect.ReplicaEvent, ...received(Vote, Vote, Vote, Vote, Decision, ReadIndex, Snapshot, Ask)].map(
-        schema,
-      ),
-    ),
+    inputs(effect.ReplicaState, [
+      effect.ReplicaEvent,
+      ...received(Vote, Vote, Vote, Vote, Decision, ReadIndex, Snapshot, Ask),
+    ]),
   ),
   client: asCase(
     client,
@@ -220,7 +209,7 @@ const cases: Record<string, Case> = {
       { id: 'c1', leaders: [] },
       { id: 'c1', leaders: ['p1', 'p2'] },
     ],
-    inputs(schema(effect.ClientState), [effect.ClientEvent, ...received(Replied)].map(schema)),
+    inputs(effect.ClientState, [effect.ClientEvent, ...received(Replied)]),
   ),
 };
 
@@ -228,9 +217,9 @@ const cases: Record<string, Case> = {
 const atTheEnd = (text: string) => text.includes(String(Number.MAX_SAFE_INTEGER));
 
 describe.each(Object.entries(cases))('%s', (_name, { role, contexts, inputs: given }) => {
-  test('handles every event in every state deterministically, without mutating its inputs', () => {
+  test('handles every event in every state deterministically, without mutating its inputs', async () => {
     const fired = new Map<string | null, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(given, fc.constantFrom(...contexts), ([state, event], context) => {
         const text = JSON.stringify([state, event]);
         fc.pre(!atTheEnd(text));
@@ -249,14 +238,14 @@ describe.each(Object.entries(cases))('%s', (_name, { role, contexts, inputs: giv
           expect(outcome).toEqual({ rule: null, state: role.state.parse(state), send: [] });
         else expect(Object.keys(role.rules)).toContain(outcome.rule);
       }),
-      { seed: 7, numRuns: budget({ ci: 500, night: 1500 }), ignoreEqualValues: false },
+      { seed: 7, numRuns: budget({ ci: 500, night: 1500 }) },
     );
     for (const rule of [null, ...Object.keys(role.rules)])
       expect(fired.get(rule), `${rule}`).toBeGreaterThan(0);
   });
 
-  test('keeps its durable fields and resets all others on restart', () => {
-    fc.assert(
+  test('keeps its durable fields and resets all others on restart', async () => {
+    await fc.assert(
       fc.property(given, ([state]) => {
         const before = role.state.parse(state) as Record<string, unknown>;
         const after = restart(role, deepFreeze(state)) as Record<string, unknown>;
@@ -272,8 +261,8 @@ describe.each(Object.entries(cases))('%s', (_name, { role, contexts, inputs: giv
     );
   });
 
-  test('throws a ZodError for any input that does not match its schema', () => {
-    fc.assert(
+  test('throws a ZodError for any input that does not match its schema', async () => {
+    await fc.assert(
       fc.property(given, fc.jsonValue(), fc.boolean(), ([state, event], junk, inState) => {
         fc.pre(!(inState ? role.state : role.event).safeParse(junk).success);
         const [one, other] = inState ? [junk, event] : [state, junk];
@@ -284,8 +273,8 @@ describe.each(Object.entries(cases))('%s', (_name, { role, contexts, inputs: giv
 });
 
 describe('in any state', () => {
-  test('an acceptor never lowers its promise and never votes below it', () => {
-    fc.assert(
+  test('an acceptor never lowers its promise and never votes below it', async () => {
+    await fc.assert(
       fc.property(cases['acceptor']!.inputs, ([state, event]) => {
         const context = { id: 'a1', tells: ['l1'], nacks: true };
         const before = acceptor.state.parse(state);
@@ -308,9 +297,9 @@ describe('in any state', () => {
     );
   });
 
-  test('a proposer never lowers its round, and proposes only the required value after a quorum of promises', () => {
+  test('a proposer never lowers its round, and proposes only the required value after a quorum of promises', async () => {
     let proposed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(cases['proposer']!.inputs, ([state, event]) => {
         fc.pre(!atTheEnd(JSON.stringify([state, event])));
         const context = { id: 'p1', acceptors: ACCEPTORS, quorums: QUORUMS };
