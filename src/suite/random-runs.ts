@@ -2,7 +2,7 @@
  * Runs the checks of spec/verification/random/ on scenarios from fast-check, and shrinks a scenario that fails. The
  * scenarios are generated here because spec/ imports no library but zod.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import {
   AWKWARD_VALUES,
@@ -82,11 +82,11 @@ function play(check: RandomCheck, scenario: Scenario, subjects: Subjects): { run
  * Plays a sample of scenarios. The verdict is `incomplete` if no lemma is violated, but some rule has never
  * fired or some goal was never reached.
  */
-export function checkRandomRuns(
+export async function checkRandomRuns(
   check: RandomCheck,
   sample: Sample,
   subjects: Subjects = shippedSubjects,
-): StatementVerdict {
+): Promise<StatementVerdict> {
   const coverage = new Map(check.goals.map((goal) => [goal, false]));
   let runs = 0;
   let steps = 0;
@@ -110,11 +110,21 @@ export function checkRandomRuns(
     smallest = failure;
     return !failure;
   };
-  // A bias would favour the extreme numbers, which select only the first and the last action.
-  fc.check(fc.property(createScenarios(sample), passes), {
+  await fc.assert(fc.property(createScenarios(sample), passes), {
     numRuns: sample.runs,
     seed: sample.seed,
-    unbiased: true,
+    // The default reporter would throw for a violation, which is a verdict here.
+    noDefaultPlugins: true,
+    plugins: [
+      // A bias would favour the extreme numbers, which select only the first and the last action.
+      fc.unbiased(),
+      () => ({
+        // A failure without a violation is an error in this function, and must not become `holds`.
+        onAllRunsComplete: ({ failed, errorInstance }) => {
+          if (failed && !smallest) throw errorInstance;
+        },
+      }),
+    ],
   });
 
   const counts = { distinctStates: 0, sample: { runs, steps } };

@@ -23,7 +23,7 @@ export interface RandomStatement extends Statement {
   readonly check: RandomCheck;
   readonly sample: Sample;
   /** Checks the statement with another sample. */
-  decideSample(changes: Partial<Sample>): StatementVerdict;
+  decideSample(changes: Partial<Sample>): Promise<StatementVerdict>;
 }
 
 const SEED = 1;

@@ -1,5 +1,5 @@
 /** The graph of a system has the states and steps that the reference checker finds. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Exploration } from '../../model-check/graph/exploration.ts';
 import { Graph } from '../../model-check/graph/graph.ts';
@@ -23,9 +23,9 @@ const counts = (system: AnySystem) => {
   return exploration.isTruncated ? undefined : { distinctStates: exploration.states.length, transitions };
 };
 
-test('the graph of a random system has the counts of the reference checker', () => {
+test('the graph of a random system has the counts of the reference checker', async () => {
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(Spec, (spec) => {
       const system = plain(spec);
       const ours = counts(system);

@@ -1,5 +1,5 @@
 /** Induction: the invariant of Paxos, why each conjunct is there, and a comparison with brute force. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Graph } from '../../model-check/graph/graph.ts';
 import {
@@ -123,7 +123,7 @@ function byBruteForce(system: AnySystem, states: Map<string, AnyState>) {
   return { verdict: begins && !leaves ? 'holds' : 'violated', distinctStates: states.size };
 }
 
-const systems = fc.sample(Spec, { seed: 5, numRuns: 60 }).flatMap((spec) => {
+const systems = (await fc.sample(Spec, { seed: 5, numRuns: 60 })).flatMap((spec) => {
   const actors = spec.actors.slice(0, 3).map((actor) => ({ ...actor, writeBehind: false }));
   const plain = { ...spec, actors, crashes: 0, ballast: { actors: 0, observers: 0 } };
   const system = { ...build(plain), observers: [], properties: [], coverageGoals: [] };

@@ -1,5 +1,5 @@
 /** Refinement, decided by the engine and by brute force, on random systems and levels that differ in some transitions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Graph } from '../../model-check/graph/graph.ts';
 import { refines } from '../../model-check/index.ts';
@@ -29,9 +29,10 @@ const identity = ({ actors }: AnySystem) =>
     ({ name }): AnyFact => ({ name, of: [name], view: (local) => local, combine: ([local]) => local }),
   );
 
-const pairs = fc
-  .sample(Pair, { seed: 11, numRuns: budget({ ci: 25, night: 60 }) })
-  .map((pair) => ({ pair, expected: refinesByDefinition(pair.system, pair.level) }));
+const pairs = (await fc.sample(Pair, { seed: 11, numRuns: budget({ ci: 25, night: 60 }) })).map((pair) => ({
+  pair,
+  expected: refinesByDefinition(pair.system, pair.level),
+}));
 const decided = pairs.filter(({ expected }) => expected !== undefined);
 const verdict = ({ system, level }: { system: AnySystem; level: AnySystem }) =>
   refines(system, level, identity(level)).verdict === 'holds';

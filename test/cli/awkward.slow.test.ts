@@ -1,7 +1,7 @@
 /** Passes text with special characters through every input, and parses every output to check the escaping. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { shellQuote } from '../../src/support/shell-quote.ts';
 import { budget } from '../budget.ts';
@@ -105,7 +105,7 @@ describe('special characters in a module', () => {
   test('are preserved in every output format', async () => {
     const results: { readonly text: string; readonly junit: string }[] = [];
     await fc.assert(
-      fc.asyncProperty(awkward, async (text) => {
+      fc.property(awkward, async (text) => {
         const module = moduleOf(text);
         const files = {
           diagram: at('d.mmd'),
@@ -153,7 +153,7 @@ describe('special characters in a module', () => {
     process.chdir(folder);
     try {
       await fc.assert(
-        fc.asyncProperty(awkward, async (text) => {
+        fc.property(awkward, async (text) => {
           const { stdout } = await synod('check', moduleOf(text), '--json');
           terminal(stdout);
           const { system, counterexample, properties } = JSON.parse(stdout);
@@ -173,7 +173,7 @@ describe('special characters in a module', () => {
 test('refuses special characters in options and files with a one-line message', async () => {
   const file = at('options.json');
   await fc.assert(
-    fc.asyncProperty(awkward, async (text) => {
+    fc.property(awkward, async (text) => {
       writeFileSync(file, JSON.stringify({ [text]: text }));
       const asked = [
         ['check', `--property=${text}`, 'consensus'],
@@ -197,7 +197,7 @@ test('shows special characters in a history as plain text on its HTML page', asy
   const texts = budget({ ci: [words.join(''), '__proto__', 'constructor', 'toString', 'a'], night: words });
   const pages: { readonly text: string; readonly page: string }[] = [];
   await fc.assert(
-    fc.asyncProperty(awkward, async (text) => {
+    fc.property(awkward, async (text) => {
       const line = (type: string, more: object) => `${JSON.stringify({ type, client: text, ...more })}\n`;
       const history = [
         line('invoke', { command: { op: 'set', key: text, value: text } }),

@@ -1,7 +1,7 @@
 /** `synod history check`: verdicts, the HTML page, and invalid input. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type HistoryLine, HistoryReport } from '../../src/store/histories/format.ts';
 import { budget } from '../budget.ts';
@@ -268,7 +268,7 @@ describe('invalid input to synod history check', () => {
       else expect(told).toMatchObject({ stderr: '' });
     };
     const numRuns = budget({ ci: 8, night: 200 });
-    await fc.assert(fc.asyncProperty(fc.subarray(good), odd, check), { numRuns, seed: 6 });
+    await fc.assert(fc.property(fc.subarray(good), odd, check), { numRuns, seed: 6 });
     expect(statuses.get(2)).toBeGreaterThan(numRuns / 2);
     expect([...statuses.keys()].filter((status) => ![0, 1, 2].includes(status ?? -1))).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /** Quantities and names as people type them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   parseByteSize,
@@ -10,12 +10,12 @@ import {
 import { findMatchingName } from '../../src/support/names.ts';
 import { report } from './run.ts';
 
-test('parses counts with separators and suffixes', () => {
+test('parses counts with separators and suffixes', async () => {
   const written = ['1000', '1,000', '1_000', '1 000 000', '10k', '2.5M', '-1'];
   expect(written.map(parseCountText)).toEqual([1000, 1000, 1000, 1e6, 1e4, 2.5e6, -1]);
   for (const none of ['', '1,00', '1.000', '2.5', '1e3', '10x', '3,3'])
     expect(parseCountText(none)).toBe(none);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), (n) => {
       expect([
         parseCountText(String(n)),

@@ -1,7 +1,7 @@
 /** Each caption of a figure is true of its run. */
 
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { duel } from '../../docs/.vitepress/site/figures/duel.ts';
 import { type Scene, stories } from '../../docs/.vitepress/site/figures/front.ts';
@@ -150,7 +150,7 @@ describe('a partition', () => {
     expect([healed?.note, healed?.entries[2]]).toEqual(['', { slot: 3, name: 'Bo', isLearned: true }]);
   });
 
-  test('serves only the majority side and never chooses two values in a slot, for any split', () => {
+  test('serves only the majority side and never chooses two values in a slot, for any split', async () => {
     const property = fc.property(
       fc.array(fc.integer({ min: 0, max: 5 }), { minLength: 8, maxLength: 12 }),
       (cuts) => {
@@ -168,7 +168,7 @@ describe('a partition', () => {
           expect(cluster.chosen(slot)).toEqual([value]);
       },
     );
-    fc.assert(property, { seed: 1, numRuns: budget({ ci: 6, night: 200 }) });
+    await fc.assert(property, { seed: 1, numRuns: budget({ ci: 6, night: 200 }) });
   });
 });
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { temporaryFile } from '../cli/run.ts';
 import { matches } from './documents.ts';
@@ -17,9 +17,9 @@ test('an outdated transcript fails, and an update rewrites only the line that ha
   expect(readFileSync(transcript.page, 'utf8')).toBe('$ run\n...\n13 states $&\ndone in 0.1 s\nprose\n');
 });
 
-test('a revised transcript matches the output', () => {
+test('a revised transcript matches the output', async () => {
   const linesOf = (...lines: string[]) => fc.array(fc.constantFrom(...lines));
-  fc.assert(
+  await fc.assert(
     fc.property(linesOf('a', 'ab', 'c', '...'), linesOf('a', 'ab', 'd'), (shown, printed) =>
       matches(reviseOutput(shown, printed), printed),
     ),

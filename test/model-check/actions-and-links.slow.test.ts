@@ -1,5 +1,5 @@
 /** Actions, several initial states and ordered links in every mode of the checker, on random systems, against brute force. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   check,
@@ -40,16 +40,14 @@ import { tallied, tallyByReference } from './walks/reference-walks.ts';
 
 /** Removes the inert parts, which make brute force slow. */
 const light = (spec: Spec) => ({ ...spec, ballast: { actors: 0, observers: 0 } });
-const samples = (seed: number, numRuns: number, change = (spec: Spec) => spec) =>
-  fc
-    .sample(fc.tuple(Spec, Additions), { seed, numRuns })
-    .map(([spec, additions]) => extended(build(change(light(spec))), additions));
+const samples = async (seed: number, numRuns: number, change = (spec: Spec) => spec) =>
+  (await fc.sample(fc.tuple(Spec, Additions), { seed, numRuns })).map(([spec, additions]) =>
+    extended(build(change(light(spec))), additions),
+  );
 const withoutObservers = (spec: Spec) => ({ ...spec, observers: [] });
 
-test('the random systems include several initial states, actions, link breaks, crashes and queues', () => {
-  const searches = samples(5, 150)
-    .map((system) => explored(system, 240))
-    .filter(({ done }) => done);
+test('the random systems include several initial states, actions, link breaks, crashes and queues', async () => {
+  const searches = (await samples(5, 150)).map((system) => explored(system, 240)).filter(({ done }) => done);
   const share = (isSuch: (search: (typeof searches)[number]) => boolean) =>
     searches.filter(isSuch).length / searches.length;
   const takes = (isSuch: (step: AnyStep, system: AnySystem) => unknown) =>
@@ -86,13 +84,15 @@ test('an actor that only actions change needs no transition function', async () 
 
 test('each counterexample is the first of the shortest runs, and replays', async () => {
   const lengths = [];
-  for (const system of samples(6, budget({ ci: 20, night: 90 })))
+  for (const system of await samples(6, budget({ ci: 20, night: 90 })))
     if (byOracleWithin(system, 100)) lengths.push(await compareCounterexamples(system));
   expect(lengths.filter((length) => length > 0).length).toBeGreaterThan(budget({ ci: 4, night: 8 }));
 });
 
-test('a saved and resumed search ends like an uninterrupted search', () => {
-  const systems = samples(7, budget({ ci: 10, night: 60 })).filter((system) => byOracleWithin(system, 200));
+test('a saved and resumed search ends like an uninterrupted search', async () => {
+  const systems = (await samples(7, budget({ ci: 10, night: 60 }))).filter((system) =>
+    byOracleWithin(system, 200),
+  );
   for (const [at, system] of systems.entries()) {
     const saved = { build: () => system, symmetric: false };
     const { stopped, straight } = bothWays(saved, 10, (slice) => slice === 1 + (at % 9));
@@ -102,7 +102,7 @@ test('a saved and resumed search ends like an uninterrupted search', () => {
 
 test('the counts match the reference checker when receive-only actors are derived', async () => {
   let derived = 0;
-  const specs = fc.sample(fc.tuple(QuietSpec, Additions), {
+  const specs = await fc.sample(fc.tuple(QuietSpec, Additions), {
     seed: 13,
     numRuns: 120,
   });
@@ -122,7 +122,7 @@ test('the counts match the reference checker when receive-only actors are derive
 
 test('random walks match the brute-force walks step by step', async () => {
   const options = { seed: 4, walks: 6, steps: 15 };
-  for (const system of samples(8, budget({ ci: 20, night: 60 })))
+  for (const system of await samples(8, budget({ ci: 20, night: 60 })))
     expect(tallied(await simulate(system, options))).toEqual(tallyByReference(system, options));
 });
 
@@ -133,8 +133,8 @@ describe('compared with a direct evaluation of the definition', () => {
   });
   const isDue = ({ event }: AnyStep) => event.type === 'receive' || event.type === 'action';
 
-  test('eventually() gives the same verdict', () => {
-    const answers = samples(9, 700, withoutObservers).flatMap((system, k) => {
+  test('eventually() gives the same verdict', async () => {
+    const answers = (await samples(9, 700, withoutObservers)).flatMap((system, k) => {
       const goal = goalOf(system, 1 + (k % 2));
       const expected = eventuallyByDefinition(system, goal, isDue);
       if (!expected || expected.states < 2) return [];
@@ -146,10 +146,10 @@ describe('compared with a direct evaluation of the definition', () => {
       expect(answers.filter((each) => each === verdict).length).toBeGreaterThan(3);
   });
 
-  test('refines() gives the same verdict', () => {
+  test('refines() gives the same verdict', async () => {
     const bare = (system: AnySystem) => ({ ...system, observers: [], properties: [], coverageGoals: [] });
     const without = (spec: Spec) => ({ ...spec, crashes: 0, observers: [] });
-    const answers = samples(10, 150, without).flatMap((system, k) => {
+    const answers = (await samples(10, 150, without)).flatMap((system, k) => {
       const { links, ...unlinked } = bare(system);
       const { actions = [] } = unlinked;
       const level = { ...unlinked, actions: k % 3 === 0 ? actions.slice(1) : actions };
@@ -170,14 +170,14 @@ describe('compared with a direct evaluation of the definition', () => {
       expect(answers.filter((each) => each === answer).length).toBeGreaterThan(3);
   });
 
-  test('inductive() gives the same verdict', () => {
+  test('inductive() gives the same verdict', async () => {
     const few = (spec: Spec) => ({
       ...spec,
       observers: [],
       reachable: [],
       clauses: spec.clauses.slice(0, 1),
     });
-    const answers = samples(11, 250, few).flatMap((system, k) => {
+    const answers = (await samples(11, 250, few)).flatMap((system, k) => {
       const states = new Map(initialStatesUnvalidated(system).map((state) => [canonical(state), state]));
       for (const state of states.values()) {
         if (states.size > 30) return [];
@@ -216,7 +216,7 @@ describe('compared with a direct evaluation of the definition', () => {
 
 test('symmetry finds the orbits that brute force finds', async () => {
   let [compared, linked] = [0, 0];
-  for (const [spec, additions] of fc.sample(fc.tuple(SymmetricSpec, SymmetricAdditions), {
+  for (const [spec, additions] of await fc.sample(fc.tuple(SymmetricSpec, SymmetricAdditions), {
     seed: 12,
     numRuns: 150,
   })) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { searchSystem } from '../../model-check/internal.ts';
 import type { Envelope, System } from '../../model-check/system/system.ts';
@@ -21,7 +21,7 @@ const small = Spec.filter((spec) => explored(build(spec), 500).done);
 describe('a report', () => {
   test('is the same for every check of a system, apart from timings', async () => {
     await fc.assert(
-      fc.asyncProperty(small, async (spec) => {
+      fc.property(small, async (spec) => {
         expect(await timeless(build(spec))).toEqual(await timeless(build(spec)));
       }),
       { numRuns: budget({ ci: 6, night: 40 }) },
@@ -40,10 +40,10 @@ describe('a report', () => {
 describe('the order of declarations in a system', () => {
   test('does not affect the counts: actors, joint steps, observers, crash groups, properties and coverage goals', async () => {
     await fc.assert(
-      fc.asyncProperty(small, fc.infiniteStream(fc.nat()), async (spec, rolls) => {
+      fc.property(small, fc.iterator(fc.nat(), { minLength: Infinity }), async (spec, rolls) => {
         const shuffled = <T>(items: readonly T[]): T[] =>
           items
-            .map((item) => ({ item, roll: rolls.next().value }))
+            .map((item) => ({ item, roll: rolls.next().value! }))
             .sort((a, b) => a.roll - b.roll)
             .map(({ item }) => item);
         const system = build(spec);

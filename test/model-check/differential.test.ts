@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { budget } from '../budget.ts';
 import { byEngine, byOracleWithin } from './compare.ts';
@@ -12,7 +12,7 @@ describe('engine against the reference checker, on random systems', () => {
     const states = budget({ ci: 256, night: 800 });
     let compared = 0;
     await fc.assert(
-      fc.asyncProperty(Spec, async (spec) => {
+      fc.property(Spec, async (spec) => {
         const system = build(spec);
         const expected = byOracleWithin(system, most(spec, states));
         if (!expected) return;
@@ -28,7 +28,7 @@ describe('engine against the reference checker, on random systems', () => {
   test('they agree on actions, several initial states and ordered links', async () => {
     const states = budget({ ci: 340, night: 800 });
     await fc.assert(
-      fc.asyncProperty(Spec, Additions, async (spec, additions) => {
+      fc.property(Spec, Additions, async (spec, additions) => {
         const system = extended(build(spec), additions);
         const expected = byOracleWithin(system, most(spec, states));
         if (expected) expect(await byEngine(system)).toEqual(expected);

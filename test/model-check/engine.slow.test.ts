@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { check } from '../../model-check/check.ts';
 import { budget } from '../budget.ts';
@@ -7,7 +7,10 @@ import { Spec } from './random-system.ts';
 import { statisticsOf } from './statistics.ts';
 
 test('the random systems are not trivial', async () => {
-  const { compared, shares } = await statisticsOf(fc.sample(Spec, { seed: 20010401, numRuns: 150 }), 240);
+  const { compared, shares } = await statisticsOf(
+    await fc.sample(Spec, { seed: 20010401, numRuns: 150 }),
+    240,
+  );
   expect(compared).toBeGreaterThan(80);
   const least: Record<keyof typeof shares, number> = {
     'more than 20 states': 0.4,

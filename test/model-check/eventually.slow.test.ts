@@ -1,5 +1,5 @@
 /** What happens in every fair run, on random systems: decided by the engine, and from the definition. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ComponentFinder } from '../../model-check/graph/components.ts';
 import { Graph } from '../../model-check/graph/graph.ts';
@@ -21,14 +21,16 @@ const goalOf = ({ actors }: AnySystem, at: number): AnyPredicate => ({
 const isDelivery = ({ event }: AnyStep) => event.type === 'receive';
 const isStep = ({ event }: AnyStep) => event.type !== 'crash';
 
-const systems = fc.sample(Spec, { seed: 3, numRuns: budget({ ci: 80, night: 200 }) }).flatMap((spec) => {
-  const system = { ...build({ ...spec, ballast: { actors: 0, observers: 0 } }), observers: [] };
-  return [isDelivery, isStep].flatMap((isDue, at) => {
-    const goal = goalOf(system, 1 + at);
-    const expected = eventuallyByDefinition(system, goal, isDue);
-    return expected ? [{ system, goal, isDue, ...expected }] : [];
-  });
-});
+const systems = (await fc.sample(Spec, { seed: 3, numRuns: budget({ ci: 80, night: 200 }) })).flatMap(
+  (spec) => {
+    const system = { ...build({ ...spec, ballast: { actors: 0, observers: 0 } }), observers: [] };
+    return [isDelivery, isStep].flatMap((isDue, at) => {
+      const goal = goalOf(system, 1 + at);
+      const expected = eventuallyByDefinition(system, goal, isDue);
+      return expected ? [{ system, goal, isDue, ...expected }] : [];
+    });
+  },
+);
 const differing = () =>
   systems.filter(({ system, goal, isDue, verdict }) => eventually(system, goal, isDue).verdict !== verdict);
 

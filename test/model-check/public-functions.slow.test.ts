@@ -2,7 +2,7 @@
  * Every public function that takes a system, against brute force, on random systems written with classes, shared methods, getters and
  * keys in any order. Each fault planted in the way into the engine must be noticed.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ValidatingGateway } from '../../model-check/gateway/gateway.ts';
 import { Graph } from '../../model-check/graph/graph.ts';
@@ -33,7 +33,7 @@ import { prototypeOf } from './untyped.ts';
 afterEach(() => vi.restoreAllMocks());
 
 const none = { actors: 0, observers: 0 };
-const specs = fc.sample(Spec, { seed: 32, numRuns: 100 }).map((spec) => ({ ...spec, ballast: none }));
+const specs = (await fc.sample(Spec, { seed: 32, numRuns: 100 })).map((spec) => ({ ...spec, ballast: none }));
 /** The functions on state graphs leave observers out. */
 const graphs = specs.map((spec) => build({ ...spec, observers: [], reachable: [] }));
 

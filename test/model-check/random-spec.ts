@@ -1,5 +1,5 @@
 /** The tables from which random-system.ts builds a system. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const STATES = 4;
 export const KINDS = 3;

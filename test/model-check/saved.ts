@@ -1,5 +1,5 @@
 /** Checkpoints in memory, and all that can be compared of two runs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BreadthFirstSearch } from '../../model-check/search/breadth-first-search.ts';
 import {
   type Checkpoint,
@@ -141,13 +141,15 @@ export function bothWays<S, M extends Envelope, E>(
 
 /** Random systems that are the same in every run of the tests, each with a moment in mid-run. */
 export const fixed = [
-  ...fc.sample(small, { seed: 1998, numRuns: 45 }),
-  ...fc.sample(smallSymmetric, { seed: 2001, numRuns: 20 }),
-  ...fc.sample(fc.tuple(small, Additions), { seed: 2015, numRuns: 20 }).map(([{ build }, additions]) => ({
-    build: () => extended(build() as never, additions),
-    symmetric: false,
-  })),
-  ...fc.sample(smallSymmetricExtended, { seed: 2026, numRuns: 25 }),
+  ...(await fc.sample(small, { seed: 1998, numRuns: 45 })),
+  ...(await fc.sample(smallSymmetric, { seed: 2001, numRuns: 20 })),
+  ...(await fc.sample(fc.tuple(small, Additions), { seed: 2015, numRuns: 20 })).map(
+    ([{ build }, additions]) => ({
+      build: () => extended(build() as never, additions),
+      symmetric: false,
+    }),
+  ),
+  ...(await fc.sample(smallSymmetricExtended, { seed: 2026, numRuns: 25 })),
 ] as unknown as { build: () => System; symmetric: boolean }[];
 
 /** A search of a system that has expanded half of its states; none if it has few. */

@@ -1,5 +1,5 @@
 /** Worker threads for tests, and what is compared with them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { Report } from '../../model-check/report/report.ts';
 import type { Envelope, System } from '../../model-check/system/system.ts';
@@ -76,7 +76,7 @@ export async function compareRandom(
 ): Promise<{ readonly systems: number; readonly states: number }> {
   const compared = { systems: 0, states: 0 };
   await fc.assert(
-    fc.asyncProperty(Spec, async (spec) => {
+    fc.property(Spec, async (spec) => {
       const of = countedWithin(spec, states);
       if (!of) return;
       compared.systems += 1;
@@ -89,9 +89,8 @@ export async function compareRandom(
 }
 
 /** Small random systems, in which faults are to be noticed. */
-export function smallRandom(): readonly Counted[] {
-  return fc
-    .sample(Spec, { seed: 2001, numRuns: 60 })
+export async function smallRandom(): Promise<readonly Counted[]> {
+  return (await fc.sample(Spec, { seed: 2001, numRuns: 60 }))
     .flatMap((spec) => countedWithin(spec, 120) ?? [])
     .filter(({ counted }) => counted.distinctStates > 8);
 }

@@ -62,7 +62,7 @@ async function suiteSays(
 
 /** Tries the lemmas, and then the configurations one after the other, until something is wrong. */
 export async function judge(edit: Edit, sound: readonly Sound[]): Promise<Judgement> {
-  const broken = attempt(() => findBrokenLemma(edit));
+  const broken = await findBrokenLemma(edit).catch((error: Error) => error);
   if (broken instanceof Error) return { wrong: `error: ${broken.message}`, different: 0 };
   if (broken) return { wrong: `${broken.lemma}: ${broken.wrong}`, different: 0 };
   return await judgeInConfigurations(edit, sound);

@@ -33,11 +33,11 @@ const RANDOM_CHECKS_BY_AREA = {
 } as const;
 
 /** Returns the first violation in the random walks of the suite, or in the given share of those runs. */
-export function findBrokenLemmaInRandomRuns(
+export async function findBrokenLemmaInRandomRuns(
   edit: Edit,
   names: readonly RandomCheckName[],
   shares = [1],
-): LemmaCheckResult['broken'] {
+): Promise<LemmaCheckResult['broken']> {
   const { randomStatements } = editedModule(
     'src/suite/random-statements.ts',
     edit,
@@ -46,7 +46,7 @@ export function findBrokenLemmaInRandomRuns(
     for (const name of names) {
       const { decideSample, sample } = randomStatements[name];
       const runs = Math.ceil(sample.runs * share);
-      const { verdict, wrong = '' } = decideSample({ runs, maxShrinkingSteps: 0 });
+      const { verdict, wrong = '' } = await decideSample({ runs, maxShrinkingSteps: 0 });
       const [lemma = '', ...description] = wrong.split(': ');
       if (verdict === 'violated') return { lemma, wrong: description.join(': '), rules: [] };
     }
@@ -54,7 +54,7 @@ export function findBrokenLemmaInRandomRuns(
 }
 
 /** Returns the first violation of a lemma. */
-export function findBrokenLemma(edit: Edit): LemmaCheckResult['broken'] {
+export async function findBrokenLemma(edit: Edit): Promise<LemmaCheckResult['broken']> {
   const { name } = areaOf(edit.file);
   if (name === 'raft') {
     const { openServers } = editedModule(
@@ -76,5 +76,5 @@ export function findBrokenLemma(edit: Edit): LemmaCheckResult['broken'] {
     );
   }
   // Most edits fail in the first few runs of one check, so those runs come first.
-  return findBrokenLemmaInRandomRuns(edit, RANDOM_CHECKS_BY_AREA[name], [0.05, 1]);
+  return await findBrokenLemmaInRandomRuns(edit, RANDOM_CHECKS_BY_AREA[name], [0.05, 1]);
 }

@@ -15,15 +15,16 @@ const isHarmless = (edit: RuleEdit) => !isHarmful(edit);
 const recordedLemmas = ({ outcome }: RuleEdit) => ('breaks' in outcome ? [outcome.breaks] : []);
 
 /** The first lemma that each of these roles breaks after an edit of the log. */
-function findBrokenLogLemmas(edit: SemanticEdit, roles: readonly LogRole[]): string[] {
+async function findBrokenLogLemmas(edit: SemanticEdit, roles: readonly LogRole[]): Promise<string[]> {
   const checks = roles.map((role) => (role === 'acceptor' ? 'logAcceptor' : role));
-  return checks.flatMap(
-    (check) => findBrokenLemmaInRandomRuns(applySemanticEdit(edit), [check])?.lemma ?? [],
+  const results = await Array.fromAsync(checks, (check) =>
+    findBrokenLemmaInRandomRuns(applySemanticEdit(edit), [check]),
   );
+  return results.flatMap((broken) => broken?.lemma ?? []);
 }
 
-function findBrokenLemmas({ name, file, changes }: RuleEdit): string[] {
-  const broken = findBrokenLemma(applyChanges(name, file, changes));
+async function findBrokenLemmas({ name, file, changes }: RuleEdit): Promise<string[]> {
+  const broken = await findBrokenLemma(applyChanges(name, file, changes));
   return broken ? [broken.lemma] : [];
 }
 
@@ -39,20 +40,23 @@ test('every edit still applies to the sources, and changes them', () => {
 });
 
 describe('an edit of the log', () => {
-  test.each(everyNth(semanticEdits.filter(isHarmful), 14))('$name breaks $outcome.breaks', (edit) => {
-    expect(findBrokenLogLemmas(edit, [edit.role])).toEqual(recordedLemmas(edit));
+  test.each(everyNth(semanticEdits.filter(isHarmful), 14))('$name breaks $outcome.breaks', async (edit) => {
+    expect(await findBrokenLogLemmas(edit, [edit.role])).toEqual(recordedLemmas(edit));
   });
 
-  test.each(everyNth(semanticEdits.filter(isHarmless), 14))('$name breaks nothing', (edit) => {
-    expect(findBrokenLogLemmas(edit, ['acceptor', 'leader', 'replica'])).toEqual([]);
+  test.each(everyNth(semanticEdits.filter(isHarmless), 14))('$name breaks nothing', async (edit) => {
+    expect(await findBrokenLogLemmas(edit, ['acceptor', 'leader', 'replica'])).toEqual([]);
   });
 });
 
 describe('an edit whose harm needs large inputs', () => {
-  test.each(everyNth(largeEdits, 3))('$name breaks a lemma of $check', ({ name, file, changes, check }) => {
-    const broken = findBrokenLemmaInRandomRuns(applyChanges(name, file, changes), [check]);
-    expect(Object.keys(randomStatements[check].check.lemmas)).toContain(broken?.lemma);
-  });
+  test.each(everyNth(largeEdits, 3))(
+    '$name breaks a lemma of $check',
+    async ({ name, file, changes, check }) => {
+      const broken = await findBrokenLemmaInRandomRuns(applyChanges(name, file, changes), [check]);
+      expect(Object.keys(randomStatements[check].check.lemmas)).toContain(broken?.lemma);
+    },
+  );
 });
 
 describe('an edit of Raft or of the locks', () => {
@@ -61,8 +65,8 @@ describe('an edit of Raft or of the locks', () => {
     ...everyNth(raftEdits.filter(isHarmful), 5),
     ...everyNth(lockEdits.filter(isHarmful), 2),
   ];
-  test.each(harmful)('$name breaks $outcome.breaks', (edit) => {
-    expect(findBrokenLemmas(edit)).toEqual(recordedLemmas(edit));
+  test.each(harmful)('$name breaks $outcome.breaks', async (edit) => {
+    expect(await findBrokenLemmas(edit)).toEqual(recordedLemmas(edit));
   });
 
   test.each(everyNth(largeRaftEdits, 3))('$name breaks $outcome.breaks in a scripted run', (edit) => {
@@ -74,7 +78,7 @@ describe('an edit of Raft or of the locks', () => {
     ...lockEdits.filter(isHarmless),
     ...budget({ ci: [], night: raftEdits.filter(isHarmless) }),
   ];
-  test.each(harmless)('$name breaks nothing', (edit) => {
-    expect(findBrokenLemmas(edit)).toEqual([]);
+  test.each(harmless)('$name breaks nothing', async (edit) => {
+    expect(await findBrokenLemmas(edit)).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { MachineHost } from '../../src/node/embedded/machine-host.ts';
 import { Warnings } from '../../src/node/embedded/warnings.ts';
@@ -60,13 +60,13 @@ const list = {
 const FAILING = ['throw', 'async', 'no state', 'number'];
 const LONG = 'x'.repeat(5000);
 
-test('across restarts and interruptions, the state has exactly the commands that did not fail', () => {
+test('across restarts and interruptions, the state has exactly the commands that did not fail', async () => {
   const command = fc.oneof(
     fc.string({ unit: 'binary' }),
     fc.constantFrom(...FAILING, 'map', '\ud800', LONG, '😀'.repeat(40_000)),
   );
   const steps = fc.array(fc.option(fc.array(command, { maxLength: 4 })));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.boolean(), (batches, isTurnOver) => {
       const host = hostOf(list, () => isTurnOver);
       const expected: string[] = [];

@@ -2,7 +2,7 @@
 
 import { types } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MachineRequest } from '../../src/node/embedded/runtime.ts';
 import type { Machine } from '../../src/node/index.ts';
@@ -128,7 +128,7 @@ async function replicate(machine: Machine<Bank>, { steps, keptSlots }: Plan) {
 
 test.each(Object.entries(styles))('every node equals the fold, with a machine that %s', async (_, style) => {
   let totalPieceCount = 0;
-  const property = fc.asyncProperty(plans, async (plan) => {
+  const property = fc.property(plans, async (plan) => {
     const machine = createMachine(style, plan.paddingChars);
     const { outcome, pieceCount } = await replicate(machine, plan);
     const commands = plan.steps.flatMap(({ batch }) => batch);

@@ -1,5 +1,5 @@
 /** Inputs for the comparisons of the translator with Node. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeText, findTexts, type Term } from '../../scripts/proof/translator/terms.ts';
 import type { Schema } from '../../scripts/proof/translator/values.ts';
 import type { Any } from '../model-check/untyped.ts';

@@ -1,5 +1,5 @@
 /** A contract is proved exactly of those small functions that satisfy it in Node. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { declareUnknowns } from '../../scripts/proof/script.ts';
 import type { Contract } from '../../scripts/proof/translator/contracts.ts';
@@ -45,7 +45,7 @@ test.each([
 ])('Z3 and Node agree about %s', async (_name, body, start, isRight) => {
   const source = `const bound = (numbers, start) => ${body}; const run = (numbers) => bound(numbers, ${start});`;
   const run = new Function(`${source} return run;`)();
-  const inputs = fc.sample(fc.array(fc.integer({ min: -3, max: 3 })), { numRuns: 100, seed: 1 });
+  const inputs = await fc.sample(fc.array(fc.integer({ min: -3, max: 3 })), { numRuns: 100, seed: 1 });
   expect(inputs.every((numbers) => run(numbers) >= Math.max(0, ...numbers))).toBe(isRight);
 
   const program = new Program({

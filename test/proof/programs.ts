@@ -1,6 +1,6 @@
 /** Generates programs of the translator's subset, from templates with holes such as `#int`. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are source code
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Every program gets these variables. Callbacks reuse the names `i` and `p`, so that they hide one another. */
 export const INPUT = `

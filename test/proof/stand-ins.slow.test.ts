@@ -1,5 +1,5 @@
 /** Compares each trusted function of the log with its stand-in, which must allow the result that Node computes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeToken, isValue } from '../../scripts/proof/comparison.ts';
 import { interpretLog } from '../../scripts/proof/log/interpretation.ts';
@@ -77,12 +77,12 @@ function chooseWorld(choose: Choices) {
 }
 type World = ReturnType<typeof chooseWorld>;
 
-const worlds = fc
-  .sample(fc.array(fc.nat(65_535), { minLength: 6, maxLength: 6 }), {
+const worlds = (
+  await fc.sample(fc.noBias(fc.array(fc.nat(65_535), { minLength: 6, maxLength: 6 })), {
     numRuns: budget({ ci: 16, night: 300 }),
     seed: budget({ ci: 1, night: Math.floor(Date.now() / 86_400_000) }),
-    unbiased: true,
   })
+)
   .map((numbers) => chooseWorld(new Choices(numbers)))
   .filter(({ changes }) => changes.length > 0);
 
@@ -193,9 +193,9 @@ test('the solver decides the largest comparison, in which every slot changes the
   expect(await compare('membersFrom', world, args, members)).toBe('sat');
 });
 
-test('a change that is decoded, encoded and decoded again stays the same', () => {
+test('a change that is decoded, encoded and decoded again stays the same', async () => {
   const pieces = fc.constantFrom('a1', 'a2', 'B', ',', ',', ' after 7', '0', '99999999', ': ', ' ', '\n');
-  const values = fc.sample(fc.array(pieces, { maxLength: 7 }), { numRuns: 5000, seed: 1 });
+  const values = await fc.sample(fc.array(pieces, { maxLength: 7 }), { numRuns: 5000, seed: 1 });
   const changes = reconfiguration.changesIn(
     values.map((each) => ({ slot: 9, value: `acceptors=${each.join('')}` })),
   );

@@ -6,7 +6,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { isValue } from '../../scripts/proof/comparison.ts';
 import { sortedLists } from '../../scripts/proof/log/stand-ins.ts';
@@ -64,14 +64,15 @@ describe('generated programs', async () => {
   const correct = await load(TRANSLATOR);
   const inputs = valuesOf(translate(correct, '0').schema, ['', 'a', 'b', 'toString']);
   // Each template is tried with plain holes and with nested templates.
-  const cases = [
+  const samples = [
     { depth: 0, numRuns: budget({ ci: 5, night: 30 }) },
     { depth: 2, numRuns: budget({ ci: 1, night: 30 }) },
   ].flatMap(({ depth, numRuns }) =>
-    [...Object.values(TEMPLATES).flat(), ...OUTER_TEMPLATES].flatMap((template, index) =>
-      fc.sample(fc.tuple(fill(template, depth), inputs), { numRuns, seed: SEED + index, unbiased: true }),
+    [...Object.values(TEMPLATES).flat(), ...OUTER_TEMPLATES].map((template, index) =>
+      fc.sample(fc.noBias(fc.tuple(fill(template, depth), inputs)), { numRuns, seed: SEED + index }),
     ),
   );
+  const cases = (await Promise.all(samples)).flat();
   const correctScripts = new Set(cases.map((each) => compare(correct, each)));
 
   test("the translation allows Node's result", async () => {
@@ -204,10 +205,9 @@ describe('the rules', () => {
     });
     const counts = new Map<string, number>();
     const confirmedRules = new Set<string | null>();
-    for (const input of fc.sample(inputs, {
+    for (const input of await fc.sample(fc.noBias(inputs), {
       numRuns: budget({ ci: 8000, night: 30_000 }),
       seed: SEED,
-      unbiased: true,
     })) {
       input.context.quorums = input.quorums;
       if ('phase' in input.state) input.state.phase = input.phase;

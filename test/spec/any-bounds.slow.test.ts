@@ -1,6 +1,6 @@
 /** In any small configuration, the correct roles hold, and the lines `not checked` agree with what the search has seen. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Report } from '../../model-check/index.ts';
 import { searchSystem } from '../../model-check/internal.ts';
@@ -89,7 +89,7 @@ describe.each<[string, (bounds: Any) => AnySystem, Any, typeof expectTrueOfLog, 
   test('blames no correct role, and names what it cannot reach', async () => {
     const numRuns = weight * budget({ ci: 15, night: 100 });
     let finished = 0;
-    const isTrue = fc.asyncProperty(validBounds, async (bounds) => {
+    const isTrue = fc.property(validBounds, async (bounds) => {
       const [report, sent] = await search(build(bounds));
       expect(report.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
       if (report.verdict !== 'holds') return;
@@ -100,9 +100,9 @@ describe.each<[string, (bounds: Any) => AnySystem, Any, typeof expectTrueOfLog, 
     expect(finished).toBeGreaterThan(numRuns / 3);
   });
 
-  test('gives options that are valid, and that remove their line', () => {
+  test('gives options that are valid, and that remove their line', async () => {
     let followed = 0;
-    for (const bounds of fc.sample(validBounds, 100)) {
+    for (const bounds of await fc.sample(validBounds, { numRuns: 100 })) {
       for (const line of build(bounds).covers.filter((each) => each.includes('(needs --'))) {
         const [part, advice] = line.split('(needs');
         expect(leavesOut(build({ ...bounds, ...parseAdvice(advice!) }), part!), line).toBe(false);

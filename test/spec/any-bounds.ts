@@ -1,5 +1,5 @@
 /** Draws small configurations of the built-in systems, including 0 and 1 of each bound that allows them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const oneOf = fc.constantFrom;
 const sometimes = <T>(...values: T[]) =>

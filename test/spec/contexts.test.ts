@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
 import * as spec from '../../spec/index.ts';
@@ -65,18 +65,18 @@ describe.each(cases.filter(({ valid }) => 'quorums' in valid))(
         expect(findFaultyField(schema, { ...valid, quorums: { ...quorums, phase2 } })).toBe('quorums');
     });
 
-    test('are accepted exactly if they intersect', () => {
+    test('are accepted exactly if they intersect', async () => {
       // Each quorum is a bit mask of the acceptors.
       const family = fc.array(fc.integer({ min: 1, max: 7 }), { minLength: 1, maxLength: 3 });
       const toNames = (mask: number) => acceptors.filter((_, index) => mask & (1 << index));
-      const outcomes = fc
-        .sample(fc.tuple(family, family), { numRuns: 50, seed: 1 })
-        .map(([first, second]) => {
+      const outcomes = (await fc.sample(fc.tuple(family, family), { numRuns: 50, seed: 1 })).map(
+        ([first, second]) => {
           const drawn = { phase1: first.map(toNames), phase2: second.map(toNames) };
           const { success } = schema.safeParse({ ...valid, quorums: drawn });
           expect(success).toBe(first.every((a) => second.every((b) => a & b)));
           return success;
-        });
+        },
+      );
       expect(new Set(outcomes).size).toBe(2);
     });
   },

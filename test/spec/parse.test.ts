@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { ReplicaState } from '../../spec/multi-paxos/full/states.ts';
@@ -13,7 +13,7 @@ const outcome = (run: () => unknown) => {
   }
 };
 
-test('gives the results and errors of Zod, before and after it has compiled a schema', () => {
+test('gives the results and errors of Zod, before and after it has compiled a schema', async () => {
   const snapshot = { type: 'snapshot', from: 'r1', to: ['r2'], last: 1, machine: '', sessions: {} };
   const changed = fc
     .tuple(
@@ -22,7 +22,7 @@ test('gives the results and errors of Zod, before and after it has compiled a sc
     )
     .map(([key, value]) => ({ ...snapshot, [key]: value }));
   const schema = LogMessage.clone();
-  const seen = fc.sample(changed, { numRuns: 700 }).map((value) => {
+  const seen = (await fc.sample(changed, { numRuns: 700 })).map((value) => {
     const expected = outcome(() => LogMessage.parse(value));
     expect(outcome(() => parse(schema, value))).toEqual(expected);
     return 'value' in expected;

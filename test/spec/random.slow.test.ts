@@ -242,7 +242,7 @@ const faultsByLemma: Record<CheckName, Record<string, string>> = {
 describe.each(Object.keys(randomStatements) as CheckName[])('the check %s', (name) => {
   const { check, sample } = randomStatements[name];
 
-  test.each(Object.keys(check.lemmas))('finds a fault that violates %s', (lemma) => {
+  test.each(Object.keys(check.lemmas))('finds a fault that violates %s', async (lemma) => {
     // A fault often violates several lemmas, so a run that violates another lemma first counts as passed.
     const play: typeof check.play = (...inputs) => {
       try {
@@ -252,7 +252,7 @@ describe.each(Object.keys(randomStatements) as CheckName[])('the check %s', (nam
       }
     };
     const subjects = withFault(faultsByLemma[name][lemma] ?? 'none');
-    const { verdict, wrong } = checkRandomRuns(
+    const { verdict, wrong } = await checkRandomRuns(
       { ...check, play },
       { ...sample, maxShrinkingSteps: 0 },
       subjects,
@@ -264,18 +264,18 @@ describe.each(Object.keys(randomStatements) as CheckName[])('the check %s', (nam
 // A smaller sample would be incomplete, so CI tries one cheap check. `npm run check` runs them all with their own seeds.
 test.each(budget<CheckName[]>({ ci: ['learner'], night: Object.keys(randomStatements) as CheckName[] }))(
   'the check %s holds in runs from another seed',
-  (name) => {
+  async (name) => {
     const { sample, decideSample } = randomStatements[name];
     const seed = budget({ ci: 2001, night: Math.floor(Date.now() / 86_400_000) });
     const runs = sample.runs * budget({ ci: 2, night: 10 });
-    expect(decideSample({ seed, runs }), `seed ${seed}`).toMatchObject({ verdict: 'holds' });
+    expect(await decideSample({ seed, runs }), `seed ${seed}`).toMatchObject({ verdict: 'holds' });
   },
 );
 
-test('a failure is shrunk, and printed as a run that ends with the cause', () => {
+test('a failure is shrunk, and printed as a run that ends with the cause', async () => {
   const { check, sample } = randomStatements.proposer;
-  const first = checkRandomRuns(check, { ...sample, maxShrinkingSteps: 0 }, withFault('own-value'));
-  const shrunk = checkRandomRuns(check, sample, withFault('own-value'));
+  const first = await checkRandomRuns(check, { ...sample, maxShrinkingSteps: 0 }, withFault('own-value'));
+  const shrunk = await checkRandomRuns(check, sample, withFault('own-value'));
   expect(shrunk.shrunkRun?.steps.length).toBeLessThan(first.shrunkRun?.steps.length ?? 0);
   expect(formatViolation(shrunk)).toMatchInlineSnapshot(`
     [
@@ -300,10 +300,10 @@ test('a long run is printed without its middle', () => {
   ]);
 });
 
-test('a rule that returns a malformed state is a violation, with the run that leads to it', () => {
+test('a rule that returns a malformed state is a violation, with the run that leads to it', async () => {
   const fault = withFirstRule('paxos', 'acceptor', () => ({ state: { promised: 1 }, send: [] }));
   const { check, sample } = randomStatements.acceptor;
-  const result = checkRandomRuns(check, sample, { ...shippedSubjects, ...fault });
+  const result = await checkRandomRuns(check, sample, { ...shippedSubjects, ...fault });
   expect(result).toMatchObject({
     verdict: 'violated',
     wrong: expect.stringMatching(/^no-error: .*promised/),
@@ -311,8 +311,23 @@ test('a rule that returns a malformed state is a violation, with the run that le
   expect(result.shrunkRun?.steps).toHaveLength(1);
 });
 
-test('a sample that misses a goal or a rule is incomplete', () => {
-  expect(randomStatements.leader.decideSample({ runs: 1, maxMoves: 0 })).toMatchObject({
+test('an error outside of the rules is thrown, and does not become a verdict', async () => {
+  const { check, sample } = randomStatements.acceptor;
+  const error = new Error('the coverage cannot be read');
+  const play: typeof check.play = (run) => {
+    Object.defineProperty(run, 'coverage', {
+      get() {
+        throw error;
+      },
+    });
+  };
+  await expect(checkRandomRuns({ ...check, goals: [], play }, { ...sample, maxMoves: 0 })).rejects.toBe(
+    error,
+  );
+});
+
+test('a sample that misses a goal or a rule is incomplete', async () => {
+  expect(await randomStatements.leader.decideSample({ runs: 1, maxMoves: 0 })).toMatchObject({
     verdict: 'incomplete',
     wrong: expect.stringMatching(/more than 256 slots.*rule read-index of the leader/),
   });

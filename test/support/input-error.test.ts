@@ -1,5 +1,5 @@
 /** Errors say what was expected in our own words, whatever the schema. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { locks, multiPaxos, paxos, raft } from '../../spec/index.ts';
@@ -43,7 +43,7 @@ test.each<[z.ZodType, unknown, string]>([
   expect(messageOf(() => parseInput(schema, value, () => 'here'))).toBe(`here: ${expected}`);
 });
 
-test('random input never gets the wording of Zod, from a file format or from the library', () => {
+test('random input never gets the wording of Zod, from a file format or from the library', async () => {
   const names = [
     'type',
     'op',
@@ -61,9 +61,9 @@ test('random input never gets the wording of Zod, from a file format or from the
     fc.jsonValue({ maxDepth: 1 }),
     fc.constantFrom('invoke', 'return', 'set', 'received'),
   );
-  const inputs = fc.sample(
+  const inputs = await fc.sample(
     fc.oneof(value, fc.dictionary(fc.constantFrom(...names), value, { maxKeys: 3 })),
-    150,
+    { numRuns: 150 },
   );
   const messages = inputs.flatMap((input) => [
     ...[HistoryLine, NodeConfig, RaftTraceLine].flatMap((schema: z.ZodType) => {

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InputError } from '../../src/support/input-error.ts';
 import { parseJson } from '../../src/support/json.ts';
@@ -57,16 +57,12 @@ describe.each(Object.keys(forms))('a file in the format: %s', (form) => {
 
   test('gives the same lines wherever the chunk boundaries fall', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.nat({ max: 9 }),
-        fc.constantFrom('é', '€', '😀', '\u0a0d'),
-        async (before, sign) => {
-          // Files are read in chunks of 64 KiB.
-          const lines = [`{${'-'.repeat(before)}`, sign.repeat(70_000), sign];
-          const read = await textsIn(saved(save(lines.join('\n'))));
-          expect(read.length === 3 && read.every((text, at) => text === lines[at])).toBe(true);
-        },
-      ),
+      fc.property(fc.nat({ max: 9 }), fc.constantFrom('é', '€', '😀', '\u0a0d'), async (before, sign) => {
+        // Files are read in chunks of 64 KiB.
+        const lines = [`{${'-'.repeat(before)}`, sign.repeat(70_000), sign];
+        const read = await textsIn(saved(save(lines.join('\n'))));
+        expect(read.length === 3 && read.every((text, at) => text === lines[at])).toBe(true);
+      }),
       { numRuns: budget({ ci: 2, night: 8 }), seed: 16 },
     );
   });
@@ -128,13 +124,13 @@ describe('input validation', () => {
     expect(nameless(() => readJson(saved(Buffer.from(text))))).toBe(`not JSON: ${problem}`);
   });
 
-  test('agrees with JSON.parse on random valid and corrupted JSON', () => {
+  test('agrees with JSON.parse on random valid and corrupted JSON', async () => {
     const json = fc.json({ maxDepth: 3 });
     const edited = fc
       .tuple(json, fc.nat(), fc.constantFrom('', ',', '"', ':', '{', '}', '\\', '0', '\n', '\u0007'))
       .map(([text, at, by]) => text.slice(0, at % text.length) + by + text.slice((at % text.length) + 1));
     const seen = { read: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(json, edited), (text) => {
         let expected: unknown;
         try {

@@ -1,6 +1,6 @@
 /** A shell gets the words that were quoted for it. */
 import { execFileSync, execSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { quoteForPosix, shellQuote } from '../../src/support/shell-quote.ts';
 import { needsPosix, needsTool } from '../needs.ts';
@@ -22,12 +22,12 @@ test('plain words stay as they are', () => {
 test('bash reads back every quoted word, and the quoted text has no control characters', {
   ...needsTool('bash'),
   ...needsPosix,
-}, () => {
+}, async () => {
   const sign = fc.constantFrom(...`ab1 '"\\$\`!*?~=;&|<>(){}[]#%\n\r\t\u001b\u007f\u009b\u202e\u2028é漢👩`);
   const word = fc.string({
     unit: fc.oneof(sign, fc.string({ unit: 'binary', minLength: 1, maxLength: 1 })),
   });
-  const words = fc.sample(
+  const words = await fc.sample(
     word.filter((text) => !text.includes('\0')),
     { numRuns: 100, seed: 1 },
   );

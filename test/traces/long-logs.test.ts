@@ -1,5 +1,5 @@
 /** A role that sees only a part of a long log takes the same steps as on the whole log. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { logAcceptor, majorities, replicaOf } from '../../spec/index.ts';
 import { journal } from '../../spec/multi-paxos/model/journal.ts';
@@ -67,7 +67,7 @@ const roles = {
   },
 };
 
-function compareSteps(name: keyof typeof roles): void {
+async function compareSteps(name: keyof typeof roles): Promise<void> {
   const { filling, event: anyEvent } = roles[name];
   const role = roles[name].role as never;
   type State = Record<string, unknown>;
@@ -80,7 +80,7 @@ function compareSteps(name: keyof typeof roles): void {
     start = [apply(start[0], event).state, fireOnLog(start[1], event, (state) => apply(state, event)).state];
   }
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.option(anyEvent, { freq: 20 }), { minLength: 30, maxLength: 30 }), (events) => {
       let [whole, split] = start;
       for (const event of events) {
@@ -103,13 +103,13 @@ function compareSteps(name: keyof typeof roles): void {
 
 afterEach(() => vi.restoreAllMocks());
 
-test.each(['acceptor', 'replica'] as const)('the %s takes the same steps on a long log', (name) => {
-  compareSteps(name);
+test.each(['acceptor', 'replica'] as const)('the %s takes the same steps on a long log', async (name) => {
+  await compareSteps(name);
 });
 
-test('the comparison notices entries that are kept from a role', () => {
+test('the comparison notices entries that are kept from a role', async () => {
   vi.spyOn(SlotMap.prototype, 'get').mockReturnValue(undefined);
-  expect(() => compareSteps('replica')).toThrow('Property failed');
+  await expect(compareSteps('replica')).rejects.toThrow('Property failed');
 });
 
 test('a role sees no entry of a long log in an ordinary step', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ServerAdapter } from '../../../src/conformance/log-servers/adapter.ts';
 import { LEMMAS } from '../../../src/conformance/log-servers/lemmas.ts';
@@ -30,7 +30,7 @@ test('votes add nothing to the states of a search', () => {
   expect(translate({ decided: [[0, 'a1']] })).not.toEqual(translate({}));
 });
 
-test('the lemmas agree with their definitions by quorums', () => {
+test('the lemmas agree with their definitions by quorums', async () => {
   const servers = ['s1', 's2', 's3', 's4'];
   const quorums = servers.map((leftOut) => servers.filter((server) => server !== leftOut));
   const slot = fc.nat(1);
@@ -43,7 +43,7 @@ test('the lemmas agree with their definitions by quorums', () => {
   });
   const outcomes = new Set<string>();
 
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(proposal, { maxLength: 4 }),
       fc.option(fc.record({ slot, value })),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { describeState } from '../../../src/conformance/paxos/objects/describe.ts';
 
@@ -43,9 +43,9 @@ test('only an exact description shows which objects are shared, but any descript
   expect(describeAs(false)(shared)).toBe('["<the same as state>"]');
 });
 
-test('a description is JSON, and a copy has the same description', () => {
+test('a description is JSON, and a copy has the same description', async () => {
   const values = fc.anything({ withBigInt: true, withMap: true, withSet: true, withSparseArray: true });
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       const [original, copy] = [value, structuredClone(value)].map(describeAs(true));
       expect(JSON.parse(copy!)).toEqual(JSON.parse(original!));

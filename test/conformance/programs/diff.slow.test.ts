@@ -1,5 +1,5 @@
 /** The differences between a program and our acceptor: each kind, and a comparison with brute force. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { canonicalSet } from '../../../model-check/internal.ts';
 import {
@@ -168,9 +168,9 @@ describe('brute force over all short input sequences', () => {
     });
   }
 
-  test('finds a difference exactly when compare() does', () => {
+  test('finds a difference exactly when compare() does', async () => {
     const found: boolean[] = [];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.constantFrom('silent', 'forgets', 'same'), (which, how) => {
         const { state, input } = machine.reachableCalls[
           which % machine.reachableCalls.length

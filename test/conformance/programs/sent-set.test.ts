@@ -1,5 +1,5 @@
 /** Sent messages form a set: order, duplicates and the grouping of recipients make no difference. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type AcceptorState, acceptor, type Message, PaxosConfiguration, step } from '../../../spec/index.ts';
 import type { AnyMessage } from '../../../src/conformance/programs/local-state.ts';
@@ -26,11 +26,11 @@ test('merges equal messages into one with all of their recipients', () => {
   ]);
 });
 
-test('splitting, duplicating and reordering messages gives the same set', () => {
+test('splitting, duplicating and reordering messages gives the same set', async () => {
   const recipients = fc.subarray(['l1', 'l2', 'l3'], { minLength: 1 });
   const messages = fc.array(fc.tuple(recipients, fc.constantFrom('v1', 'v2')));
-  fc.assert(
-    fc.property(messages, fc.infiniteStream(fc.nat()), (all, chance) => {
+  await fc.assert(
+    fc.property(messages, fc.iterator(fc.nat(), { minLength: Infinity }), (all, chance) => {
       const pieces = all.flatMap(([to, value]) => to.map((recipient) => vote([recipient], value)));
       const order = new Map(pieces.map((piece) => [piece, chance.next().value]));
       const shuffled = [...pieces, ...pieces].sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));

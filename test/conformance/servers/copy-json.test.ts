@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { copyJson, type NotJsonError } from '../../../src/conformance/servers/copy-json.ts';
 
-test('a copy is what a pipe would deliver', () => {
-  fc.assert(
+test('a copy is what a pipe would deliver', async () => {
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       expect(JSON.stringify(copyJson(JSON.parse(text)))).toBe(JSON.stringify(JSON.parse(text)));
     }),

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { digestReply, openDisk } from '../../../examples/server/disk.ts';
 import { decide, plainReplicaOf, type Replicated, restart, type StateMachine } from '../../../spec/index.ts';
@@ -11,7 +11,7 @@ const text: StateMachine<string> = {
   apply: (state, operation) => ({ state: state + operation, reply: state }),
 };
 
-test('the file restores the state that `decide` has built, despite gaps, retries and no-ops', () => {
+test('the file restores the state that `decide` has built, despite gaps, retries and no-ops', async () => {
   const path = join(temporaryFolder(), '1.jsonl');
   const role = plainReplicaOf(text);
   const entry = fc.record({
@@ -19,7 +19,7 @@ test('the file restores the state that `decide` has built, despite gaps, retries
     value: fc.constantFrom('no-op', 'ann:1:a', 'ann:2:b', 'constructor:1:c', '__proto__:1:d', 'acceptors=a9'),
   });
   const logs = fc.uniqueArray(entry, { selector: ({ slot }) => slot, minLength: 6, maxLength: 8 });
-  for (const log of fc.sample(logs, { numRuns: 40, seed: 1 })) {
+  for (const log of await fc.sample(logs, { numRuns: 40, seed: 1 })) {
     writeFileSync(path, log.map((decided) => `${JSON.stringify({ decided })}\n`).join(''));
     const expected = log.reduce<Replicated>((state, next) => decide(text, state, next).state, role.initial);
     expect(restart(role, openDisk(path, text, 3).replica)).toEqual(expected);

@@ -1,5 +1,5 @@
 /** Compares each of the engine's data structures with a naive equivalent. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { copyWords, IntArray } from '../../../model-check/containers/int-array.ts';
 import { PairTable } from '../../../model-check/containers/pair-table.ts';
@@ -27,9 +27,9 @@ function agree(table: PairTable, map: ReadonlyMap<string, number>, row: number, 
 }
 
 describe('PairTable', () => {
-  test('is a map of pairs, as a grid and as a hash table', () => {
+  test('is a map of pairs, as a grid and as a hash table', async () => {
     let hashed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(entries, entries, (written, asked) => {
         const table = new PairTable();
         const map = new Map<string, number>();
@@ -77,9 +77,9 @@ test('IntArray is an array that grows', () => {
   expect([...array.data.subarray(0, 1000)]).toEqual(Array.from({ length: 1000 }, (_, at) => at * 3));
 });
 
-test('copyWords copies from and to shared memory, at any alignment', () => {
+test('copyWords copies from and to shared memory, at any alignment', async () => {
   const offset = fc.nat(3);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(10_000), offset, offset, fc.boolean(), (length, from, to, isSourceShared) => {
       const memory = (isShared: boolean) =>
         new Int32Array(new (isShared ? SharedArrayBuffer : ArrayBuffer)(4 * (length + 4)));
@@ -94,8 +94,8 @@ test('copyWords copies from and to shared memory, at any alignment', () => {
 });
 
 describe('TupleInterner', () => {
-  test('assigns ids from 0 in insertion order and returns the tuple of an id', () => {
-    fc.assert(
+  test('assigns ids from 0 in insertion order and returns the tuple of an id', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }).chain((width) =>
           fc.tuple(
@@ -124,8 +124,8 @@ describe('TupleInterner', () => {
 });
 
 describe('Interner', () => {
-  test('gives equal JSON values the same id regardless of key order', () => {
-    fc.assert(
+  test('gives equal JSON values the same id regardless of key order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.jsonValue({ maxDepth: 2 }), { maxLength: 40 }), (values) => {
         const interner = new Interner<unknown>();
         const ids = values.map((value) => interner.id(structuredClone(value)));
@@ -177,8 +177,8 @@ function same(a: unknown, b: unknown): boolean {
 }
 
 describe('canonical', () => {
-  test('returns equivalent JSON with sorted keys', () => {
-    fc.assert(
+  test('returns equivalent JSON with sorted keys', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 3 }), (value) => {
         const text = canonical(value);
         expect(same(JSON.parse(text), value)).toBe(true);
@@ -217,14 +217,14 @@ describe('canonical', () => {
 });
 
 describe('Layout', () => {
-  test('unpacks every packed state after fields have grown, and wastes no bits', () => {
+  test('unpacks every packed state after fields have grown, and wastes no bits', async () => {
     const value = fc.nat({ max: 30 }).chain((bits) => fc.nat({ max: 2 ** bits }));
     const cases = fc
       .integer({ min: 1, max: 12 })
       .chain((length) =>
         fc.array(fc.array(value, { minLength: length, maxLength: length }), { minLength: 1 }),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(cases, fc.nat({ max: 5 }), (states, from) => {
         const back = Int32Array.from(states[0]!);
         const layout = new Layout(back.length);
@@ -250,14 +250,14 @@ describe('Layout', () => {
 });
 
 describe('FindingsCache', () => {
-  test('returns a cached finding only for a state with the same views', () => {
+  test('returns a cached finding only for a state with the same views', async () => {
     let checkCache = 0;
     const states = fc.array(fc.tuple(fc.nat({ max: 30 }), fc.nat({ max: 9 }), fc.nat({ max: 50 })), {
       minLength: 200,
       maxLength: 3000,
       size: 'max',
     });
-    fc.assert(
+    await fc.assert(
       fc.property(states, fc.nat({ max: 5 }), (sequence, salt) => {
         // Two views of field 0, one of field 2; field 1 is not looked at.
         const view = (of: (local: number) => number) => {

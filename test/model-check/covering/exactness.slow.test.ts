@@ -29,7 +29,8 @@ const forgetful = Array.from({ length: 3 * SIZE.count }, (_, seed) => seed).flat
     throwsIfUnreachable: seed % 4 === 0,
   }),
 );
-const samples = [...forgetful, ...Object.values(FAMILIES).flatMap((createFamily) => createFamily(SIZE))]
+const families = await Array.fromAsync(Object.values(FAMILIES), (createFamily) => createFamily(SIZE));
+const samples = [...forgetful, ...families.flat()]
   .map((sample) => {
     const properties = sample.system.properties.filter(
       (property) => !explainNoCovering({ ...sample.system, properties: [property] }),

@@ -20,7 +20,7 @@ async function checkWithClock(system: AnySystem, millisecondsPerReading: number)
 
 test.each(families)('a slow machine gives the same reports as a fast one, on %s systems', async (family) => {
   let reducedCount = 0;
-  for (const { name, system } of FAMILIES[family]!(SIZE)) {
+  for (const { name, system } of await FAMILIES[family]!(SIZE)) {
     const fast = await checkWithClock(system, 0);
     expect(await checkWithClock(system, 50), name).toEqual(fast);
     if (fast.deadMessages) reducedCount += 1;

@@ -21,9 +21,9 @@ const allSamples = () => Object.values(samplesByFamily).flat();
 const workerPools = pools(2);
 const withThreads = () => ({ workers: workerPools()[0], tuning: { ...shared, maxBlockStates: 4 } });
 
-beforeAll(() => {
+beforeAll(async () => {
   for (const [family, createSamples] of Object.entries(FAMILIES))
-    samplesByFamily[family] = createSamples(SIZE);
+    samplesByFamily[family] = await createSamples(SIZE);
 }, TIMEOUT_MS);
 afterEach(() => {
   vi.restoreAllMocks();

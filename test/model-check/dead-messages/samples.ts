@@ -1,5 +1,5 @@
 /** Random systems for the reduction of dead messages, each with what the reference checker finds in it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toPlainSystem } from '../../../model-check/gateway/wrap-system.ts';
 import { selectSent } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/json/canonical.ts';
@@ -130,14 +130,14 @@ export function createSamples(
   return [{ name, system: throwsIfUnreachable ? strict : system, expected, combinations }];
 }
 
-function sampleTables<T>(
+async function sampleTables<T>(
   family: string,
   arbitrary: fc.Arbitrary<T>,
   buildSystem: (spec: T, adapt: (system: AnySystem) => AnySystem) => AnySystem,
   { count, maxStates }: Size,
 ) {
   const readers = Object.entries(READERS);
-  return fc.sample(arbitrary, { seed: 51, numRuns: count }).flatMap((spec, index) => {
+  return (await fc.sample(arbitrary, { seed: 51, numRuns: count })).flatMap((spec, index) => {
     const [readerName, read] = readers[index % readers.length]!;
     const system = withReader(buildSystem(spec, index % 5 === 4 ? (same) => same : withProgress), read);
     const name = `${family} system ${index}, which reads ${readerName}`;
@@ -158,7 +158,7 @@ function makeTalkative(spec: Spec): Spec {
 }
 
 /** Each function takes the number of systems to try, and the most states that the reference checker explores. */
-export const FAMILIES: Record<string, (size: Size) => Sample[]> = {
+export const FAMILIES: Record<string, (size: Size) => Promise<Sample[]>> = {
   plain: (size) => sampleTables('plain', Spec, (spec, adapt) => adapt(build(makeTalkative(spec))), size),
   extended: (size) =>
     sampleTables(
@@ -178,7 +178,7 @@ export const FAMILIES: Record<string, (size: Size) => Sample[]> = {
       size,
     ),
   quiet: (size) => sampleTables('quiet', QuietSpec, (spec, adapt) => adapt(buildQuiet(spec)), size),
-  protocols: ({ count, maxStates }) =>
+  protocols: async ({ count, maxStates }) =>
     Array.from({ length: count }, (_, index) => index).flatMap((index) => {
       // These seeds select the default network, alone or next to links. A claim about deadlocks would turn the
       // reduction off.

@@ -1,6 +1,6 @@
 /** Random systems of every kind that the kernel takes, with the counts of the reference checker. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { vi } from 'vitest';
 import { canonical } from '../../../model-check/json/canonical.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
@@ -35,14 +35,14 @@ const watched = (system: RandomSystem): RandomSystem => ({
   ],
 });
 
-const counted = fc
-  .sample(fc.tuple(Spec, Additions), { seed: 1998, numRuns: budget({ ci: 36, night: 300 }) })
-  .flatMap(([spec, additions], at) => {
-    const plain = build({ ...spec, reachable: [], ballast: { actors: 0, observers: 0 } });
-    const system = [plain, extended(plain, additions), watched(plain)][at % 3] as RandomSystem;
-    const counts = explored(system, 150).done && byOracleWithin(system, 200);
-    return counts ? [{ system, counts }] : [];
-  });
+const counted = (
+  await fc.sample(fc.tuple(Spec, Additions), { seed: 1998, numRuns: budget({ ci: 36, night: 300 }) })
+).flatMap(([spec, additions], at) => {
+  const plain = build({ ...spec, reachable: [], ballast: { actors: 0, observers: 0 } });
+  const system = [plain, extended(plain, additions), watched(plain)][at % 3] as RandomSystem;
+  const counts = explored(system, 150).done && byOracleWithin(system, 200);
+  return counts ? [{ system, counts }] : [];
+});
 
 /** Gives each field many bits that it does not need, so that states gain words in mid-run. */
 export function widenLavishly(): void {

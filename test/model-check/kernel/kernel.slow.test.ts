@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { NoRoomError } from '../../../model-check/kernel/space.ts';
@@ -45,7 +45,7 @@ describe('the kernel', () => {
     const work = kernelWork();
     let compared = 0;
     await fc.assert(
-      fc.asyncProperty(Spec, async (spec) => {
+      fc.property(Spec, async (spec) => {
         const system = build(spec);
         const expected = byOracleWithin(system, most(spec, 120));
         if (!expected) return;
@@ -65,7 +65,7 @@ describe('the kernel', () => {
     const work = kernelWork();
     let compared = 0;
     await fc.assert(
-      fc.asyncProperty(SymmetricSpec, async (spec) => {
+      fc.property(SymmetricSpec, async (spec) => {
         const system = buildSymmetric({ ...spec, reachable: [] });
         const reference = exploreOrbits(system, system.symmetry?.permutations ?? [], 150);
         if (!reference) return;

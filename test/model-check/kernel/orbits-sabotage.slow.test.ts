@@ -1,6 +1,6 @@
 /** Plants faults in the kernel's symmetry reduction. The comparison must detect each fault. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Kernel } from '../../../model-check/kernel/kernel.ts';
 import { Rounds } from '../../../model-check/kernel/rounds.ts';
@@ -15,7 +15,7 @@ import { again, everything, kernelWork, little, noKernel } from './kernels.ts';
 import { differs, type Fault, planted } from './planted.ts';
 
 /** Random systems with symmetries, and their orbits as found without the kernel. */
-const symmetric = fc.sample(SymmetricSpec, { seed: 1998, numRuns: 120 }).flatMap((spec) => {
+const symmetric = (await fc.sample(SymmetricSpec, { seed: 1998, numRuns: 120 })).flatMap((spec) => {
   const system = buildSymmetric({ ...spec, reachable: [] });
   const without = orbitsOf(system, noKernel);
   return without.size <= 300 ? [{ system, without }] : [];

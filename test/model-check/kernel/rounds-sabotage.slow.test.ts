@@ -2,7 +2,7 @@
  * Plants faults in the kernel's multi-threaded code. The comparison with one thread must detect each fault.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { canonical } from '../../../model-check/json/canonical.ts';
 import { BreadthFirstSearch } from '../../../model-check/search/breadth-first-search.ts';
@@ -35,12 +35,11 @@ const several: Record<string, Fault> = {
   ],
 };
 
-describe('the comparison of several threads with one thread', () => {
+describe('the comparison of several threads with one thread', async () => {
   const started = pools(1);
   const smallBlocks = { ...shared, maxBlockStates: 6, maxBlockSuccessors: 12 };
 
-  const few = fc
-    .sample(Spec, { seed: 1998, numRuns: budget({ ci: 60, night: 150 }) })
+  const few = (await fc.sample(Spec, { seed: 1998, numRuns: budget({ ci: 60, night: 150 }) }))
     .map((spec) => build(spec))
     .flatMap((system) => {
       // The one thread uses the kernel too. Without it, states may be widened at another time. The state that is

@@ -1,6 +1,6 @@
 /** Several threads, each with a kernel, must find exactly what one thread finds. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { Blocks } from '../../../model-check/kernel/blocks.ts';
@@ -95,11 +95,11 @@ describe('random systems', () => {
   });
 });
 
-test('with symmetries have the orbits that one thread and the reference canonicalizer find', () => {
+test('with symmetries have the orbits that one thread and the reference canonicalizer find', async () => {
   const tuning = { ...shared, maxBlockStates: 3 };
   const work = roundWork();
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(SymmetricSpec, (spec) => {
       const system = buildSymmetric({ ...spec, reachable: [] });
       const reference = exploreOrbits(system, system.symmetry?.permutations ?? [], 200);
@@ -250,8 +250,8 @@ describe('errors with several threads', () => {
   });
 });
 
-describe('the comparison with planted faults', () => {
-  const systems = smallRandom();
+describe('the comparison with planted faults', async () => {
+  const systems = await smallRandom();
 
   async function isNoticed(): Promise<boolean> {
     const tuning = { ...shared, maxBlockStates: 4 };

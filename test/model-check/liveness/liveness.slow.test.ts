@@ -1,6 +1,6 @@
 /** Compares the liveness verdicts of `check` on random designs with the independent search in lasso-search.ts. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Fairness } from '../../../model-check/eventually/fairness.ts';
 import { RunGraph } from '../../../model-check/eventually/run-graph.ts';
@@ -62,7 +62,7 @@ const CONTRASTS = {
   ],
 } satisfies Record<string, Contrast>;
 
-const candidates = fc.sample(randomDesign, { seed: 49, numRuns: CANDIDATE_COUNT });
+const candidates = await fc.sample(randomDesign, { seed: 49, numRuns: CANDIDATE_COUNT });
 
 function findPairs(contrast: Contrast): Case[] {
   const found: Case[] = [];

@@ -1,5 +1,5 @@
 /** Generates small random designs as plain data, and builds them with `protocol()`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { protocol, type Send } from '../../../model-check/index.ts';
 import {
   type ActionData,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { reduceSystem } from '../../../model-check/receive-only/reduction.ts';
@@ -53,7 +53,7 @@ describe('random systems with actors that send nothing', () => {
 
   test('have the same verdicts, lengths and counterexamples as a search of all actors', async () => {
     let violated = 0;
-    for (const spec of fc.sample(QuietSpec, { seed: 2001, numRuns: budget({ ci: 20, night: 90 }) })) {
+    for (const spec of await fc.sample(QuietSpec, { seed: 2001, numRuns: budget({ ci: 20, night: 90 }) })) {
       const system = buildQuiet(spec);
       if (!byOracleWithin(system, 200)) continue;
       for (const { name } of system.properties) {
@@ -77,7 +77,7 @@ describe('random systems with actors that send nothing', () => {
     const note = (what: string, is: boolean) => {
       seen[what] = (seen[what] ?? 0) + (is ? 1 : 0);
     };
-    for (const spec of fc.sample(QuietSpec, { seed: 1990, numRuns: 130 })) {
+    for (const spec of await fc.sample(QuietSpec, { seed: 1990, numRuns: 130 })) {
       const system = unclaimed(buildQuiet(spec));
       if (!byOracleWithin(system, 200)) continue;
       const { actors, report } = await countsApart(system);

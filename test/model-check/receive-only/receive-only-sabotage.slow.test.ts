@@ -1,5 +1,5 @@
 /** The tests of receive-only actors can fail: each fault must be seen on some of a fixed list of random systems. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Tally } from '../../../model-check/properties/tally.ts';
 import { ReceiveOnlyActor } from '../../../model-check/receive-only/receive-only-actor.ts';
@@ -49,7 +49,9 @@ function removeFaults(): void {
 
 afterEach(removeFaults);
 
-const random = fc.sample(QuietSpec, { seed: 2003, numRuns: 130 }).map((spec) => unclaimed(buildQuiet(spec)));
+const random = (await fc.sample(QuietSpec, { seed: 2003, numRuns: 130 })).map((spec) =>
+  unclaimed(buildQuiet(spec)),
+);
 const oracles = new Map<RandomSystem, Counts | undefined>();
 
 /**

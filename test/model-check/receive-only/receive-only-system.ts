@@ -1,5 +1,5 @@
 /** Random systems some of whose actors send nothing, for the tests of receive-only actors (model-check/reductions.md). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import {
   type CoverageGoal,
@@ -83,7 +83,7 @@ export async function compareApart(
 ): Promise<{ systems: number; explored: number }> {
   const compared = { systems: 0, explored: 0 };
   await fc.assert(
-    fc.asyncProperty(QuietSpec, async (spec) => {
+    fc.property(QuietSpec, async (spec) => {
       const system = unclaimed(buildQuiet(spec));
       const oracle = byOracleWithin(system, states);
       if (!oracle) return;

@@ -1,6 +1,6 @@
 /** A saved and resumed search must end like an uninterrupted one. Corrupted checkpoints must be detected. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { EntryKind, ReplayLog } from '../../../model-check/gateway/replay-log.ts';
@@ -37,8 +37,8 @@ describe.each([
     budget({ ci: 25, night: 300 }),
   ],
 ] as const)('%s, saved and resumed', (_name, systems, numRuns) => {
-  test('once at any point, end like an uninterrupted search', () => {
-    fc.assert(
+  test('once at any point, end like an uninterrupted search', async () => {
+    await fc.assert(
       fc.property(systems as typeof small, fc.integer({ min: 1, max: 30 }), (system, stop) => {
         const { stopped, straight } = bothWays<never, never, never>(system as never, 20, (at) => at === stop);
         expect(stopped).toEqual(straight);
@@ -47,8 +47,8 @@ describe.each([
     );
   });
 
-  test('repeatedly, end like an uninterrupted search', () => {
-    fc.assert(
+  test('repeatedly, end like an uninterrupted search', async () => {
+    await fc.assert(
       fc.property(systems as typeof small, (system) => {
         const { stopped, straight } = bothWays<never, never, never>(system as never, 5, () => true);
         expect(stopped).toEqual(straight);

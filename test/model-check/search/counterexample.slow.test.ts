@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { canonical } from '../../../model-check/json/canonical.ts';
@@ -16,7 +16,7 @@ describe('counterexamples of random systems', () => {
   test('are the first of the shortest runs, and replay through the transition functions', async () => {
     const lengths: number[] = [];
     await fc.assert(
-      fc.asyncProperty(Spec, async (spec) => {
+      fc.property(Spec, async (spec) => {
         const system = build(spec);
         if (byOracleWithin(system, most(spec, budget({ ci: 60, night: 300 }))))
           lengths.push(await compareCounterexamples(system));

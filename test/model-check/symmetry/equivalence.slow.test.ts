@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import type { Envelope, System } from '../../../model-check/system/system.ts';
@@ -123,7 +123,7 @@ const violations = ({ found }: { found: object }) =>
 describe('random symmetric systems', () => {
   test('match the reference canonicalizer in orbits, states, depths and lengths', async () => {
     await fc.assert(
-      fc.asyncProperty(SymmetricSpec, async (spec) => {
+      fc.property(SymmetricSpec, async (spec) => {
         const reference = orbitsWithin(spec, 120);
         if (reference) expect(await withSymmetry(reference.system)).toEqual(reference.expected);
       }),
@@ -160,7 +160,7 @@ describe('random symmetric systems', () => {
 
   test('have the same counterexamples as without symmetry', async () => {
     let compared = 0;
-    for (const spec of fc.sample(SymmetricSpec, { seed: 4, numRuns: budget({ ci: 40, night: 150 }) })) {
+    for (const spec of await fc.sample(SymmetricSpec, { seed: 4, numRuns: budget({ ci: 40, night: 150 }) })) {
       const system = buildSymmetric(spec);
       if (explored(system, 400).states.size > 400) continue;
       for (const { name } of system.properties) {
@@ -176,9 +176,8 @@ describe('random symmetric systems', () => {
     expect(compared).toBeGreaterThan(budget({ ci: 3, night: 20 }));
   });
 
-  test('are not trivial', () => {
-    const compared = fc
-      .sample(SymmetricSpec, { seed: 1998, numRuns: 90 })
+  test('are not trivial', async () => {
+    const compared = (await fc.sample(SymmetricSpec, { seed: 1998, numRuns: 90 }))
       .flatMap((spec) => ({ spec, ...(orbitsWithin(spec, 160) ?? []) }))
       .filter(({ expected }) => expected !== undefined);
     const share = (of: (each: (typeof compared)[number]) => boolean) =>

@@ -1,5 +1,5 @@
 /** Compares the representatives and the distinct images with the result of applying every renaming. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { upTo } from '../../../model-check/containers/int-array.ts';
 import { CandidateSets } from '../../../model-check/symmetry/candidate-sets.ts';
@@ -21,40 +21,42 @@ const forEachField = <T>(item: fc.Arbitrary<T>) => fc.array(item, { minLength: F
 /** One value is frequent, so that many renamings tie. */
 const Value = fc.oneof({ arbitrary: fc.constant(ACTORS), weight: 3 }, fc.nat(VALUES - 1));
 
-const samples = fc
-  .sample(
-    fc.record({
-      permutations: fc.array(shuffled(ACTORS), { minLength: 1, maxLength: 3 }),
-      // As in a search, each field numbers its values in its own order.
-      ids: forEachField(shuffled(VALUES)),
-      values: fc.array(forEachField(Value), { minLength: 20, maxLength: 20 }),
-    }),
-    { seed: 1998, numRuns: 40, unbiased: true },
+const samples = (
+  await fc.sample(
+    fc.noBias(
+      fc.record({
+        permutations: fc.array(shuffled(ACTORS), { minLength: 1, maxLength: 3 }),
+        // As in a search, each field numbers its values in its own order.
+        ids: forEachField(shuffled(VALUES)),
+        values: fc.array(forEachField(Value), { minLength: 20, maxLength: 20 }),
+      }),
+    ),
+    { seed: 1998, numRuns: 40 },
   )
-  .map(({ permutations, ids, values }) => {
-    const { group, generators } = generateGroup(
-      permutations.map((images) => Object.fromEntries(images.map((image, actor) => [actor, String(image)]))),
-    );
-    const renameId = (permutation: Permutation, field: number, id: number) => {
-      const value = ids[field]!.indexOf(id);
-      return ids[moveField(permutation, field)]![Number(permutation[value] ?? value)]!;
+).map(({ permutations, ids, values }) => {
+  const { group, generators } = generateGroup(
+    permutations.map((images) => Object.fromEntries(images.map((image, actor) => [actor, String(image)]))),
+  );
+  const renameId = (permutation: Permutation, field: number, id: number) => {
+    const value = ids[field]!.indexOf(id);
+    return ids[moveField(permutation, field)]![Number(permutation[value] ?? value)]!;
+  };
+  const renameState = (permutation: Permutation, state: Int32Array) => {
+    const image = upTo(FIELDS);
+    for (const [field, id] of state.entries())
+      image[moveField(permutation, field)] = renameId(permutation, field, id);
+    return image;
+  };
+  const states = values.map((row) => {
+    const state = Int32Array.from(row, (value, field) => ids[field]![value]!);
+    // Every id is one digit, so the texts sort as the states do.
+    return {
+      state,
+      orbit: [...new Set(group.map(({ permutation }) => renameState(permutation, state).join()))],
     };
-    const renameState = (permutation: Permutation, state: Int32Array) => {
-      const image = upTo(FIELDS);
-      for (const [field, id] of state.entries())
-        image[moveField(permutation, field)] = renameId(permutation, field, id);
-      return image;
-    };
-    const states = values.map((row) => {
-      const state = Int32Array.from(row, (value, field) => ids[field]![value]!);
-      // Every id is one digit, so the texts sort as the states do.
-      return {
-        state,
-        orbit: [...new Set(group.map(({ permutation }) => renameState(permutation, state).join()))],
-      };
-    });
-    return { group, generators, renameId, renameState, states };
   });
+  return { group, generators, renameId, renameState, states };
+});
 
 function moveField(permutation: Permutation, field: number): number {
   const actor = (field - 1) % ACTORS;

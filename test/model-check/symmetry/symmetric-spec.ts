@@ -1,5 +1,5 @@
 /** The tables from which symmetric-system.ts builds a system. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const STATES = 3;
 export const KINDS = 2;

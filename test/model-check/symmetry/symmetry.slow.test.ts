@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { AbstractConfiguration } from '../../../spec/abstract/bounds.ts';
@@ -40,7 +40,7 @@ test('symmetry reduction matches the reference canonicalizer on random systems',
   const runs = budget({ ci: 15, night: 250 });
   let compared = 0;
   await fc.assert(
-    fc.asyncProperty(SymmetricSpec, async (spec) => {
+    fc.property(SymmetricSpec, async (spec) => {
       const system = buildSymmetric(spec);
       if (explored(system, 300).states.size > 300) return;
       const group = permutationsAmong(Object.keys(system.symmetry?.permutations[0] ?? {}));

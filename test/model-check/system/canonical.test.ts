@@ -1,5 +1,5 @@
 /** Canonical text for JSON values, and frozen copies. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { assertJson, canonical, frozenCopy } from '../../../model-check/json/canonical.ts';
 import { hashOfJson, isSameJson } from '../../../model-check/json/equality.ts';
@@ -19,8 +19,8 @@ function isRefused(run: () => unknown): boolean {
   }
 }
 
-test('canonical, refuseWithoutJson and hashOfJson reject the same values', () => {
-  fc.assert(
+test('canonical, refuseWithoutJson and hashOfJson reject the same values', async () => {
+  await fc.assert(
     fc.property(anything, (value) => {
       expect(isRefused(() => assertJson(value))).toBe(isRefused(() => canonical(value)));
       expect(isRefused(() => hashOfJson(value))).toBe(isRefused(() => canonical(value)));
@@ -28,20 +28,22 @@ test('canonical, refuseWithoutJson and hashOfJson reject the same values', () =>
   );
 });
 
-test('values are equal exactly if their canonical texts are, and equal values have equal hashes', () => {
+test('values are equal exactly if their canonical texts are, and equal values have equal hashes', async () => {
+  // Without `size: 'max'`, fast-check leaves many of the nested collections empty.
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 2 },
       fc.constantFrom(0, -0, 0.5, 2 ** 32, '0', '', null, false),
-      fc.array(tie('value'), { maxLength: 2 }),
+      fc.array(tie('value'), { maxLength: 2, size: 'max' }),
       fc.dictionary(
         fc.constantFrom('0', 'a', 'length', '__proto__'),
         fc.option(tie('value'), { nil: undefined }),
+        { maxKeys: 4, size: 'max' },
       ),
     ),
   }));
   const inheriting = Object.create(Object.assign(Object.create(null), { a: 0 }));
-  const values = [inheriting, ...fc.sample(value, { numRuns: 600, seed: 1 })];
+  const values = [inheriting, ...(await fc.sample(value, { numRuns: 600, seed: 1 }))];
   const texts = values.map(canonical);
   const wrong = values.flatMap((one, at) =>
     values.filter((other, k) =>
@@ -54,8 +56,8 @@ test('values are equal exactly if their canonical texts are, and equal values ha
 });
 
 describe('a frozen copy', () => {
-  test('equals the original and is deeply frozen', () => {
-    fc.assert(
+  test('equals the original and is deeply frozen', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const copy = frozenCopy(value);
         expect(copy).toEqual(value);

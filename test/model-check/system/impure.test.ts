@@ -2,7 +2,7 @@
  * Impure functions, which depend on more than their arguments or mutate them. Such a system must never pass.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { check } from '../../../model-check/check.ts';
 import { asKnownPure, CallLog } from '../../../model-check/gateway/call-log.ts';
@@ -275,8 +275,8 @@ function inPlace(system: RandomSystem): RandomSystem {
   };
 }
 
-describe('random systems that change their states in place', () => {
-  const systems = fc.sample(Spec, { seed: 2001, numRuns: 40 }).flatMap((spec) => {
+describe('random systems that change their states in place', async () => {
+  const systems = (await fc.sample(Spec, { seed: 2001, numRuns: 40 })).flatMap((spec) => {
     const system = inPlace(build({ ...spec, ballast: { actors: 0, observers: 0 } }));
     const expected = byOracleWithin<State, Msg, Event>(system, 100);
     return expected && expected.distinctStates > 1 ? [{ system, expected }] : [];

@@ -1,5 +1,5 @@
 /** Walks by episodes. Their counterexamples are replayed by the reference checker, which shares no tables with them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { mergeSimulations, simulate } from '../../../model-check/index.ts';
 import { TabulatedRun } from '../../../model-check/walks/tabulated-run.ts';
@@ -15,7 +15,7 @@ afterEach(() => vi.restoreAllMocks());
 /** Walks through random systems with actions and links, and returns the number of replayed counterexamples. */
 async function replayRandomCounterexamples(numRuns: number): Promise<number> {
   let replayed = 0;
-  for (const [spec, additions] of fc.sample(fc.tuple(Spec, Additions), { numRuns, seed: 1 })) {
+  for (const [spec, additions] of await fc.sample(fc.tuple(Spec, Additions), { numRuns, seed: 1 })) {
     const system = extended(build({ ...spec, ballast: { actors: 0, observers: 0 } }), additions);
     const { counterexample } = await simulate(system, { episodes: true, walks: 3, steps: 20 });
     if (!counterexample?.length) continue;

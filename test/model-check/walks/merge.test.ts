@@ -1,5 +1,5 @@
 /** Shards of random walks, and their reports put together. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { MergeError, mergeSimulations } from '../../../model-check/walks/merge.ts';
 import { simulate } from '../../../model-check/walks/simulate.ts';
@@ -35,19 +35,19 @@ describe('the reports of all shards', () => {
   test('merge into the report of an unsharded simulation, in any order and grouping', async () => {
     let violated = 0;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         light,
         fc.integer({ min: 1, max: 6 }),
         fc.integer({ min: 1, max: 25 }),
         fc.maxSafeNat(),
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
         async (spec, of, walks, seed, rolls) => {
           const options = { seed, walks, steps: 15 };
           const whole = await simulate(build(spec), options);
           const waiting: SimulationReport[] = [];
           for (let index = 0; index < of; index++)
             waiting.push(await simulate(build(spec), { ...options, shard: { index, of } }));
-          const any = () => waiting.splice(rolls.next().value % waiting.length, 1)[0] as SimulationReport;
+          const any = () => waiting.splice(rolls.next().value! % waiting.length, 1)[0] as SimulationReport;
           while (waiting.length > 1) waiting.push(mergeSimulations([any(), any()]));
           const merged = mergeSimulations([any()]);
           expect(bare(merged)).toEqual(bare(whole));

@@ -1,5 +1,5 @@
 /** The random generator matches the published one, and its draws are uniform. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { philox, RandomStream } from '../../../model-check/walks/random.ts';
 import { chiSquare, isUniform } from './chi-square.ts';
@@ -19,9 +19,9 @@ describe('Philox4x32-10', () => {
     expect(hex(block)).toBe(expected);
   });
 
-  test('agrees with a BigInt implementation on any counter and key', () => {
+  test('agrees with a BigInt implementation on any counter and key', async () => {
     const word = fc.integer({ min: 0, max: 2 ** 32 - 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { minLength: 6, maxLength: 6 }), (all) => {
         const block = Uint32Array.from(all.slice(0, 4));
         philox(block, all.slice(4) as [number, number]);

@@ -1,6 +1,6 @@
 /** Compares the engine's random walks with brute-force walks that use the same random numbers. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { canonical } from '../../../model-check/json/canonical.ts';
 import { CheckSets } from '../../../model-check/properties/check-sets.ts';
@@ -58,7 +58,7 @@ function statesPassed<S, M extends Envelope, E>(
 describe('walks on random systems', () => {
   test('match the brute-force walks step by step', async () => {
     await fc.assert(
-      fc.asyncProperty(light, asked, async (spec, options) => {
+      fc.property(light, asked, async (spec, options) => {
         const system = build(spec);
         expect(tallied(await simulate(system, options))).toEqual(tallyByReference(system, options));
       }),
@@ -69,7 +69,7 @@ describe('walks on random systems', () => {
   test('give a counterexample that replays and has the reported length', async () => {
     let shown = 0;
     await fc.assert(
-      fc.asyncProperty(light, asked, async (spec, options) => {
+      fc.property(light, asked, async (spec, options) => {
         const system = build(spec);
         const { counterexample, properties, verdict } = await simulate(system, options);
         expect(verdict).toBe(properties.some(({ first }) => first) ? 'violated' : 'incomplete');
@@ -91,7 +91,7 @@ describe('walks on random systems', () => {
 
   test('find only what the reference checker finds, and never at a smaller depth', async () => {
     await fc.assert(
-      fc.asyncProperty(light, asked, async (spec, options) => {
+      fc.property(light, asked, async (spec, options) => {
         const system = build(spec);
         const known = byOracleWithin(system, 120);
         if (!known) return;
@@ -106,7 +106,7 @@ describe('walks on random systems', () => {
   }, 60_000);
 
   test('visit every state and reach every finding of a tiny system, given enough walks', async () => {
-    const tiny = fc.sample(light, { seed: 1959, numRuns: 140 }).flatMap((spec) => {
+    const tiny = (await fc.sample(light, { seed: 1959, numRuns: 140 })).flatMap((spec) => {
       const system = build(spec);
       const known = byOracleWithin(system, 24);
       return known && known.distinctStates > 4 ? [{ system, known }] : [];
@@ -180,12 +180,12 @@ describe('the choice of a step', () => {
   });
 });
 
-describe('the comparison with brute-force walks', () => {
+describe('the comparison with brute-force walks', async () => {
   afterEach(() => {
     vi.restoreAllMocks();
   });
   const options = { seed: 5, walks: 6, steps: 15 };
-  const systems = fc.sample(light, { seed: 1998, numRuns: 40 }).map((spec) => {
+  const systems = (await fc.sample(light, { seed: 1998, numRuns: 40 })).map((spec) => {
     const system = build(spec);
     return { system, expected: tallyByReference(system, options) };
   });

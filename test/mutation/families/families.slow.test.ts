@@ -1,5 +1,5 @@
 /** Every generated mistake fails the default check of programs, unless this file says why it may pass. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { budget } from '../../budget.ts';
 import {
@@ -27,9 +27,9 @@ const MAY_PASS = [
 ];
 
 /** CI tries the members that match `always`, and a seeded sample of the others. */
-function select(family: readonly Member[], count: number, always: RegExp): Member[] {
+async function select(family: readonly Member[], count: number, always: RegExp): Promise<Member[]> {
   const unsafe = family.filter(({ name }) => !MAY_PASS.some((pattern) => pattern.test(name)));
-  const [sample = []] = fc.sample(fc.subarray(unsafe, { minLength: count, maxLength: count }), {
+  const [sample = []] = await fc.sample(fc.subarray(unsafe, { minLength: count, maxLength: count }), {
     seed: 1,
     numRuns: 1,
   });
@@ -49,7 +49,7 @@ test.each(correctRoles)('$name passes', async (member) => {
   expect(await budget({ ci: () => walk(member, 1000), night: () => check(member) })()).toBeUndefined();
 });
 
-test.each(select(lostWrites, 1, /2b does not write promised|decision does not write sessions/))(
+test.each(await select(lostWrites, 1, /2b does not write promised|decision does not write sessions/))(
   'a search finds $name',
   async (member) => {
     // That one search is much cheaper than all those that come before it.
@@ -58,7 +58,7 @@ test.each(select(lostWrites, 1, /2b does not write promised|decision does not wr
   },
 );
 
-test.each(select(damagedTexts, 20, /U\+003a|trims the start|final spaces|second line/))(
+test.each(await select(damagedTexts, 20, /U\+003a|trims the start|final spaces|second line/))(
   'a walk finds $name',
   async (member) => {
     expect(await walk(member)).toMatch(/^(reports-votes|learned-is-chosen|in-order|linearizable)$/);
@@ -68,7 +68,7 @@ test.each(select(damagedTexts, 20, /U\+003a|trims the start|final spaces|second 
 const NUMBERS_IN_CI =
   /^acceptor: .* is higher|^(proposer: the disk|learner: the parser) wraps round at 16 bits$|number is wrong/;
 
-test.each(select(smallNumbers, 2, NUMBERS_IN_CI))('the check finds $name', async (member) => {
+test.each(await select(smallNumbers, 2, NUMBERS_IN_CI))('the check finds $name', async (member) => {
   // The first walks are much cheaper than the searches that come before them.
   expect((await walk(member, 1000)) ?? (await check(member))).toBeDefined();
 });

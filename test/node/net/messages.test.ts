@@ -1,5 +1,5 @@
 /** Messages between nodes as bytes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PeerMessage } from '../../../src/node/contracts/interfaces.ts';
 import { encodeMessages } from '../../../src/node/net/messages.ts';
@@ -49,8 +49,8 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   ),
 );
 
-test('peer messages survive encoding and decoding, whatever strings they contain', () => {
-  fc.assert(
+test('peer messages survive encoding and decoding, whatever strings they contain', async () => {
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 4 }), (messages) => {
       expect(decodeMessages(encodeMessages(messages))).toEqual(messages);
     }),
@@ -81,8 +81,8 @@ test('decoding rejects truncated strings and trailing bytes', () => {
   );
 });
 
-test('shorten rejects exactly the strings with control characters, and lengthen reverses it', () => {
-  fc.assert(
+test('shorten rejects exactly the strings with control characters, and lengthen reverses it', async () => {
+  await fc.assert(
     fc.property(
       text.filter((each) => !/[^\0-\xff]/.test(each)),
       (each) => {

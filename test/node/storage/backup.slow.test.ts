@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createClient } from '@redis/client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fetchWithPermit } from '../../../src/store/http/permit.ts';
 import { entriesOf, type StringMap, withValue } from '../../../src/store/machine/map.ts';
@@ -35,7 +35,7 @@ const bytes = fc.uint8Array({ maxLength: 12 }).map((units) => String.fromCharCod
 describe('a backup', () => {
   test('preserves arbitrary bytes in keys and values', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(bytes, bytes), { maxLength: 60 }), async (entries) => {
+      fc.property(fc.array(fc.tuple(bytes, bytes), { maxLength: 60 }), async (entries) => {
         const map = mapOf(entries);
         const file = await saved(map);
         expect((await checkBackup(file)).header).toEqual({

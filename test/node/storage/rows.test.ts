@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { durablePart } from '../../../spec/index.ts';
 import type { NodeRoles } from '../../../src/node/runtime/roles.ts';
@@ -60,9 +60,9 @@ function mixed<T extends { slot: number }>(before: readonly T[], after: readonly
   return own;
 }
 
-test('the rows rebuild the durable state after each incremental write', () => {
+test('the rows rebuild the durable state after each incremental write', async () => {
   const machine: NodeRoles['machine'] = nodeRoles.machine;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(durable, fc.tuple(fc.boolean(), fc.boolean(), fc.boolean())), {
         minLength: 1,

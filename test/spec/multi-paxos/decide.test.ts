@@ -1,5 +1,5 @@
 /** A replica's state depends neither on the decider nor on the order in which decisions arrive. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { learner } from '../../../spec/learner.ts';
 import { journal } from '../../../spec/multi-paxos/model/journal.ts';
@@ -34,8 +34,8 @@ const logs = fc
   });
 
 describe('decide', () => {
-  test('produces the same state and replies for any order of decisions', () => {
-    fc.assert(
+  test('produces the same state and replies for any order of decisions', async () => {
+    await fc.assert(
       fc.property(logs, ([inOrder, shuffled, again]) => {
         const known = again.filter(({ slot }) => slot !== 99);
         expect(decideAll([...shuffled, ...known])).toEqual(decideAll(inOrder));
@@ -43,8 +43,8 @@ describe('decide', () => {
     );
   });
 
-  test('applies commands in slot order and skips repeated or older sequence numbers', () => {
-    fc.assert(
+  test('applies commands in slot order and skips repeated or older sequence numbers', async () => {
+    await fc.assert(
       fc.property(logs, ([inOrder, shuffled]) => {
         const last: Record<string, number> = {};
         let machine = '';
@@ -60,8 +60,8 @@ describe('decide', () => {
     );
   });
 
-  test('stops at a gap', () => {
-    fc.assert(
+  test('stops at a gap', async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(), ([inOrder, shuffled], which) => {
         fc.pre(inOrder.length > 0);
         const gap = (which % inOrder.length) + 1;

@@ -1,5 +1,5 @@
 /** Compares the key-value machine with a mutable Map, and runs it in a replica. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { replicaOf } from '../../../spec/multi-paxos/full/replica.ts';
 import {
@@ -78,9 +78,9 @@ const command: fc.Arbitrary<KeyValueCommand> = fc.oneof(
 );
 
 describe('the key-value machine', () => {
-  test('matches a reference Map after every command', () => {
+  test('matches a reference Map after every command', async () => {
     const outcomes = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 20 }), (commands) => {
         const store = new Map<string, string>();
         let state = keyValue.initial;

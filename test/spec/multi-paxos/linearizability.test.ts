@@ -1,5 +1,5 @@
 /** The test for linearizability against brute force, which tries every order; on histories with right and with wrong answers. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeKeyValue, keyValue } from '../../../spec/multi-paxos/key-value.ts';
 import { journal } from '../../../spec/multi-paxos/model/journal.ts';
@@ -106,9 +106,9 @@ describe.each([
     ),
   ],
 ] as const)('a history of %s', (_name, machine, arbitrary) => {
-  test('is linearizable if and only if some order explains it', () => {
+  test('is linearizable if and only if some order explains it', async () => {
     const seen = { yes: 0, no: 0, concurrent: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, (history) => {
         const operations = operationsOf(history);
         const expected = inSomeOrder(machine, machine.initial, operations);
@@ -126,8 +126,8 @@ describe.each([
     expect(Math.min(...Object.values(seen))).toBeGreaterThan(budget({ ci: 25, night: 100 }));
   });
 
-  test('stays non-linearizable once violated, and ignores the order of concurrent invocations', () => {
-    fc.assert(
+  test('stays non-linearizable once violated, and ignores the order of concurrent invocations', async () => {
+    await fc.assert(
       fc.property(arbitrary, (history) => {
         const wrong = history.findIndex((_, at) => kept(machine, history.slice(0, at + 1)).wrong !== null);
         if (wrong === -1) return;

@@ -3,7 +3,7 @@
  * executes the log slot by slot, on histories of up to 1,200 changes.
  */
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Decided } from '../../../spec/multi-paxos/entry.ts';
 import type { Change, Members, Membership } from '../../../spec/multi-paxos/reconfiguration.ts';
@@ -27,8 +27,8 @@ interface Shape {
 }
 
 /** Returns a log in which about every fifth change is stale, with the members after each of its entries. */
-function createHistory({ changeCount, changesAfter, skipped }: Shape, seed: number) {
-  const numbers = fc.sample(fc.nat(2 ** 20), { numRuns: 5000, seed, unbiased: true });
+async function createHistory({ changeCount, changesAfter, skipped }: Shape, seed: number) {
+  const numbers = await fc.sample(fc.noBias(fc.nat(2 ** 20)), { numRuns: 5000, seed });
   let drawCount = 0;
   const below = (limit: number) => numbers[drawCount++ % numbers.length]! % limit;
   const shuffle = <T>(items: readonly T[]) =>
@@ -76,14 +76,16 @@ function createHistory({ changeCount, changesAfter, skipped }: Shape, seed: numb
   };
 }
 
-const histories = [
-  ...[0, 1, 2, 3, 5, 8].flatMap((changeCount) =>
-    [1, 2, 3].map((changesAfter) => ({ changeCount, changesAfter, skipped: 0 })),
-  ),
-  { changeCount: 150, changesAfter: 1000, skipped: 2 ** 32 - 100 },
-  { changeCount: 400, changesAfter: 1, skipped: 0 },
-  { changeCount: 1200, changesAfter: 64, skipped: 0 },
-].map(createHistory);
+const histories = await Promise.all(
+  [
+    ...[0, 1, 2, 3, 5, 8].flatMap((changeCount) =>
+      [1, 2, 3].map((changesAfter) => ({ changeCount, changesAfter, skipped: 0 })),
+    ),
+    { changeCount: 150, changesAfter: 1000, skipped: 2 ** 32 - 100 },
+    { changeCount: 400, changesAfter: 1, skipped: 0 },
+    { changeCount: 1200, changesAfter: 64, skipped: 0 },
+  ].map(createHistory),
+);
 
 type Functions = typeof shipped;
 

@@ -1,5 +1,5 @@
 /** The plain roles of Multi-Paxos, next to the full roles that extend them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fire, logRoles, restart, step } from '../../../spec/index.ts';
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
@@ -134,10 +134,10 @@ test('a plain replica answers an ask with the next 1,000 slots', () => {
 });
 
 /** Plays the same random walk with both kinds of roles, and returns the types of the messages that were compared. */
-function compareRoles(plain: Any): Set<string> {
+async function compareRoles(plain: Any): Promise<Set<string>> {
   const compared = new Set<string>();
   const moves = fc.array(fc.tuple(fc.nat(39), fc.nat()), { minLength: 300, maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 4 }), fc.noShrink(fc.noBias(moves)), (window, choices) => {
       const clusters = [createCluster(plain, window), createCluster(logRoles, window)];
       const inTransit: [string, object][] = [];
@@ -171,19 +171,19 @@ function compareRoles(plain: Any): Set<string> {
   return compared;
 }
 
-test('without their features, the full roles send the same messages as the plain roles', () => {
-  expect([...compareRoles(plainRoles)].sort().join(' ')).toBe(
+test('without their features, the full roles send the same messages as the plain roles', async () => {
+  expect([...(await compareRoles(plainRoles))].sort().join(' ')).toBe(
     'accept accepted ask decision nack prepare promise reply',
   );
 });
 
-test('that comparison notices a leader that ignores the reported votes', () => {
+test('that comparison notices a leader that ignores the reported votes', async () => {
   const { leader } = plainRoles;
   const forgetful = (context: Any, state: Any, event: Any) =>
     leader.rules['2a']?.(context, { ...state, reported: [] }, event);
-  expect(() =>
+  await expect(
     compareRoles({ ...plainRoles, leader: { ...leader, rules: { ...leader.rules, '2a': forgetful } } }),
-  ).toThrow(
+  ).rejects.toThrow(
     expect.objectContaining({
       cause: expect.objectContaining({ message: expect.stringContaining('the messages of the plain role') }),
     }),

@@ -1,5 +1,5 @@
 /** Reconfiguration: the acceptors of each slot, the rules of the roles, and checks of the whole system. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import type { Decided } from '../../../spec/multi-paxos/entry.ts';
@@ -45,10 +45,10 @@ describe('the set of acceptors', () => {
       expect(changesIn([{ slot: 1, value }])).toEqual([]);
   });
 
-  test('is the same whether the log is read at once or grows in any order', () => {
+  test('is the same whether the log is read at once or grows in any order', async () => {
     const value = fc.constantFrom('no-op', moved, encodeChange(['a6'], { after: 1 }));
     const entry = fc.record({ slot: fc.integer({ min: 1, max: 12 }), value });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(entry, { selector: ({ slot }) => slot }), (entries) => {
         let log: readonly Decided[] = [];
         for (const each of entries) {

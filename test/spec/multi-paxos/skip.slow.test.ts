@@ -1,6 +1,6 @@
 /** The plain leader's rule `skip`, under the checker and in the Python port. The suite checks the correct rule. */
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import {
@@ -69,12 +69,12 @@ function createEvent(
 }
 
 /** Gives the same random events to a leader and to the Python port, and returns what each sends in each step. */
-function runNextToPython(leader: typeof plainLeader) {
+async function runNextToPython(leader: typeof plainLeader) {
   const inputs = fc.tuple(fc.constantFrom(...INPUTS), fc.integer({ min: -1, max: 4 }));
   const questions: object[] = [{ type: 'reset', self: { role: 'leader', ...context } }];
   const ours: object[][] = [];
   let state = leader.initial;
-  for (const [type, offset] of fc.sample(inputs, { numRuns: 2000, seed: 1 })) {
+  for (const [type, offset] of await fc.sample(inputs, { numRuns: 2000, seed: 1 })) {
     const event = createEvent(state, type, offset);
     const outcome = transition(leader, context, state, event);
     state = outcome.state;
@@ -91,13 +91,13 @@ function runNextToPython(leader: typeof plainLeader) {
   return { ours, python: answers.map((line) => JSON.parse(line).send) };
 }
 
-test('the Python leader skips the same slots as the plain leader', needsTool('python3'), () => {
-  const { ours, python } = runNextToPython(plainLeader);
+test('the Python leader skips the same slots as the plain leader', needsTool('python3'), async () => {
+  const { ours, python } = await runNextToPython(plainLeader);
   expect(ours.flat().length).toBeGreaterThan(500);
   expect(python).toEqual(ours);
 });
 
-test('that comparison notices a leader without the rule', needsTool('python3'), () => {
-  const { ours, python } = runNextToPython(withSkip(() => undefined));
+test('that comparison notices a leader without the rule', needsTool('python3'), async () => {
+  const { ours, python } = await runNextToPython(withSkip(() => undefined));
   expect(python).not.toEqual(ours);
 });

@@ -1,5 +1,5 @@
 /** Compares the history checker with brute force, and with the model checker's linearizability observer. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeKeyValue, type KeyValueCommand, keyValue } from '../../../spec/multi-paxos/key-value.ts';
 import { emptyHistory, invoked, returned } from '../../../spec/multi-paxos/model/linearizability.ts';
@@ -34,9 +34,9 @@ function observed(lines: readonly HistoryLine[]): boolean {
 }
 
 describe('checkHistory on random histories', () => {
-  test('agrees with brute force on the verdict and on the explanation of a violation', () => {
+  test('agrees with brute force on the verdict and on the explanation of a violation', async () => {
     const seen = { holds: 0, violated: 0, unknown: 0, several: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories(6), (lines) => {
         const given = pairOperations(lines);
         const { operations } = given;
@@ -84,9 +84,9 @@ describe('checkHistory on random histories', () => {
     });
   }
 
-  test('agrees with the observer of the specification, also on longer histories', () => {
+  test('agrees with the observer of the specification, also on longer histories', async () => {
     const seen = { holds: 0, violated: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories(14), (lines) => {
         const { verdict } = checkHistory(pairOperations(lines));
         expect(verdict).toBe(observed(lines) ? 'holds' : 'violated');

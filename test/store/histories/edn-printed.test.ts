@@ -1,5 +1,5 @@
 /** The EDN reader takes whatever Clojure's printer writes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EdnReader, type EdnValue, ednToString } from '../../../src/store/histories/edn.ts';
 import { budget } from '../../budget.ts';
@@ -52,11 +52,15 @@ const scalar = fc.oneof(
     .map((text): Printed => [printString(text), text]),
 );
 const { printed } = fc.letrec<{ printed: Printed }>((tie) => ({
+  // Without `size: 'max'`, fast-check leaves many of the nested collections empty.
   printed: fc.oneof(
     { depthSize: 'small' },
     scalar,
     fc
-      .tuple(fc.constantFrom('[]', '()', '#object[]'), fc.array(tie('printed'), { maxLength: 4 }))
+      .tuple(
+        fc.constantFrom('[]', '()', '#object[]'),
+        fc.array(tie('printed'), { maxLength: 4, size: 'max' }),
+      )
       .map(
         ([brackets, items]): Printed => [
           `${brackets.slice(0, -1)}${items.map(([text]) => text).join(' ')}${brackets.at(-1)}`,
@@ -66,7 +70,11 @@ const { printed } = fc.letrec<{ printed: Printed }>((tie) => ({
     fc
       .tuple(
         fc.constantFrom('', '#error ', '#shop.Reply', '#:shop'),
-        fc.uniqueArray(fc.tuple(name, tie('printed')), { selector: ([key]) => key, maxLength: 4 }),
+        fc.uniqueArray(fc.tuple(name, tie('printed')), {
+          selector: ([key]) => key,
+          maxLength: 4,
+          size: 'max',
+        }),
       )
       .map(
         ([tag, entries]): Printed => [
@@ -77,8 +85,8 @@ const { printed } = fc.letrec<{ printed: Printed }>((tie) => ({
   ),
 }));
 
-test('a printed value is read back', () => {
-  fc.assert(
+test('a printed value is read back', async () => {
+  await fc.assert(
     fc.property(printed, ([text, value]) => {
       expect(JSON.stringify(read(text))).toBe(JSON.stringify(value));
     }),

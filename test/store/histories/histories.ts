@@ -1,5 +1,5 @@
 /** Random histories, and brute force to explain one: all orders, one after another. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeKeyValue, type KeyValues, keyValue } from '../../../spec/multi-paxos/key-value.ts';
 import type {
   HistoryCommand,

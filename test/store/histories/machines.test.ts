@@ -1,7 +1,7 @@
 /**
  * Checks the claim in search.ts that the search is correct for any state machine, not only a key-value store.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Operation } from '../../../src/store/histories/format.ts';
 import { Search } from '../../../src/store/histories/search.ts';
@@ -89,10 +89,10 @@ function hasOrder(table: Table, left: readonly Operation[], state = 0): boolean 
 
 afterEach(() => vi.restoreAllMocks());
 
-test('the search agrees with brute force on random state machines and histories with few replies', () => {
+test('the search agrees with brute force on random state machines and histories with few replies', async () => {
   const seen = { true: 0, false: 0 };
   const numRuns = budget({ ci: 50, night: 400 });
-  fc.assert(
+  await fc.assert(
     fc.property(tables, fc.array(histories, { minLength: 10, maxLength: 10 }), (table, given) => {
       takeFor(table);
       for (const operations of given) {

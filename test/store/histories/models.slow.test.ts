@@ -1,5 +1,5 @@
 /** Compares each data type's model with brute force on random histories, with and without a planted fault. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import * as keyValue from '../../../spec/multi-paxos/key-value.ts';
 import * as models from '../../../src/store/histories/append-model.ts';
@@ -77,9 +77,9 @@ const types: Readonly<Record<string, readonly [fc.Arbitrary<HistoryCommand>, () 
 
 const numRuns = budget({ ci: 150, night: 400 });
 
-describe.each(Object.keys(types))('%s', (type) => {
+describe.each(Object.keys(types))('%s', async (type) => {
   const [command, plantFault] = types[type]!;
-  const given = fc.sample(historiesOf(command, 5), { seed: 1993, numRuns }).map((lines) => {
+  const given = (await fc.sample(historiesOf(command, 5), { seed: 1993, numRuns })).map((lines) => {
     const history = pairOperations(lines);
     return { history, expected: isLinearizable(history.operations) ? 'holds' : 'violated' };
   });

@@ -1,5 +1,5 @@
 /** Histories as programs and Jepsen write them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import { explainViolation } from '../../../src/store/histories/describe.ts';
@@ -173,14 +173,15 @@ describe('the EDN reader', () => {
     ).toEqual([null, 'true', 'a/b', 'x\tyA', '\n', 'z', '12', '-1.5', '2026', { a: ['1'] }, 'Inf']);
   });
 
-  test('reads back any value, whatever whitespace and comments separate its parts', () => {
+  test('reads back any value, whatever whitespace and comments separate its parts', async () => {
+    // Without `size: 'max'`, fast-check leaves many of the nested collections empty.
     const { data } = fc.letrec<{ data: EdnValue }>((tie) => ({
       data: fc.oneof(
         { depthSize: 'small' },
         fc.constant(null),
         fc.string({ unit: 'binary' }).filter((text) => !text.includes('\r')),
-        fc.array(tie('data'), { maxLength: 3 }),
-        fc.dictionary(fc.string(), tie('data'), { maxKeys: 3, noNullPrototype: false }),
+        fc.array(tie('data'), { maxLength: 3, size: 'max' }),
+        fc.dictionary(fc.string(), tie('data'), { maxKeys: 3, size: 'max', noNullPrototype: false }),
       ),
     }));
     const space = fc.constantFrom(' ', '\n', ', ', ' ; a comment " [\n', ' #_ (1 [2]) ');
@@ -192,7 +193,7 @@ describe('the EDN reader', () => {
         .flatMap(([name, each]) => [written(name, gap), written(each, gap)])
         .join(gap)}}`;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(data, space, (value, gap) => {
         expect(parsed(`#{${written(value, gap)}}`)).toEqual([[value]]);
       }),
@@ -200,7 +201,7 @@ describe('the EDN reader', () => {
     );
   });
 
-  test('either parses random input or throws an InputError that says what is wrong', () => {
+  test('either parses random input or throws an InputError that says what is wrong', async () => {
     const piece = fc.constantFrom(
       '{',
       '}',
@@ -220,7 +221,7 @@ describe('the EDN reader', () => {
       '#',
     );
     const seen = { read: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         try {
           parsed(pieces.join(''));

@@ -2,7 +2,7 @@
  * Shows that the comparison with brute force can fail: each fault planted in the checker must change a
  * result.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import type { Operation } from '../../../src/store/histories/format.ts';
@@ -12,7 +12,7 @@ import { pairOperations } from '../../../src/store/histories/operations.ts';
 import { Search } from '../../../src/store/histories/search.ts';
 import { explanation, histories } from './histories.ts';
 
-const given = fc.sample(histories(6), { seed: 1993, numRuns: 1200 }).map((lines) => {
+const given = (await fc.sample(histories(6), { seed: 1993, numRuns: 1200 })).map((lines) => {
   const operations = pairOperations(lines);
   return { operations, expected: explanation(operations.operations) };
 });

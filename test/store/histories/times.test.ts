@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkHistory } from '../../../src/store/histories/check.ts';
 import type { HistoryLine } from '../../../src/store/histories/format.ts';
@@ -73,9 +73,9 @@ test('a date is read to a fraction of a millisecond, in any zone', () => {
   expect(parseTime('1970-01-01T01:00:01.00025+01:00')?.milliseconds).toBe(1000.25);
 });
 
-test('a damaged date is refused, or read as Date.parse reads it', () => {
+test('a damaged date is refused, or read as Date.parse reads it', async () => {
   const damage = fc.tuple(fc.nat(23), fc.constantFrom(...'0139-:.TZ+ '));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), damage, (offset, [index, character]) => {
       expect(parseTime(iso(offset))?.milliseconds).toBe(Date.parse(iso(offset)));
       const text = [...iso(offset)].with(index, character).join('');

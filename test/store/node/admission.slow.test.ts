@@ -1,5 +1,5 @@
 /** Requests are counted in the form in which a node holds them, and refused before they exhaust its heap. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import {
@@ -35,8 +35,8 @@ describe('escaped bytes', () => {
     fc.record({ error: bytes }, { noNullPrototype: true }),
   );
 
-  test('are counted as JSON writes them', () => {
-    fc.assert(
+  test('are counted as JSON writes them', async () => {
+    await fc.assert(
       fc.property(
         bytes,
         (value) => countEncodedReplyBytes([value, null]) === JSON.stringify(value).length - 2,
@@ -44,8 +44,8 @@ describe('escaped bytes', () => {
     );
   });
 
-  test('are avoided in the long replies to a query', () => {
-    fc.assert(
+  test('are avoided in the long replies to a query', async () => {
+    await fc.assert(
       fc.property(fc.array(reply), (replies) => {
         expect(decodeReplies(encodeRepliesUnescaped(replies))).toEqual(replies);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { decodeReplies, encodeCommands } from '../../../src/store/machine/encoding.ts';
@@ -173,9 +173,9 @@ class Plain {
 }
 
 describe('the store with leases', () => {
-  test('matches a reference model, and its state can be rebuilt from its rows', () => {
+  test('matches a reference model, and its state can be rebuilt from its rows', async () => {
     const notRepeated = fc.array(fc.array(command, { maxLength: 12 }), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(notRepeated, (batches) => {
         const plain = new Plain();
         let state: StoreState = store.initial;
@@ -292,8 +292,8 @@ describe('the time of leases on a node', () => {
     expect(leases.collectExpired(MAX_BYTES)).toEqual([{ key: 'lock', number: 1, passed: 100_002 }]);
   });
 
-  test('never proposes an expiry too early because of fractional milliseconds', () => {
-    fc.assert(
+  test('never proposes an expiry too early because of fractional milliseconds', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 0, max: 1e9, noNaN: true }), lasts, (start, duration) => {
         now = start;
         const leases = new Leases(clock);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { executeCommand, type StoreCommand } from '../../../src/store/machine/commands.ts';
 import { decodeReplies, encodeCommands } from '../../../src/store/machine/encoding.ts';
@@ -28,8 +28,8 @@ const mapOf = (entries: Iterable<readonly [string, string]>) =>
   edited([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
 
 describe('the map of the store', () => {
-  test('behaves like a Map, and its shape depends only on its entries', () => {
-    fc.assert(
+  test('behaves like a Map, and its shape depends only on its entries', async () => {
+    await fc.assert(
       fc.property(edits, (changes) => {
         const expected = new Map<string, string>();
         for (const [name, value] of changes)
@@ -46,8 +46,8 @@ describe('the map of the store', () => {
     );
   });
 
-  test('lists exactly the keys that differ between two versions', () => {
-    fc.assert(
+  test('lists exactly the keys that differ between two versions', async () => {
+    await fc.assert(
       fc.property(edits, edits, (first, more) => {
         const before = edited(first);
         const after = more.reduce<StringMap>((map, [name, value]) => withValue(map, name, value), before);

@@ -5,7 +5,7 @@
 
 import type { NetConnectOpts } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { budget } from '../../budget.ts';
@@ -151,7 +151,7 @@ describe('compared with a Redis server', needsTool('redis-server'), () => {
     const { findDifference, sessions, seen, compared } = await startBoth();
     const numRuns = budget({ ci: 120, night: 1000 });
     await fc.assert(
-      fc.asyncProperty(sessions, async (steps) => {
+      fc.property(sessions, async (steps) => {
         const difference = await findDifference(steps);
         if (difference) throw new Error(JSON.stringify(difference));
       }),
@@ -196,7 +196,7 @@ describe('compared with a Redis server', needsTool('redis-server'), () => {
     const execute = node.runtime.execute.bind(node.runtime);
     node.runtime.execute = (commands, done) => execute(commands.map(distort), done);
     let revealing: Step[] | undefined;
-    for (const steps of fc.sample(sessions, { seed: 1, numRuns: 120 }))
+    for (const steps of await fc.sample(sessions, { seed: 1, numRuns: 120 }))
       if (!revealing && (await findDifference(steps))) revealing = steps;
     expect(revealing).toBeDefined();
     node.runtime.execute = execute;

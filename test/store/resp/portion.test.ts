@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { isQuery } from '../../../src/store/machine/commands.ts';
@@ -19,8 +19,8 @@ describe('the portions of a pipeline', () => {
   const lengthsOf = (commands: readonly StoreCommand[]) =>
     commands.map((each) => ('key' in each ? Number(each.key) : 0));
 
-  test('cover all requests in order, and a portion with writes has short replies or a single request', () => {
-    fc.assert(
+  test('cover all requests in order, and a portion with writes has short replies or a single request', async () => {
+    await fc.assert(
       fc.property(requests, (all) => {
         for (let rest = all; rest.length > 0;) {
           const { count, replyBytes: bytes, isLongWrite: long } = nextPortion(rest, lengthsOf);
@@ -66,8 +66,8 @@ describe('the memory of connections', () => {
     maxLength: 100,
   });
 
-  test('stays within its limit by releasing the connection that has been stalled longest', () => {
-    fc.assert(
+  test('stays within its limit by releasing the connection that has been stalled longest', async () => {
+    await fc.assert(
       fc.property(updates, (all) => {
         let now = 0;
         /** For each holder: its bytes, and the time of its last progress. */

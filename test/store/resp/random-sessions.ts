@@ -1,5 +1,5 @@
 /** Random sequences of requests on several connections, for the comparison with Redis. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Request } from './client.ts';
 import { EXTEND, RECORDED_SCRIPTS, RELEASE, RENEW, sha1 } from './lock-scripts.ts';
 

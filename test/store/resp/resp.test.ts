@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { StoreCommand } from '../../../src/store/machine/commands.ts';
 import { encodeReply } from '../../../src/store/resp/commands.ts';
@@ -31,8 +31,8 @@ describe('the request reader', () => {
   const word = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map((unit) => String.fromCharCode(unit)) });
   const requests = fc.array(fc.array(word, { minLength: 1, maxLength: 5 }), { maxLength: 5 });
 
-  test('reassembles requests however the stream is split', () => {
-    fc.assert(
+  test('reassembles requests however the stream is split', async () => {
+    await fc.assert(
       fc.property(requests, fc.array(fc.nat(), { maxLength: 20 }), (all, cuts) => {
         expect(readAll(all.map((words) => request(...words)).join(''), cuts)).toEqual(all);
       }),
@@ -80,8 +80,8 @@ describe('the request reader', () => {
     expect(() => readAll(text)).toThrow(new ProtocolError(reason));
   });
 
-  test('throws only ProtocolError on damaged input, and buffers no more than it received', () => {
-    fc.assert(
+  test('throws only ProtocolError on damaged input, and buffers no more than it received', async () => {
+    await fc.assert(
       fc.property(
         requests,
         fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 5 }),
@@ -248,7 +248,7 @@ describe('a session', () => {
     );
   });
 
-  test('throws only Refused, whatever the request', () => {
+  test('throws only Refused, whatever the request', async () => {
     const words = fc.array(
       fc.oneof(
         fc.constantFrom(
@@ -271,7 +271,7 @@ describe('a session', () => {
       ),
       { minLength: 1, maxLength: 6 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(words, (all) => {
         reply(session('secret'), ...all);
         reply(session(), ...all);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { executeCommand } from '../../../src/store/machine/commands.ts';
 import { type StringMap, scanKeys, withValue } from '../../../src/store/machine/map.ts';
@@ -14,9 +14,9 @@ const numbered = (prefix: string, length: number) =>
   Array.from({ length }, (_, index) => `${prefix}${index}`);
 
 describe('a SCAN iteration', () => {
-  test('returns each key that exists throughout exactly once, while other keys come and go', () => {
+  test('returns each key that exists throughout exactly once, while other keys come and go', async () => {
     const sizes = fc.array(fc.oneof(fc.constant(0), fc.nat(400)), { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(60),
         sizes,
@@ -127,10 +127,10 @@ describe('a pattern', () => {
     expect([...matching, ...others].filter(compileGlob(pattern))).toEqual(matching);
   });
 
-  test('of stars, question marks and letters matches like a regular expression', () => {
+  test('of stars, question marks and letters matches like a regular expression', async () => {
     const text = (minLength: number, ...units: string[]) =>
       fc.string({ unit: fc.constantFrom(...units), minLength, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(text(0, 'a', 'b', '*', '?'), text(1, 'a', 'b'), (pattern, key) => {
         const expression = new RegExp(`^${pattern.replaceAll('?', '.').replaceAll('*', '.*')}$`);
         expect(compileGlob(pattern)(key)).toBe(expression.test(key));
@@ -139,14 +139,14 @@ describe('a pattern', () => {
     );
   });
 
-  test('that is longer than a word of the automaton matches like a regular expression', () => {
+  test('that is longer than a word of the automaton matches like a regular expression', async () => {
     const tokens = fc.array(fc.constantFrom('a', 'a', '?', '[ab]', '[^b]', '*'), {
       minLength: 30,
       maxLength: 140,
       size: 'max',
     });
     let matches = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(tokens, fc.nat(300), (pattern, changed) => {
         const key = pattern
           .map((token, index) => (index === changed ? 'b' : token === '*' ? 'aa' : 'a'))
