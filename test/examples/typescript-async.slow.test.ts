@@ -112,7 +112,7 @@ test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
   [
     'overlapping handlers',
     [['acceptor.ts', 'this.mutex.run(() => this.handle(request))', 'this.handle(request)']],
-    'overlapping calls of the acceptor',
+    'overlapping calls > of the acceptor',
     /Error: Handlers overlap at an await/,
   ],
   [
@@ -136,7 +136,7 @@ test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
   [
     'a round that is read again after an await',
     [['proposer.ts', "type: 'accept', ballot,", "type: 'accept', ballot: { ...ballot, round: this.round },"]],
-    'overlapping calls of the proposer',
+    'overlapping calls > of the proposer',
     /Error: Overlapping attempts share a ballot/,
   ],
   [
@@ -151,13 +151,13 @@ test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
         await this.mutex.run(() => this.storage.write('acceptor', JSON.stringify(state)));`,
       ],
     ],
-    'overlapping calls of the acceptor',
+    'overlapping calls > of the acceptor',
     /Error: "\w+" was sent before the disk had it/,
   ],
   [
     'rounds that reach the disk out of order',
     [['proposer.ts', 'this.mutex.run(() => this.reserveBallot())', 'this.reserveBallot()']],
-    'overlapping calls of the proposer',
+    'overlapping calls > of the proposer',
     /Error: A round is used again after a restart/,
   ],
   [
