@@ -1,6 +1,6 @@
 /** The bounds and options of a Raft check, and their expansion into the servers of a system. */
 import { z } from 'zod';
-import { countSchema, numberedNames, plural } from '../../model/configuration.ts';
+import { countSchema, limitsSchema, numberedNames, plural } from '../../model/configuration.ts';
 import { parse } from '../../parse.ts';
 
 const EXTENSIONS = ['memberships', 'snapshots', 'preVote', 'queries'] as const;
@@ -20,10 +20,7 @@ const parseMemberships = (memberships: string | undefined) =>
 export const RaftConfiguration = z
   .strictObject({
     servers: countSchema('server', 2, 9).default(3).describe('number of servers'),
-    campaigns: z
-      .union([countSchema('election', 1, 99), z.array(countSchema('election', 0, 99))], {
-        error: 'expected a whole number of elections, or one for each server',
-      })
+    campaigns: limitsSchema('election', 'server', /* minInList */ 0)
       .default(1)
       .describe('elections that each server may start: one limit for all (1), or one for each (2,1,0)'),
     entries: countSchema('entry', 0, 9)
