@@ -241,7 +241,7 @@ describe('invalid input to synod history check', () => {
   test('gives a one-line error or a verdict for random lines', async () => {
     const good = stale.map((each) => JSON.stringify(each));
     const odd = fc.oneof(
-      fc.json(),
+      fc.json({ depthSize: 'large' }),
       fc.string({ unit: 'binary' }).map((text) => text.replaceAll('\n', '')),
       fc.tuple(fc.constantFrom(...good), fc.nat(), fc.string({ maxLength: 3 })).map(([text, at, other]) => {
         const cut = at % text.length;
@@ -251,7 +251,7 @@ describe('invalid input to synod history check', () => {
         .tuple(
           fc.constantFrom(...stale),
           fc.constantFrom('type', 'client', 'command', 'reply', '__proto__'),
-          fc.jsonValue(),
+          fc.jsonValue({ depthSize: 'large' }),
         )
         .map(([each, name, value]) =>
           JSON.stringify(Object.fromEntries([...Object.entries(each), [name, value]])),

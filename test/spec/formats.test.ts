@@ -124,7 +124,10 @@ describe.each(Object.entries(formats))('%s', (_name, each) => {
 
   test('Zod and Effect agree on arbitrary JSON values', async () => {
     await fc.assert(
-      fc.property(fc.jsonValue(), (value) => accepts.zod(each, value) === accepts.effect(each, value)),
+      fc.property(
+        fc.jsonValue({ depthSize: 'large' }),
+        (value) => accepts.zod(each, value) === accepts.effect(each, value),
+      ),
       { numRuns: budget({ ci: 20, night: 100 }) },
     );
   });

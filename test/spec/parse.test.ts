@@ -18,7 +18,7 @@ test('gives the results and errors of Zod, before and after it has compiled a sc
   const changed = fc
     .tuple(
       fc.constantFrom(...Object.keys(snapshot), 'other'),
-      fc.oneof(fc.jsonValue(), fc.constant(undefined)),
+      fc.oneof(fc.jsonValue({ depthSize: 'large' }), fc.constant(undefined)),
     )
     .map(([key, value]) => ({ ...snapshot, [key]: value }));
   const schema = LogMessage.clone();

@@ -263,11 +263,16 @@ describe.each(Object.entries(cases))('%s', (_name, { role, contexts, inputs: giv
 
   test('throws a ZodError for any input that does not match its schema', async () => {
     await fc.assert(
-      fc.property(given, fc.jsonValue(), fc.boolean(), ([state, event], junk, inState) => {
-        fc.pre(!(inState ? role.state : role.event).safeParse(junk).success);
-        const [one, other] = inState ? [junk, event] : [state, junk];
-        expect(() => step(role, contexts[0] as { id: string }, one, other)).toThrow(ZodError);
-      }),
+      fc.property(
+        given,
+        fc.jsonValue({ depthSize: 'large' }),
+        fc.boolean(),
+        ([state, event], junk, inState) => {
+          fc.pre(!(inState ? role.state : role.event).safeParse(junk).success);
+          const [one, other] = inState ? [junk, event] : [state, junk];
+          expect(() => step(role, contexts[0] as { id: string }, one, other)).toThrow(ZodError);
+        },
+      ),
     );
   });
 });

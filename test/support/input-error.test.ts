@@ -58,7 +58,7 @@ test('random input never gets the wording of Zod, from a file format or from the
     'servers',
   ];
   const value = fc.oneof(
-    fc.jsonValue({ maxDepth: 1 }),
+    fc.jsonValue({ depthSize: 'large', maxDepth: 1 }),
     fc.constantFrom('invoke', 'return', 'set', 'received'),
   );
   const inputs = await fc.sample(

@@ -125,7 +125,7 @@ describe('input validation', () => {
   });
 
   test('agrees with JSON.parse on random valid and corrupted JSON', async () => {
-    const json = fc.json({ maxDepth: 3 });
+    const json = fc.json({ depthSize: 'large', maxDepth: 3 });
     const edited = fc
       .tuple(json, fc.nat(), fc.constantFrom('', ',', '"', ':', '{', '}', '\\', '0', '\n', '\u0007'))
       .map(([text, at, by]) => text.slice(0, at % text.length) + by + text.slice((at % text.length) + 1));

@@ -44,7 +44,13 @@ test('only an exact description shows which objects are shared, but any descript
 });
 
 test('a description is JSON, and a copy has the same description', async () => {
-  const values = fc.anything({ withBigInt: true, withMap: true, withSet: true, withSparseArray: true });
+  const values = fc.anything({
+    depthSize: 'large',
+    withBigInt: true,
+    withMap: true,
+    withSet: true,
+    withSparseArray: true,
+  });
   await fc.assert(
     fc.property(values, (value) => {
       const [original, copy] = [value, structuredClone(value)].map(describeAs(true));

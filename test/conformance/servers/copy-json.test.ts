@@ -4,7 +4,7 @@ import { copyJson, type NotJsonError } from '../../../src/conformance/servers/co
 
 test('a copy is what a pipe would deliver', async () => {
   await fc.assert(
-    fc.property(fc.json(), (text) => {
+    fc.property(fc.json({ depthSize: 'large' }), (text) => {
       expect(JSON.stringify(copyJson(JSON.parse(text)))).toBe(JSON.stringify(JSON.parse(text)));
     }),
   );

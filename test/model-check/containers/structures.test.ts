@@ -126,18 +126,21 @@ describe('TupleInterner', () => {
 describe('Interner', () => {
   test('gives equal JSON values the same id regardless of key order', async () => {
     await fc.assert(
-      fc.property(fc.array(fc.jsonValue({ maxDepth: 2 }), { maxLength: 40 }), (values) => {
-        const interner = new Interner<unknown>();
-        const ids = values.map((value) => interner.id(structuredClone(value)));
-        values.forEach((one, a) => {
-          values.forEach((other, b) => {
-            expect(ids[a] === ids[b]).toBe(same(one, other));
+      fc.property(
+        fc.array(fc.jsonValue({ depthSize: 'large', maxDepth: 2 }), { maxLength: 40 }),
+        (values) => {
+          const interner = new Interner<unknown>();
+          const ids = values.map((value) => interner.id(structuredClone(value)));
+          values.forEach((one, a) => {
+            values.forEach((other, b) => {
+              expect(ids[a] === ids[b]).toBe(same(one, other));
+            });
           });
-        });
-        expect(new Set(ids).size).toBe(interner.values.length);
-        for (const [at, value] of values.entries())
-          expect(same(interner.values[ids[at] as number], value)).toBe(true);
-      }),
+          expect(new Set(ids).size).toBe(interner.values.length);
+          for (const [at, value] of values.entries())
+            expect(same(interner.values[ids[at] as number], value)).toBe(true);
+        },
+      ),
     );
     const interner = new Interner<unknown>();
     expect(interner.id({ a: 1, b: [2, { c: 3, d: 4 }] })).toBe(interner.id({ b: [2, { d: 4, c: 3 }], a: 1 }));
@@ -179,7 +182,7 @@ function same(a: unknown, b: unknown): boolean {
 describe('canonical', () => {
   test('returns equivalent JSON with sorted keys', async () => {
     await fc.assert(
-      fc.property(fc.jsonValue({ maxDepth: 3 }), (value) => {
+      fc.property(fc.jsonValue({ depthSize: 'large', maxDepth: 3 }), (value) => {
         const text = canonical(value);
         expect(same(JSON.parse(text), value)).toBe(true);
         expect(canonical(JSON.parse(text))).toBe(text);

@@ -5,6 +5,7 @@ import { assertJson, canonical, frozenCopy } from '../../../model-check/json/can
 import { hashOfJson, isSameJson } from '../../../model-check/json/equality.ts';
 
 const anything = fc.anything({
+  depthSize: 'large',
   ...{ withBigInt: true, withDate: true, withMap: true, withSet: true },
   ...{ withNullPrototype: true, withSparseArray: true },
 });
@@ -58,7 +59,7 @@ test('values are equal exactly if their canonical texts are, and equal values ha
 describe('a frozen copy', () => {
   test('equals the original and is deeply frozen', async () => {
     await fc.assert(
-      fc.property(fc.jsonValue(), (value) => {
+      fc.property(fc.jsonValue({ depthSize: 'large' }), (value) => {
         const copy = frozenCopy(value);
         expect(copy).toEqual(value);
         expect(isFrozen(copy)).toBe(true);

@@ -88,7 +88,7 @@ function whenClosed(address: string, act: (socket: Socket, came: Buffer) => void
     socket
       .on('connect', () => act(socket, Buffer.alloc(0)))
       .on('error', () => {})
-      .on('data', (chunk) => {
+      .on('data', (chunk: Buffer) => {
         text += chunk.toString('latin1');
         act(socket, chunk);
       })

@@ -71,7 +71,7 @@ function open(port: number, secure = false): Socket {
 const allFrom = (socket: Socket) =>
   new Promise<string>((resolve) => {
     const chunks: Buffer[] = [];
-    socket.on('data', (chunk) => chunks.push(chunk));
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk));
     socket.on('close', () => resolve(Buffer.concat(chunks).toString('latin1')));
   });
 
