@@ -127,6 +127,10 @@ test('the documented workflow passes all required inputs and no unknown ones', (
         steps: z.tuple([
           z.strictObject({ uses: z.string().regex(/^actions\/checkout@v\d+$/) }),
           z.strictObject({
+            uses: z.string().regex(/^actions\/setup-node@v\d+$/),
+            with: z.strictObject({ 'node-version': z.literal(26) }),
+          }),
+          z.strictObject({
             uses: z.string().regex(/^OWNER\/synod@/),
             with: z.record(z.string(), z.string()),
           }),
@@ -134,7 +138,7 @@ test('the documented workflow passes all required inputs and no unknown ones', (
       }),
     }),
   });
-  const [, step] = Workflow.parse(parse(workflow)).jobs.check.steps;
+  const [, , step] = Workflow.parse(parse(workflow)).jobs.check.steps;
   expect(Object.keys(action.inputs)).toEqual(expect.arrayContaining(Object.keys(step.with)));
   for (const [name, { required = false }] of Object.entries(action.inputs))
     if (required) expect(step.with).toHaveProperty(name);
