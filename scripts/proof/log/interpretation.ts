@@ -179,7 +179,7 @@ function interpretMemberships({ settings, changes, electorates }: ChosenLog): st
 export function interpretLog(log: ChosenLog, entries: readonly Entry[]): string {
   const values = listSlots(log).map((s): Row => [where({ s }), text(log.valueAt(s))]);
   return [
-    defineTable('log s', values, text('no-op')),
+    defineTable('log-at s', values, text('no-op')),
     ...interpretMachine(log, entries),
     ...interpretChanges(entries),
     ...interpretMemberships(log),

@@ -56,8 +56,8 @@ export const DEFINE_ERA: Formula = `(let ((t (- s alpha)) (previous (since (- s 
   (is-era 0)
   (forall ((e Slot)) (=> (is-era e) (>= e 0)))
   (ite (<= t 0) (= (since s) 0) (and
-    (= (is-era t) (and (is-change (log t)) (= (replaces (log t)) previous)))
-    (= (membership t) (created t (log t)))
+    (= (is-era t) (and (is-change (log-at t)) (= (replaces (log-at t)) previous)))
+    (= (membership t) (created t (log-at t)))
     (= (since s) (ite (is-era t) t previous))))))`;
 
 const isInForce = (s: Formula): Formula =>
@@ -93,11 +93,11 @@ export const REENCODING_KEEPS_A_CHANGE: Formula = `(forall ((v Value))
 export const knowsChangeIn =
   (entries: List, paths: Paths) =>
   (slot: Formula): Formula =>
-    and(isChosen(slot), implies(`(is-change (log ${slot}))`, hasSlot(entries, slot, paths)));
+    and(isChosen(slot), implies(`(is-change (log-at ${slot}))`, hasSlot(entries, slot, paths)));
 
 export const areChosenChanges = (changes: List, paths: Paths): Formula =>
   paths.every(changes, (change) => {
-    const value = `(log ${slotOf(change)})`;
+    const value = `(log-at ${slotOf(change)})`;
     const hasFields = CHANGE_FIELDS.map((name) =>
       equals(tokenOf(get(change, name)), `(${name}-of ${value})`),
     );

@@ -24,7 +24,7 @@ function coupleLog(state: Value, paths: Paths): Claims {
     ),
     'only chosen values are learned': paths.every(decided, (entry) => {
       const [slot, value] = [slotOf(entry), getString(entry, 'value')];
-      const chosen = `(log ${slot})`;
+      const chosen = `(log-at ${slot})`;
       const isFromSnapshot = and(
         `(< 0 ${truncated})`,
         `(<= ${slot} ${truncated})`,

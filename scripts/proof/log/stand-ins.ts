@@ -148,7 +148,7 @@ function checkArguments(context: Value, changes: List, paths: Paths): void {
 function readChanges(context: Value, changes: List, paths: Paths): (slot: Formula) => Formula {
   checkArguments(context, changes, paths);
   const firstMissing = paths.createUnknown('missing');
-  const isMissing = and(`(is-change (log ${firstMissing}))`, not(hasSlot(changes, firstMissing, paths)));
+  const isMissing = and(`(is-change (log-at ${firstMissing}))`, not(hasSlot(changes, firstMissing, paths)));
   paths.assume(implies(`(>= ${firstMissing} 1)`, isMissing));
   return (slot) => `(or (< ${firstMissing} 1) (< ${slot} ${firstMissing}))`;
 }

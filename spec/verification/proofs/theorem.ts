@@ -88,7 +88,7 @@ const machineStep: Statement = {
   meaning:
     'For every k from 0, slot k + 1 runs its command if the command is new, and records the number and the output for the client. Any other slot changes nothing. The numbers of commands start at 1.',
   formula: `
-    (let ((s (+ k 1)) (v (log (+ k 1))) (m (machine-after k))) (and
+    (let ((s (+ k 1)) (v (log-at (+ k 1))) (m (machine-after k))) (and
       (=> (is-command v) (>= (number-of v) 1))
       (= (machine-after s) (ite (is-new v k) (new-state m (operation-of v)) m))
       (forall ((c Int)) (ite (and (is-new v k) (= c (client-of v)))
@@ -122,7 +122,7 @@ export const logTheorem = {
     '(members s c)':
       'Slot s has the membership c: the initial one, or the last one that took effect through a change chosen at least `changesAfter` slots earlier. A change takes effect only if its `after` names the previous change that did. The plain log has only the initial one.',
     '(of1 q c), (of2 q c)': 'q is a phase 1 or phase 2 quorum of the membership c.',
-    '(log s)': 'The value chosen in slot s, or any value if there is none yet.',
+    '(log-at s)': 'The value chosen in slot s, or any value if there is none yet.',
     '(is-command v), (client-of v), (number-of v), (operation-of v)': 'The results of `decodeCommand`.',
     '(is-change v), (acceptors-of v), (after-of v), (about-of v), (encode ...)':
       'Whether v changes the membership, and the fields of that change, as `changesIn` returns them. `encode` is `encodeChange`.',
@@ -148,7 +148,7 @@ export const logTheorem = {
     },
     '(chosen-up-to k)': {
       meaning: 'The slots 1 to k are chosen.',
-      formula: '(and (>= k 0) (forall ((i Slot)) (=> (<= 1 i k) (chosen i (log i)))))',
+      formula: '(and (>= k 0) (forall ((i Slot)) (=> (<= 1 i k) (chosen i (log-at i)))))',
     },
     '(is-new v k)': {
       meaning: "After slot k, a command is new if its number is above that of its client's last command.",
@@ -234,7 +234,7 @@ export const logTheorem = {
         "Each entry of a replica's log is the chosen value of its slot, or a new encoding of the chosen change.",
       stateOf: REPLICAS,
       formula: `
-        (let ((v (log state.decided.slot))) (and
+        (let ((v (log-at state.decided.slot))) (and
           (chosen state.decided.slot v)
           (or (= state.decided.value v)
             (and (is-change v) (= state.decided.value (reencoded v))))))`,
@@ -252,9 +252,9 @@ export const logTheorem = {
       byInductionWith: machineStep,
       formula: `
         (forall ((j Slot) (v Value))
-          (=> (and (<= 1 j k) (is-command (log j))
-                (= (client-of v) (client-of (log j)))
-                (= (number-of v) (number-of (log j))))
+          (=> (and (<= 1 j k) (is-command (log-at j))
+                (= (client-of v) (client-of (log-at j)))
+                (= (number-of v) (number-of (log-at j))))
             (not (is-new v k))))`,
     },
     'a reply is right': {
