@@ -143,7 +143,10 @@ test('the name of a backup may be as long as the name of a file can be', needsPo
   expect(readState(file)).toEqual({ lines: [] });
 });
 
-/** Starts a backup in another process, which stops before it renames its temporary file, until its input ends. */
+/**
+ * Starts a backup in another process, which stops before it renames its temporary file, until its input ends. The
+ * read fails if importing Synod has made the standard input non-blocking.
+ */
 async function startPausedBackup(file: string) {
   const program = `
     import fs from 'node:fs';
