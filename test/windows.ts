@@ -1,6 +1,8 @@
 /** Lets a test imitate Windows on any system. Each imitation ends with the test. */
 import { syncBuiltinESMExports } from 'node:module';
 import path from 'node:path';
+// register.mjs loads rolldown on demand, which under an imitated platform would look for the binary of Windows.
+import 'rolldown/utils';
 import { onTestFinished, vi } from 'vitest';
 
 export const isWindows = process.platform === 'win32';

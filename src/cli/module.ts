@@ -196,19 +196,27 @@ async function importModule(path: string): Promise<Record<string, unknown>> {
       throw new InputError(
         `${path}: Node loads this file, or one that it imports, as CommonJS: expected an ES module; use the extension ${file.endsWith('ts') ? '.mts' : '.mjs'}, or run npm pkg set type=module`,
       );
-    const line = error instanceof SyntaxError ? findLineOfSyntaxError(file) : undefined;
+    const line = error instanceof SyntaxError ? findLineOfSyntaxError(file, error) : undefined;
     const place = line === undefined ? path : `${path}: line ${line}`;
-    throw new InputError(
-      `${place}: cannot be loaded: ${describeThrownValue(error)}: expected a module that exports a system`,
-    );
+    const expected =
+      (error as NodeJS.ErrnoException | null)?.code === 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX'
+        ? 'types that Node can remove, or NODE_OPTIONS=--import=tsx with the package tsx'
+        : 'a module that exports a system';
+    throw new InputError(`${place}: cannot be loaded: ${describeThrownValue(error)}: expected ${expected}`);
   }
 }
 
-/** The error of a failed `import` has no position, but `node --check` prints one, without running the file. */
-function findLineOfSyntaxError(file: string): string | undefined {
-  if (!/\.m?js$/.test(file)) return undefined;
-  const { stderr } = spawnSync(process.execPath, ['--check', file], { encoding: 'utf8' });
-  return /^.+:(\d+)$/m.exec(stderr ?? '')?.[1];
+/**
+ * The stack of an error in TypeScript begins with its position. An error in JavaScript has no position, but
+ * `node --check` prints one, without running the file.
+ */
+function findLineOfSyntaxError(file: string, error: SyntaxError): string | undefined {
+  const text = /\.m?js$/.test(file)
+    ? spawnSync(process.execPath, ['--check', file], { encoding: 'utf8' }).stderr
+    : error.stack;
+  const [, place = '', line] = /^(.+):(\d+)$/m.exec(text ?? '') ?? [];
+  // The error may be in a file that the module imports.
+  return [realpathSync(file), pathToFileURL(realpathSync(file)).href].includes(place) ? line : undefined;
 }
 
 /**

@@ -100,3 +100,18 @@ test('a Node that is too old to load Synod gets a message, and not the status of
     stderr: expect.stringContaining('expected Node 26 or newer'),
   });
 });
+
+test('a check runs without a compiler, under --jitless', async () => {
+  const [node, ...script] = command;
+  const { status } = await start([node, '--jitless', ...script, 'check', 'paxos', '--acceptors', '3']).ended;
+  expect(status).toBe(0);
+});
+
+test.each([
+  ['enum Phase { Prepare }', /design\.mts: line 3: .*enum.*--import=tsx/],
+  ['const = 1;', /design\.mts: line 3: cannot be loaded/],
+])('a design with "%s" is refused with its line', async (line, message) => {
+  const { status, stderr } = await start([...command, 'check', temporaryFile('design.mts', `\n\n${line}`)])
+    .ended;
+  expect([status, stderr]).toEqual([2, expect.stringMatching(message)]);
+});
