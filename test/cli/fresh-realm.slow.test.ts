@@ -105,6 +105,7 @@ describe('a module that imports synod', () => {
       const { actor, always, system } = protocol();
       import { hrtime } from 'node:process';
       import { uptime } from 'node:os';
+      import { randomUUIDv7 } from 'node:crypto';
       const [started, { now }, startedPair] = [Date.now(), Date, hrtime()];
       const later = (task) => setTimeout(task, 1);
       const sleep = () => new Promise(later);
@@ -164,6 +165,7 @@ describe('a module that imports synod', () => {
   });
 
   test.each([
+    ["if (randomUUIDv7() > '1') self.x = 2;", true],
     ['if (process.cpuUsage().user > 3.6e9) self.x = 2;', true],
     ["if (new Event('tick').timeStamp > 3.6e9) self.x = 2;", true],
     ["if (new File([], 'a').lastModified > 4e12) self.x = 2;", true],

@@ -2,6 +2,7 @@
  * Replaces the clocks, the random numbers and the timers of this process, to find the functions that use them. Only
  * the process of a fresh realm may do that, never the user's.
  */
+import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 
@@ -119,6 +120,7 @@ export class HostTraps {
     for (const name of ['cpuUsage', 'threadCpuUsage', 'resourceUsage']) wrapResult(process, name, noteRead);
     for (const name of ['mark', 'measure', 'eventLoopUtilization']) wrapResult(performance, name, noteRead);
     wrapResult(os, 'cpus', noteRead);
+    wrapResult(crypto, 'randomUUIDv7', noteRead);
     for (const [owner, name] of [
       [Event.prototype, 'timeStamp'],
       [File.prototype, 'lastModified'],
@@ -151,9 +153,10 @@ export class HostTraps {
   }
 }
 
-/** Passes the results of a method through `change`. */
+/** Passes the results of a method through `change`, if this version of Node has the method. */
 function wrapResult<T>(owner: object, name: string, change: (result: T) => T): void {
-  const method: (...args: unknown[]) => T = Reflect.get(owner, name);
+  const method: ((...args: unknown[]) => T) | undefined = Reflect.get(owner, name);
+  if (!method) return;
   const apply = (target: typeof method, _self: unknown, args: unknown[]) => change(target.apply(owner, args));
   Reflect.set(owner, name, new Proxy(method, { apply }));
 }

@@ -98,3 +98,8 @@ test('an empty list with a named field is not JSON', () => {
   expect(() => assertJson({ log: Object.assign([], { 1: 'x' }) })).toThrow('undefined at index 0 of a list');
   expect(() => assertJson({ votes: Object.assign([], { a: true }) })).toThrow('a list with the field "a"');
 });
+
+test('a result of JSON.rawJSON is refused, unlike another object without a prototype', () => {
+  expect(() => canonical({ n: JSON.rawJSON('1') })).toThrow('not a JSON value');
+  expect(canonical(Object.assign(Object.create(null), { rawJSON: '1' }))).toBe('{"rawJSON":"1"}');
+});
