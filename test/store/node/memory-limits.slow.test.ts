@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { fetchFromNode } from '../../../src/store/http/fetch.ts';
@@ -23,6 +24,15 @@ test.each([
   ['--max-old-space-size=8000', 304],
 ])('with the options "%s", %i MiB of a heap of 304 MiB are usable', (options, mib) => {
   expect(usableHeapBytes(304 * MIB, options)).toBe(mib * MIB);
+});
+
+test('a percentage of the memory gives the same heap as the size that Node derives from it', () => {
+  const limitWith = (...options: string[]) =>
+    Number(execFileSync(process.execPath, [...options, '-p', 'v8.getHeapStatistics().heap_size_limit']));
+  const options = ['--max-old-space-size-percentage=5', '--max-old-space-size=64'];
+  const limit = limitWith(...options);
+  const usableMib = Math.floor(usableHeapBytes(limit, options.join(' ')) / MIB);
+  expect(limitWith(`--max-old-space-size=${usableMib}`)).toBe(limit);
 });
 
 test('the store gets a quarter of the heap beyond the reserve', () => {
