@@ -1,5 +1,5 @@
 /** Without any option, a test is not green by accident. */
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { design, simulate } from '../../model-check/index.ts';
@@ -36,10 +36,14 @@ async function runVitest(tests: string) {
     ${tests}`,
   );
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-  const { status, stdout } = await start([process.execPath, vitest, 'run', '--reporter=json'], {
-    cwd: project,
-  }).ended;
-  const [{ assertionResults }] = JSON.parse(stdout.slice(stdout.indexOf('{"num'))).testResults;
+  const report = join(project, 'report.json');
+  const { status } = await start(
+    [process.execPath, vitest, 'run', '--reporter=json', `--outputFile=${report}`],
+    {
+      cwd: project,
+    },
+  ).ended;
+  const [{ assertionResults }] = JSON.parse(readFileSync(report, 'utf8')).testResults;
   return { status, tests: assertionResults.map(({ status }: Any) => status) };
 }
 

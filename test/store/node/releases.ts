@@ -1,6 +1,6 @@
 /** Builds released versions from the history of the repository. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, renameSync, symlinkSync } from 'node:fs';
+import { execFileSync, execSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, renameSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../../cli/run.ts';
@@ -18,7 +18,7 @@ export const hasHistory: boolean = Object.values(RELEASES).every(
 );
 
 /**
- * Bundles the command line of a commit with today's dependencies, and returns its main file. All tests of a run share
+ * Bundles the command line of a commit with its own dependencies, and returns its main file. All tests of a run share
  * the build, which is removed with the run's temporary folder (test/before-all.ts).
  */
 export function buildRelease(commit: string): string {
@@ -38,10 +38,19 @@ export function buildRelease(commit: string): string {
 
 function bundleCommit(commit: string, folder: string): void {
   const archive = join(folder, 'sources.tar');
-  const paths = ['src', 'spec', 'model-check', 'scripts', 'package.json', 'register.mjs', 'tsconfig.json'];
+  const paths = [
+    'src',
+    'spec',
+    'model-check',
+    'scripts',
+    'package.json',
+    'package-lock.json',
+    'register.mjs',
+    'tsconfig.json',
+  ];
   execFileSync('git', ['-C', root, 'archive', '--output', archive, commit, ...paths]);
   execFileSync('tar', ['-xf', archive, '-C', folder]);
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
+  execSync('npm ci --ignore-scripts --prefer-offline --no-audit', { cwd: folder });
   const script = "await (await import('./scripts/bundle.ts')).bundle(process.argv[1])";
   execFileSync(
     process.execPath,
