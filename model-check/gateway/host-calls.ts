@@ -16,6 +16,12 @@ export const IMPURITIES = [
     use: 'calls Math.random',
     advice: 'call choose, which tries every alternative',
   },
+  {
+    feature: 'crypto',
+    name: 'uses-randomness',
+    use: 'takes random values from crypto',
+    advice: 'call choose, which tries every alternative',
+  },
 ] as const;
 
 const CONSOLE_METHODS = ['log', 'info', 'debug', 'warn', 'error', 'dir', 'table', 'trace'];

@@ -105,7 +105,7 @@ describe('a module that imports synod', () => {
       const { actor, always, system } = protocol();
       import { hrtime } from 'node:process';
       import { uptime } from 'node:os';
-      import { randomUUIDv7 } from 'node:crypto';
+      import { getRandomValues, hash, randomBytes, randomFillSync, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto';
       const [started, { now }, startedPair] = [Date.now(), Date, hrtime()];
       const later = (task) => setTimeout(task, 1);
       const sleep = () => new Promise(later);
@@ -174,6 +174,20 @@ describe('a module that imports synod', () => {
   ])('is told whether a handler reads a clock: %s', async (body, readsClock) => {
     const { status, stdout } = await checkStep(body);
     expect([status, stdout.includes('[reads-clock]')]).toEqual([readsClock ? 3 : 0, readsClock]);
+  });
+
+  test.each([
+    ['randomInt(2 ** 47) === 0', true],
+    ["randomUUID() === ''", true],
+    ["crypto.randomUUID() === ''", true],
+    ['randomBytes(8).every((byte) => byte === 0)', true],
+    ['randomFillSync(new Uint8Array(8)).every((byte) => byte === 0)', true],
+    ['getRandomValues(new Uint8Array(8)).every((byte) => byte === 0)', true],
+    ['crypto.getRandomValues(new Uint8Array(8)).every((byte) => byte === 0)', true],
+    ["hash('sha256', 'a') === ''", false],
+  ])('is told whether a handler takes random values: %s', async (condition, isRandom) => {
+    const { status, stdout } = await checkStep(`if (${condition}) self.x = 2;`);
+    expect([status, stdout.includes('[uses-randomness]')]).toEqual([isRandom ? 3 : 0, isRandom]);
   });
 
   test('gets only a warning if a handler logs the time, now or later', async () => {

@@ -6,7 +6,7 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 
-export type HostFeature = 'clock' | 'randomness' | 'timers';
+export type HostFeature = 'clock' | 'randomness' | 'crypto' | 'timers';
 
 /** A time by which any timeout has expired. */
 const CLOCK_JUMP_MS = 100 * 365 * 24 * 60 * 60 * 1000;
@@ -26,6 +26,15 @@ export class HostTraps {
       this.used?.add('randomness');
       return this.fixedRandom ?? random();
     };
+
+    // These values are not steered, so a function that takes them gets the warning, or differs when it is repeated.
+    const noteCrypto = <T>(value: T): T => {
+      this.used?.add('crypto');
+      return value;
+    };
+    for (const name of ['randomBytes', 'randomFillSync', 'randomInt', 'randomUUID'])
+      wrapResult(crypto, name, noteCrypto);
+    for (const name of ['getRandomValues', 'randomUUID']) wrapResult(crypto.webcrypto, name, noteCrypto);
 
     this.trapTimer(globalThis, 'setTimeout', /* takesDelay */ true);
     this.trapTimer(globalThis, 'setInterval', /* takesDelay */ true);
@@ -47,7 +56,7 @@ export class HostTraps {
   }
 
   /** Returns whether a test also passes with extreme values of the clock or of the random numbers. */
-  passesAtExtremes(feature: 'clock' | 'randomness', test: () => boolean): boolean {
+  passesAtExtremes(feature: Exclude<HostFeature, 'timers'>, test: () => boolean): boolean {
     try {
       if (feature === 'clock') {
         this.clockOffsetMs = CLOCK_JUMP_MS;
