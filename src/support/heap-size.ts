@@ -14,11 +14,11 @@ export function usableHeapBytes(
 ): number {
   // A percentage takes precedence over a size, in whatever order.
   const percent = Number(
-    [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size[-_]percentage[= ]([\d.]+)/g)].at(-1)?.[1],
+    [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size[-_]percentage[= ]"?([\d.]+)/g)].at(-1)?.[1],
   );
   const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
   if (percent > 0) return Math.min(limitBytes, Math.floor((memoryBytes * percent) / 100));
-  const oldSpaceOptions = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)];
+  const oldSpaceOptions = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size="?(\d+)/g)];
   const oldSpaceMib = Number(oldSpaceOptions.at(-1)?.[1]);
   return oldSpaceMib > 0 ? Math.min(limitBytes, oldSpaceMib * 2 ** 20) : limitBytes;
 }

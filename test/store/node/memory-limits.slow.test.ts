@@ -20,6 +20,7 @@ test.each([
   ['', 304],
   ['--max-old-space-size=256', 256],
   ['--max-old-space-size=64 --no-warnings --max_old_space_size=256', 256],
+  ['--max-old-space-size="256"', 256],
   ['--max-old-space-size=0', 304],
   ['--max-old-space-size=8000', 304],
 ])('with the options "%s", %i MiB of a heap of 304 MiB are usable', (options, mib) => {
