@@ -125,7 +125,7 @@ export async function writeBackup(
   const state = await loadInTurns(host, saved);
   if (warnings.has('not-deterministic') && !allowChangedReplies)
     throw new InputError(
-      'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command, or allowChangedReplies: true if the command still has the same effect',
+      'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command, on the same version of Node, or allowChangedReplies: true if the command still has the same effect',
     );
   announceWork?.(chars);
   await writeState(state, folder, file);

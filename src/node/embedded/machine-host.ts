@@ -135,7 +135,7 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   private handleChangedReply({ base }: SavedState): void {
     if (!this.allowChangedReplies && base !== this.checkedBase)
       throw new UnsupportedVersion(
-        'a command that was applied before now gets another reply: the data is intact, so start the node with the machine that has applied the command, or with allowChangedReplies: true if the command still has the same effect',
+        'a command that was applied before now gets another reply: the data is intact, so start the node with the machine that has applied the command, on the same version of Node, or with allowChangedReplies: true if the command still has the same effect',
       );
     this.warnings.add(
       'not-deterministic',
