@@ -105,7 +105,7 @@ describe('a module that imports synod', () => {
       const { actor, always, system } = protocol();
       import { hrtime } from 'node:process';
       import { uptime } from 'node:os';
-      import { getRandomValues, hash, randomBytes, randomFillSync, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto';
+      import { getRandomValues, hash, randomBytes, randomFill, randomFillSync, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto';
       const [started, { now }, startedPair] = [Date.now(), Date, hrtime()];
       const later = (task) => setTimeout(task, 1);
       const sleep = () => new Promise(later);
@@ -184,6 +184,7 @@ describe('a module that imports synod', () => {
     ['randomFillSync(new Uint8Array(8)).every((byte) => byte === 0)', true],
     ['getRandomValues(new Uint8Array(8)).every((byte) => byte === 0)', true],
     ['crypto.getRandomValues(new Uint8Array(8)).every((byte) => byte === 0)', true],
+    ['randomFill(new Uint8Array(8), () => {})', true],
     ["hash('sha256', 'a') === ''", false],
   ])('is told whether a handler takes random values: %s', async (condition, isRandom) => {
     const { status, stdout } = await checkStep(`if (${condition}) self.x = 2;`);

@@ -32,7 +32,7 @@ export class HostTraps {
       this.used?.add('crypto');
       return value;
     };
-    for (const name of ['randomBytes', 'randomFillSync', 'randomInt', 'randomUUID'])
+    for (const name of ['randomBytes', 'randomFill', 'randomFillSync', 'randomInt', 'randomUUID'])
       wrapResult(crypto, name, noteCrypto);
     for (const name of ['getRandomValues', 'randomUUID']) wrapResult(crypto.webcrypto, name, noteCrypto);
 
