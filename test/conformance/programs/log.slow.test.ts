@@ -83,10 +83,35 @@ const SILENT = `
     console.log(JSON.stringify({ id, ...answer }));
   });`;
 
-test('with --max-states, the random walks report a leader that never sends a prepare request', async () => {
-  const program = `'${process.execPath}' -e "${SILENT.replace(/\s+/g, ' ')}"`;
-  const { status, stdout } = await synod('check', 'multi-paxos', '--leader', program, '--max-states', '1000');
-  expect([status, stdout]).toEqual([1, expect.stringContaining('p1 should start a ballot')]);
+test.each([[[]], [['--max-states', '1000']]])(
+  'the random walks report a leader that never sends a prepare request, with the options %j',
+  async (options) => {
+    const program = `'${process.execPath}' -e "${SILENT.replace(/\s+/g, ' ')}"`;
+    const { status, stdout } = await synod('check', 'multi-paxos', '--leader', program, ...options);
+    expect([status, stdout]).toEqual([1, expect.stringContaining('p1 should start a ballot')]);
+  },
+);
+
+/** A leader that starts a ballot at every third timeout. */
+const PATIENT = SILENT.replace(
+  '{ id, ...answer }',
+  `{ id, ...answer, ...(answer.state > state && answer.state % 3 === 0 && { send: [
+    { type: 'prepare', from: 'p1', to: ['a1'], ballot: { round: answer.state / 3, proposer: 'p1' }, first: 1 },
+  ] }) }`,
+);
+
+test.each([
+  [
+    'grows without bound if it never sends',
+    SILENT,
+    expect.stringMatching(/given time-out .* 100 times in a row/),
+  ],
+  ['is searched to the end if it only waits', PATIENT, null],
+])('a leader that counts its timeouts %s', async (_, source, stopped) => {
+  const configuration = MultiPaxosConfiguration.parse({ acceptors: 1, leaders: 1, slots: 1 });
+  const program = `'${process.execPath}' -e "${source.replace(/\s+/g, ' ')}"`;
+  const report = await checked(createLogSetup(configuration), { leader: program });
+  expect(report.stopped).toEqual(stopped);
 });
 
 test('the command line accepts programs for the roles of multi-paxos and refuses unsupported ones', async () => {
