@@ -1,4 +1,5 @@
 /** What `synod restore` accepts and refuses, and the fencing tokens after a restore. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -119,6 +120,20 @@ test('nor does the backup of a new cluster to which a client has written keys', 
   expect(await run('backup', file)).toMatchObject(refused('restore that file'));
   await ask('MSET', 'a', '1', 'b', '1', 'c', '1');
   expect(await run('backup', file)).toMatchObject(refused('restore that file'));
+});
+
+test('after an older backup is restored, the first backup keeps the newer file, and later ones keep nothing', async () => {
+  const [older, newer, { run }] = [await writeBackup(3), await writeBackup(4), await startStore()];
+  const newerText = readFileSync(newer, 'utf8');
+  writeFileSync(`${newer}.1`, 'another file');
+  await run('restore', older);
+  expect((await run('backup', newer)).stdout).toMatch(/^✓ 3 keys .* was kept as .*\.2\n$/);
+  expect((await run('backup', newer)).stdout).toMatch(/^✓ 3 keys [^;]*$/);
+  expect([1, 2].map((suffix) => readFileSync(`${newer}.${suffix}`, 'utf8'))).toEqual([
+    'another file',
+    newerText,
+  ]);
+  expect(existsSync(`${newer}.3`)).toBe(false);
 });
 
 test('a client cannot write a reserved key', async () => {
