@@ -1,11 +1,12 @@
 /** Turns the options of a request into those of the checker, with threads, a disk, progress and signals. */
 
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
 import type { InternalCheckOptions, Report, SimulationOptions } from '../../model-check/internal.ts';
 import type { Status, WalkThreads } from '../conformance/index.ts';
 import { describeWalkProgress, withInterruptibleProgress } from '../report/progress.ts';
 import { printToStderr } from '../report/terminal.ts';
 import { withoutUndefined } from '../support/collections.ts';
+import { usableMemoryBytes } from '../support/heap-size.ts';
 import { formatInteger } from '../support/words.ts';
 import type { BuiltSystem } from '../systems/registry.ts';
 import { withWorkerPool } from '../workers/worker-pool.ts';
@@ -84,8 +85,7 @@ export async function withSearchOptions<T>(
             },
             spill: {
               disk,
-              // `constrainedMemory` is the limit of a container, or 0 if there is none.
-              memory: memory ?? Math.min(totalmem(), process.constrainedMemory() || Infinity),
+              memory: memory ?? usableMemoryBytes(),
               onStart: (states) => {
                 statusLine.end();
                 if (!runOptions.quiet)

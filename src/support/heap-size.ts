@@ -1,6 +1,9 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
+/** Returns the memory of the machine, or the limit of a container. `constrainedMemory` is 0 if there is no limit. */
+export const usableMemoryBytes = (): number => Math.min(totalmem(), process.constrainedMemory() || Infinity);
+
 /**
  * Returns the size of the heap that can hold long-lived data. V8's limit also counts the young generation,
  * which keeps its size when `--max-old-space-size` shrinks the old generation. Without that option, the young
@@ -16,8 +19,7 @@ export function usableHeapBytes(
   const percent = Number(
     [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size[-_]percentage[= ]"?([\d.]+)/g)].at(-1)?.[1],
   );
-  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  if (percent > 0) return Math.min(limitBytes, Math.floor((memoryBytes * percent) / 100));
+  if (percent > 0) return Math.min(limitBytes, Math.floor((usableMemoryBytes() * percent) / 100));
   const oldSpaceOptions = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size="?(\d+)/g)];
   const oldSpaceMib = Number(oldSpaceOptions.at(-1)?.[1]);
   return oldSpaceMib > 0 ? Math.min(limitBytes, oldSpaceMib * 2 ** 20) : limitBytes;
