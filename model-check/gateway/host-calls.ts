@@ -24,6 +24,7 @@ export const IMPURITIES = [
   },
 ] as const;
 
+const TEMPORAL_CLOCKS = ['instant', 'plainDateISO', 'plainDateTimeISO', 'plainTimeISO', 'zonedDateTimeISO'];
 const CONSOLE_METHODS = ['log', 'info', 'debug', 'warn', 'error', 'dir', 'table', 'trace'];
 
 type Impurity = (typeof IMPURITIES)[number];
@@ -52,9 +53,9 @@ export function findHostCalls<S, M extends Envelope, E>(
   return [...warnings.values()];
 }
 
-/** The stand-ins of the clock and of `Math.random` give the real results, and only note that they were called. */
+/** The stand-ins of the clocks and of the random numbers give the real results, and only note that they were called. */
 function createStandIns(used: Set<Impurity>): StandIn[] {
-  const [clock, randomness] = IMPURITIES;
+  const [clock, randomness, cryptoValues] = IMPURITIES;
   const watch = <F extends () => unknown>(real: F, impurity: Impurity, traps: ProxyHandler<F> = {}): F =>
     new Proxy(real, {
       ...traps,
@@ -69,11 +70,17 @@ function createStandIns(used: Set<Impurity>): StandIn[] {
       return Reflect.construct(target, args, newTarget);
     },
   });
-  const { performance } = globalThis;
+  // Node and browsers may lack `Temporal`, and a browser has `randomUUID` only on a secure page.
+  const watchMethods = (owner: object | undefined, names: readonly string[], impurity: Impurity): StandIn[] =>
+    names.flatMap((name) =>
+      owner && name in owner ? [[owner, name, watch(Reflect.get(owner, name), impurity)]] : [],
+    );
   return [
-    [Math, 'random', watch(Math.random, randomness)],
-    [performance, 'now', watch(performance.now, clock)],
-    [Date, 'now', watch(Date.now, clock)],
+    ...watchMethods(Math, ['random'], randomness),
+    ...watchMethods(globalThis.crypto, ['getRandomValues', 'randomUUID'], cryptoValues),
+    ...watchMethods(globalThis.performance, ['now'], clock),
+    ...watchMethods(globalThis.Temporal?.Now, TEMPORAL_CLOCKS, clock),
+    ...watchMethods(Date, ['now'], clock),
     [globalThis, 'Date', date],
     // The console of a test framework reads the clock for its own timestamps.
     ...CONSOLE_METHODS.map((name): StandIn => [console, name, () => {}]),

@@ -83,13 +83,27 @@ function counter(behaviour: Partial<AnyBehaviour>, options = {}) {
 
 describe('a design in the test file', () => {
   const later = Date.now() + 3_600_000;
-  test.each([
+  const temporalClocks: [string, () => boolean][] = [
+    ['reads-clock', () => Temporal.Now.instant().epochMilliseconds < later],
+    ['reads-clock', () => Temporal.Now.plainDateISO().year > 2000],
+  ];
+  test.each<[string, () => boolean]>([
     ['reads-clock', () => Date.now() < later],
     ['reads-clock', () => new Date().getFullYear() > 2000],
     ['reads-clock', () => performance.now() > 0],
+    ...('Temporal' in globalThis ? temporalClocks : []),
     ['uses-randomness', () => Math.random() > 1e-12],
+    ['uses-randomness', () => !crypto.randomUUID().startsWith('00000000')],
+    ['uses-randomness', () => crypto.getRandomValues(new Uint8Array(8)).some((byte) => byte > 0)],
   ])('gets the warning %s for %s', async (name, isEnabled) => {
-    const globals = () => [Date, Date.now, Math.random, performance.now];
+    const globals = () => [
+      Date,
+      Date.now,
+      Math.random,
+      performance.now,
+      globalThis.Temporal?.Now.instant,
+      crypto.randomUUID,
+    ];
     const before = globals();
     const count = (self: Any) => {
       if (self.n < 2 && isEnabled()) self.n += 1;
