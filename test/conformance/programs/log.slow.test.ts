@@ -92,11 +92,11 @@ test.each([[[]], [['--max-states', '1000']]])(
   },
 );
 
-/** A leader that starts a ballot at every third timeout. */
+/** A leader that starts a ballot at every 150th timeout. */
 const PATIENT = SILENT.replace(
   '{ id, ...answer }',
-  `{ id, ...answer, ...(answer.state > state && answer.state % 3 === 0 && { send: [
-    { type: 'prepare', from: 'p1', to: ['a1'], ballot: { round: answer.state / 3, proposer: 'p1' }, first: 1 },
+  `{ id, ...answer, ...(answer.state > state && answer.state % 150 === 0 && { send: [
+    { type: 'prepare', from: 'p1', to: ['a1'], ballot: { round: answer.state / 150, proposer: 'p1' }, first: 1 },
   ] }) }`,
 );
 
@@ -104,7 +104,7 @@ test.each([
   [
     'grows without bound if it never sends',
     SILENT,
-    expect.stringMatching(/given time-out .* 100 times in a row/),
+    expect.stringMatching(/given time-out .* more than 20000 distinct states/),
   ],
   ['is searched to the end if it only waits', PATIENT, null],
 ])('a leader that counts its timeouts %s', async (_, source, stopped) => {
