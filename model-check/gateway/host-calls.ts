@@ -73,7 +73,7 @@ function createStandIns(used: Set<Impurity>): StandIn[] {
   // Node and browsers may lack `Temporal`, and a browser has `randomUUID` only on a secure page.
   const watchMethods = (owner: object | undefined, names: readonly string[], impurity: Impurity): StandIn[] =>
     names.flatMap((name) =>
-      owner && name in owner ? [[owner, name, watch(Reflect.get(owner, name), impurity)]] : [],
+      owner && Reflect.get(owner, name) ? [[owner, name, watch(Reflect.get(owner, name), impurity)]] : [],
     );
   return [
     ...watchMethods(Math, ['random'], randomness),

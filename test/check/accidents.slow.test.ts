@@ -1,7 +1,7 @@
 /** Without any option, a test is not green by accident. */
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { design, simulate } from '../../model-check/index.ts';
 import { logRoles } from '../../spec/index.ts';
 import {
@@ -111,6 +111,12 @@ describe('a design in the test file', () => {
     await expect(assertHolds(counter({ steps: { count } }))).rejects.toThrow(`[${name}]`);
     expect(await check(counter({ steps: { count } }))).toMatchObject({ verdict: 'incomplete' });
     expect(globals()).toEqual(before);
+  });
+
+  test('passes while the test has removed a function of crypto', async () => {
+    vi.stubGlobal('crypto', { randomUUID: undefined });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect((await assertHolds(counter({}))).verdict).toBe('holds');
   });
 
   test('passes if it only computes with a given date', async () => {
