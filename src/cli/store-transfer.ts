@@ -11,7 +11,7 @@ import { STORE_PATH } from '../store/http/store.ts';
 import type { BackupHeader } from '../store/node/backup.ts';
 import { type NodeConfig, readConfig } from '../store/node/config.ts';
 import { InputError, toSingleLine } from '../support/input-error.ts';
-import { formatInteger } from '../support/words.ts';
+import { formatCount, formatInteger } from '../support/words.ts';
 import { fetchClusterStatus, type StatusResult, WRONG_KEY } from './survey.ts';
 
 export type TransferOptions = OutputOptions & { readonly config: string };
@@ -66,7 +66,7 @@ export class StoreClient {
 }
 
 export const describeBackup = ({ keys, cluster, slot }: BackupHeader): string =>
-  `${formatInteger(keys)} keys of the cluster ${JSON.stringify(cluster)} as of slot ${formatInteger(slot)}`;
+  `${formatCount(keys, 'key')} of the cluster ${JSON.stringify(cluster)} as of slot ${formatInteger(slot)}`;
 
 /** Runs a backup or a restore with a progress line, prints the result, and returns the exit status. */
 export async function runTransfer(
