@@ -36,12 +36,11 @@ export class Repetitions {
   async repeatNewCalls(roles: readonly ExternalRole[]): Promise<void> {
     const { getStopReason } = this.limits;
     for (const role of roles) {
-      const isGrowing = role.findings.some(({ kind }) => kind === 'grows');
-      // The paths through a long chain of growing states would take gigabytes.
-      const transitions = isGrowing ? [] : role.successfulTransitions();
+      const transitions = role.successfulTransitions();
       const earlier = this.results.get(role) ?? { calls: 0, isComplete: true };
-      const isRepeated = transitions.every(({ transition }) => this.repeated.has(transition));
-      if (!isGrowing && isRepeated && this.results.has(role)) continue;
+      if (transitions.every(({ transition }) => this.repeated.has(transition)) && this.results.has(role))
+        continue;
+      const isGrowing = role.findings.some(({ kind }) => kind === 'grows');
       if (isGrowing || role.isAbandoned || getStopReason() !== null) {
         this.results.set(role, { ...earlier, isComplete: false });
         continue;

@@ -24,7 +24,7 @@ import {
 import { Probes } from './probes.ts';
 import { type ExternalRoleName, type HelloResponse, type Self, usesBuiltInMessages } from './protocol.ts';
 import { type LineTransport, type ParsedResponse, ProgramError, ProtocolClient } from './protocol-client.ts';
-import { describeChangedResponse, showRoleInput } from './show.ts';
+import { countRepetitions, describeChangedResponse, showRoleInput } from './show.ts';
 
 /** The command of one program, and the limits on its calls. */
 export interface ProgramOptions extends CallOptions {
@@ -457,7 +457,7 @@ export class ExternalRole {
     const afterPath =
       path.length === 0 || this.client.hello.kind === 'stateless' || this.isWalked
         ? ''
-        : ` after ${path.map(show).join(', ')}`;
+        : ` after ${countRepetitions(path.map(show)).join(', ')}`;
     const text = `${actor}, given ${show(input)}${inState}${afterPath}, ${error.message}`;
     const finding = error.toFinding(actor, text);
     this.findings.push(finding);

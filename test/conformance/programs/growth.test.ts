@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { describeGrowingFields } from '../../../src/conformance/programs/growing-fields.ts';
 import { detectUnboundedGrowth } from '../../../src/conformance/programs/growth.ts';
 import { createLocalState } from '../../../src/conformance/programs/local-state.ts';
+import { countRepetitions } from '../../../src/conformance/programs/show.ts';
 
 test.each<[string, (step: number) => unknown, string]>([
   [
@@ -32,6 +33,11 @@ test.each<[string, (step: number) => unknown, string]>([
 ])('growth is traced to %s', (_name, stateAt, expected) => {
   const states = Array.from({ length: 10 }, (_, step) => ({ state: stateAt(step) }));
   expect(describeGrowingFields(states)).toBe(expected);
+});
+
+test('a long run of equal inputs on the path to a finding is counted', () => {
+  const path = ['restart', 'restart', ...Array(99).fill('time-out'), 'restart'];
+  expect(countRepetitions(path)).toEqual(['restart', 'restart', 'time-out (99 times)', 'restart']);
 });
 
 test('the limit on the number of states names the field too', () => {

@@ -104,7 +104,7 @@ test.each([
   [
     'grows without bound if it never sends',
     SILENT,
-    expect.stringMatching(/given time-out .* more than 20000 distinct states/),
+    expect.stringMatching(/given time-out .* 1000 times in a row/),
   ],
   ['is searched to the end if it only waits', PATIENT, null],
 ])('a leader that counts its timeouts %s', async (_, source, stopped) => {
