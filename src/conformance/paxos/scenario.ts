@@ -17,8 +17,6 @@ export interface Scenario {
   readonly properties?: readonly string[];
   /** Whether the cluster is not the one that the user has fixed, so that a program may refuse to work in it. */
   readonly isOptional?: boolean;
-  /** Returns whether a scenario with another configuration would be optional. */
-  readonly mayRefuse?: (configuration: object) => boolean;
   /** Whether an optional scenario still has all that the user has fixed, so that a refusal gets a warning. */
   readonly keepsFixedBounds?: boolean;
   /** Whether the search looks for a ballot that is used again after an outdated nack. Such a search has a fallback. */

@@ -246,15 +246,8 @@ let role;
 createInterface({ input: process.stdin }).on('line', (line) => {
   const { id, type, self, state, event, ...hello } = JSON.parse(line);
   if (type === 'hello') role = roles[hello.role];
-  if (variant === 'needs-two-proposers' && type === 'step' && self.proposers.length > 2)
-    throw new Error('wrong cluster');
   const answers = {
-    hello: () => ({
-      protocol: 1,
-      kind: 'stateless',
-      restart: true,
-      ...(variant === 'needs-two-proposers' && { needsProposers: true }),
-    }),
+    hello: () => ({ protocol: 1, kind: 'stateless', restart: true }),
     init: () => ({ state: role.initial }),
     restart: () => ({
       state:

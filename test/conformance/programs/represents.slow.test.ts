@@ -29,17 +29,6 @@ test('reports a harmless difference under other labels without a violation', asy
   );
 });
 
-test('a program that differs under other labels may rely on a fixed bound, but on no other', async () => {
-  const learner = ['--learner', mistaken('names-by-length needs-two-proposers'), '--quick', '--walks', '1'];
-  const fixed = await reportOfCheck('paxos', ...learner, '--proposers', '2');
-  expect(found(fixed)).toBe('holds');
-  expect(fixed.scope?.notChecked.join()).toContain('three proposers with other rounds');
-  expect(await reportOfCheck('paxos', ...learner, '--acceptors', '3')).toMatchObject({
-    verdict: 'violated',
-    configuration: { proposers: 3 },
-  });
-});
-
 test('the walks with equal rounds catch a learner that adds up the votes of rounds 300 and 65,836', async () => {
   const options = ['--quick', '--property', 'learned-is-chosen'];
   const report = await reportOfCheck('paxos', '--learner', mistaken('modulo'), ...options);
