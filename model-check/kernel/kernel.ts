@@ -76,7 +76,7 @@ export class Kernel {
     const { tuning } = search;
     const module = compileModule(tuning.kernelCode ?? KERNEL);
     if (!module) return 'WebAssembly with SIMD is not available';
-    const memory = allocateMemory(tuning.maxKernelBytes, tuning.minKernelBytes);
+    const memory = allocateMemory(tuning.maxKernelBytes, tuning.minKernelBytes, tuning.collectsBeforeKernel);
     const instance = memory && instantiateModule(module, memory, (segment) => kernel.stripes.grow(segment));
     if (!instance) return 'shared memory for WebAssembly is not available';
 

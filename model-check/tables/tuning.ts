@@ -21,6 +21,8 @@ export interface Tuning {
   readonly maxKernelBytes: number;
   /** The smallest memory that the kernel accepts. */
   readonly minKernelBytes: number;
+  /** Whether the start of the kernel makes V8 collect garbage, which takes time but lowers the peak memory. */
+  readonly collectsBeforeKernel: boolean;
   /** A WebAssembly module in base 64 that replaces the kernel's own. Tests plant faults in this way. */
   readonly kernelCode?: string;
   /** Up to this many candidates for a representative are tried one by one, which is faster than `CandidateSets`. */
@@ -62,6 +64,7 @@ export const DEFAULT_TUNING: Tuning = {
   // This is 4 GiB less one WebAssembly page.
   maxKernelBytes: 2 ** 32 - 2 ** 16,
   minKernelBytes: 2 ** 28,
+  collectsBeforeKernel: false,
   maxScannedCandidates: 24,
   allowsGrids: true,
   checkCacheEntries: 1 << 16,

@@ -5,14 +5,18 @@ import { allocateMemory } from '../../../model-check/kernel/instance.ts';
 import { needsLinux } from '../../needs.ts';
 
 // Another system may refuse so much memory, although no page is written.
-test("the kernel's memory does not make V8 collect the heap for each search", needsLinux, async () => {
-  const [count, bytes] = [10, 3 * 2 ** 30];
-  const profiler = new GCProfiler();
-  profiler.start();
-  for (let index = 0; index < count; index++) {
-    expect(allocateMemory(bytes, bytes)?.buffer.byteLength).toBe(bytes);
-    await setImmediate();
-  }
-  const collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact');
-  expect(collections.length).toBeLessThan(count / 2);
-});
+test.for([false, true])(
+  "the kernel's memory makes V8 collect the heap only on request: %s",
+  needsLinux,
+  async (collectsGarbage) => {
+    const [count, bytes] = [10, 3 * 2 ** 30];
+    const profiler = new GCProfiler();
+    profiler.start();
+    for (let index = 0; index < count; index++) {
+      expect(allocateMemory(bytes, bytes, collectsGarbage)?.buffer.byteLength).toBe(bytes);
+      await setImmediate();
+    }
+    const collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact');
+    expect(collections.length >= count / 2).toBe(collectsGarbage);
+  },
+);
