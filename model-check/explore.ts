@@ -96,15 +96,9 @@ function createSearch<S, M extends Envelope, E>(
   spill: SpillPolicy | undefined,
   forgetting?: Forgetting<S, M, E>,
 ) {
-  const {
-    checkpoints,
-    resume,
-    workers,
-    onSingleThread,
-    symmetry = false,
-    alwaysKeptStates,
-    tuning,
-  } = options;
+  const { checkpoints, resume, workers, onSingleThread, symmetry = false, alwaysKeptStates } = options;
+  // Garbage counts towards a limit on the peak memory.
+  const tuning = { collectsBeforeKernel: options.maxMemory !== undefined, ...options.tuning };
   if (workers && (checkpoints || resume))
     throw new SystemError(
       'workers cannot be used with checkpoints or resume, because a parallel search cannot be saved',

@@ -79,7 +79,6 @@ export async function withSearchOptions<T>(
             ...(symmetry && { symmetry: symmetry === 'on' }),
             ...(deriveReceiveOnly && { passive: deriveReceiveOnly === 'on' }),
             ...withoutUndefined({ workers: pool, maxMemory: memory, maxStates }),
-            ...(memory !== undefined && { tuning: { collectsBeforeKernel: true } }),
             onSingleThread: (reason) => {
               if (workers !== undefined && !runOptions.quiet)
                 process.stderr.write(`continuing with one thread: ${reason}\n`);
