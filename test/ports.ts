@@ -20,6 +20,12 @@ function tryToListen(port: number): Promise<Server | undefined> {
   );
 }
 
+async function isFree(port: number): Promise<boolean> {
+  const server = await tryToListen(port);
+  if (server) await once(server.close(), 'close');
+  return server !== undefined;
+}
+
 async function claimBlock(): Promise<number> {
   for (let first = PORTS.first; first + PORTS_PER_BLOCK <= PORTS.last; first += PORTS_PER_BLOCK) {
     const server = await tryToListen(first);
@@ -40,10 +46,24 @@ export async function freePorts(count: number): Promise<number[]> {
   for (let attempt = 0; ports.size < count; attempt++) {
     if (attempt === PORTS_PER_BLOCK) throw new Error(`the block at port ${first} lacks ${count} free ports`);
     const port = first + (++triedPorts % PORTS_PER_BLOCK);
-    const server = await tryToListen(port);
-    if (!server) continue;
-    await once(server.close(), 'close');
-    ports.add(port);
+    if (await isFree(port)) ports.add(port);
   }
   return [...ports];
+}
+
+/**
+ * Returns a value for `synod cluster --port`. The nodes take consecutive ports from that value, and from 100 and 200 above
+ * it, so a port from `freePorts` could lead them into the block of another process.
+ */
+export async function freeClusterPort(nodeCount: number): Promise<number> {
+  block ??= claimBlock();
+  const first = await block;
+  const offsets = [0, 100, 200].flatMap((base) =>
+    Array.from({ length: nodeCount }, (_, node) => base + node),
+  );
+  for (let port = first + 1; port + Math.max(...offsets) < first + PORTS_PER_BLOCK; port++) {
+    const areFree = await Promise.all(offsets.map((offset) => isFree(port + offset)));
+    if (areFree.every(Boolean)) return port;
+  }
+  throw new Error(`the block at port ${first} has no room for a cluster of ${nodeCount} nodes`);
 }

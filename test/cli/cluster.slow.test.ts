@@ -3,26 +3,29 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { fetchStatus } from '../../src/cli/survey.ts';
-import { freePorts } from '../ports.ts';
+import { freeClusterPort } from '../ports.ts';
 import { command, spawnSynod, start, temporaryFolder } from './run.ts';
+
+/** Starts `synod cluster`, and waits for the line that counts its nodes. */
+async function startCluster(args: readonly string[]) {
+  const { child, ended } = start([...command, ...args]);
+  onTestFinished(() => void child.kill('SIGTERM'));
+  let printed = '';
+  child.stdout?.on('data', (text) => {
+    printed += text;
+  });
+  const findCounts = () => /^.*running.*$/m.exec(printed)?.[0];
+  await vi.waitUntil(() => findCounts() || child.exitCode !== null, 60_000);
+  const counts = findCounts() ?? expect.unreachable(`synod cluster has exited: ${(await ended).stderr}`);
+  return { child, ended, counts };
+}
 
 test('synod cluster reports how many nodes are running', async () => {
   const folder = join(temporaryFolder(), 'cluster');
-  // The cluster also uses the ports 100 and 200 above this one.
-  const [port = 0] = await freePorts(1);
+  const port = await freeClusterPort(3);
   const args = ['cluster', '--nodes', '3', '--port', String(port), '--folder', folder];
-  const run = () => {
-    const { child, ended } = start([...command, ...args]);
-    let printed = '';
-    child.stdout?.on('data', (text) => {
-      printed += text;
-    });
-    onTestFinished(() => void child.kill('SIGTERM'));
-    const counts = () => vi.waitUntil(() => /^.*running.*$/m.exec(printed)?.[0], 60_000);
-    return { child, ended, counts };
-  };
-  const first = run();
-  expect(await first.counts()).toMatch(/^3 nodes are running; /);
+  const first = await startCluster(args);
+  expect(first.counts).toMatch(/^3 nodes are running; /);
 
   const other = await spawnSynod([...args.slice(0, -1), `${folder}-2`]);
   expect(other).toEqual({
@@ -38,8 +41,8 @@ test('synod cluster reports how many nodes are running', async () => {
   expect((await first.ended).status).toBe(0);
 
   rmSync(join(folder, 'n3'), { recursive: true });
-  const second = run();
-  expect(await second.counts()).toMatch(/^2 of 3 nodes are running; /);
+  const second = await startCluster(args);
+  expect(second.counts).toMatch(/^2 of 3 nodes are running; /);
   second.child.kill('SIGTERM');
   expect((await second.ended).stderr).toMatch(/^synod: n3 has ended \(exit status 2; /);
 });
@@ -51,15 +54,10 @@ test.each([
   'if its node gets %s, synod cluster reports %s and exits with %i',
   async (signal, cause, status) => {
     const folder = join(temporaryFolder(), 'cluster');
-    const [port = 0] = await freePorts(1);
+    const port = await freeClusterPort(1);
     const args = ['cluster', '--nodes', '1', '--port', String(port), '--folder', folder];
-    const { child, ended } = start([...command, ...args]);
-    onTestFinished(() => void child.kill('SIGTERM'));
-    let printed = '';
-    child.stdout?.on('data', (text) => {
-      printed += text;
-    });
-    await vi.waitUntil(() => printed.includes('1 node is running'), 60_000);
+    const { ended, counts } = await startCluster(args);
+    expect(counts).toMatch(/^1 node is running; /);
 
     const node = await vi.waitUntil(
       async () => (await fetchStatus('n1', `127.0.0.1:${port + 200}`)).status,

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { freeClusterPort } from '../ports.ts';
 import { place } from '../store/node/machine.ts';
 import { folderForAll, synod, temporaryFile } from './run.ts';
 
@@ -86,7 +87,9 @@ describe('synod cluster refuses', () => {
   });
 
   test('a folder that cannot be created', async () => {
-    const { status, stderr } = await synod('cluster', '--folder', join(temporaryFile('file', ''), 'cluster'));
+    const belowFile = join(temporaryFile('file', ''), 'cluster');
+    const port = String(await freeClusterPort(3));
+    const { status, stderr } = await synod('cluster', '--folder', belowFile, '--port', port);
     expect(stderr).toMatch(/^synod: --folder: cannot create the folder ".*": ENO\w+\n$/);
     expect(status).toBe(2);
   });

@@ -14,7 +14,7 @@ import type { NodeConfig } from '../../../src/store/node/config.ts';
 import { runNode } from '../../../src/store/server.ts';
 import { built } from '../../cli/run.ts';
 import { needsLinux } from '../../needs.ts';
-import { freePorts } from '../../ports.ts';
+import { freeClusterPort, freePorts } from '../../ports.ts';
 import { type Place, place } from './machine.ts';
 import { Line } from './processes.ts';
 
@@ -167,7 +167,7 @@ describe('listening on an address', () => {
 test('synod cluster stops its nodes if it cannot write to standard output', needsLinux, async () => {
   where = await place(1);
   const folder = `${where.folder}/cluster`;
-  const [port = 0] = await freePorts(1);
+  const port = await freeClusterPort(1);
   const full = openSync('/dev/full', 'w');
   const args = [`${built}/dist/cli/main.js`, 'cluster', '--nodes', '1'];
   child = spawn(process.execPath, [...args, '--folder', folder, '--port', `${port}`], {
