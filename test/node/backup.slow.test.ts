@@ -124,6 +124,39 @@ test('after a restore, backups replace their file, and the error tells how to ge
   expect(await (await start(startingFrom(copy))).read('')).toBe('a,b');
 });
 
+test('a node that has lost its folder keeps the backup from before, once', async () => {
+  const files = temporaryFolder();
+  const file = join(files, 'state.json');
+  writeFileSync(join(files, 'state.json.1'), 'notes');
+  const lost = await start({ folder: temporaryFolder() });
+  await lost.submit('valuable');
+  await backup(lost, file);
+  await lost.stop();
+
+  const folder = temporaryFolder();
+  const fresh = await start({ folder });
+  await backup(fresh, file);
+  await fresh.submit('a');
+  await backup(fresh, file);
+  await fresh.stop();
+  const restarted = await start({ folder });
+  await restarted.submit('b');
+  await restarted.stop();
+  await backup({ machine: journal, folder }, file);
+
+  expect(readdirSync(files).sort()).toEqual(['state.json', 'state.json.1', 'state.json.2']);
+  expect(readState(file)).toEqual({ lines: ['a', 'b'] });
+  expect(readFileSync(`${file}.1`, 'utf8')).toBe('notes');
+  expect(readState(`${file}.2`)).toEqual({ lines: ['valuable'] });
+});
+
+test('a new node does not keep an empty file', async () => {
+  const files = temporaryFolder();
+  writeFileSync(join(files, 'state.json'), '');
+  await backup(await start({ folder: temporaryFolder() }), join(files, 'state.json'));
+  expect(readdirSync(files)).toEqual(['state.json']);
+});
+
 test('a node that has first started from the wrong file joins by following the advice', async () => {
   const { startPeer } = await clusterOf(3);
   const [n1] = await Promise.all([startPeer('n1'), startPeer('n2')]);

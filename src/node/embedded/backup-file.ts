@@ -2,6 +2,7 @@
 import { constants } from 'node:buffer';
 import { existsSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, sep } from 'node:path';
+import { archiveFile } from '../../support/archive-file.ts';
 import { InputError } from '../../support/input-error.ts';
 import { tryParseJson } from '../../support/json.ts';
 import { resolveLinkTarget } from '../../support/link-target.ts';
@@ -16,7 +17,19 @@ export async function writeBackupFile(file: string, nodeFolder: string, json: st
     throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
   if (!isReplaceable(target))
     throw new InputError(`backup: ${file} exists and is not a backup: delete it, or choose another file`);
-  await replaceThroughPart(target, (part) => writeFileSync(part, `${json}\n`, { flag: 'r+' }));
+  await replaceThroughPart(target, (part) => {
+    writeFileSync(part, `${json}\n`, { flag: 'r+' });
+    if (predatesNode(target, nodeFolder)) archiveFile(target);
+  });
+}
+
+/**
+ * Returns whether a file has a backup from before the node's first start. The node may lack that state, because it has
+ * lost its folder or was restored from an older backup. A backup has no slot, so only the times of the files can tell.
+ */
+function predatesNode(path: string, folder: string): boolean {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats !== undefined && stats.size > 0 && stats.mtimeMs < statSync(identityPath(folder)).mtimeMs;
 }
 
 /** Returns whether a path is in this node's folder, or is one of the files of another node. */
