@@ -10,7 +10,7 @@ import { budget } from '../../budget.ts';
 
 const stripes = () =>
   new Stripes(
-    instantiateModule(compileModule(KERNEL)!, allocateMemory(2 ** 28, 2 ** 28)!, () => {})!,
+    instantiateModule(compileModule(KERNEL)!, allocateMemory(2 ** 28, 2 ** 28, false)!, () => {})!,
     4096,
     1,
     0,
