@@ -53,7 +53,11 @@ export function findHostCalls<S, M extends Envelope, E>(
   return [...warnings.values()];
 }
 
-/** The stand-ins of the clocks and of the random numbers give the real results, and only note that they were called. */
+/**
+ * The stand-ins of the clocks and of the random numbers give the real results, and only note that they were called.
+ * Only globals get a stand-in. Named imports from `node:crypto` would need `syncBuiltinESMExports`, which also copies the
+ * user's mocks of other built-in modules into all imports, where they stay after the test has restored the originals.
+ */
 function createStandIns(used: Set<Impurity>): StandIn[] {
   const [clock, randomness, cryptoValues] = IMPURITIES;
   const watch = <F extends () => unknown>(real: F, impurity: Impurity, traps: ProxyHandler<F> = {}): F =>
@@ -78,6 +82,8 @@ function createStandIns(used: Set<Impurity>): StandIn[] {
   return [
     ...watchMethods(Math, ['random'], randomness),
     ...watchMethods(globalThis.crypto, ['getRandomValues', 'randomUUID'], cryptoValues),
+    ...watchMethods(globalThis.process, ['hrtime', 'uptime'], clock),
+    ...watchMethods(globalThis.process?.hrtime, ['bigint'], clock),
     ...watchMethods(globalThis.performance, ['now'], clock),
     ...watchMethods(globalThis.Temporal?.Now, TEMPORAL_CLOCKS, clock),
     ...watchMethods(Date, ['now'], clock),

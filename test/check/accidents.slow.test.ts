@@ -91,6 +91,9 @@ describe('a design in the test file', () => {
     ['reads-clock', () => Date.now() < later],
     ['reads-clock', () => new Date().getFullYear() > 2000],
     ['reads-clock', () => performance.now() > 0],
+    ['reads-clock', () => process.hrtime()[0] >= 0],
+    ['reads-clock', () => process.hrtime.bigint() > 0n],
+    ['reads-clock', () => process.uptime() > 0],
     ...('Temporal' in globalThis ? temporalClocks : []),
     ['uses-randomness', () => Math.random() > 1e-12],
     ['uses-randomness', () => !crypto.randomUUID().startsWith('00000000')],
@@ -103,6 +106,8 @@ describe('a design in the test file', () => {
       performance.now,
       globalThis.Temporal?.Now.instant,
       crypto.randomUUID,
+      process.hrtime,
+      process.hrtime.bigint,
     ];
     const before = globals();
     const count = (self: Any) => {
