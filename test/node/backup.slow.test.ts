@@ -150,11 +150,21 @@ test('a node that has lost its folder keeps the backup from before, once', async
   expect(readState(`${file}.2`)).toEqual({ lines: ['valuable'] });
 });
 
-test('a new node does not keep an empty file', async () => {
+test.each(['', '\n', '{"lines":[]}\n'])('a new node does not keep a file with %j', async (text) => {
   const files = temporaryFolder();
-  writeFileSync(join(files, 'state.json'), '');
+  writeFileSync(join(files, 'state.json'), text);
   await backup(await start({ folder: temporaryFolder() }), join(files, 'state.json'));
   expect(readdirSync(files)).toEqual(['state.json']);
+});
+
+test('a running node whose identity.json was deleted can still be backed up', async () => {
+  const [folder, file] = [temporaryFolder(), join(temporaryFolder(), 'state.json')];
+  const node = await start({ folder });
+  await backup(node, file);
+  await node.submit('a');
+  rmSync(join(folder, 'identity.json'));
+  await backup(node, file);
+  expect([readState(file), readState(`${file}.1`)]).toEqual([{ lines: ['a'] }, { lines: [] }]);
 });
 
 test('a node that has first started from the wrong file joins by following the advice', async () => {

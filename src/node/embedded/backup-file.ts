@@ -15,21 +15,24 @@ export async function writeBackupFile(file: string, nodeFolder: string, json: st
   const target = resolveLinkTarget(file);
   if (isNodeData(target, nodeFolder))
     throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
-  if (!isReplaceable(target))
+  const earlierJson = readEarlierBackup(target);
+  if (earlierJson === undefined)
     throw new InputError(`backup: ${file} exists and is not a backup: delete it, or choose another file`);
+  const hasOtherState = earlierJson !== '' && earlierJson !== json;
   await replaceThroughPart(target, (part) => {
     writeFileSync(part, `${json}\n`, { flag: 'r+' });
-    if (predatesNode(target, nodeFolder)) archiveFile(target);
+    if (hasOtherState && predatesNode(target, nodeFolder)) archiveFile(target);
   });
 }
 
 /**
- * Returns whether a file has a backup from before the node's first start. The node may lack that state, because it has
+ * Returns whether a file may be from before the node's first start. The node may lack the file's state, because it has
  * lost its folder or was restored from an older backup. A backup has no slot, so only the times of the files can tell.
  */
 function predatesNode(path: string, folder: string): boolean {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  return stats !== undefined && stats.size > 0 && stats.mtimeMs < statSync(identityPath(folder)).mtimeMs;
+  const writtenAt = (file: string): number => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+  // The files of a running node may have been deleted, and its backup must then still succeed.
+  return writtenAt(path) < writtenAt(identityPath(folder));
 }
 
 /** Returns whether a path is in this node's folder, or is one of the files of another node. */
@@ -39,12 +42,16 @@ function isNodeData(path: string, folder: string): boolean {
   return NODE_FILES.includes(basename(path)) && existsSync(identityPath(parent));
 }
 
-/** A backup is one whole line of JSON without spaces between its tokens. Other JSON, such as package.json, is not one. */
-function isReplaceable(path: string): boolean {
+/**
+ * Returns the JSON of a backup, '' for a missing or empty file, and undefined for any other file. A backup is one whole line
+ * of JSON without spaces between its tokens, so other JSON, such as package.json, is not one.
+ */
+function readEarlierBackup(path: string): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (!stats) return true;
-  if (!stats.isFile() || stats.size > constants.MAX_STRING_LENGTH) return false;
+  if (!stats) return '';
+  if (!stats.isFile() || stats.size > constants.MAX_STRING_LENGTH) return undefined;
   const text = readFileSync(path, 'utf8');
   const json = text.trim();
-  return json === '' || (text.endsWith('\n') && JSON.stringify(tryParseJson(json)) === json);
+  const isBackup = text.endsWith('\n') && JSON.stringify(tryParseJson(json)) === json;
+  return json === '' || isBackup ? json : undefined;
 }
