@@ -25,7 +25,19 @@ export const IMPURITIES = [
 ] as const;
 
 const TEMPORAL_CLOCKS = ['instant', 'plainDateISO', 'plainDateTimeISO', 'plainTimeISO', 'zonedDateTimeISO'];
-const CONSOLE_METHODS = ['log', 'info', 'debug', 'warn', 'error', 'dir', 'table', 'trace'];
+const CONSOLE_METHODS = [
+  'log',
+  'info',
+  'debug',
+  'warn',
+  'error',
+  'dir',
+  'table',
+  'trace',
+  'time',
+  'timeEnd',
+  'timeLog',
+];
 
 type Impurity = (typeof IMPURITIES)[number];
 type StandIn = readonly [owner: object, name: string, value: unknown];

@@ -124,6 +124,18 @@ describe('a design in the test file', () => {
     expect((await assertHolds(counter({}))).verdict).toBe('holds');
   });
 
+  test('passes if it only logs its duration', async () => {
+    const log = vi.spyOn(console, 'log').mockReturnValue();
+    onTestFinished(() => log.mockRestore());
+    const count = (self: Any) => {
+      console.time('count');
+      if (self.n < 2) self.n += 1;
+      console.timeLog('count');
+      console.timeEnd('count');
+    };
+    expect((await assertHolds(counter({ steps: { count } }))).verdict).toBe('holds');
+  });
+
   test('passes if it only computes with a given date', async () => {
     const count = (self: Any) => {
       if (self.n < 2 && new Date(0).getTime() === 0) self.n += 1;
