@@ -157,15 +157,19 @@ test.each(['', '\n', '{"lines":[]}\n'])('a new node does not keep a file with %j
   expect(readdirSync(files)).toEqual(['state.json']);
 });
 
-test('a running node whose identity.json was deleted can still be backed up', async () => {
-  const [folder, file] = [temporaryFolder(), join(temporaryFolder(), 'state.json')];
-  const node = await start({ folder });
-  await backup(node, file);
-  await node.submit('a');
-  rmSync(join(folder, 'identity.json'));
-  await backup(node, file);
-  expect([readState(file), readState(`${file}.1`)]).toEqual([{ lines: ['a'] }, { lines: [] }]);
-});
+test.for(['identity.json', '.'])(
+  'a running node is backed up after %s is deleted',
+  needsPosix,
+  async (name) => {
+    const [folder, file] = [temporaryFolder(), join(temporaryFolder(), 'state.json')];
+    const node = await start({ folder });
+    await backup(node, file);
+    await node.submit('a');
+    rmSync(join(folder, name), { recursive: true });
+    await backup(node, file);
+    expect([readState(file), readState(`${file}.1`)]).toEqual([{ lines: ['a'] }, { lines: [] }]);
+  },
+);
 
 test('a node that has first started from the wrong file joins by following the advice', async () => {
   const { startPeer } = await clusterOf(3);

@@ -38,7 +38,7 @@ function predatesNode(path: string, folder: string): boolean {
 /** Returns whether a path is in this node's folder, or is one of the files of another node. */
 function isNodeData(path: string, folder: string): boolean {
   const parent = realpathSync(dirname(path));
-  if (`${parent}${sep}`.startsWith(`${realpathSync(folder)}${sep}`)) return true;
+  if (existsSync(folder) && `${parent}${sep}`.startsWith(`${realpathSync(folder)}${sep}`)) return true;
   return NODE_FILES.includes(basename(path)) && existsSync(identityPath(parent));
 }
 
