@@ -18,7 +18,7 @@ import threads, { threadId } from 'node:worker_threads';
 const require = createRequire(import.meta.url);
 const root = fileURLToPath(new URL('.', import.meta.url));
 const cache = fileURLToPath(new URL('node_modules/.cache/synod-ts/', import.meta.url));
-const packageFolders = ['spec/', 'model-check/', 'src/'].map((folder) => join(root, folder));
+const packageFolders = ['spec/', 'model-check/', 'src/', 'store/src/'].map((folder) => join(root, folder));
 
 let settings;
 let compiler;
@@ -94,7 +94,10 @@ function translate(path) {
 /** The entry points of the package. The examples import them by name, which must work without a build. */
 const sources = new Map([
   ['synod', './src/index.ts'],
-  ['synod/node', './src/node/index.ts'],
+  ['synod/node', './store/src/node/index.ts'],
+  ['synod-store', './store/src/node/index.ts'],
+  ['synod-store/cli', './store/src/cli/main.ts'],
+  ['synod-store/machine', './store/src/key-value/machine/machine.ts'],
   ['synod/spec', './spec/index.ts'],
   ['synod/model-check', './model-check/index.ts'],
 ]);

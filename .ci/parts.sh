@@ -6,13 +6,13 @@ parts=(specification engine commands programs node manual package)
 # third file, starting with the first.
 tests_of() {
   local shard="${2:-1/1}" file owner
-  find test -name '*.test.ts' -not -path 'test/fixtures/*' | LC_ALL=C sort | while read -r file; do
+  find test store/test -name '*.test.ts' -not -path 'test/fixtures/*' | LC_ALL=C sort | while read -r file; do
     case "${file#test/}" in
       spec/* | proof/* | assurance/* | mutation/* | cross-checks/*) owner=specification ;;
       model-check/* | runs/* | bench/* | examples/*) owner=engine ;;
       cli/* | check/*) owner=commands ;;
-      conformance/* | traces/*) owner=programs ;;
-      node/* | store/*) owner=node ;;
+      conformance/* | traces/* | histories/*) owner=programs ;;
+      store/*) owner=node ;;
       docs/*) owner=manual ;;
       *) owner=package ;;
     esac

@@ -19,12 +19,12 @@ import {
 } from '../spec/index.ts';
 import { VectorLine, VectorManifest } from '../src/conformance/paxos/vectors/format.ts';
 import { Call, ProgramResponse } from '../src/conformance/programs/protocol.ts';
-import { HistoryLine, HistoryReport } from '../src/store/histories/format.ts';
-import { NodeSimulationReport } from '../src/store/simulation/report.ts';
+import { HistoryLine, HistoryReport } from '../src/histories/format.ts';
 import { LogTraceLine, PaxosTraceLine, TraceHeader } from '../src/systems/trace-format.ts';
 import { TraceMapping } from '../src/traces/mapping.ts';
 import { RaftTraceHeader, RaftTraceLine } from '../src/traces/raft/plain.ts';
 import { TraceReport } from '../src/traces/report.ts';
+import { NodeSimulationReport } from '../store/src/simulation/report.ts';
 import { writeOrCheck } from './generated.ts';
 
 /** The title and the Zod schema of each format, indexed by the base name of its file. */

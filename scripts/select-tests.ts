@@ -11,12 +11,13 @@ const TEST_OF_LINKS = 'test/docs/plain-markdown.test.ts';
 /** The names under which the package imports itself (see register.mjs). */
 const PACKAGE_ENTRIES: Readonly<Record<string, string>> = {
   synod: 'src/index.ts',
+  'synod-store': 'store/src/node/index.ts',
   'synod/spec': 'spec/index.ts',
   'synod/model-check': 'model-check/index.ts',
 };
 
 export const isCode = (path: string): boolean => /\.([cm]?[jt]s|vue)$/.test(path);
-const isTest = (path: string) => /^test\/.*\.test\.ts$/.test(path);
+const isTest = (path: string) => /^(store\/)?test\/.*\.test\.ts$/.test(path);
 const isSlow = (path: string) => path.endsWith('.slow.test.ts');
 const toStem = (path: string) => posix.basename(path).replace(/\..*/, '');
 
@@ -44,9 +45,15 @@ function listReferences(path: string, text: string): string[] {
 function countSharedFolders(path: string, test: string): number {
   const folders = posix
     .dirname(path)
-    .replace(/^(src|test)\//, '')
+    .replace(/^(store\/)?(src|test)\//, '$1')
     .split('/');
-  const testFolders = [...posix.dirname(test).split('/').slice(1), toStem(test)];
+  const testFolders = [
+    ...posix
+      .dirname(test)
+      .split('/')
+      .filter((folder) => folder !== 'test'),
+    toStem(test),
+  ];
   const firstDifference = folders.findIndex((folder, index) => folder !== testFolders[index]);
   return firstDifference === -1 ? folders.length : firstDifference;
 }
@@ -79,7 +86,7 @@ export class TestSelector {
     const importOfName = new RegExp(`^import \\{[^}]*\\b(${exportedNames.join('|') || '\\0'})\\b`, 'm');
     const distances = this.findDistances(path);
     const importers = [...distances]
-      .filter(([file, distance]) => distance === 1 && !file.startsWith('test/'))
+      .filter(([file, distance]) => distance === 1 && !/^(store\/)?test\//.test(file))
       .map(([file]) => file);
     return [...distances]
       .filter(([test]) => isTest(test))

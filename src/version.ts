@@ -13,7 +13,8 @@ export function readSynodVersion(): string {
       const { name, version: packageVersion } = JSON.parse(
         readFileSync(new URL(path, import.meta.url), 'utf8'),
       );
-      if (name === 'synod') return packageVersion;
+      // The bundle of the store has a copy of this module.
+      if (name === 'synod' || name === 'synod-store') return packageVersion;
     } catch {
       // There is no readable package.json at this level. Try the next level.
     }

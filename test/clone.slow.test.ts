@@ -8,7 +8,7 @@ import { needsPosix } from './needs.ts';
 test('a build runs only while its sources are unchanged, unless it is installed', needsPosix, async () => {
   const clone = temporaryFolder();
   const settings = ['register.mjs', 'package.json', 'tsconfig.json', 'tsconfig.build.json'];
-  for (const name of ['spec', 'model-check', 'src', 'scripts', ...settings])
+  for (const name of ['spec', 'model-check', 'src', 'store', 'scripts', ...settings])
     cpSync(join(root, name), join(clone, name), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'));
   const run = (...command: [string, ...string[]]) => start(command, { cwd: clone }).ended;

@@ -8,7 +8,7 @@ import { InputError } from '../support/input-error.ts';
 const HEAD_BYTES = 4096;
 const GZIP_MAGIC = 0x1f8b;
 
-/** The names in a node's data folder (src/store/README.md), including the `.new` files that are later renamed. */
+/** The names in a node's data folder (store/docs/design.md), including the `.new` files that are later renamed. */
 const NODE_DATA_ENTRY = /^(db|journal-[01]|last-write|(identity|peers)\.json(\.new)?)$/i;
 
 /**

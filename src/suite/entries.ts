@@ -233,7 +233,7 @@ export const correctEntries: readonly SuiteEntry[] = [
     learning: 'distinguished',
     reconfigure: 'a2',
   }),
-  // The roles are connected as in the store (src/node/runtime/roles.ts): each replica counts votes, and informs
+  // The roles are connected as in the store (store/src/node/runtime/roles.ts): each replica counts votes, and informs
   // the leader on its own node.
   expectHolds('multi-paxos', {
     acceptors: 1,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const DIGEST_FILE = 'dist/sources.sha256';
-const SOURCE_FOLDERS = ['spec', 'model-check', 'src'];
+const SOURCE_FOLDERS = ['spec', 'model-check', 'src', 'store/src'];
 
 export function digestSources(root: string): string {
   const hash = createHash('sha256');

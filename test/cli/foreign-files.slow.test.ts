@@ -13,11 +13,11 @@ import {
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { claimFolder } from '../../src/node/storage/claim.ts';
-import { openStorage } from '../../src/node/storage/open.ts';
-import { runNode } from '../../src/store/server.ts';
+import { runNode } from '../../store/src/key-value/server.ts';
+import { claimFolder } from '../../store/src/node/storage/claim.ts';
+import { openStorage } from '../../store/src/node/storage/open.ts';
+import { nodes } from '../../store/test/key-value/node/running.ts';
 import { everyNth } from '../budget.ts';
-import { nodes } from '../store/node/running.ts';
 import { refusal, root, synod, temporaryFolder } from './run.ts';
 
 /** Without a final newline, like the torn line of a trace. */

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type HistoryLine, HistoryReport } from '../../src/store/histories/format.ts';
+import { type HistoryLine, HistoryReport } from '../../src/histories/format.ts';
 import { budget } from '../budget.ts';
 import { command, refusal, start, synod, temporaryFile, temporaryFolder } from './run.ts';
 

@@ -3,9 +3,9 @@ import fs, { appendFileSync, copyFileSync, readFileSync, writeFileSync } from 'n
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { runNode } from '../../src/store/server.ts';
+import { runNode } from '../../store/src/key-value/server.ts';
+import { place } from '../../store/test/key-value/node/machine.ts';
 import { needsPosix } from '../needs.ts';
-import { place } from '../store/node/machine.ts';
 import { imitateWindowsPlatform } from '../windows.ts';
 import { hasImitatedTaskkillRun, runAsOnWindows } from './as-on-windows.ts';
 import { command, refusal, root, start, synod, temporaryFile, temporaryFolder } from './run.ts';

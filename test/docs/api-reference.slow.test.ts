@@ -7,7 +7,7 @@ import * as checker from '../../model-check/index.ts';
 import { readGeneratedFile } from '../../scripts/generated.ts';
 import * as spec from '../../spec/index.ts';
 import * as main from '../../src/index.ts';
-import * as node from '../../src/node/index.ts';
+import * as node from '../../store/src/node/index.ts';
 import { root } from '../cli/run.ts';
 
 const exported = listApiEntries().filter(({ group }) => group !== 'Not exported');

@@ -13,10 +13,15 @@ const listPaths = (...folders: string[]) =>
     ),
   );
 
-const sources = listPaths('spec', 'model-check', 'src', 'scripts');
-const allPaths = [...sources, ...listPaths('docs', 'examples', 'test')].map((path) => path.split('/'));
+const sources = listPaths('spec', 'model-check', 'src', 'store/src', 'scripts');
+const allPaths = [...sources, ...listPaths('docs', 'examples', 'test', 'store/docs', 'store/test')].map(
+  (path) => path.split('/'),
+);
 /** A text may leave out the start of a path, as in `full/leader.ts`. */
-const endings = new Set(allPaths.flatMap((parts) => parts.map((_, start) => parts.slice(start).join('/'))));
+const listEndings = (parts: string[]) => parts.map((_, start) => parts.slice(start).join('/'));
+const endings = new Set(
+  allPaths.flatMap((parts) => [...listEndings(parts), ...listEndings(parts.slice(0, -1))]),
+);
 const folderNames = new Set(allPaths.flatMap((parts) => parts.slice(0, -1)));
 
 function findMissingPaths(text: string): string[] {

@@ -14,7 +14,7 @@ const files: string[] = packed.files.map(({ path }: { path: string }) => path);
 const proseOf = (page: string) => readFileSync(join(root, page), 'utf8').replace(/^```.*?^```/gms, '');
 
 test('the package contains no tests', () => {
-  expect(files.filter((path) => /^(dist\/site\/sources\/)?test\//.test(path))).toEqual([]);
+  expect(files.filter((path) => /^(dist\/site\/sources\/)?(store\/)?test\//.test(path))).toEqual([]);
 });
 
 test('the package contains every file that its pages link to', () => {
@@ -35,7 +35,9 @@ test('the package contains every page and example that its sources mention', () 
   const sources = files
     .filter((path) => /^src\/.*\.ts$/.test(path))
     .map((path) => readFileSync(join(root, path), 'utf8'));
-  const named = sources.flatMap((text) => text.match(/(?<![\w/.])(docs|examples)\/[\w/.-]+\.\w+/g) ?? []);
+  const named = sources.flatMap(
+    (text) => text.match(/(?<![\w/.])(store\/docs|docs|examples)\/[\w/.-]+\.\w+/g) ?? [],
+  );
   expect(named.length).toBeGreaterThan(3);
   expect(named.filter((path) => !files.includes(path))).toEqual([]);
 });

@@ -11,10 +11,10 @@ const listCode = (...folders: string[]) =>
       readdirSync(join(root, folder), { recursive: true }).map((path) => `${folder}/${path}`),
     )
     .filter(isCode);
-const sources = listCode('spec', 'model-check', 'src');
+const sources = listCode('spec', 'model-check', 'src', 'store/src');
 const selector = new TestSelector(
   new Map(
-    [...sources, ...listCode('scripts', 'test')].map((path) => [
+    [...sources, ...listCode('scripts', 'test', 'store/test')].map((path) => [
       path,
       readFileSync(join(root, path), 'utf8'),
     ]),

@@ -13,7 +13,7 @@ function problemsOf(row: ClaimRow): string[] {
     return ['the row does not name the test that runs its synod command'];
   // parts.slow.test.ts shows that CI runs every test file.
   const isTestFile = (file: string) =>
-    /^test\/(?!fixtures\/).*\.test\.ts$/.test(file) && existsSync(join(root, file));
+    /^(store\/)?test\/(?!fixtures\/).*\.test\.ts$/.test(file) && existsSync(join(root, file));
   return row.testFiles.filter((file) => !isTestFile(file)).map((file) => `CI does not run ${file}`);
 }
 

@@ -18,7 +18,9 @@ export function parseClaimRows(page: string): ClaimRow[] {
         .split('|')
         .slice(1)
         .map((cell) => cell.trim());
-      const testFiles = [...tests.matchAll(/`([^`]+)`/g)].map(([, path]) => `test/${path}`);
+      const testFiles = [...tests.matchAll(/`([^`]+)`/g)].map(([, path = '']) =>
+        path.startsWith('store/') ? path : `test/${path}`,
+      );
       return { claim, testFiles };
     });
 }

@@ -3,10 +3,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { locks, multiPaxos, paxos, raft } from '../../spec/index.ts';
-import { HistoryLine } from '../../src/store/histories/format.ts';
-import { NodeConfig } from '../../src/store/node/config.ts';
+import { HistoryLine } from '../../src/histories/format.ts';
 import { describeThrownValue, parseInput } from '../../src/support/input-error.ts';
 import { RaftTraceLine } from '../../src/traces/raft/plain.ts';
+import { NodeConfig } from '../../store/src/key-value/node/config.ts';
 
 const ZOD_WORDING =
   /Invalid|Too (small|big)|Unrecognized|received|expected (string|number|int|array|object|boolean)\b|[<>]=|"\|"/;

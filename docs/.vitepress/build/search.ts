@@ -7,7 +7,7 @@ import { listAnnotatedFiles } from './sources.ts';
 /** The index has these words in front of a page's title, because readers search for them and the titles lack them. */
 const TITLE_PREFIXES: Readonly<Record<string, string>> = {
   'docs/install.md': 'Getting started',
-  'docs/upgrades.md': 'Backup',
+  'store/docs/upgrades.md': 'Backup',
   'docs/first-bug.md': 'Tutorial',
   'docs/first-acceptor.md': 'Tutorial',
   'docs/first-raft-server.md': 'Tutorial',

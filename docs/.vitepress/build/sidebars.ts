@@ -61,7 +61,7 @@ const check: Section = {
 };
 
 const store: Section = {
-  Store: inDocs('node', 'upgrades', 'your-own-server'),
+  Store: ['store/docs/node.md', 'store/docs/upgrades.md', 'store/docs/your-own-server.md'],
 };
 
 const reference: Section = {
@@ -81,7 +81,7 @@ const background: Section = {
     'model-check/README.md',
     'model-check/architecture.md',
     'model-check/reductions.md',
-    'src/store/README.md',
+    'store/docs/design.md',
     'CONTRIBUTING.md',
   ],
 };

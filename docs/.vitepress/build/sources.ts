@@ -25,7 +25,7 @@ export function listAnnotatedFiles(): AnnotatedFile[] {
 
 /** The documents that are pages of the site. */
 function documents(): string[] {
-  const below = ['docs', 'spec', 'model-check', 'src', 'examples']
+  const below = ['docs', 'spec', 'model-check', 'src', 'store/src', 'store/docs', 'examples']
     .flatMap(filesIn)
     .filter((path) => path.endsWith('.md') && !path.includes('/.'));
   return ['README.md', 'CONTRIBUTING.md', ...below];

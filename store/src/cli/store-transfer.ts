@@ -1,0 +1,85 @@
+/** What `synod backup` and `synod restore` share: the requests to a node's HTTP server, and the report of the result. */
+
+import type { ConnectionOptions } from 'node:tls';
+import { type OutputOptions, withProgress } from '../../../src/report/progress.ts';
+import { print, printJson } from '../../../src/report/terminal.ts';
+import { InputError, toSingleLine } from '../../../src/support/input-error.ts';
+import { formatCount, formatInteger } from '../../../src/support/words.ts';
+import { fetchWithPermit } from '../key-value/http/permit.ts';
+import type { NodeStatus } from '../key-value/http/status.ts';
+import { STORE_PATH } from '../key-value/http/store.ts';
+import type { BackupHeader } from '../key-value/node/backup.ts';
+import { type NodeConfig, readConfig } from '../key-value/node/config.ts';
+import { readCertificates } from '../node/net/certificates.ts';
+import { toClientTls } from '../node/net/connection.ts';
+import { fetchClusterStatus, type StatusResult, WRONG_KEY } from './survey.ts';
+
+export type TransferOptions = OutputOptions & { readonly config: string };
+export type RespondingNode = StatusResult & { readonly status: NodeStatus };
+
+/** A failure of a backup or a restore that is not caused by bad input. It leads to exit status 1. */
+export class TransferError extends Error {}
+
+export class StoreClient {
+  private readonly config: NodeConfig;
+  private readonly tls: ConnectionOptions | undefined;
+
+  constructor(configFile: string) {
+    this.config = readConfig(configFile);
+    const { peers } = this.config.tls;
+    this.tls = peers && toClientTls(readCertificates(peers));
+  }
+
+  /** Tests no keys, so that a mistyped key is refused instead of selecting the one stale node that shares the typo. */
+  survey(): Promise<StatusResult[]> {
+    return fetchClusterStatus({ cluster: this.config.cluster, nodes: this.config.nodes });
+  }
+
+  /**
+   * Sends a request with proof of the cluster's key: a POST if there is a body, and otherwise a GET.
+   *
+   * @throws TransferError if this node cannot be used, and InputError if the configuration does not fit the cluster
+   */
+  async request({ id, http, status }: RespondingNode, body?: string): Promise<Response> {
+    if (this.tls && !status.encryptsBackups)
+      throw new TransferError(
+        `${id} cannot encrypt the data, because it runs Synod 0.11.0 or has no tls.peers: to send the data in clear text over a network that you trust, use a copy of the configuration without "tls"`,
+      );
+    if (!this.tls && status.encryptsBackups)
+      throw new InputError(`tls: peers: missing: expected the files for TLS, because ${id} has them`);
+    const method = body === undefined ? 'GET' : 'POST';
+    const response = await fetchWithPermit(
+      this.config,
+      `http://${http}${STORE_PATH}`,
+      method,
+      body,
+      this.tls,
+    ).catch((error: Error) => {
+      const hint = this.tls
+        ? ' (the nodes must accept the certificate of tls.peers, and its ca must have signed theirs)'
+        : '';
+      throw new TransferError(`${id}: ${toSingleLine(error.message)}${hint}`);
+    });
+    if (response.status === 401) throw new InputError(WRONG_KEY);
+    return response;
+  }
+}
+
+export const describeBackup = ({ keys, cluster, slot }: BackupHeader): string =>
+  `${formatCount(keys, 'key')} of the cluster ${JSON.stringify(cluster)} as of slot ${formatInteger(slot)}`;
+
+/** Runs a backup or a restore with a progress line, prints the result, and returns the exit status. */
+export async function runTransfer(
+  options: TransferOptions,
+  transfer: (showProgress: (text: string) => void) => Promise<{ header: BackupHeader; text: string }>,
+): Promise<number> {
+  const { header, text } = await withProgress(options, ({ note }) => transfer(note)).catch((error) => {
+    if (error instanceof TransferError) return { header: undefined, text: error.message };
+    throw error;
+  });
+
+  const succeeded = header !== undefined;
+  if (options.json) printJson({ done: succeeded, text, ...header });
+  else print(`${succeeded ? '✓' : '✗'} ${text}`);
+  return succeeded ? 0 : 1;
+}

@@ -1,0 +1,150 @@
+/** Saves the state of a user's machine as a JSON file, which can be the initial state of a new cluster. */
+import { setTimeout as sleep, setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { InputError } from '../../../../src/support/input-error.ts';
+import { StorageError } from '../contracts/interfaces.ts';
+import { StepInterrupted } from '../runtime/user-machine.ts';
+import { readIdentity } from '../storage/identity.ts';
+import { openStorage } from '../storage/open.ts';
+import { isMarkedOutvoted } from '../storage/outvoted-marker.ts';
+import { parseDurableState } from '../storage/rows.ts';
+import { writeBackupFile } from './backup-file.ts';
+import { explainOtherInitialState, serializeInitialState } from './initial-state.ts';
+import { MachineHost } from './machine-host.ts';
+import { describeMachine, type Machine } from './options.ts';
+import { sendRequest } from './requests.ts';
+import type { MachineRuntime } from './runtime.ts';
+import type { SavedState } from './saved-state.ts';
+import { findJsonProblems } from './state-guards.ts';
+import { Warnings } from './warnings.ts';
+
+const TURN_MS = 10;
+/** Peers that are down never send the digests for which a backup waits. */
+const MAX_COMPARISON_TURNS = 200;
+
+interface RunningNode {
+  readonly machine: Machine<unknown>;
+  readonly folder: string;
+  readonly runtime: MachineRuntime;
+  readonly host: MachineHost<unknown>;
+}
+
+/** The state of a replica after a slot. */
+interface BackupSource {
+  readonly machine: Machine<unknown>;
+  readonly folder: string;
+  readonly saved: SavedState;
+  readonly slot: number;
+  /** Called before work on so many characters blocks the process. */
+  readonly announceWork?: (chars: number) => void;
+}
+
+/**
+ * Saves the state of a running node, and returns its slot.
+ *
+ * @throws StorageError if the node is outvoted, unless that is allowed
+ */
+export async function backUpRunningNode(
+  { machine, folder, runtime, host }: RunningNode,
+  file: string,
+  allowOutvoted: boolean,
+): Promise<number> {
+  // The backup of an outvoted node promises no commands, and so needs no majority.
+  if (!runtime.isOutvoted) await sendRequest(runtime, { kind: 'query', text: null });
+  const { replica } = runtime.states();
+  const saved = replica.machine as unknown as SavedState;
+  const slot = replica.applied;
+  // The last command may have made this node differ, and the peers' digests of its slot are still to come.
+  for (let turn = 0; turn < MAX_COMPARISON_TURNS && runtime.awaitsDigests(slot); turn++) await sleep(TURN_MS);
+  if (!runtime.isOutvoted) {
+    await writeBackup(
+      { machine, folder, saved, slot, announceWork: (chars) => runtime.announceWork(chars) },
+      file,
+      host.allowChangedReplies,
+    );
+    return slot;
+  }
+  if (!allowOutvoted) throw createOutvotedError(runtime.id);
+
+  // The commands of a machine that is not deterministic would give another state, so the file gets the state in memory.
+  while (runtime.isApplying) await yieldToEventLoop();
+  const latest = runtime.states().replica;
+  host.beginStep(() => false, /* isRepeated */ false);
+  await writeState(host.load(latest.machine as unknown as SavedState).state, folder, file);
+  return latest.applied;
+}
+
+const createOutvotedError = (id: string) =>
+  new StorageError(
+    `backup: the state of ${id} differs from that of a majority: back up another node, or pass { allowOutvoted: true } to save this state anyway`,
+  );
+
+/** @throws StorageError if the folder is in use, is damaged, or belongs to another machine or an outvoted node */
+export async function readStoppedNode(
+  machine: Machine<unknown>,
+  folder: string,
+  allowOutvoted: boolean,
+): Promise<BackupSource> {
+  const identity = readIdentity(folder);
+  if (!identity) throw new StorageError(`${folder} has no data of a node`);
+  const initialJson = serializeInitialState(folder, machine.initial);
+  const name = describeMachine(machine, initialJson);
+  if (!identity.cluster.startsWith(name))
+    throw new StorageError(
+      explainOtherInitialState(folder, identity.cluster, name) ??
+        `${folder}: data of cluster ${identity.cluster}; expected ${name}`,
+    );
+  if (isMarkedOutvoted(folder) && !allowOutvoted) throw createOutvotedError(identity.node);
+  const storage = await openStorage({
+    folder,
+    cluster: identity.cluster,
+    node: identity.node,
+    firstStart: false,
+  });
+  try {
+    const host = new MachineHost(machine, new Warnings(() => {}), initialJson);
+    const stored = parseDurableState(host as never, await storage.load());
+    const saved = (stored?.replica.machine as unknown as SavedState | undefined) ?? host.initial;
+    return { machine, folder, saved, slot: stored?.replica.applied ?? 0 };
+  } finally {
+    await storage.close();
+  }
+}
+
+/** Computes the state anew from what the replica has saved, so a running node can go on changing its own state. */
+export async function writeBackup(
+  { machine, folder, saved, announceWork }: BackupSource,
+  file: string,
+  allowChangedReplies: boolean,
+): Promise<void> {
+  const initialJson = serializeInitialState(folder, machine.initial);
+  const warnings = new Warnings(() => {});
+  const host = new MachineHost(machine, warnings, initialJson, /* allowChangedReplies */ true);
+  const chars = saved.base.reduce((sum, { length }) => sum + length, 0) || initialJson.length;
+
+  announceWork?.(chars);
+  const state = await loadInTurns(host, saved);
+  if (warnings.has('not-deterministic') && !allowChangedReplies)
+    throw new InputError(
+      'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command, on the same version of Node, or allowChangedReplies: true if the command still has the same effect',
+    );
+  announceWork?.(chars);
+  await writeState(state, folder, file);
+}
+
+async function writeState(state: unknown, folder: string, file: string): Promise<void> {
+  const { notJson } = findJsonProblems(state, 'state');
+  if (notJson) throw new InputError(`backup: ${notJson}`);
+  await writeBackupFile(file, folder, JSON.stringify(state));
+}
+
+async function loadInTurns(host: MachineHost<unknown>, saved: SavedState): Promise<unknown> {
+  for (; ; await yieldToEventLoop()) {
+    const turnEndsAt = performance.now() + TURN_MS;
+    host.beginStep(() => performance.now() > turnEndsAt, /* isRepeated */ true);
+    try {
+      return host.load(saved).state;
+    } catch (error) {
+      if (!(error instanceof StepInterrupted)) throw error;
+    }
+  }
+}
