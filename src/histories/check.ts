@@ -18,9 +18,10 @@ import {
   type Operation,
   type Violation,
 } from './format.ts';
+import { searchLinearization } from './key-value-search.ts';
 import { applyInPlace } from './machine.ts';
 import { countOperations, keysOf, type Operations, partitionByKey, truncateHistory } from './operations.ts';
-import { type Budget, type LinearizationResult, searchLinearization } from './search.ts';
+import type { Budget, LinearizationResult } from './search.ts';
 import { findFailedWrite } from './values.ts';
 
 /** The maximum number of valid replies that a report suggests in place of the wrong reply. */
@@ -44,9 +45,9 @@ interface Partition {
 /** A partition and its search. */
 interface PartitionSearch extends Partition {
   /** The suspended search. Each call of `next` runs it for a while. */
-  readonly steps: Generator<void, LinearizationResult | null>;
+  readonly steps: Generator<void, LinearizationResult<Operation> | null>;
   /** The result of the search: undefined while the search runs, and null if the budget ran out. */
-  found?: LinearizationResult | null;
+  found?: LinearizationResult<Operation> | null;
 }
 
 /**
@@ -180,7 +181,11 @@ function* findFirstViolation(
   budget.left = Math.min(budget.left, allowance);
   for (const { operations, initial } of partitions.filter(({ found }) => !found)) {
     const earlier: Partition = { operations: truncateHistory(operations, first.line), initial };
-    const found: LinearizationResult | null = yield* searchLinearization(earlier.operations, budget, initial);
+    const found: LinearizationResult<Operation> | null = yield* searchLinearization(
+      earlier.operations,
+      budget,
+      initial,
+    );
     if (found === null) first = { ...first, shortest: false };
     else if (!found.linearizable) first = yield* buildViolation(earlier, found, budget);
   }
@@ -193,7 +198,7 @@ function* findFirstViolation(
  */
 function* buildViolation(
   partition: Partition,
-  found: LinearizationResult,
+  found: LinearizationResult<Operation>,
   budget: Budget,
 ): Generator<void, Violation> {
   const { line, shortest, order } = yield* findShortestViolatingPrefix(partition, found, budget);
@@ -224,7 +229,7 @@ function* buildViolation(
  */
 function* findShortestViolatingPrefix(
   { operations, initial }: Partition,
-  found: LinearizationResult,
+  found: LinearizationResult<Operation>,
   budget: Budget,
 ) {
   // The line numbers of all replies. `truncateHistory` cuts the history off after such a line.

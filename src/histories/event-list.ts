@@ -5,8 +5,7 @@
  * When the search linearizes an operation, it removes the operation's events from this list. An operation is
  * identified by its index.
  */
-import type { Operation } from './format.ts';
-import { listEndpoints } from './operations.ts';
+import { type Interval, listEndpoints } from './operations.ts';
 
 /** Stands for no operation, event or position. */
 export const NONE = -1;
@@ -48,7 +47,7 @@ export class EventList {
   private readonly positions: Int32Array;
 
   /** @param hidden operations whose invocations stay out of the list until `insertAfter` adds them */
-  constructor(operations: readonly Operation[], hidden: ReadonlySet<number>) {
+  constructor(operations: readonly Interval[], hidden: ReadonlySet<number>) {
     const count = 2 * operations.length + 2;
     this.next = new Int32Array(count).fill(NONE);
     this.previous = new Int32Array(count).fill(NONE);

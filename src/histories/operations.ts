@@ -10,6 +10,9 @@ import type { KeyValues } from '../../spec/multi-paxos/key-value.ts';
 import { InputError } from '../support/input-error.ts';
 import type { HistoryCommand, HistoryLine, HistoryReply, Operation } from './format.ts';
 
+/** The places of an operation's invocation and reply in a history. */
+export type Interval = Pick<Operation, 'invoked' | 'returned' | 'times'>;
+
 /** The operations of a history. */
 export interface Operations {
   /** The operations that did not fail, in the order of their invocations. */
@@ -148,7 +151,7 @@ export function truncateHistory(operations: readonly Operation[], line: number):
  * Returns the invocations and replies of the operations, in line order. These are the *endpoints* of the
  * operations. The field `operation` is an index into `operations`.
  */
-export function listEndpoints(operations: readonly Operation[]) {
+export function listEndpoints(operations: readonly Interval[]) {
   const endpoints = operations.flatMap(({ invoked, returned, times }, operation) => [
     { operation, isReply: false, line: invoked, time: times?.[0] },
     ...(returned === null ? [] : [{ operation, isReply: true, line: returned, time: times?.[1] }]),

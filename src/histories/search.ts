@@ -17,12 +17,8 @@
  * - An indeterminate operation is linearized as late as possible: it is never directly followed by an
  *   operation that commutes with it or hides its effect.
  * - Complete operations with the same command and reply are linearized in the order of their replies.
- * - Only a *stubborn set* is tried: the operation with the first remaining reply, and the pending operations
- *   that conflict with it, directly or through other members (independence.ts). `findStubbornSet` makes an
- *   exception for indeterminate operations.
- * - An operation is not linearized if a later read could then no longer get its reply (lookahead.ts).
- * - Written values that are never read are replaced by one value for each key (unread-values.ts).
- * - Expiries that can no longer take effect, and surplus writes with a TTL, are set aside (pending-expiries.ts).
+ *
+ * The search knows nothing of the model. key-value-search.ts adds reductions for a key-value store.
  *
  * Why the search is exact. The candidates depend on the last operation, which is not part of the memoized
  * configuration, and yet no linearization is missed. Suppose that a linearization exists, and that the search
@@ -50,16 +46,8 @@
  *
  * So there is no least completion, a contradiction.
  */
-import type { KeyValues } from '../../spec/multi-paxos/key-value.ts';
-import { getOrAdd } from '../support/collections.ts';
 import { EventList, invocationEventOf, NONE, replyEventOf, type Window } from './event-list.ts';
-import type { Operation } from './format.ts';
-import { Independence } from './independence.ts';
-import { keepsReadsPossible, Lookahead } from './lookahead.ts';
-import { isRefused, keysOf } from './operations.ts';
-import { PendingExpiries } from './pending-expiries.ts';
-import { TabulatedMachine } from './tabulated.ts';
-import { mergeUnreadValues, type WildcardReply } from './unread-values.ts';
+import type { Interval } from './operations.ts';
 
 /** A limit on the number of configurations, shared by all searches of one check. */
 export interface Budget {
@@ -84,7 +72,7 @@ interface LinearizedStep {
 }
 
 /** The result of a search. */
-export interface LinearizationResult {
+export interface LinearizationResult<Operation> {
   readonly linearizable: boolean;
   /** The linearization, or the partial linearization that gets furthest if the history has none. */
   readonly order: readonly Operation[];
@@ -92,41 +80,32 @@ export interface LinearizationResult {
   readonly firstUnexplainedLine: number | null;
 }
 
-/** Stands for the reply `done` among the reply ids: it matches any reply except a refusal. NONE is -1. */
-const ANY_SUCCESS = -2;
 /** A turn is the work between two yields. Turns start short, and double in length up to this limit. */
 const MAX_CONFIGURATIONS_PER_TURN = 2 ** 14;
 const FIRST_TURN_CONFIGURATIONS = 2 ** 8;
 
-/**
- * Searches for a linearization. Yields periodically, and returns null if the budget runs out.
- *
- * @param wildcard an operation whose recorded reply is disregarded, to find out which replies would be valid
- */
-export function* searchLinearization(
-  operations: readonly Operation[],
-  budget: Budget,
-  initial?: KeyValues,
-  wildcard?: WildcardReply,
-): Generator<void, LinearizationResult | null> {
-  return yield* new Search(operations, initial, wildcard).run(budget);
+/** A sequential model whose states, commands and replies are ids. */
+export interface Machine {
+  readonly initial: number;
+  apply(state: number, command: number): { readonly state: number; readonly reply: number };
 }
 
-/**
- * One depth-first search. An operation is identified by its index in `operations`, and states, commands and
- * replies by their ids in `machine`.
- */
-export class Search {
-  private readonly machine: TabulatedMachine;
-  /** The operations as the caller gave them, except for indeterminate reads. Results refer to these. */
-  private readonly originalOperations: readonly Operation[];
-  /** The operations that are searched: `originalOperations` with the unread values merged. */
-  private readonly operations: readonly Operation[];
-  /** The command id, indexed by operation. */
-  private readonly commands: readonly number[];
-  /** The id of the expected reply, indexed by operation. It may be ANY_SUCCESS, or NONE if indeterminate. */
-  private readonly replies: readonly number[];
-  /** Whether an operation leaves the state unchanged, indexed by operation. */
+/** A history in the ids of its machine. Each list is indexed by operation. */
+export interface TabulatedHistory<Operation> {
+  readonly operations: readonly Operation[];
+  readonly commands: readonly number[];
+  /** The recorded replies. An indeterminate operation has NONE. */
+  readonly replies: readonly number[];
+  /** Whether an operation leaves every state unchanged. */
+  readonly readOnly: readonly boolean[];
+}
+
+/** One depth-first search. An operation is identified by its index in `operations`. */
+export class Search<Operation extends Interval, M extends Machine = Machine> {
+  protected readonly machine: M;
+  protected readonly operations: readonly Operation[];
+  protected readonly commands: readonly number[];
+  protected readonly replies: readonly number[];
   private readonly readOnly: readonly boolean[];
   /**
    * The next indeterminate operation with the same command, or NONE, indexed by indeterminate operation. An
@@ -138,18 +117,8 @@ export class Search {
    * operation.
    */
   private readonly predecessor: readonly number[];
-  /**
-   * The operation whose recorded reply is replaced by the wildcard, which allows all but some replies; or
-   * NONE.
-   */
-  private readonly unconstrainedOperation: number;
-  /** The ids of the replies that the unconstrained operation must not get. */
-  private readonly excludedReplies: ReadonlySet<number>;
   /** The invocations and replies of the operations that are not linearized yet, in history order. */
-  private readonly events: EventList;
-  private readonly expiries: PendingExpiries;
-  private readonly lookahead: Lookahead;
-  private readonly independence: Independence;
+  protected readonly events: EventList;
   /** The configurations that have been entered, each encoded as a string. */
   private readonly visited = new Set<string>();
   /** The current partial linearization; null while it is empty. */
@@ -160,36 +129,18 @@ export class Search {
     step: null,
   };
 
-  constructor(originalOperations: readonly Operation[], initial?: KeyValues, wildcard?: WildcardReply) {
-    const machine = new TabulatedMachine(originalOperations, initial);
+  constructor(machine: M, { operations, commands, replies, readOnly }: TabulatedHistory<Operation>) {
     this.machine = machine;
-    // An indeterminate read constrains nothing.
-    this.originalOperations = originalOperations.filter(
-      (operation) => operation.returned !== null || !isReadOnly(operation),
-    );
-    const operations = mergeUnreadValues(this.originalOperations, wildcard);
     this.operations = operations;
-    this.commands = operations.map(({ command }) => machine.internCommand(command));
-    this.replies = operations.map(({ reply }) => {
-      if (reply === null) return NONE;
-      return 'done' in reply ? ANY_SUCCESS : machine.internReply(reply);
-    });
-    this.unconstrainedOperation = operations.findIndex(
-      ({ invoked }) => invoked === wildcard?.operation.invoked,
-    );
-    this.excludedReplies = new Set(wildcard?.excludedReplies.map((reply) => machine.internReply(reply)));
-    this.readOnly = operations.map(
-      (operation, index) =>
-        isReadOnly(operation) || (index !== this.unconstrainedOperation && isRefused(operation)),
-    );
+    this.commands = commands;
+    this.replies = replies;
+    this.readOnly = readOnly;
 
     const indexes = [...operations.keys()];
     // The list is reversed, so that linking each operation to the previous equal one yields its successor.
     const indeterminate = indexes.filter((index) => this.replies[index] === NONE).reverse();
     this.successor = linkToPreviousEqual(indexes.length, indeterminate, (index) => this.commands[index]);
-    const complete = indexes.filter(
-      (index) => index !== this.unconstrainedOperation && this.replies[index] !== NONE,
-    );
+    const complete = indexes.filter((index) => this.replies[index] !== NONE);
     complete.sort((a, b) => operations[a]!.returned! - operations[b]!.returned!);
     this.predecessor = linkToPreviousEqual(
       indexes.length,
@@ -198,19 +149,11 @@ export class Search {
     );
 
     // Every successor starts outside the list, until the operation before it in its chain is linearized.
-    const events = new EventList(operations, new Set(this.successor));
-    this.events = events;
-    this.expiries = new PendingExpiries(operations, events);
-    const intervals = operations.map((_, index) => ({
-      invoked: events.positionOf(invocationEventOf(index)),
-      returned: events.positionOf(replyEventOf(index)),
-    }));
-    this.lookahead = new Lookahead(operations, this.unconstrainedOperation, intervals);
-    this.independence = new Independence(operations, this.unconstrainedOperation, intervals);
+    this.events = new EventList(operations, new Set(this.successor));
   }
 
   /** Runs the search. Yields periodically, and returns null if the budget runs out. */
-  *run(budget: Budget): Generator<void, LinearizationResult | null> {
+  *run(budget: Budget): Generator<void, LinearizationResult<Operation> | null> {
     for (let explored = 0, nextYield = FIRST_TURN_CONFIGURATIONS; ; explored++) {
       if (explored === nextYield) {
         yield;
@@ -240,7 +183,7 @@ export class Search {
   private enter(): 'finished' | 'visited' | 'new' {
     for (let read = this.findFittingRead(); read !== NONE; read = this.findFittingRead())
       this.linearize(read, /* isForced */ true);
-    this.expiries.update((key) => this.machine.stateOf(this.state, key), this.last?.length ?? 0);
+    const setAside = this.setOperationsAside(this.last?.length ?? 0);
     // The *window* is the front of the event list, up to the first remaining reply.
     const { pending, first } = this.events.window();
     if (first === NONE) return 'finished';
@@ -249,8 +192,8 @@ export class Search {
     // The pending operations, with the operation `first` that has the first remaining reply, identify the
     // linearized set. That set contains nothing invoked after the first remaining reply. It contains
     // everything else invoked before that reply, except the indeterminate operations that wait behind a
-    // pending one with the same command, and those that `expiries` has set aside.
-    const configuration = `${this.state} ${pending.join(' ')} < ${first}${this.expiries.describeParked()}`;
+    // pending one with the same command, and those that are set aside.
+    const configuration = `${this.state} ${pending.join(' ')} < ${first}${setAside}`;
     if (this.visited.has(configuration)) return 'visited';
     // The configuration can be marked before it is explored: if it leads to a linearization, the search ends.
     this.visited.add(configuration);
@@ -263,10 +206,7 @@ export class Search {
    */
   private nextCandidate(after: number): number {
     const window = this.events.window();
-    const stubbornSet = this.findStubbornSet(window);
-    const candidates = stubbornSet
-      ? window.pending.filter((operation) => stubbornSet.has(operation))
-      : window.pending;
+    const candidates = this.selectCandidates(window);
     const wantsIndeterminate = after !== NONE && this.replies[after] === NONE;
     const passesLookahead = this.createLookaheadTest(window);
     const next = this.findFittingCandidate(candidates, after, wantsIndeterminate, passesLookahead);
@@ -280,39 +220,27 @@ export class Search {
       : next;
   }
 
-  /** Returns a test of whether later reads can still get their replies if an operation is linearized next. */
-  private createLookaheadTest(window: Window): (operation: number) => boolean {
-    const { machine, lookahead, state } = this;
-    const pendingByKey = new Map<string, ReturnType<Lookahead['findPendingAccesses']>>();
-    return (operation) => {
-      const stateAfter = machine.apply(state, this.commands[operation]!).state;
-      return keysOf(this.operations[operation]!).every((key) => {
-        // Null if the lookahead can rule out nothing for this key.
-        const pending = getOrAdd(pendingByKey, key, () => lookahead.findPendingAccesses(key, window));
-        return (
-          !pending ||
-          keepsReadsPossible(
-            pending,
-            operation,
-            machine.valueAt(state, key),
-            machine.valueAt(stateAfter, key),
-          )
-        );
-      });
-    };
+  /** Returns the pending operations that must be tried. */
+  protected selectCandidates(window: Window): readonly number[] {
+    return window.pending;
   }
 
-  /** Returns the stubborn set, or null if all pending operations must be tried. */
-  private findStubbornSet(window: Window): ReadonlySet<number> | null {
-    const stubbornSet = this.independence.computeStubbornSet(window, (key) =>
-      this.machine.valueAt(this.state, key),
-    );
-    // A stubborn set moves one of its members to the front, but an indeterminate operation must be linearized
-    // as late as possible. The two reductions would conflict if such a member could be linearized now.
-    const hasEnabledIndeterminate = [...stubbornSet].some(
-      (operation) => this.replies[operation] === NONE && this.matchesReply(operation),
-    );
-    return hasEnabledIndeterminate ? null : stubbornSet;
+  /** Returns a test of whether later reads can still get their replies if an operation is linearized next. */
+  protected createLookaheadTest(_window: Window): (operation: number) => boolean {
+    return () => true;
+  }
+
+  /** May take operations out of the list after `depth` steps. Returns a text that identifies all those that are out. */
+  protected setOperationsAside(_depth: number): string {
+    return '';
+  }
+
+  /** Undoes `setOperationsAside` for the step at `depth`. */
+  protected putOperationsBack(_depth: number): void {}
+
+  /** Returns whether a reply of the machine explains the recorded reply of a complete operation. */
+  protected acceptsReply(operation: number, reply: number): boolean {
+    return reply === this.replies[operation];
   }
 
   /**
@@ -351,12 +279,9 @@ export class Search {
    * Returns whether an operation would get its recorded reply in the current state. An indeterminate
    * operation has no reply, and counts as matching if it would change the state.
    */
-  private matchesReply(operation: number): boolean {
+  protected matchesReply(operation: number): boolean {
     const { state, reply } = this.machine.apply(this.state, this.commands[operation]!);
-    if (operation === this.unconstrainedOperation) return !this.excludedReplies.has(reply);
-    const expected = this.replies[operation]!;
-    if (expected === ANY_SUCCESS) return !('refused' in this.machine.replyOf(reply));
-    return expected === NONE ? state !== this.state : reply === expected;
+    return this.replies[operation] === NONE ? state !== this.state : this.acceptsReply(operation, reply);
   }
 
   /** Returns whether a candidate has the same command and reply as `operation`, and an earlier reply line. */
@@ -400,7 +325,7 @@ export class Search {
     );
   }
 
-  private get state(): number {
+  protected get state(): number {
     return this.last?.state ?? this.machine.initial;
   }
 
@@ -426,7 +351,7 @@ export class Search {
     const { events } = this;
     for (let step = this.last; step !== null; step = step.before) {
       const { operation } = step;
-      this.expiries.backtrack(step.length);
+      this.putOperationsBack(step.length);
       const successor = this.successor[operation]!;
       if (successor !== NONE) events.unlink(invocationEventOf(successor));
       if (this.operations[operation]!.returned !== null) events.link(replyEventOf(operation));
@@ -447,18 +372,13 @@ export class Search {
       this.furthest = { reached, step: this.last };
   }
 
-  private buildResult(linearizable: boolean): LinearizationResult {
+  private buildResult(linearizable: boolean): LinearizationResult<Operation> {
     const { reached, step } = linearizable ? { reached: null, step: this.last } : this.furthest;
     const order: Operation[] = [];
     for (let current = step; current !== null; current = current.before)
-      order.push(this.originalOperations[current.operation]!);
+      order.push(this.operations[current.operation]!);
     return { linearizable, order: order.reverse(), firstUnexplainedLine: reached };
   }
-}
-
-/** Returns whether an operation's command is read-only in every state. */
-function isReadOnly({ command }: Operation): boolean {
-  return command.op === 'get' || (command.op === 'all' && command.operations.every(({ op }) => op === 'get'));
 }
 
 /**

@@ -6,7 +6,7 @@ import { EventList } from '../../src/histories/event-list.ts';
 import type { HistoryLine, HistoryReply, Operation } from '../../src/histories/format.ts';
 import { pairOperations } from '../../src/histories/operations.ts';
 import { PendingExpiries } from '../../src/histories/pending-expiries.ts';
-import { Chance } from '../../store/src/simulation/chance.ts';
+import { Chance } from '../../src/simulation/chance.ts';
 import { budget } from '../budget.ts';
 
 /** The value of the key x, and the earliest time at which the key may expire. */

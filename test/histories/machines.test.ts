@@ -4,7 +4,7 @@
 import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Operation } from '../../src/histories/format.ts';
-import { Search } from '../../src/histories/search.ts';
+import { searchLinearization } from '../../src/histories/key-value-search.ts';
 import { TabulatedMachine } from '../../src/histories/tabulated.ts';
 import { budget } from '../budget.ts';
 
@@ -96,7 +96,7 @@ test('the search agrees with brute force on random state machines and histories 
     fc.property(tables, fc.array(histories, { minLength: 10, maxLength: 10 }), (table, given) => {
       takeFor(table);
       for (const operations of given) {
-        const found = new Search(operations).run({ left: Infinity }).next().value!;
+        const found = searchLinearization(operations, { left: Infinity }).next().value!;
         expect(found.linearizable).toBe(hasOrder(table, operations));
         seen[`${found.linearizable}`] += 1;
       }

@@ -1,6 +1,6 @@
 import type { HistoryLine } from '../../../src/histories/format.ts';
+import type { Scheduler } from '../../../src/simulation/scheduler.ts';
 import type { RequestResult } from '../key-value/node/request-failure.ts';
-import type { Scheduler } from '../key-value/node/scheduler.ts';
 import type { NodeId } from '../node/contracts/interfaces.ts';
 import { toHistoryCommand, toHistoryReply } from './history.ts';
 import type { Host } from './host.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { pushAll } from '../../../src/support/collections.ts';
+import { SimulatedFile } from '../../../src/simulation/file.ts';
 import { type RowChange, StorageError } from '../node/contracts/interfaces.ts';
 
 /** Returns a checksum of 16 hexadecimal digits. */
@@ -11,17 +11,10 @@ export class DamagedRecordError extends StorageError {
 }
 
 /**
- * A simulated disk, which holds one append-only file of records and survives crashes of the node. A record is
- * a checksum, a space, and the changes of one write as JSON. Each change sets or deletes a row.
- *
- * A record is durable once it has been synced, or once it has survived a power failure. A power failure may
- * leave any prefix of the unsynced records, and the last surviving record may be *torn*, which means that
- * only its start is stored.
+ * A simulated disk with one append-only file. A record is a checksum, a space, and the changes of one write as JSON.
+ * Each change sets or deletes a row.
  */
-export class Disk {
-  private records: string[] = [];
-  /** The number of records at the start of the file that are durable. */
-  private syncedCount = 0;
+export class Disk extends SimulatedFile<string> {
   /**
    * Null if the disk has room. Otherwise writes fail, after storing this fraction (0 to 1) of their record.
    */
@@ -40,28 +33,8 @@ export class Disk {
     return this.full === null ? this.records.length : null;
   }
 
-  /** Marks the first `recordCount` records as durable. */
-  markSynced(recordCount: number): void {
-    this.syncedCount = Math.max(this.syncedCount, recordCount);
-  }
-
-  /**
-   * Simulates a power failure, and returns how many records were lost and how many were torn.
-   *
-   * @param keptFraction the fraction of the unsynced records that survives. The value 1 means that only the
-   * process has died, which changes nothing on the disk.
-   */
-  crash(keptFraction: number): { lost: number; torn: number } {
-    if (keptFraction === 1) return { lost: 0, torn: 0 };
-    const unsynced = this.records.splice(this.syncedCount);
-    const keptCount = keptFraction * unsynced.length;
-    pushAll(this.records, unsynced.slice(0, keptCount));
-    this.syncedCount = this.records.length;
-    // If `keptCount` is not an integer, its fractional part says how much of the next record survives.
-    const torn = unsynced[Math.floor(keptCount)];
-    const isTorn = torn !== undefined && keptCount % 1 > 0;
-    if (isTorn) this.records.push(torn.slice(0, torn.length * (keptCount % 1)));
-    return { lost: unsynced.length - Math.floor(keptCount), torn: isTorn ? 1 : 0 };
+  protected tear(record: string, fraction: number): string {
+    return record.slice(0, record.length * fraction);
   }
 
   /** Takes a snapshot of the synced records. Returns a function that puts the snapshot back. */

@@ -1,4 +1,4 @@
-import type { Scheduler } from '../key-value/node/scheduler.ts';
+import type { Scheduler } from '../../../src/simulation/scheduler.ts';
 import type { NodeId } from '../node/contracts/interfaces.ts';
 import type { Host } from './host.ts';
 import type { Network } from './network.ts';
@@ -115,17 +115,14 @@ export class FaultInjector {
     const { network, hosts } = this.environment;
     const sideIds = new Set(side.map((target) => this.resolveTarget(target).id));
     const otherHosts = [...hosts.values()].filter(({ id }) => !sideIds.has(id) && id !== spared);
-    // The network counts the partitions that cut each direction, since partitions may overlap.
-    const changeCuts = (delta: 1 | -1) => () => {
-      for (const sideId of sideIds)
-        for (const otherHost of otherHosts) {
-          if (ways !== 'in') network.changeCutCount(sideId, otherHost.id, delta);
-          if (ways !== 'out') network.changeCutCount(otherHost.id, sideId, delta);
-          if (delta === 1) otherHost.notifyPeerLostSoon(sideId);
-        }
-    };
-    changeCuts(1)();
-    return changeCuts(-1);
+    const pairs: [from: NodeId, to: NodeId][] = [];
+    for (const sideId of sideIds)
+      for (const otherHost of otherHosts) {
+        if (ways !== 'in') pairs.push([sideId, otherHost.id]);
+        if (ways !== 'out') pairs.push([otherHost.id, sideId]);
+        otherHost.notifyPeerLostSoon(sideId);
+      }
+    return network.cut(pairs);
   }
 
   /**

@@ -1,5 +1,7 @@
+import { Chance } from '../../../src/simulation/chance.ts';
+import { SimulatedProcess } from '../../../src/simulation/process.ts';
+import type { Scheduler } from '../../../src/simulation/scheduler.ts';
 import type { NodeOptions, Runtime } from '../key-value/node/runtime.ts';
-import type { Scheduler } from '../key-value/node/scheduler.ts';
 import {
   type NodeEnvironment,
   type NodeId,
@@ -8,7 +10,6 @@ import {
 } from '../node/contracts/interfaces.ts';
 import type { MarkExchange } from '../node/contracts/marks.ts';
 import { OlderCopyError } from '../node/runtime/older-copy.ts';
-import { Chance } from './chance.ts';
 import { DamagedRecordError, Disk } from './disk.ts';
 import type { CountEffect } from './effects.ts';
 
@@ -53,17 +54,11 @@ export interface HostEnvironment {
  * A simulated machine with a disk, on which one node runs, dies and restarts. The host runs the real code of
  * the node, and gives it a simulated clock, transport, storage and source of randomness (see `createWorld`).
  */
-export class Host<Node = Runtime> {
+export class Host<Node = Runtime> extends SimulatedProcess {
   readonly id: NodeId;
   readonly disk = new Disk();
   private readonly startNode: (options: NodeOptions, environment: NodeEnvironment) => Promise<Node>;
   private readonly environment: HostEnvironment;
-  /**
-   * The number of starts so far. An *incarnation* is the life of the node from one start to its death.
-   * Callbacks that an earlier incarnation scheduled are ignored.
-   */
-  private incarnation = 0;
-  private isUp = false;
   /** The running node, or null while the node is down or still reading its disk. */
   runtime: Node | null = null;
   /** The side of the running node in the exchange of marks. */
@@ -72,10 +67,6 @@ export class Host<Node = Runtime> {
   hasOlderDisk = false;
   /** Whether the node has found its disk damaged or outdated, and therefore refuses to start again. */
   isDiskRefused = false;
-  /** The speed of the node's clock, as a multiple of simulated time. */
-  rate = 1;
-  /** The simulated time until which the process is suspended. */
-  private pausedUntil = 0;
   /** A crash that happens once the node has attempted `io` more I/O operations. */
   private pendingCrash: { io: number; readonly crash: () => void } | null = null;
   private onReceive: ((from: NodeId, messages: readonly PeerMessage[]) => void) | null = null;
@@ -83,6 +74,7 @@ export class Host<Node = Runtime> {
   private onPartial: ((peer: NodeId) => void) | null = null;
 
   constructor(id: NodeId, environment: HostEnvironment, startNode: Host<Node>['startNode']) {
+    super(environment.scheduler);
     this.startNode = startNode;
     this.id = id;
     this.environment = environment;
@@ -134,11 +126,6 @@ export class Host<Node = Runtime> {
     this.environment.countEffect('torn', torn);
   }
 
-  /** Suspends the process until the given simulated time. */
-  pause(until: number): void {
-    this.pausedUntil = Math.max(this.pausedUntil, until);
-  }
-
   /** Ends all faults of this host, but neither repairs a damaged disk nor starts the node. */
   heal(): void {
     this.pausedUntil = 0;
@@ -171,27 +158,23 @@ export class Host<Node = Runtime> {
     this.environment.scheduler.scheduleAfter(1, () => this.notifyPeerLost(peer));
   }
 
-  private isAlive(incarnation: number): boolean {
-    return this.isUp && this.incarnation === incarnation;
-  }
-
   /**
    * Runs an action if the incarnation is still alive, after any pause. An exception is reported as a defect,
    * a bug in the node's code.
    */
   private runInNode(incarnation: number, action: () => void): void {
-    if (!this.isAlive(incarnation)) return;
-    const { scheduler, countEffect } = this.environment;
-    if (scheduler.now < this.pausedUntil) {
-      countEffect('waited');
-      scheduler.scheduleAt(this.pausedUntil, () => this.runInNode(incarnation, action));
-      return;
-    }
-    try {
-      action();
-    } catch (error) {
-      this.environment.onDefect(this.id, error);
-    }
+    const countWait = () => {
+      this.environment.countEffect('waited');
+      return 0;
+    };
+    const run = () => {
+      try {
+        action();
+      } catch (error) {
+        this.environment.onDefect(this.id, error);
+      }
+    };
+    this.runWhenAwake(incarnation, run, countWait);
   }
 
   /** Counts an I/O operation towards the pending crash. Returns whether the node is alive to perform it. */
@@ -243,14 +226,7 @@ export class Host<Node = Runtime> {
     const runAfter = (milliseconds: number, action: () => void) =>
       scheduler.scheduleAfter(milliseconds, () => this.runInNode(incarnation, action));
 
-    // The node's clock starts at an arbitrary value, and advances at the clock rate in force when it is read.
-    let nodeTime = random.between(0, 1e6);
-    let lastReadAt = scheduler.now;
-    const now = () => {
-      nodeTime += (scheduler.now - lastReadAt) * this.rate;
-      lastReadAt = scheduler.now;
-      return nodeTime;
-    };
+    const now = this.createClock(/* origin */ random.between(0, 1e6));
 
     return {
       random: () => random.fraction(),

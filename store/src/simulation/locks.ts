@@ -3,11 +3,11 @@
  * believe at the same time that they hold the lock. Their clocks show simulated time, without drift.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { Chance } from '../../../src/simulation/chance.ts';
+import type { Scheduler } from '../../../src/simulation/scheduler.ts';
 import type { StoreCommand } from '../key-value/machine/commands.ts';
 import type { RequestResult } from '../key-value/node/request-failure.ts';
-import type { Scheduler } from '../key-value/node/scheduler.ts';
 import type { NodeId } from '../node/contracts/interfaces.ts';
-import type { Chance } from './chance.ts';
 import type { Host } from './host.ts';
 
 /** The duration of a lease, measured on the clock of a node. */

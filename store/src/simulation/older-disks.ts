@@ -1,10 +1,10 @@
 /** Restarts nodes from older copies of their disks, and carries the marks with which the nodes must notice that. */
 import type { LogMessage } from '../../../spec/multi-paxos/message.ts';
-import type { Scheduler } from '../key-value/node/scheduler.ts';
+import type { Chance } from '../../../src/simulation/chance.ts';
+import type { Scheduler } from '../../../src/simulation/scheduler.ts';
 import type { NodeId } from '../node/contracts/interfaces.ts';
 import { nodeOf } from '../node/runtime/actors.ts';
 import type { Transition } from '../node/runtime/observe.ts';
-import type { Chance } from './chance.ts';
 import type { Host } from './host.ts';
 import type { Network } from './network.ts';
 

@@ -4,9 +4,9 @@
  * Changing the order of the random draws in this file changes the plan of every seed.
  */
 
+import { Chance } from '../../../src/simulation/chance.ts';
 import type { StoreCommand } from '../key-value/machine/commands.ts';
 import type { NodeId } from '../node/contracts/interfaces.ts';
-import { Chance } from './chance.ts';
 import { MAX_CLOCK_DRIFT } from './locks.ts';
 
 /** A planned request of a client. */

@@ -1,10 +1,8 @@
+import { shrinkList } from '../../../src/simulation/shrink.ts';
 import type { SimulationPlan } from './plan.ts';
 
 /**
- * Shrinks a failing plan, which lists the faults and requests of a simulation, by delta debugging (Zeller and
- * Hildebrandt, Simplifying and isolating failure-inducing input, 2002). It first tries to remove half of the
- * faults, then ever smaller chunks, down to single faults. It then shrinks the requests in the same way, and
- * finally the faults again.
+ * Shrinks the faults of a failing plan, then its requests, and then its faults again.
  *
  * @param fails simulates a plan and returns whether it still fails
  * @param maxTries the maximum number of plans to try, in all three passes together
@@ -17,24 +15,15 @@ export async function shrinkPlan(
 ): Promise<{ readonly plan: SimulationPlan; readonly tried: number }> {
   let best = plan;
   let tried = 0;
-
-  const shrinkList = async <K extends 'faults' | 'requests'>(list: K): Promise<void> => {
-    for (
-      let chunkSize = Math.ceil(best[list].length / 2);
-      chunkSize >= 1;
-      chunkSize = chunkSize === 1 ? 0 : Math.ceil(chunkSize / 2)
-    ) {
-      for (let start = 0; start < best[list].length && tried < maxTries;) {
-        const candidate = { ...best, [list]: best[list].toSpliced(start, chunkSize) };
-        tried += 1;
-        if (await fails(candidate)) best = candidate;
-        else start += chunkSize;
-      }
-    }
-  };
-
-  await shrinkList('faults');
-  await shrinkList('requests');
-  await shrinkList('faults');
+  for (const list of ['faults', 'requests', 'faults'] as const) {
+    const attempt = async (items: readonly unknown[]) => {
+      const candidate = { ...best, [list]: items };
+      tried += 1;
+      if (!(await fails(candidate))) return undefined;
+      best = candidate;
+      return items;
+    };
+    await shrinkList(best[list], attempt, () => tried < maxTries);
+  }
   return { plan: best, tried };
 }

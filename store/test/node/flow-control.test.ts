@@ -57,7 +57,7 @@ test('an overloaded node refuses new commands, and finishes those that it has ta
 
 test('a leader that hears nobody stops calling itself the leader, and lets the others elect one', async () => {
   const { network, leader, followers, send, settle, advance } = await startCluster();
-  for (const { id } of followers) network.changeCutCount(id, leader.id, 1);
+  network.cut(followers.map(({ id }) => [id, leader.id]));
   advance(2100);
   expect(leader.runtime?.status()).toMatchObject({ leader: null, leads: false });
   advance(2000);
@@ -71,7 +71,7 @@ test('neither end counts a link that swallows one direction, until the link work
     [first.runtime?.selectEchoing([second.id]), second.runtime?.selectEchoing([first.id])].flat();
   advance(10_000);
   expect(listLinks()).toHaveLength(2);
-  network.changeCutCount(first.id, second.id, 1);
+  network.cut([[first.id, second.id]]);
   advance(3000);
   expect(listLinks()).toEqual([]);
   network.heal();

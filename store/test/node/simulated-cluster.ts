@@ -1,13 +1,13 @@
 /** Embedded nodes on the simulated hosts and network of `synod simulate`. */
 
+import { Chance } from '../../../src/simulation/chance.ts';
+import { Scheduler } from '../../../src/simulation/scheduler.ts';
 import type { Any } from '../../../test/model-check/untyped.ts';
-import { Scheduler } from '../../src/key-value/node/scheduler.ts';
 import { MachineHost } from '../../src/node/embedded/machine-host.ts';
 import { type MachineRuntime, startMachineRuntime } from '../../src/node/embedded/runtime.ts';
 import { Warnings } from '../../src/node/embedded/warnings.ts';
 import type { Machine } from '../../src/node/index.ts';
 import { Settings } from '../../src/node/runtime/settings.ts';
-import { Chance } from '../../src/simulation/chance.ts';
 import { Host, type HostEnvironment } from '../../src/simulation/host.ts';
 import { Network } from '../../src/simulation/network.ts';
 import { journal } from './journal.ts';

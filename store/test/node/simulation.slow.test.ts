@@ -1,12 +1,12 @@
 /** The simulated hosts and network of `synod simulate`, with a machine that is not the store. */
 import { expect, test } from 'vitest';
+import { Chance } from '../../../src/simulation/chance.ts';
+import { Scheduler } from '../../../src/simulation/scheduler.ts';
 import { budget } from '../../../test/budget.ts';
-import { Scheduler } from '../../src/key-value/node/scheduler.ts';
 import { MachineHost } from '../../src/node/embedded/machine-host.ts';
 import { startMachineRuntime } from '../../src/node/embedded/runtime.ts';
 import { Warnings } from '../../src/node/embedded/warnings.ts';
 import { Settings } from '../../src/node/runtime/settings.ts';
-import { Chance } from '../../src/simulation/chance.ts';
 import { Host, type HostEnvironment, type SyncMode } from '../../src/simulation/host.ts';
 import { Network } from '../../src/simulation/network.ts';
 import { journal } from './journal.ts';

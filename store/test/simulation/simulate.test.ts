@@ -1,8 +1,8 @@
 /** Simulations are deterministic, and find no violation in the correct node. */
 import { describe, expect, test } from 'vitest';
+import { Scheduler } from '../../../src/simulation/scheduler.ts';
 import { budget } from '../../../test/budget.ts';
 import { refusal, synod } from '../../../test/cli/run.ts';
-import { Scheduler } from '../../src/key-value/node/scheduler.ts';
 import { StorageError } from '../../src/node/contracts/interfaces.ts';
 import { Disk } from '../../src/simulation/disk.ts';
 import { generatePlan } from '../../src/simulation/plan.ts';

@@ -12,10 +12,10 @@ import {
   type LeaseClock,
   leaseClockRules as rules,
 } from '../../../../spec/leases/lease-clock/rules.ts';
+import { Scheduler } from '../../../../src/simulation/scheduler.ts';
 import type { Clock } from '../../node/contracts/interfaces.ts';
 import { diffMaps, type StringMap } from '../machine/map.ts';
 import { leaseClockOf, leasesOf, parseLease, type StoreState } from '../machine/state.ts';
-import { Scheduler } from './scheduler.ts';
 
 const MAX_ENDS_PER_COMMAND = 1000;
 /** An upper bound on the size of a `LeaseEnd` in JSON, without its key. */

@@ -1,6 +1,8 @@
 /** A cluster in this process, on a virtual clock, with disks and a network in memory. */
 
 import { expect, onTestFinished } from 'vitest';
+import { Chance } from '../../../../src/simulation/chance.ts';
+import { Scheduler } from '../../../../src/simulation/scheduler.ts';
 import type { TraceLine } from '../../../../src/systems/trace-format.ts';
 import { checked } from '../../../../test/traces/checked.ts';
 import type { StoreCommand } from '../../../src/key-value/machine/commands.ts';
@@ -9,13 +11,11 @@ import { computeMemoryLimits } from '../../../src/key-value/node/memory-limits.t
 import type { RequestResult } from '../../../src/key-value/node/request-failure.ts';
 import type { Runtime } from '../../../src/key-value/node/runtime.ts';
 import { startNode } from '../../../src/key-value/node/runtime.ts';
-import { Scheduler } from '../../../src/key-value/node/scheduler.ts';
 import type { NodeId, PeerMessage } from '../../../src/node/contracts/interfaces.ts';
 import type { Transition } from '../../../src/node/runtime/observe.ts';
 import { TraceRecorder, traceHeader } from '../../../src/node/runtime/recorder.ts';
 import type { NodeRoles } from '../../../src/node/runtime/roles.ts';
 import { Settings } from '../../../src/node/runtime/settings.ts';
-import { Chance } from '../../../src/simulation/chance.ts';
 import { Host, type HostEnvironment } from '../../../src/simulation/host.ts';
 import { Network } from '../../../src/simulation/network.ts';
 
@@ -38,6 +38,7 @@ export class Cluster {
   /** How many bytes the store may take. */
   room = Number.POSITIVE_INFINITY;
   private readonly network: Network;
+  private readonly restorers = new Map<NodeId, () => void>();
   private readonly settings: Settings;
 
   constructor(size: number, given: Partial<Settings> = {}, seed = 1, roles?: NodeRoles, spare = 0) {
@@ -104,15 +105,13 @@ export class Cluster {
   }
 
   /** Nothing comes from a node, or to it, until it is joined again. */
-  separate(id: NodeId, by: 1 | -1 = 1): void {
-    for (const other of this.nodes) {
-      this.network.changeCutCount(id, other, by);
-      this.network.changeCutCount(other, id, by);
-    }
+  separate(id: NodeId): void {
+    const pairs = this.nodes.flatMap((other) => [[id, other] as const, [other, id] as const]);
+    this.restorers.set(id, this.network.cut(pairs));
   }
 
   join(id: NodeId): void {
-    this.separate(id, -1);
+    this.restorers.get(id)?.();
   }
 
   /** The connections to a node end, whether or not it lives. */

@@ -6,6 +6,7 @@ import { connect, type Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { Chance } from '../../../../src/simulation/chance.ts';
 import { budget } from '../../../../test/budget.ts';
 import type { NodeStatus } from '../../../src/key-value/http/status.ts';
 import { decodeMessages } from '../../../src/key-value/node/formats.ts';
@@ -21,7 +22,6 @@ import {
   Welcome,
 } from '../../../src/node/net/handshake.ts';
 import { encodeMessages } from '../../../src/node/net/messages.ts';
-import { Chance } from '../../../src/simulation/chance.ts';
 import { type Place, place } from './machine.ts';
 import { Line } from './processes.ts';
 

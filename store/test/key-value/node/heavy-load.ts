@@ -1,5 +1,5 @@
 /** Random requests that are within the documented limits, and make a node hold as much memory as they can. */
-import { Chance } from '../../../src/simulation/chance.ts';
+import { Chance } from '../../../../src/simulation/chance.ts';
 import { Client, type Reply, type Request } from '../resp/client.ts';
 
 const MIB = 2 ** 20;

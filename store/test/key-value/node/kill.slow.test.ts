@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
+import { Chance } from '../../../../src/simulation/chance.ts';
 import { budget } from '../../../../test/budget.ts';
-import { Chance } from '../../../src/simulation/chance.ts';
 import { place } from './machine.ts';
 import { lostWrites, Processes, Writer } from './processes.ts';
 

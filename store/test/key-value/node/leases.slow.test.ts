@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { Scheduler } from '../../../../src/simulation/scheduler.ts';
 import { budget } from '../../../../test/budget.ts';
 import type { StoreCommand } from '../../../src/key-value/machine/commands.ts';
 import { decodeReplies, encodeCommands } from '../../../src/key-value/machine/encoding.ts';
@@ -12,7 +13,6 @@ import {
   withKey,
 } from '../../../src/key-value/machine/state.ts';
 import { Leases } from '../../../src/key-value/node/leases.ts';
-import { Scheduler } from '../../../src/key-value/node/scheduler.ts';
 import { Cluster, get } from './cluster.ts';
 
 const key = fc.constantFrom('a', 'b', '\u00ff');

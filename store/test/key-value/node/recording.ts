@@ -1,8 +1,8 @@
 /** Clients of nodes on this machine, and the history of what they ask and are answered. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HistoryLine } from '../../../../src/histories/format.ts';
+import { Chance } from '../../../../src/simulation/chance.ts';
 import type { StoreCommand } from '../../../src/key-value/machine/commands.ts';
-import { Chance } from '../../../src/simulation/chance.ts';
 import { toHistoryCommand, toHistoryReply } from '../../../src/simulation/history.ts';
 import { Line, saidBy, until } from './processes.ts';
 

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { LogMessage } from '../../../../spec/multi-paxos/message.ts';
+import { Chance } from '../../../../src/simulation/chance.ts';
 import { freePorts } from '../../../../test/ports.ts';
 import type { PeerMessage } from '../../../src/node/contracts/interfaces.ts';
 import { encodeFrame, FrameReader } from '../../../src/node/net/frames.ts';
 import { PeerRecords } from '../../../src/node/net/peers.ts';
 import { openTransport, type TcpTransport, type TransportOptions } from '../../../src/node/net/transport.ts';
-import { Chance } from '../../../src/simulation/chance.ts';
 
 const open: TcpTransport[] = [];
 /** The records of a node, which are lost when it ends. */

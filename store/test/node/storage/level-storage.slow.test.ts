@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { Chance } from '../../../../src/simulation/chance.ts';
 import { budget } from '../../../../test/budget.ts';
 import { folderForAll } from '../../../../test/cli/run.ts';
 import { needsPosix } from '../../../../test/needs.ts';
@@ -10,7 +11,6 @@ import type { RowChange } from '../../../src/node/contracts/interfaces.ts';
 import { StorageError, StorageUnavailable } from '../../../src/node/contracts/interfaces.ts';
 import type { LevelStorage } from '../../../src/node/storage/level-storage.ts';
 import { openStorage } from '../../../src/node/storage/open.ts';
-import { Chance } from '../../../src/simulation/chance.ts';
 
 const base = folderForAll();
 let folders = 0;

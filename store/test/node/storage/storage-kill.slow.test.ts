@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
+import { Chance } from '../../../../src/simulation/chance.ts';
 import { budget } from '../../../../test/budget.ts';
 import { openStorage } from '../../../src/node/storage/open.ts';
-import { Chance } from '../../../src/simulation/chance.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'synod-killed-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

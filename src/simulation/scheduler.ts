@@ -77,6 +77,8 @@ export class Scheduler {
   }
 
   private swap(indexA: number, indexB: number): void {
-    [this.heap[indexA], this.heap[indexB]] = [this.heap[indexB]!, this.heap[indexA]!];
+    const entry = this.heap[indexA]!;
+    this.heap[indexA] = this.heap[indexB]!;
+    this.heap[indexB] = entry;
   }
 }

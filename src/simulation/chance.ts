@@ -1,4 +1,4 @@
-import { RandomStream } from '../../../model-check/internal.ts';
+import { RandomStream } from '../../model-check/internal.ts';
 
 /**
  * Seeded random choices: `new Chance(seed, stream)` is one of the independent random streams of a seed. The
@@ -8,7 +8,7 @@ import { RandomStream } from '../../../model-check/internal.ts';
 export class Chance extends RandomStream {
   /** Returns a random number in [0, 1). */
   fraction(): number {
-    return this.nextIntBelow(2 ** 32) / 2 ** 32;
+    return this.nextFraction();
   }
 
   /**
@@ -16,6 +16,11 @@ export class Chance extends RandomStream {
    */
   between(min: number, max: number): number {
     return min + this.nextIntBelow(Math.round((max - min) * 1000) + 1) / 1000;
+  }
+
+  /** Returns a random number from `min` to `max`, for which every order of magnitude is equally likely. */
+  spanning(min: number, max: number): number {
+    return min * (max / min) ** this.fraction();
   }
 
   /** Returns true with the given probability. */
