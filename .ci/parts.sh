@@ -11,7 +11,7 @@ tests_of() {
       spec/* | proof/* | assurance/* | mutation/* | cross-checks/*) owner=specification ;;
       model-check/* | runs/* | bench/* | examples/*) owner=engine ;;
       cli/* | check/*) owner=commands ;;
-      conformance/* | traces/* | histories/*) owner=programs ;;
+      conformance/* | traces/* | histories/* | service/*) owner=programs ;;
       store/*) owner=node ;;
       docs/*) owner=manual ;;
       *) owner=package ;;

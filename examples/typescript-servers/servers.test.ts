@@ -1,8 +1,20 @@
-import { assertMultiPaxosSample, assertRaftSample } from 'synod';
+import { assertMultiPaxosSample, assertRaftSample, assertService, wrapService } from 'synod';
 import { test } from 'vitest';
-import { createServer } from './multi-paxos-wrapper.ts';
-import { createServer as createRaftServer } from './raft-wrapper.ts';
+import { inputs, model } from './counter.ts';
+import { startMultiPaxos } from './multi-paxos-service.ts';
+import { startRaft } from './raft-service.ts';
 
-test('my server is Multi-Paxos', () => assertMultiPaxosSample(createServer), 600_000);
+const onMultiPaxos = { start: startMultiPaxos, model, inputs };
+const onRaft = { start: startRaft, model, inputs };
 
-test('my server is Raft', () => assertRaftSample(createRaftServer), 600_000);
+test('the first service works', () => assertService(onMultiPaxos), 600_000);
+
+test('the second service works', () => assertService(onRaft), 600_000);
+
+test(
+  'my server is Multi-Paxos',
+  () => assertMultiPaxosSample(wrapService('multi-paxos', onMultiPaxos)),
+  600_000,
+);
+
+test('my server is Raft', () => assertRaftSample(wrapService('raft', onRaft)), 600_000);

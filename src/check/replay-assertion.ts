@@ -16,17 +16,24 @@ import { formatReplaySummary, type ReplayResult, toReplayResult } from '../repor
 import { renderWithoutColors } from '../report/terminal.ts';
 import { replayRun } from '../runs/replay.ts';
 import { parseSavedViolation, type ReplayableReport } from '../runs/saved-report.ts';
+import { assertServiceFixed } from '../service/check.ts';
 import { InputError, type PlaceFormatter } from '../support/input-error.ts';
 import { readJson } from '../support/read-input.ts';
 import type { AnySystem } from '../systems/registry.ts';
 
 type Subject = string | NonNullable<CallOptions['createServer']> | AnySystem;
 
-export async function assertFixed(file: string | URL, subject: Subject): Promise<ReplayResult> {
+export async function assertFixed(
+  file: string | URL,
+  subject: Subject,
+): Promise<Pick<ReplayResult, 'replayed' | 'skipped'>> {
   if (!subject) throw new InputError('assertFixed: expected a server or a system as the second argument');
   const path = file instanceof URL ? fileURLToPath(file) : file;
   const locate: PlaceFormatter = (field) => [path, ...field.map(String)].join(': ');
-  const saved = parseSavedViolation(readJson(path), locate);
+  const json = readJson(path);
+  if (Object(json).system === 'service' && !('counterexample' in Object(json)))
+    return await assertServiceFixed(json, subject, locate);
+  const saved = parseSavedViolation(json, locate);
   const replay = await (typeof subject === 'object'
     ? replayDesign(saved, subject, locate)
     : replayServers(saved, subject, locate));

@@ -38,6 +38,7 @@ const LINKED_OUTPUTS = new Map([
   ['node.ts', '5\n'],
   ['restart.ts', '0\nnull\n'],
   ['servers.ts', ''],
+  ['service.ts', ''],
   ['walks.ts', 'true\n'],
   ['external.ts', 'holds 7\n'],
   ['orders.test.ts', ''],

@@ -9,7 +9,10 @@ test("a copy of the example passes its own tests, with the guides' option for fe
   cpSync(join(root, 'examples/typescript-servers'), cwd, { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'), 'junction');
   const file = join(cwd, 'servers.test.ts');
-  writeFileSync(file, readFileSync(file, 'utf8').replaceAll('Server), ', 'Server, { walks: 60 }), '));
+  const shortened = readFileSync(file, 'utf8')
+    .replaceAll(/wrapService\(.*?\)/g, '$&, { walks: 60 }')
+    .replaceAll(/assertService\((\w+)\)/g, 'assertService({ ...$1, runs: 60 })');
+  writeFileSync(file, shortened);
   // A checkout has no installed package, so Node loads the sources.
   const options = {
     alias: { synod: join(root, 'src/index.ts') },
@@ -25,5 +28,5 @@ test("a copy of the example passes its own tests, with the guides' option for fe
     '--configLoader=native',
   ];
   const { status, stdout, stderr } = await start(['env', ...vitest], { cwd, env: { NO_COLOR: '1' } }).ended;
-  expect([status, stdout], stderr).toEqual([0, expect.stringContaining('2 passed')]);
+  expect([status, stdout], stderr).toEqual([0, expect.stringContaining('4 passed')]);
 });

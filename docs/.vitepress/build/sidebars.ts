@@ -42,8 +42,8 @@ const learn: Section = {
 
 const check: Section = {
   'Check in the browser': inDocs('check'),
+  'Check your code': inDocs('is-my-code-paxos', 'your-own-service'),
   'Check Paxos code': inDocs(
-    'is-my-code-paxos',
     'your-own-implementation',
     'port-protocol',
     'port-check',

@@ -1,0 +1,50 @@
+/** The services of examples/typescript-servers, under `assertService` and under the lemmas. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { inputs, model } from '../../examples/typescript-servers/counter.ts';
+import { startMultiPaxos } from '../../examples/typescript-servers/multi-paxos-service.ts';
+import { startRaft } from '../../examples/typescript-servers/raft-service.ts';
+import { assertMultiPaxosSample, assertRaftSample, assertService, wrapService } from '../../src/index.ts';
+import { root } from '../cli/run.ts';
+import { matches } from '../docs/documents.ts';
+import { type Any, failureOf } from './services.ts';
+
+const createService = (start: Any, mistake?: string) => ({
+  start: (host: Any) => start(host, mistake),
+  model,
+  inputs,
+});
+
+describe.each([
+  ['multi-paxos', startMultiPaxos, assertMultiPaxosSample],
+  ['raft', startRaft, assertRaftSample],
+] as const)('the counter on %s', (system, start, assertSample) => {
+  test('works in a cluster of one', async () => {
+    const report = await assertService({ ...createService(start), servers: [1], runs: 20, quiet: true });
+    expect(report.replies).toBeGreaterThan(200);
+  });
+
+  test.each(['reads-unconfirmed', 'reads-before-catch-up', 'counts-earlier-round'])(
+    'keeps the lemmas that catch %s',
+    async (mistake) => {
+      await expect(assertSample(wrapService(system, createService(start, mistake)))).rejects.toThrow(
+        'fresh-reads',
+      );
+    },
+  );
+});
+
+test('the guide shows the real report of a stale read', async () => {
+  const guide = readFileSync(join(root, 'docs/your-own-service.md'), 'utf8');
+  const shown = /```text\n(.*?)\n```/s.exec(guide)![1]!.split('\n');
+  const { message } = await failureOf(createService(startRaft, 'reads-unconfirmed'));
+  expect(matches(shown, message.split('\n')), message).toBe(true);
+});
+
+test('wrapService names what it lacks', async () => {
+  const start = () => ({ receive() {}, request() {} });
+  await expect(assertRaftSample(wrapService('raft', { start, model, inputs }))).rejects.toThrow(
+    'a function observe',
+  );
+});
