@@ -3,6 +3,7 @@ FROM node:26-bookworm-slim AS build
 WORKDIR /synod
 COPY package.json package-lock.json ./
 COPY store/package.json store/
+COPY scripts/action/package.json scripts/action/
 RUN npm ci --ignore-scripts
 COPY tsconfig.json tsconfig.build.json register.mjs ./
 COPY scripts scripts

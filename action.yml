@@ -17,7 +17,7 @@ runs:
     - name: Build Synod
       shell: bash
       working-directory: ${{ github.action_path }}
-      run: npm ci --include=dev --no-audit --no-fund && npm run -s build
+      run: npm ci --workspace synod-action --no-audit --no-fund && npm run -s build --workspace synod-action
     - name: synod check
       id: check
       shell: bash

@@ -1,16 +1,16 @@
-/** register.mjs runs TypeScript in a clone, with rolldown for the package's own files and ts-node for all others. */
-import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+/** In a clone, register.mjs resolves the name `synod` to the sources. */
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root, start, temporaryFolder } from './cli/run.ts';
 
-/** Creates a clone that has no sources, and has translated nothing yet. */
+/** Creates a clone that has no sources. */
 function createClone() {
   const folder = temporaryFolder();
   for (const name of ['register.mjs', 'package.json', 'tsconfig.json'])
     cpSync(join(root, name), join(folder, name));
   mkdirSync(join(folder, 'node_modules'));
-  for (const name of ['ts-node', 'typescript', 'rolldown'])
+  for (const name of ['ts-node', 'typescript'])
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction');
   const write = (file: string, text: string) => {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
@@ -37,26 +37,13 @@ describe.each(['spec/rule.ts', 'vote.ts'])('%s', (file) => {
 
   test('a syntax error names the file and the line', async () => {
     const { status, stderr } = await createClone().run(file, '\n\nconst = 1;\n');
-    expect([status, stderr]).toEqual([
-      1,
-      expect.stringMatching(new RegExp(`SyntaxError.*${file}[:(]3`, 's')),
-    ]);
+    expect([status, stderr]).toEqual([1, expect.stringMatching(new RegExp(`${file}:3.*SyntaxError`, 's'))]);
   });
-});
-
-test('only a file outside the package needs ts-node', async () => {
-  const { folder, write, run } = createClone();
-  rmSync(join(folder, 'node_modules/ts-node'));
-  write('node_modules/ts-node/package.json', '{}');
-  for (const file of ['spec/a.ts', 'model-check/a.ts', 'src/a.ts'])
-    expect((await run(file, 'console.log(1 as number);')).stdout).toBe('1\n');
-  expect((await run('special.ts', '')).stderr).toContain("Cannot find module 'ts-node'");
 });
 
 test('the command ts-node runs an ES module and its threads from the sources, and names the line of an error', async () => {
   const { folder, write } = createClone();
-  // Node's own support for TypeScript would refuse an enum.
-  write('spec/index.ts', 'export enum Phase { Prepare = 1, Accept }');
+  write('spec/index.ts', 'export const Phase = { Prepare: 1, Accept: 2 } as const;');
   write('src/worker.ts', "import { Phase } from 'synod/spec';\nprocess.exit(Phase.Accept);");
   const main = [
     "import { once } from 'node:events';",

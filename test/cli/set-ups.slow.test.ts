@@ -92,7 +92,10 @@ test.each([
 });
 
 test('a Node that is too old to load Synod gets a message, and not the status of a violation', async () => {
-  const preload = temporaryFile('old-node.cjs', "delete require('node:module').registerHooks;");
+  const preload = temporaryFile(
+    'old-node.cjs',
+    "Object.defineProperty(process.versions, 'node', { value: '25.9.0' });",
+  );
   const [node, ...script] = command;
   expect(await start([node, '--require', preload, ...script, 'check', 'paxos']).ended).toEqual({
     status: 2,
