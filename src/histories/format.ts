@@ -67,7 +67,7 @@ const commonLineFields = {
   time: z.unknown().optional(),
 };
 
-/** A line of a history. An unknown field is refused if it might change the verdict. */
+/** A line of a history. An unknown field is refused, unless the user lists it as harmless. */
 export const HistoryLine = z.discriminatedUnion('type', [
   z.object({ type: z.literal('invoke'), ...commonLineFields, command: HistoryCommand }),
   z.object({ type: z.literal('return'), ...commonLineFields, reply: HistoryReply.default({ done: true }) }),

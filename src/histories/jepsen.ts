@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { InputError, previewValue } from '../support/input-error.ts';
 import { type EdnMap, type EdnValue, ednToString } from './edn.ts';
-import { createFieldError, type FieldRules, LOG_POSITION, reportsError, reportsFailure } from './fields.ts';
+import type { UnknownFields } from './fields.ts';
 import type { HistoryCommand, HistoryLine } from './format.ts';
 import {
   type CommandAndReply,
@@ -21,7 +21,6 @@ import {
   versionKeyOf,
 } from './jepsen-values.ts';
 import type { CompletedLine } from './operations.ts';
-import { listReadValues } from './values.ts';
 
 /** The type of a history line, by Jepsen's `:type`. */
 const LINE_TYPES: ReadonlyMap<EdnValue | undefined, HistoryLine['type']> = new Map([
@@ -31,7 +30,9 @@ const LINE_TYPES: ReadonlyMap<EdnValue | undefined, HistoryLine['type']> = new M
   ['info', 'unknown'],
 ] as const);
 
-const KNOWN_FIELDS: ReadonlySet<string> = new Set(['type', 'process', 'f', 'value', 'key', 'time']);
+/** The standard keys of Jepsen's operations, and those that it adds to an operation that has not succeeded. */
+const STANDARD_KEYS: readonly string[] = ['type', 'process', 'f', 'value', 'key', 'time', 'index'];
+const ERROR_KEYS: readonly string[] = ['error', 'exception'];
 
 /** An operation that has been invoked. Its completion is read in the same form. */
 interface Invocation {
@@ -56,7 +57,7 @@ export function isNemesis(process: string, type: string, f: EdnValue | undefined
 export class JepsenConverter {
   /** The keys that count the writes to versioned registers. */
   readonly versionKeys = new Set<string>();
-  private readonly fields: FieldRules;
+  private readonly fields: UnknownFields;
   private readonly pending = new Map<string, Invocation>();
   private firstOfRegisters: Invocation | undefined;
   private writesCollections = false;
@@ -65,7 +66,7 @@ export class JepsenConverter {
   private fillsInWrites = false;
   private placeOfUnknownNilWrite: string | undefined;
 
-  constructor(fields: FieldRules) {
+  constructor(fields: UnknownFields) {
     this.fields = fields;
   }
 
@@ -86,6 +87,11 @@ export class JepsenConverter {
     const client = ednToString(process);
     const invocation = this.pending.get(client);
     if (!invocation && isNemesis(client, ednToString(jepsenType), f)) return null;
+
+    const hasNoReply = type === 'fail' || type === 'unknown';
+    const isKnown = (name: string) =>
+      STANDARD_KEYS.includes(name) || (hasNoReply && ERROR_KEYS.includes(name));
+    this.fields.note(operation, isKnown, place);
 
     const time = nanoseconds === undefined ? undefined : toMilliseconds(nanoseconds);
     if (type === 'invoke') return { type, client, time, command: this.invoke(client, operation, place) };
@@ -122,9 +128,6 @@ export class JepsenConverter {
   private invoke(client: string, operation: EdnMap, place: string): HistoryCommand {
     const invocation = parseInvocation(operation, place);
     const { command } = convertInForm(invocation, invocation.argument, place);
-    for (const name in operation)
-      if (!KNOWN_FIELDS.has(name) && !this.fields.isLabel(name))
-        throw createFieldError(place, name, 'the whole operation in :f, :key and :value');
     this.checkSameForm(invocation);
     this.noteValues(invocation, invocation.argument, place);
     if (invocation.form === 'versioned')
@@ -164,28 +167,9 @@ export class JepsenConverter {
       if (!isDeepStrictEqual(listAccesses(invoked), listAccesses(completed)))
         throw createValueError(place, value, 'the same reads and writes as in the invocation');
     }
-    this.checkFieldsOfCompletion(operation, completed, place);
     this.fillsInWrites ||= isNilWrite(invocation) && argument !== null;
     this.noteValues(invocation, argument, place);
     return completed;
-  }
-
-  /** A client may add any field to a completion, but reads without a value may have it under another name. */
-  private checkFieldsOfCompletion(operation: EdnMap, completed: CommandAndReply, place: string): void {
-    const { command } = completed;
-    const writes = (command.op === 'all' ? command.operations : [command]).some(({ op }) => op !== 'get');
-    const expected = 'the whole operation in :type, :f, :key and :value';
-    for (const name in operation) {
-      if (writes && !this.fields.isIgnored(name) && reportsError(name, operation[name]))
-        throw createFieldError(place, name, expected);
-      if (KNOWN_FIELDS.has(name) || this.fields.isLabel(name)) continue;
-      const reads = listReadValues(completed);
-      const readsNothing = reads.length > 0 && reads.every(([, value]) => value === null);
-      const mightBeResult = readsNothing && operation[name] !== null && !LOG_POSITION.test(name);
-      const isFailure = writes && reportsFailure(name, operation[name]);
-      if (mightBeResult || isFailure || this.fields.isArgument(name))
-        throw createFieldError(place, name, expected);
-    }
   }
 
   private noteUnknownOutcome(invocation: Invocation, completedValue: EdnValue): void {

@@ -5,7 +5,7 @@ import { parseJsonWithExactIntegers } from '../support/json.ts';
 import { JsonElementReader } from '../support/json-elements.ts';
 import { describeInputPath, readLineBatches, type TextLine } from '../support/read-input.ts';
 import { EdnReader, type EdnValue } from './edn.ts';
-import { FieldRules } from './fields.ts';
+import { UnknownFields } from './fields.ts';
 import { JepsenConverter } from './jepsen.ts';
 import { parseLogLine } from './jepsen-log.ts';
 import { JsonLineParser } from './json-lines.ts';
@@ -38,6 +38,7 @@ export async function readHistory(path: string, options: ReadOptions = {}): Prom
 class HistoryReader {
   private readonly name: string;
   private readonly initial: string | undefined;
+  private readonly unknownFields: UnknownFields;
   private readonly edn: EdnReader;
   private readonly jsonElements: JsonElementReader;
   private readonly jsonLines: JsonLineParser;
@@ -50,7 +51,8 @@ class HistoryReader {
   private isJepsen = false;
 
   constructor(name: string, { initial, ignoredFields = [] }: ReadOptions) {
-    const fields = new FieldRules(ignoredFields);
+    const fields = new UnknownFields(ignoredFields);
+    this.unknownFields = fields;
     this.name = name;
     this.initial = initial;
     this.edn = new EdnReader(name);
@@ -86,6 +88,7 @@ class HistoryReader {
   end(): Operations {
     this.edn.end();
     this.jsonElements.end();
+    this.unknownFields.end();
     this.jepsen.end();
     if (this.lastLineNumber === 0) throw this.createEmptyError();
 

@@ -135,10 +135,12 @@ describe('the operations of Jepsen', () => {
     await expect(judge(lines)).rejects.toThrow(expected);
   });
 
-  test('may have fields that cannot matter', async () => {
-    const read = op('read', 'nil :op-index 3 :node "n1" :final? true', 'nil :error :not-found :revision 0');
-    const readInTidb = op('read', 'nil :coordinator-node "n1"', 'nil :txn-info {:start_ts 1} :commit-ts 2');
-    expect(await verdictOn(read, readInTidb, op('write', '1', '1 :response {:code 200}'))).toBe('holds');
+  test("may have Jepsen's own keys, but no others", async () => {
+    const failed = op('write', '2 :index 0', '2 :error :timeout :exception {}', { type: 'fail' });
+    expect(await verdictOn(failed, op('read', 'nil :node "n1"', 'nil'))).toBe('holds');
+    await expect(judge([op('read', 'nil :final? true', 'nil :error :timeout')])).rejects.toThrow(
+      "--ignore-fields 'final?,error'",
+    );
   });
 });
 
@@ -157,86 +159,49 @@ describe('the unknown fields of JSON lines', () => {
     ['line 1: the field "lifetime_ms"', json({ ...set, lifetime_ms: 5 })],
     ['line 2: the field "value"', json(get, { reply: { done: true }, value: 2 })],
     ['line 2: the field "status"', json(set, { status: 'failed' })],
-    ['line 2: exception: "LockHeld"', json({ op: 'acquire', key: 'x' }, { exception: 'LockHeld' })],
-    ['line 2: error_message: "LockHeld"', json({ op: 'acquire', key: 'x' }, { error_message: 'LockHeld' })],
+    ['line 2: the field "exception"', json({ op: 'acquire', key: 'x' }, { exception: 'LockHeld' })],
+    ['line 2: the field "error_message"', json({ op: 'acquire', key: 'x' }, { error_message: 'LockHeld' })],
     ['line 2: the field "got"', json(get, { got: 1 })],
     ['line 2: the field "success"', json(cas, { success: false })],
     ['line 2: the field "swapped"', json(cas, { reply: { value: 1, swapped: false } })],
     ['line 2: the field "refused"', json(cas, { reply: { value: 1, refused: 'differs' } })],
     ['line 2: the field "command"', json(set, { command: { ...set, value: 2 } })],
     ['line 2: the field "reply"', json(get, { type: 'unknown', reply: { value: 1 } })],
-    ['line 2: error: "timeout": expected a "reply", or the type', json(set, { error: 'timeout' })],
-    ['line 2: error: "timeout": expected no error', json(get, { reply: { value: null }, error: 'timeout' })],
-    ['line 2: err: "timeout": expected no error', json(get, { reply: { value: null, err: 'timeout' } })],
+    ['line 2: the field "error"', json(set, { error: 'timeout' })],
+    ['line 2: the field "error"', json(get, { reply: { value: null }, error: 'timeout' })],
+    ['line 2: the field "err"', json(get, { reply: { value: null, err: 'timeout' } })],
     [
-      'line 2: error: "get key x: leader not found"',
+      'line 2: the field "error"',
       json(get, { reply: { value: null }, error: 'get key x: leader not found' }),
     ],
-    ['line 2: error: "host: not found"', json(get, { reply: { value: null }, error: 'host: not found' })],
-    ['line 2: commitError: "not leader"', json(set, { commitError: 'not leader' })],
+    ['line 2: the field "error"', json(get, { reply: { value: null }, error: 'host: not found' })],
+    ['line 2: the field "commitError"', json(set, { commitError: 'not leader' })],
     ['line 2: reply: {"value":"false"}', json({ op: 'acquire', key: 'x' }, { reply: { value: false } })],
     ['line 2: reply: {"value":"1"}', json({ ...set, op: 'append' }, { reply: { value: 1 } })],
   ])('are refused: %s', async (expected, text) => {
     await expect(judge([text])).rejects.toThrow(expected);
   });
 
-  test.each([
-    'ErrNoKey',
-    'KEY_NOT_FOUND',
-    'NoSuchKeyException',
-    'leveldb: not found',
-    'redis: nil',
-    'Key not found.',
-    'rpc error: key not found: y',
-    'key "y" not found',
-    'key `y` not found',
-    'key y: not found',
-    'y: not found',
-    'key not found: y.',
-    'NotFoundError',
-    'record not found',
-    '404 Not Found',
-    '5 NOT_FOUND',
-    'badger.ErrKeyNotFound',
-    'leveldb.ErrNotFound',
-    'NoSuchKey: The specified key does not exist.',
-    '100: Key not found (/y) [12]',
-  ])('may say that a key is absent: %s', async (error) => {
-    const absent = json({ op: 'get', key: 'y' }, { reply: { value: null }, error });
-    expect(await verdictOn(json(set, { err: 'OK' }), absent)).toBe('holds');
+  test('are refused whatever their text says', async () => {
+    const absent = json(get, { reply: { value: null }, error: 'key not found' });
+    await expect(judge([absent])).rejects.toThrow('line 2: the field "error"');
   });
 
-  test.each([
-    'leader for key y not found',
-    'API key not found',
-    'decrypt: key not found: kms-1',
-    'server.key not found',
-    'session.not_found',
-    'bucket.NotFound',
-    'tls: private key not found',
-    '127.0.0.1:2379: not found',
-  ])('are refused if something else is not found: %s', async (error) => {
-    const failed = json({ op: 'get', key: 'y' }, { reply: { value: null }, error });
-    await expect(judge([failed])).rejects.toThrow('leave out an error which means that the key is absent');
-  });
-
-  test("may stand next to a lock's explicit reply", async () => {
-    const done = { reply: { done: true }, service: 'kv', status: 200, err: '<nil>', goroutine_id: 4 };
-    const lines = ['acquire', 'release'].map((op) => json({ op, key: 'x' }, done));
-    expect(await verdictOn(...lines)).toBe('holds');
-  });
-
-  test('are ignored if they cannot matter, or if the user says so', async () => {
-    const write = json(
-      { ...set, id: 1, requestId: 2, node: 'n1' },
-      { command: set, ok: true },
-      { app: 'shop' },
+  test('are all listed in an option that can be pasted', async () => {
+    const lines = [
+      json({ ...set, colour: 'red' }, { app: 'shop' }),
+      json(get, { reply: { value: 1, 'ok?': true } }),
+    ];
+    await expect(judge(lines, { ignoredFields: ['app'] })).rejects.toThrow(
+      /line 1: .* --ignore-fields 'app,colour,ok\?'$/,
     );
-    const read = json(get, { reply: { value: 1, ok: true, error: '', revision: 2 }, app: 'shop' });
-    const failure = json(cas, { type: 'fail', error: 'no leader', status: 503 });
-    expect(await verdictOn(write, failure, read)).toBe('holds');
-    const lines = [json({ ...set, colour: 'red' }), read];
-    expect((await judge(lines, { ignoredFields: ['colour'] })).verdict).toBe('holds');
+    expect((await judge(lines, { ignoredFields: ['app', 'colour', 'ok?'] })).verdict).toBe('holds');
+  });
+
+  test('do not include an id, a node, a repeated command, or the error of a failed operation', async () => {
+    const write = json({ ...set, id: 1 }, { command: set }, { node: 'n1' });
+    const failure = json(cas, { type: 'fail', error: 'no leader' });
+    expect(await verdictOn(write, failure, json(get, { reply: { value: 1 } }))).toBe('holds');
   });
 });
 
