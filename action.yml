@@ -35,9 +35,11 @@ runs:
         set -- "${words[@]//$'\n'/ }"
         status=0
         node "$GITHUB_ACTION_PATH/dist/cli/main.js" check "$@" --quiet --markdown "$GITHUB_STEP_SUMMARY" ${JUNIT:+--junit "$JUNIT"} || status=$?
-        case $status in
-          0) if grep -qsxF '<!-- synod:verdict=sampled -->' "$GITHUB_STEP_SUMMARY"; then echo verdict=sampled; else echo verdict=holds; fi ;;
-          1) echo verdict=violated ;;
-          3) echo verdict=incomplete ;;
-        esac >>"$GITHUB_OUTPUT"
+        verdict="$(sed -n 's/^<!-- synod:verdict=\([a-z]*\) -->$/\1/p' "$GITHUB_STEP_SUMMARY" | head -n 1)"
+        if [[ -n "$verdict" ]]; then
+          echo "verdict=$verdict" >>"$GITHUB_OUTPUT"
+        elif ((status == 0)); then
+          echo 'arguments: expected a check, but the command has written no report' >&2
+          exit 2
+        fi
         exit "$status"

@@ -45,6 +45,8 @@ export async function runCommandLine(
 function createRootCommand(addHint: AddHint): Command {
   const synod: Command = new Command('synod')
     .version(readSynodVersion())
+    // Otherwise `synod check -V` would print the version, and exit with the status of a pass.
+    .enablePositionalOptions()
     .configureOutput({
       writeOut: (text) => process.stdout.write(wrapHelpText(text)),
       outputError: (text) => printError(addHint(text.replace(/^error: /, '').trimEnd())),

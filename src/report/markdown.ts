@@ -26,6 +26,9 @@ export function getSummaryBudgetBytes(path: string): number {
   return Math.max(0, MAX_SUMMARY_BYTES - size) / 2;
 }
 
+/** action.yml reads this marker, because the exit status 0 also follows a sample, or `--help`. */
+const renderMarker = (verdict: string): string => `<!-- synod:verdict=${verdict} -->`;
+
 /** Renders a title and lines of text, such as the verdicts of a design's variants, within `maxBytes`. */
 export function renderTextSummary(
   verdict: AnyReport['verdict'],
@@ -34,7 +37,8 @@ export function renderTextSummary(
   maxBytes: number,
 ): string {
   const heading = `### ${STATUS_SYMBOLS[verdict]} ${escapeMarkdown(truncateText(title, MAX_TEXT_CHARS))}`;
-  const render = (text: string) => `${[heading, '', ...renderCodeBlock('text', text)].join('\n')}\n`;
+  const render = (text: string) =>
+    `${[heading, renderMarker(verdict), '', ...renderCodeBlock('text', text)].join('\n')}\n`;
   const text = lines.map(renderWithoutColors).join('\n');
   const markupBytes = Buffer.byteLength(render(text)) - Buffer.byteLength(text);
   return markupBytes < maxBytes ? render(truncateLines(text, maxBytes - markupBytes)) : '';
@@ -65,9 +69,11 @@ export function renderMarkdownSummary(
     'accepted' in report
       ? `${STATUS_SYMBOLS.holds} sample accepted`
       : `${STATUS_SYMBOLS[verdict]} ${verdict}`;
-  // action.yml reads this marker, because the exit status 0 does not tell a sample from the verdict `holds`.
-  if ('accepted' in report) appendIfFits('<!-- synod:verdict=sampled -->');
-  appendIfFits(`### ${outcome}: ${toSafeText(formatReportTitle(withoutZeroCrashes(report)))}`, '');
+  appendIfFits(
+    `### ${outcome}: ${toSafeText(formatReportTitle(withoutZeroCrashes(report)))}`,
+    renderMarker('accepted' in report ? 'sampled' : verdict),
+    '',
+  );
   appendIfFits(
     '| | property | |',
     '| --- | --- | --- |',

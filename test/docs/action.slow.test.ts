@@ -89,6 +89,8 @@ test.each([
   ['# broken\r\npaxos # the system\r\n--mutant own-value', 1, 'verdict=violated\n', /^### ❌ violated/],
   [' # nothing\n', 2, '', /^$/],
   ['paxos --max-states 50', 3, 'verdict=incomplete\n', /^### ❔ incomplete/],
+  ['paxos --mutant own-value -V', 2, '', /^$/],
+  ['paxos --help', 2, '', /^$/],
   ['paxos --acceptors none', 2, '', /^$/],
 ])('%s: status %i, and the job is red', async (args, expected, said, shown) => {
   const { status, output, summary } = await checked({ arguments: args });
