@@ -1,6 +1,7 @@
 /** Keeps a test of Vitest from passing before the end of an assertion that the test does not await. */
 
 interface RunningTest {
+  readonly concurrent?: boolean;
   readonly context?: {
     /** Is aborted when the test times out. */
     readonly signal?: AbortSignal;
@@ -23,6 +24,14 @@ class WatchedPromise<T> extends Promise<T> {
   }
 }
 
+/** Outside a test, and among concurrent tests, no test is known to be the caller, so none can wait in its place. */
+function requireAwait<T>(watched: WatchedPromise<T>): Promise<T> {
+  const error = new Error('an assertion of Synod is not awaited, so Vitest could end before its verdict');
+  // A tick that a promise job asks for comes after all promise jobs, in which `await` calls `then`.
+  queueMicrotask(() => process.nextTick(() => watched.isAwaited || Promise.reject(error)));
+  return watched;
+}
+
 /**
  * Lets the running test wait for the assertion. If nobody has awaited the assertion, its rejection fails the test.
  * Otherwise the rejection belongs to the code that awaits it, such as a helper that the test has not awaited in turn.
@@ -31,9 +40,11 @@ class WatchedPromise<T> extends Promise<T> {
 export function awaitedByTest<T>(assertion: Promise<T>): Promise<T> {
   // Vitest documents no way to the running test without an import of Vitest, which would come too late.
   // test/check/accidents.slow.test.ts notices if this field changes.
-  const { context }: RunningTest = Reflect.get(globalThis, '__vitest_worker__')?.current ?? {};
-  if (!context?.onTestFinished) return assertion;
+  const current: RunningTest | undefined = Reflect.get(globalThis, '__vitest_worker__')?.current;
+  if (!current) return assertion;
   const watched = new WatchedPromise<T>((resolve, reject) => assertion.then(resolve, reject));
+  const { context } = current;
+  if (!context?.onTestFinished || current.concurrent) return requireAwait(watched);
   const waitForVerdict = async () => {
     if (context.signal?.aborted) return;
     await (watched.isAwaited ? assertion.catch(() => {}) : assertion);

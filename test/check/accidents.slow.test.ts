@@ -31,7 +31,7 @@ async function runVitest(tests: string) {
   writeFileSync(
     join(project, 'await.test.mjs'),
     `import { assertHolds, assertRoles, acceptor, mutants, mutated, paxos, paxosRoles } from 'synod';
-    import { expect, test } from 'vitest';
+    import { beforeAll, describe, expect, test } from 'vitest';
     const broken = mutated({ acceptors: 1 }, mutants.find(({ name }) => name === 'own-value'));
     ${tests}`,
   );
@@ -59,6 +59,18 @@ test('Vitest fails a run whose test does not await the helper that awaits the as
   const { status } = await runVitest(`const verify = async () => { await assertHolds(broken); };
     test('a wrong system', () => { verify(); });`);
   expect(status).toBe(1);
+});
+
+test.each([
+  [1, "describe('a suite', () => { assertHolds(broken); test('a test', () => {}); });"],
+  [1, "beforeAll(() => { assertHolds(broken); }); test('a test', () => {});"],
+  [1, "test.concurrent('wrong', () => { assertHolds(broken); }); test.concurrent('other', () => {});"],
+  [
+    0,
+    "beforeAll(() => assertHolds(paxos({ acceptors: 1 })).then(() => {})); test.concurrent('right', () => assertHolds(paxos({ acceptors: 1 })));",
+  ],
+])('Vitest exits with %i for %s', async (status, tests) => {
+  expect((await runVitest(tests)).status).toBe(status);
 });
 
 test('a role that logs to the console of Vitest does not read the clock', async () => {

@@ -113,6 +113,19 @@ describe('a fake disk', () => {
     write: (record: Any) => (record instanceof Saved ? record : Object.assign(new Saved(), record)),
     read: keep,
   };
+  class PrivateDisk {
+    readonly #record: Any;
+    constructor(record: Any) {
+      this.#record = record;
+    }
+    toJSON() {
+      return this.#record;
+    }
+  }
+  const holdsPrivately = {
+    write: (record: Any) => new PrivateDisk(record),
+    read: (disk: Any) => disk.toJSON(),
+  };
   const copiesShallowly = { write: (record: Any) => ({ ...record }), read: (record: Any) => ({ ...record }) };
 
   /** The record has an inner object, which a shallow copy shares. */
@@ -152,6 +165,7 @@ describe('a fake disk', () => {
     ['holds text', asText],
     ['holds the record itself', holdsRecord],
     ['holds an instance', holdsInstance],
+    ['holds the record privately', holdsPrivately, /^assertRoles: no verdict.*Let the fake disk hold text/],
     ['copies shallowly', copiesShallowly],
   ])('that %s passes if every change is written', async (_name, disk) => {
     expect((await checkDisk(disk, /* writesVote */ true)).verdict).toBe('holds');

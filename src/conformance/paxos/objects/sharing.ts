@@ -31,10 +31,22 @@ interface Place {
   readonly shared: object;
 }
 
+/** Lists the plain objects that an instance shows only through `toJSON`, such as the values of its private fields. */
+function listPrivateData(state: unknown): Set<object> {
+  const hidden = [...listObjects(state)].flatMap((instance) => {
+    const { toJSON } = instance as { toJSON?: unknown };
+    if (typeof toJSON !== 'function') return [];
+    const shown = listObjects(toJSON.call(instance), (each) => !isData(each));
+    return [...shown.difference(listObjects(instance))];
+  });
+  return new Set(hidden);
+}
+
 /** Lists each place of a plain object or a record but the first, unless that place is inside the object itself. */
 function listFurtherPlaces(state: unknown): Place[] {
   const places: Place[] = [];
-  const seen = new Set<object>();
+  // A private field cannot be replaced, so it counts as the first place.
+  const seen = listPrivateData(state);
   const ancestors = new Set<object>();
   function visit(owner: object): void {
     seen.add(owner);
