@@ -25,6 +25,7 @@ const start: Section = {
     'README.md',
     ...inDocs('install', 'first-acceptor', 'reading-a-report', 'implementations'),
     'CHANGELOG.md',
+    'docs/errata.md',
   ],
 };
 
