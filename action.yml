@@ -38,6 +38,8 @@ runs:
         verdict="$(sed -n 's/^<!-- synod:verdict=\([a-z]*\) -->$/\1/p' "$GITHUB_STEP_SUMMARY" | head -n 1)"
         if [[ -n "$verdict" ]]; then
           echo "verdict=$verdict" >>"$GITHUB_OUTPUT"
+        elif ((status == 3)); then
+          echo verdict=incomplete >>"$GITHUB_OUTPUT"
         elif ((status == 0)); then
           echo 'arguments: expected a check, but the command has written no report' >&2
           exit 2

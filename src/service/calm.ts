@@ -99,7 +99,7 @@ export class Calm {
     await world.wait(0);
     if (cluster.hasEnded) return;
     for (const machine of cluster.machines.values()) if (!members.includes(machine.id)) world.crash(machine);
-    await this.expectReply('recovers', `of the members ${formatList(members)}`);
+    await this.expectReply('recovers', `while the members are ${formatList(members)}`);
   }
 
   private drawMinority(): Machine[] {
@@ -141,14 +141,14 @@ export class Calm {
     this.fail(
       'needs-no-retry',
       stepCount,
-      `no member of a healthy cluster answers the request ${input} at the first attempt`,
+      `no member of a healthy cluster answers a request such as ${input()} at the first attempt`,
     );
   }
 
   /** Writes to the disk say nothing about elections, so this compares who replies, and who says that it leads. */
   private async keepLeader(): Promise<void> {
     const { cluster, world, client } = this;
-    const input = world.chance.pick(cluster.subject.reads) ?? this.clients.drawInput();
+    const input = this.clients.drawRead() ?? this.clients.drawInput();
     const describeLeader = () => {
       const leaders = cluster.machines.values().filter(({ server }) => server?.isLeader?.());
       return [client.server, ...leaders.map(({ id }) => id)].join();
@@ -190,7 +190,7 @@ export class Calm {
     await this.expect(
       property,
       () => isAnswered,
-      () => `no server answers the request ${input} ${when}`,
+      () => `no server answers the request ${client.open?.input ?? input()} ${when}`,
     );
   }
 

@@ -22,6 +22,7 @@ const MIN_FAILOVER_MS = 100;
 const REPEATED_RUNS = 10;
 const RUNS_AROUND_A_FIX = 200;
 
+const NEVER_ANSWERS = 'a new cluster without faults answers no request; a server may wait only for its host';
 const NOT_DETERMINISTIC =
   'the same seed gives different runs; expected the servers to take time and random numbers only from their hosts, and to share no variable';
 
@@ -34,7 +35,9 @@ function inTurn<T>(check: () => Promise<T>): Promise<T> {
 }
 
 /** Measures the service in runs without faults. `failoverMs` is undefined if the service never answers. */
-async function pilot(subject: Subject): Promise<{ failoverMs?: number; canChangeMembers: boolean }> {
+async function pilot(
+  subject: Subject,
+): Promise<{ failoverMs?: number; canChangeMembers: boolean; exception?: Failure }> {
   const members = subject.servers.includes(3) ? 3 : Math.max(...subject.servers);
   const longest: number[] = [];
   let canChangeMembers = false;
@@ -45,8 +48,12 @@ async function pilot(subject: Subject): Promise<{ failoverMs?: number; canChange
       const durations = await new Calm(cluster, PILOT_PATIENCE).measureFailovers();
       if (durations.length > 0) longest.push(Math.max(...durations, MIN_FAILOVER_MS));
     });
-    // The runs that follow find the exception again, and report it.
-    if (cluster.violation?.property === 'well-behaved') longest.push(failoverMs);
+    const { violation, setup, steps: script } = cluster;
+    if (violation?.property === 'well-behaved')
+      return {
+        canChangeMembers,
+        exception: { ...violation, length: script.length, scenario: { setup, script } },
+      };
     canChangeMembers ||= cluster.machines.values().some(({ server }) => server?.changeMembers !== undefined);
   }
   if (longest.length === 0) return { canChangeMembers };
@@ -54,10 +61,17 @@ async function pilot(subject: Subject): Promise<{ failoverMs?: number; canChange
   return { failoverMs: subject.failoverMs ?? Number(median.toPrecision(2)), canChangeMembers };
 }
 
-function toScenario({ skip }: Subject, plan: Plan): Scenario {
-  const later = LATER_PROPERTIES[plan.seed % LATER_PROPERTIES.length]!;
-  const calm = skip.includes(later) ? 'recovers' : later;
-  return { setup: plan, plan, calm: skip.includes('recovers') ? undefined : calm };
+function selectCalm({ skip }: Subject, wanted: NonNullable<Scenario['calm']>): Scenario['calm'] {
+  if (skip.includes('recovers')) return undefined;
+  return skip.includes(wanted) ? 'recovers' : wanted;
+}
+
+function toScenario(subject: Subject, plan: Plan): Scenario {
+  return {
+    setup: plan,
+    plan,
+    calm: selectCalm(subject, LATER_PROPERTIES[plan.seed % LATER_PROPERTIES.length]!),
+  };
 }
 
 /** Takes the failing run again to describe it. */
@@ -72,13 +86,14 @@ async function describeFailure(subject: Subject, failure: Failure, advice: strin
 export function assertService(service: unknown): Promise<ServiceReport> {
   return inTurn(async () => {
     const subject = await parseService('assertService', service);
-    const { failoverMs, canChangeMembers } = await pilot(subject);
+    const { failoverMs, canChangeMembers, exception } = await pilot(subject);
     const report: ServiceReport = {
       system: 'service',
       verdict: 'incomplete',
       seed: subject.seed,
       failoverMs: failoverMs ?? MIN_FAILOVER_MS,
       runs: 0,
+      sizes: [],
       steps: 0,
       replies: 0,
       restarts: 0,
@@ -86,10 +101,11 @@ export function assertService(service: unknown): Promise<ServiceReport> {
       reached: {},
       gaps: [],
     };
-    if (failoverMs === undefined)
-      report.gaps.push(
-        'a new cluster without faults answers no request; a server may wait only for its host',
-      );
+    if (exception) {
+      const plan = drawPlan(subject, subject.seed, report.failoverMs, canChangeMembers);
+      throw await reportViolation(subject, report, plan, exception);
+    }
+    if (failoverMs === undefined) report.gaps.push(NEVER_ANSWERS);
     else await sample(subject, report, canChangeMembers);
 
     if (report.gaps.length > 0)
@@ -139,6 +155,7 @@ const summarize = ({ cluster }: Outcome): string =>
 
 function addRun(report: ServiceReport, { cluster, judgement }: Outcome): void {
   report.runs += 1;
+  if (!report.sizes.includes(cluster.setup.members)) report.sizes.push(cluster.setup.members);
   report.steps += cluster.steps.length;
   report.replies += judgement.judged.filter(({ returned }) => returned !== null).length;
   for (const { incarnation } of cluster.machines.values()) report.restarts += Math.max(0, incarnation - 1);
@@ -177,21 +194,28 @@ export function assertServiceFixed(
   return inTurn(async () => {
     const Saved = z.object({ violation: z.object({ seed: z.int().min(0), run: SavedRun }) });
     const { seed, run: scenario } = parseInput(Saved, saved, place).violation;
-    const { setup, script } = scenario;
+    const { script } = scenario;
     const subject = await parseService('assertFixed', service);
-    const { canChangeMembers } = await pilot(subject);
+    const { failoverMs, canChangeMembers, exception } = await pilot(subject);
+    const advice = `${place([])}: the service still fails.`;
+    if (exception) throw await describeFailure(subject, exception, advice);
+    if (failoverMs === undefined) throw new Error(`${place([])}: ${NEVER_ANSWERS}`);
+    // A fix may have made the failover slower.
+    const setup = { ...scenario.setup, failoverMs: Math.max(failoverMs, scenario.setup.failoverMs) };
     const expectNoFailure = async (next: Scenario) => {
-      const { cluster, failure } = await run(subject, next);
-      if (failure) throw await describeFailure(subject, failure, `${place([])}: the service still fails.`);
-      if (cluster.isTooLong) throw new LimitError(`${place([])}: a run needs too many steps`);
+      const { cluster, judgement, failure } = await run(subject, next);
+      if (failure) throw await describeFailure(subject, failure, advice);
+      if (cluster.isTooLong || judgement.verdict === 'undecided')
+        throw new LimitError(`${place([])}: no verdict, because a run has too many steps or possible orders`);
       return cluster.steps.length;
     };
 
     const replayed = await expectNoFailure({ setup, script, isLoose: true });
     await expectNoFailure({
-      ...scenario,
+      setup,
+      script,
       isLoose: true,
-      ...(!scenario.calm && !subject.skip.includes('recovers') && { calm: 'recovers' }),
+      calm: selectCalm(subject, scenario.calm ?? 'recovers'),
     });
     await expectNoFailure(toScenario(subject, drawPlan(subject, seed, setup.failoverMs, canChangeMembers)));
     for (let index = 1; index <= RUNS_AROUND_A_FIX; index++) {

@@ -1,4 +1,5 @@
 /** The clients and the operator of a simulated service. */
+import { Chance } from '../simulation/chance.ts';
 import type { EventOf } from './steps.ts';
 import type { World } from './world.ts';
 
@@ -6,6 +7,9 @@ import type { World } from './world.ts';
 const BACKOFF = 1.2;
 
 type Request = EventOf<'request'>;
+
+/** Returns the input for the next request. */
+export type InputKind = () => string;
 
 export interface Client {
   name: string;
@@ -44,23 +48,36 @@ export class Clients {
     return { name: `c${number}`, server };
   }
 
-  drawInput(): string {
-    return this.world.cluster.subject.drawInput(this.world.chance, `v${this.nextOperation}`);
+  /** Draws a kind of input. Each request of that kind has its own unique text. */
+  drawInput(): InputKind {
+    const { chance, cluster } = this.world;
+    const seed = chance.nextIntBelow(2 ** 32);
+    return () => cluster.subject.drawInput(new Chance(seed, /* stream */ 0), `v${this.nextOperation}`);
+  }
+
+  drawRead(): InputKind | undefined {
+    const read = this.world.chance.pick(this.world.cluster.subject.reads);
+    return read === undefined ? undefined : () => read;
   }
 
   /**
    * Sends a new request to the client's server, once. A client that still waits for a reply gives up, and takes a new
    * name, because a session has only one open request.
    */
-  send(client: Client, input: string, onEnd: (isRefused: boolean) => void = () => {}): void {
+  send(client: Client, input: InputKind, onEnd: (isRefused: boolean) => void = () => {}): void {
     if (client.open) client.name = this.create(client.server).name;
-    const request: Request = { type: 'request', operation: this.nextOperation++, client: client.name, input };
+    const request: Request = {
+      type: 'request',
+      input: input(),
+      client: client.name,
+      operation: this.nextOperation++,
+    };
     this.listen(client, request, onEnd);
     this.world.send(client.server, request);
   }
 
   /** Tries one server after another until the input has a reply. */
-  call(client: Client, input: string, onReply: () => void): void {
+  call(client: Client, input: InputKind, onReply: () => void): void {
     if (!this.world.cluster.subject.sessions) {
       this.callWithoutSession(client, input, onReply, /* isServerKnown */ client.replier === client.server);
       return;
@@ -100,7 +117,7 @@ export class Clients {
     client.open = request;
     world.listeners.set(request.operation, (server) =>
       world.after(world.network.latency * world.chance.fraction(), () => {
-        const { isRefused } = world.cluster.operations.get(request.operation)!;
+        const isRefused = world.cluster.operations.get(request.operation)!.refusal !== undefined;
         if (!isRefused) {
           world.replies += 1;
           this.latestReplyAt = world.now;
@@ -127,13 +144,13 @@ export class Clients {
   /** Each attempt is a new operation. To leave few outcomes unknown, the client looks for a server with reads. */
   private callWithoutSession(
     client: Client,
-    input: string,
+    input: InputKind,
     onReply: () => void,
     isServerKnown = false,
   ): void {
     const { world } = this;
     const { reads } = world.cluster.subject;
-    const sent = isServerKnown || reads.length === 0 ? input : world.chance.oneOf(reads);
+    const sent = isServerKnown ? input : (this.drawRead() ?? input);
     const tryNextServer = () => {
       this.moveOn(client);
       this.callWithoutSession(client, input, onReply);
@@ -144,7 +161,7 @@ export class Clients {
       else this.callWithoutSession(client, input, onReply, /* isServerKnown */ true);
     });
     const request = client.open!;
-    const isRead = reads.includes(sent);
+    const isRead = reads.includes(request.input);
     world.after(this.maxPatienceMs * (isRead ? 1 : 4), () => {
       if (client.open !== request) return;
       if (!isRead && world.cluster.operations.has(request.operation)) this.unknownWrites += 1;

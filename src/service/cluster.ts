@@ -32,7 +32,8 @@ export interface Operation {
   /** The places of the request and the reply in the history. */
   readonly invoked: number;
   returned: number | null;
-  isRefused: boolean;
+  /** The step in which a server has refused the request. */
+  refusal?: Step;
   readonly firstStep: Step;
   reply?: { readonly output: string; readonly step: Step };
 }
@@ -62,6 +63,7 @@ export class Cluster {
   readonly effects: Map<Step, string[]> | undefined;
   private readonly surroundings: Surroundings;
   private readonly latestOperations = new Map<string, Operation>();
+  private confirmedMembers: readonly string[];
   private historyLength = 0;
   private nextStepId = 0;
   private running: { readonly machine: Machine; readonly step: Step; chance?: Chance } | undefined;
@@ -75,6 +77,7 @@ export class Cluster {
     for (const machine of this.machines.values())
       machine.rate = 1 + subject.maxDrift * chance.oneOf([0, 1, chance.fraction()]);
     this.change = { id: 0, members: ids.slice(0, setup.members), isDone: true };
+    this.confirmedMembers = this.change.members;
     this.effects = isExplained ? new Map() : undefined;
     this.surroundings = {
       members: this.change.members,
@@ -131,17 +134,21 @@ export class Cluster {
     this.running = { machine, step };
     try {
       const result = this.handle(machine, event);
-      if (result instanceof Promise) result.catch((error) => this.blame(error));
+      if (result instanceof Promise) result.catch((error) => this.blame(error, machine.id));
     } catch (error) {
-      this.blame(error);
+      this.blame(error, machine.id);
     }
     return step;
   }
 
-  /** Records an exception of the user's code. */
-  private blame(cause: unknown): void {
-    const message = `${this.running?.machine.id} throws: ${describeThrownValue(cause)}`;
-    this.violation ??= { property: 'well-behaved', message, cause };
+  /** Records an exception of the user's code. It replaces a stall, which it may have caused. */
+  private blame(cause: unknown, server = 'a server'): void {
+    if (this.violation?.property === 'well-behaved') return;
+    this.violation = {
+      property: 'well-behaved',
+      message: `${server} throws: ${describeThrownValue(cause)}`,
+      cause,
+    };
   }
 
   private handle(machine: Machine, event: Event): unknown {
@@ -171,7 +178,7 @@ export class Cluster {
     const operation = this.operations.getOrInsertComputed(id, () => {
       const seq = (this.latestOperations.get(client)?.seq ?? 0) + 1;
       const [invoked, firstStep] = [++this.historyLength, this.running!.step];
-      const added: Operation = { client, seq, input, invoked, returned: null, isRefused: false, firstStep };
+      const added: Operation = { client, seq, input, invoked, returned: null, firstStep };
       this.latestOperations.set(client, added);
       return added;
     });
@@ -179,7 +186,7 @@ export class Cluster {
     /** @param output undefined for a refusal */
     const end = (output: string | undefined) => {
       const step = this.findRunningStep(machine, incarnation);
-      if (operation.returned !== null) return;
+      if (operation.returned !== null || step.lostReplies?.includes(id)) return;
       const isHeard = this.driver.passesReply(id, step);
       if (this.effects) {
         const name = `${client}#${operation.seq}`;
@@ -191,7 +198,7 @@ export class Cluster {
         return;
       }
       operation.returned = ++this.historyLength;
-      if (output === undefined) operation.isRefused = true;
+      if (output === undefined) operation.refusal = step;
       else operation.reply = { output, step };
     };
     return machine.server?.request(
@@ -205,12 +212,14 @@ export class Cluster {
   private changeMembers(machine: Machine, { change: id, members }: EventOf<'members'>): unknown {
     if (id !== this.change.id) this.change = { id, members, isDone: false };
     const { change } = this;
-    return machine.server?.changeMembers?.([...members], () => {
+    const done = () => {
       if (change.isDone) return;
       change.isDone = true;
-      this.completedChanges += 1;
+      if (members.join() !== this.confirmedMembers.join()) this.completedChanges += 1;
+      this.confirmedMembers = members;
       this.noteEffect(`says that the members are ${members.join(', ')}`);
-    });
+    };
+    return machine.server?.changeMembers?.([...members], done, id);
   }
 
   /** A host that is used in another server's step shows that the servers share state, which a real cluster could not. */

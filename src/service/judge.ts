@@ -73,7 +73,7 @@ const truncate = (history: readonly Operation[], end: number): Operation[] =>
 
 export function judge(subject: Subject, operations: Iterable<Operation>): Judgement {
   const reads = new Set(subject.reads);
-  const all = [...operations].filter(({ isRefused }) => !isRefused);
+  const all = [...operations].filter(({ refusal }) => !refusal);
   const unknownWrites = all.filter(({ returned, input }) => returned === null && !reads.has(input));
   const judged = truncate(all, (unknownWrites[MAX_UNKNOWN_WRITES]?.invoked ?? Infinity) - 1);
 

@@ -1,6 +1,6 @@
 /** Validates a service, and prepares the inputs of its clients. */
 import { z } from 'zod';
-import { canonical } from '../../model-check/internal.ts';
+import { assertJson, canonical } from '../../model-check/internal.ts';
 import { Chance } from '../simulation/chance.ts';
 import { describeThrownValue, InputError, parseInput, previewValue } from '../support/input-error.ts';
 import type { Service } from './types.ts';
@@ -47,7 +47,7 @@ const Options = z.strictObject({
   quiet: z.boolean().default(false),
 });
 
-/** A validated service. Its inputs, outputs and states are canonical JSON. */
+/** A validated service. Its inputs, outputs and states are texts of JSON. */
 export interface Subject extends Omit<z.infer<typeof Options>, 'model' | 'inputs'> {
   readonly initialState: string;
   apply(state: string, input: string, client: string): { state: string; output: string };
@@ -85,15 +85,21 @@ export async function parseService(caller: string, service: unknown): Promise<Su
       () => {
         const self: unknown = JSON.parse(state);
         const output = canonical(model.apply(self, JSON.parse(input), client) ?? null);
-        return { state: canonical(self), output };
+        return { state: serializeState(self), output };
       },
     );
   const initialState = blaming(
     () => 'model: state',
-    () => canonical(model.state),
+    () => serializeState(model.state),
   );
   const subject = { ...options, initialState, apply, drawInput };
   return { ...subject, ...classifyInputs(caller, subject) };
+}
+
+/** A state keeps the order of its keys, on which the model's outputs may depend. */
+function serializeState(state: unknown): string {
+  assertJson(state);
+  return JSON.stringify(state);
 }
 
 async function toInputLister(inputs: Service['inputs']): Promise<(unique: string) => unknown> {

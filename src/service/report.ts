@@ -30,6 +30,8 @@ export interface ServiceReport {
   readonly seed: number;
   readonly failoverMs: number;
   runs: number;
+  /** The numbers of members with which the runs have begun. */
+  readonly sizes: number[];
   steps: number;
   /** The replies that were compared with the model. */
   replies: number;
@@ -55,7 +57,7 @@ const toText = (lines: readonly string[]): string =>
 
 /** Describes a sample without a violation. */
 export function formatSample(subject: Subject, report: ServiceReport, canChangeMembers: boolean): string {
-  const sizes = [...new Set(subject.servers)].sort().map(String);
+  const sizes = report.sizes.toSorted().map(String);
   const labels = Object.entries(report.reached).map(
     ([label, runs]) => `"${label}" in ${formatCount(runs, 'run')}`,
   );
@@ -76,7 +78,7 @@ export function formatSample(subject: Subject, report: ServiceReport, canChangeM
       : `? incomplete: no violation in ${formatCount(report.runs, 'run')}.`,
     ...formatRows('because', report.gaps),
     ...formatRows('sampled', [
-      `${formatCount(report.steps, 'step')} from seed ${report.seed}, in clusters of ${formatList(sizes, 'or')}`,
+      `${formatCount(report.steps, 'step')} from seed ${report.seed}, in clusters of ${formatList(sizes, 'or') || 'no size'}`,
       formatList(counts),
     ]),
     ...formatRows('reached', labels),

@@ -56,10 +56,20 @@ export async function run(subject: Subject, scenario: Scenario): Promise<Outcome
   if (judgement.verdict === 'violated') {
     const { client, seq, input, reply } = judgement.wrong;
     const message = `${reply!.step.server} replies ${reply!.output} to ${client}#${seq}, which asked for ${input}`;
-    return failAfter(steps.indexOf(reply!.step) + 1, { property: 'linearizable', message });
+    // A reply may be wrong only because of a refusal that comes after it.
+    const refusals = cluster.operations
+      .values()
+      .filter(({ invoked }) => invoked < judgement.wrong.returned!)
+      .map(({ refusal }) => refusal);
+    const needed = new Set([reply!.step, ...refusals]);
+    return failAfter(steps.findLastIndex((step) => needed.has(step)) + 1, {
+      property: 'linearizable',
+      message,
+    });
   }
   if (!violation) return { cluster, judgement };
-  if (calm?.stepsBeforeFailure === undefined) return failAfter(steps.length, violation);
+  if (violation.property === 'well-behaved' || calm?.stepsBeforeFailure === undefined)
+    return failAfter(steps.length, violation);
   const repeat = { setup, script: steps.slice(0, stepsBeforeCalm), calm: lastProperty };
   return { cluster, judgement, failure: { ...violation, length: calm.stepsBeforeFailure, scenario: repeat } };
 }

@@ -83,7 +83,7 @@ export class Storm {
   private readonly clients: Clients;
   private readonly machines: readonly Machine[];
   private readonly workers: readonly Client[];
-  private readonly probes: { readonly server: string; readonly client: Client; sentAt: number }[];
+  private readonly probes: { readonly client: Client; sentAt: number }[];
   private readonly restorers: (() => void)[] = [];
 
   constructor(cluster: Cluster, plan: Plan) {
@@ -93,8 +93,9 @@ export class Storm {
     this.machines = [...cluster.machines.values()];
     this.clients = new Clients(world, world.toMs(plan.retry));
     this.workers = Array.from({ length: plan.clients }, () => this.clients.create(this.drawMachine().id));
-    this.probes = this.machines.map(({ id }) => ({ server: id, client: this.clients.create(id), sentAt: 0 }));
+    this.probes = this.machines.map(({ id }) => ({ client: this.clients.create(id), sentAt: 0 }));
     world.rates = plan.rates;
+    world.timeUnitMs = plan.failoverMs;
     world.network.latency = world.toMs(plan.latency);
     world.network.loss = plan.loss;
     world.network.duplication = plan.duplication;
@@ -136,7 +137,7 @@ export class Storm {
   /** A probe never repeats its read, because only a recent request can show that a reply is stale. */
   private probe(): void {
     const { world } = this;
-    const read = world.chance.pick(world.cluster.subject.reads);
+    const read = this.clients.drawRead();
     for (const probe of this.probes) {
       if (read === undefined || (probe.client.open && world.now < probe.sentAt + world.toMs(0.5))) continue;
       probe.sentAt = world.now;

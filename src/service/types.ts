@@ -44,7 +44,7 @@ export interface ServiceServer<Input = unknown, Message = unknown> {
    */
   request(request: ServiceRequest<Input>, reply: (output?: unknown) => void, refuse: () => void): unknown;
   /** Is repeated at every server until one calls `done`, to say that these members no longer need any other server. */
-  changeMembers?(members: string[], done: () => void): unknown;
+  changeMembers?(members: string[], done: () => void, seq: number): unknown;
   /** Says whether the server believes that it leads, so that needless elections are noticed. */
   isLeader?(): boolean;
   /** Gives `wrapService` the fields that the lemmas read. `applied` is the last slot or index that the server has applied. */

@@ -7,14 +7,14 @@ import type { Event, EventOf, Step } from './steps.ts';
 
 export const MAX_STEPS_PER_RUN = 1_000_000;
 
-/** These durations are multiples of the failover time. Each is drawn from its range. */
+/** These durations are multiples of `timeUnitMs`. Each is drawn from its range. */
 const DURATIONS = {
   sync: [0.002, 0.02],
   slowSync: [0.03, 1],
   lateMessage: [0.05, 5],
   echo: [0.01, 5],
 } as const;
-const CALM_LATENCY = 0.005;
+const HEALTHY_LATENCY_MS = 0.5;
 
 type Packet = EventOf<'receive' | 'request'>;
 
@@ -26,6 +26,8 @@ export class World implements Driver {
   readonly network: Network<Packet>;
   /** The probabilities that a message is very late, that it brings back an old message, that a sync is slow, and that a reply is lost. */
   rates = { delays: 0, echoes: 0, slowSyncs: 0, lostReplies: 0 };
+  /** A storm sets this to the failover time. A healthy disk is fast, however long a failover takes. */
+  timeUnitMs = 100;
   /** The times until which links hold their messages back, and until which disks hang. */
   readonly heldUntil = new Map<string, number>();
   readonly diskHangsUntil = new Map<Machine, number>();
@@ -48,7 +50,7 @@ export class World implements Driver {
       this.enter(cluster.machines.get(to)!, packet);
     };
     this.network = new Network(cluster.scheduler, new Chance(cluster.setup.seed, STREAMS.network), deliver);
-    this.network.latency = this.toMs(CALM_LATENCY);
+    this.network.latency = HEALTHY_LATENCY_MS;
     cluster.driver = this;
     for (const machine of cluster.machines.values()) {
       for (const timer of machine.timers) this.onTimer(machine, timer);
@@ -153,6 +155,6 @@ export class World implements Driver {
 
   private draw(duration: keyof typeof DURATIONS): number {
     const [min, max] = DURATIONS[duration];
-    return this.toMs(this.chance.spanning(min, max));
+    return this.timeUnitMs * this.chance.spanning(min, max);
   }
 }

@@ -55,6 +55,11 @@ class Wrapper implements Surroundings {
     const result = call.type === 'step' ? this.handle(call.event) : this.restart();
     if (result instanceof Promise) result.catch((error) => this.errors.push(error));
     await settle();
+    // An async `start` may wait for its disk, and no other server can notice that time.
+    while (!this.machine.server && this.machine.syncs.length > 0) {
+      this.machine.completeSyncs(Infinity);
+      await settle();
+    }
     if (this.errors.length > 0) throw this.errors.splice(0)[0];
 
     const { server, syncs } = this.machine;

@@ -165,7 +165,7 @@ describe('a fake disk', () => {
     ['holds text', asText],
     ['holds the record itself', holdsRecord],
     ['holds an instance', holdsInstance],
-    ['holds the record privately', holdsPrivately, /^assertRoles: no verdict.*Let the fake disk hold text/],
+    ['holds the record privately', holdsPrivately],
     ['copies shallowly', copiesShallowly],
   ])('that %s passes if every change is written', async (_name, disk) => {
     expect((await checkDisk(disk, /* writesVote */ true)).verdict).toBe('holds');
@@ -175,6 +175,7 @@ describe('a fake disk', () => {
     ['holds text', asText, /^[\w-]+ is violated/],
     ['holds the record itself', holdsRecord, /^assertRoles: no verdict.*Let the fake disk hold text/],
     ['holds an instance', holdsInstance, /^assertRoles: no verdict.*Let the fake disk hold text/],
+    ['holds the record privately', holdsPrivately, /^assertRoles: no verdict.*Let the fake disk hold text/],
     ['copies shallowly', copiesShallowly, /^assertRoles: no verdict.*Let the fake disk hold text/],
   ])('that %s does not hide a missing write', async (_name, disk, message) => {
     await expect(checkDisk(disk, /* writesVote */ false)).rejects.toThrow(message);

@@ -38,6 +38,41 @@ test.each([
   expect((await assertService({ ...createCounter(), inputs, runs: 3 })).replies).toBeGreaterThan(20);
 });
 
+test('the model keeps the order of its keys, and no two requests share a unique text', async () => {
+  const apply = (self: Any, key: string) => {
+    self[key] = true;
+    return Object.keys(self).slice(-2);
+  };
+  const start = (host: Any) => ({
+    receive() {},
+    request({ input }: Any, reply: Any, refuse: Any) {
+      if (host.random() < 0.3) return refuse();
+      const state = JSON.parse(host.disk.read() || '{}');
+      if (input in state) throw new Error(`${input} comes twice`);
+      const output = apply(state, input);
+      host.disk.replace(JSON.stringify(state));
+      host.disk.sync(() => reply(output));
+    },
+  });
+  const service = {
+    start,
+    model: { state: {}, apply },
+    inputs: (unique: string) => [unique],
+    sessions: false,
+  };
+  expect(
+    (
+      await assertService({
+        ...service,
+        servers: [1],
+        runs: 20,
+        skip: ['needs-no-retry', 'keeps-leader'],
+        quiet: true,
+      })
+    ).sizes,
+  ).toEqual([1]);
+});
+
 test('start may be async', async () => {
   const service = createCounter();
   const start = async (host: Any) => {

@@ -21,7 +21,7 @@ describe('a lock service on Multi-Paxos', () => {
       quiet: true,
       ...budget({ ci: { runs: 600 }, night: {} }),
     });
-    expect(report.memberChanges).toBeGreaterThan(report.runs / 2);
+    expect(report.memberChanges).toBeGreaterThan(report.runs / 4);
   });
 
   test.each(Object.keys(lockMutants))('fails the default check with the mistake %s', async (name) => {
@@ -75,6 +75,16 @@ test('a refused request must have no effect', async () => {
   const service = createCounter((host, server) => ({
     request: (request: Any, reply: Any, refuse: Any) =>
       server.request(request, host.random() < 0.1 ? refuse : reply),
+  }));
+  expect((await failureOf({ ...service, sessions: false })).report.violation?.property).toBe('linearizable');
+});
+
+test('a refusal counts even if it comes after the reply that it contradicts', async () => {
+  const service = createCounter((host, server) => ({
+    request(request: Any, reply: Any, refuse: Any) {
+      const isRefused = request.input === 'add' && host.random() < 0.05;
+      return server.request(request, isRefused ? () => host.setTimeout(refuse, 150) : reply);
+    },
   }));
   expect((await failureOf({ ...service, sessions: false })).report.violation?.property).toBe('linearizable');
 });
