@@ -63,7 +63,7 @@ async function runSearch<S, M extends Envelope, E>(
   search: CoveringSearch<S, M, E>,
   shouldAbandon: () => boolean,
   { enough = () => hasDecisiveViolation(search), onProgress }: InternalCheckOptions,
-  { limits, seconds, maxComparisons }: CoveringContext,
+  { limits, seconds, maxComparisons, reuse }: CoveringContext,
 ): Promise<StopReason | null> {
   const nextBatchSize = createAdaptiveBatchSize(MAX_BATCH_STATES);
   const pause = createThrottledYield();
@@ -92,7 +92,7 @@ async function runSearch<S, M extends Envelope, E>(
         statesPerSecond,
       });
     }
-    search.run(Math.min(nextBatchSize(), sliceEnd - cursor), maxComparisons);
+    reuse.during(() => search.run(Math.min(nextBatchSize(), sliceEnd - cursor), maxComparisons));
     await pause();
   }
   return null;

@@ -16,6 +16,9 @@ import { createThrottledYield } from './search/pacing.ts';
 import { ParallelSearch } from './search/parallel-search.ts';
 import type { SpillPolicy } from './search/spill.ts';
 import { type CheckContext, SearchRunner } from './search-runner.ts';
+import { SlotSearch } from './slot-search/slot-search.ts';
+import { UnsuitedToSlots } from './slot-search/slot-space.ts';
+import { listHandlers } from './slot-search/translation.ts';
 import type { Envelope, System } from './system/system.ts';
 import { SystemError } from './system/system-error.ts';
 import type { Forgetting } from './tables/live-channel.ts';
@@ -38,8 +41,40 @@ export async function explore<S, M extends Envelope, E>(
   options: InternalCheckOptions,
   context: CheckContext,
 ): Promise<Exploration<S, M, E>> {
+  const bySlots = await exploreBySlots(system, options, context);
+  if (bySlots) return bySlots;
   if (options.forgetsDeadMessages) return exploreWithoutDeadMessages(system, options, context);
-  const search = createSearch(system, options, context.spill);
+  return await runSearch(createSearch(system, options, context.spill), options, context);
+}
+
+/** Returns undefined if the system needs the tables of the general search, or is faster with them. */
+async function exploreBySlots<S, M extends Envelope, E>(
+  system: System<S, M, E>,
+  { onLevel: _, ...options }: InternalCheckOptions,
+  context: CheckContext,
+): Promise<Exploration<S, M, E> | undefined> {
+  const { symmetry, checkpoints, resume, forgetsDeadMessages } = options;
+  const { reuse } = context;
+  const handlers = symmetry || checkpoints || resume ? undefined : listHandlers(system);
+  if (!handlers || options.tuning?.usesSlotSearch === false || !reuse.begin(/* isFirstCall */ true))
+    return undefined;
+  try {
+    const search = reuse.during(() => new SlotSearch(system, handlers, reuse, options));
+    const { report, decided } = await runSearch(search, options, context);
+    // Such a design sends no messages, so none is kept.
+    const deadMessages = forgetsDeadMessages && { deadMessages: { passes: 1, keptInFull: [] } };
+    return { search, decided, report: { ...report, ...deadMessages } };
+  } catch (error) {
+    if (error instanceof UnsuitedToSlots) return undefined;
+    throw error;
+  }
+}
+
+async function runSearch<S, M extends Envelope, E>(
+  search: BreadthFirstSearch<S, M, E>,
+  options: InternalCheckOptions,
+  context: CheckContext,
+): Promise<Exploration<S, M, E>> {
   const { decided, stopped } = await new SearchRunner(search, options, context).run();
   const report = await concludeSearch(search, decided, stopped, options, context);
   return { report, search, decided };
@@ -78,7 +113,12 @@ export async function concludeSearch<S, M extends Envelope, E>(
   const recordings =
     search.violated.length > 0 || stopped?.kind === 'interrupt' ? undefined : context.recordings;
   // The review comes first, because it can name the cause of what the test for purity sees only as a difference.
-  const review = await reviewSearch(search, { ...options, properties: context.properties }, recordings);
+  const reviewAll = () => reviewSearch(search, { ...options, properties: context.properties }, recordings);
+  let review = await reviewAll();
+  // A search by slots shows the review only some of its states, and a warning may be about what the others have.
+  const accepted = [...(search.system.acceptedWarnings ?? []), ...(options.acceptedWarnings ?? [])];
+  const hasWarning = review.warnings.some(({ name }) => !accepted.includes(name));
+  if (hasWarning && search instanceof SlotSearch && search.showAllStates()) review = await reviewAll();
   const { bytes } = search;
   const limitReached = () => limits.reasonToStopReplay(bytes);
   // A search that a violation has stopped claims of no property that it holds, and a user is waiting for the run.

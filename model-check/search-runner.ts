@@ -2,18 +2,18 @@
 import type { InternalCheckOptions } from './check-options.ts';
 import type { Recordings } from './gateway/fresh-realm.ts';
 import type { TrackedProperty } from './properties/property-checker.ts';
+import type { Reuse } from './purity/reuse.ts';
 import type { StopReason } from './report/stop-reason.ts';
 import type { BreadthFirstSearch } from './search/breadth-first-search.ts';
 import type { DecidedReachability } from './search/build-report.ts';
 import { createCheckpoint } from './search/checkpoint.ts';
 import { type Limits, MAX_BATCH_STATES } from './search/limits.ts';
-import { createAdaptiveBatchSize, createThrottledYield } from './search/pacing.ts';
+import { createAdaptiveBatchSize, createThrottledYield, MIN_TURN_MS } from './search/pacing.ts';
 import { measureProgress } from './search/progress.ts';
 import { Reachability } from './search/reachability.ts';
 import { hasDecisiveViolation } from './search/report-parts.ts';
 import type { SpillPolicy } from './search/spill.ts';
 import type { Envelope } from './system/system.ts';
-import type { KnownOutcomes } from './tables/outcomes.ts';
 
 const PROGRESS_INTERVAL_MS = 1000;
 
@@ -28,8 +28,9 @@ export interface CheckContext {
   readonly properties: readonly string[];
   /** Collects calls for the fresh realm. Undefined if the system has none. */
   readonly recordings: Recordings | undefined;
-  /** Receives the outcomes of a search of all actors that has found no violation. */
-  readonly onOutcomes?: (outcomes: KnownOutcomes<unknown, Envelope, unknown>) => void;
+  readonly reuse: Reuse;
+  /** Receives a search of all actors that has found no violation. */
+  readonly onFinished?: <S, M extends Envelope, E>(search: BreadthFirstSearch<S, M, E>) => void;
 }
 
 interface SearchResult<S, M extends Envelope, E> {
@@ -71,14 +72,19 @@ export class SearchRunner<S, M extends Envelope, E> {
 
   /** Runs until all searches are finished, a violation or a limit stops them, or the caller abandons them. */
   async run(shouldAbandon = (_endsSlice: boolean) => false): Promise<SearchResult<S, M, E>> {
-    const { search } = this;
     const pause = createThrottledYield();
-    // A violation in the next level counts only once the current level is completely expanded. The set of violations
-    // is then the same for any number of threads.
-    const violatedSoFar = search.violated.filter(({ depth }) => depth <= search.depth);
-    let stopped: StopReason | null = this.shouldStopFor(violatedSoFar) ? { kind: 'violation' } : null;
-    while (stopped === null && !shouldAbandon(this.isBetweenSlices) && !this.isDone) {
-      stopped = this.runBatch();
+    let stopped: StopReason | null = this.shouldStopForViolation() ? { kind: 'violation' } : null;
+    let isAbandoned = false;
+    const goesOn = () => stopped === null && !isAbandoned && !this.isDone;
+    const takeTurn = () => {
+      const turnEnd = performance.now() + MIN_TURN_MS;
+      do {
+        isAbandoned = shouldAbandon(this.isBetweenSlices);
+        if (!isAbandoned) stopped = this.runBatch();
+      } while (goesOn() && performance.now() < turnEnd);
+    };
+    while (goesOn()) {
+      this.context.reuse.during(takeTurn);
       this.reportProgressIfDue();
       await pause();
     }
@@ -98,7 +104,7 @@ export class SearchRunner<S, M extends Envelope, E> {
     if (this.isBetweenSlices) this.sliceEnd = this.findSliceEnd();
 
     if (this.isDone) return null;
-    if (endsLevel && !search.done && this.shouldStopFor(search.violated)) return { kind: 'violation' };
+    if (endsLevel && !search.done && this.shouldStopForViolation()) return { kind: 'violation' };
     if (endsLevel) this.options.onLevel?.(search);
     const stopped = this.enforceLimits();
     this.saveIfDue(/* isStopping */ stopped !== null);
@@ -119,11 +125,14 @@ export class SearchRunner<S, M extends Envelope, E> {
     return this.search.cursor + this.context.limits.nextSliceSize(this.search.sizeWithinConstraints);
   }
 
-  /** Returns whether one of these violations is new, and the check has now found enough. */
-  private shouldStopFor(violated: readonly TrackedProperty[]): boolean {
-    if (violated.length <= this.knownViolations) return false;
-    this.knownViolations = violated.length;
+  /** Returns whether there is a new violation, and the check has now found enough. */
+  private shouldStopForViolation(): boolean {
     const { search, options } = this;
+    // A violation in the next level counts only once the current level is completely expanded. The set of violations
+    // is then the same for any number of threads.
+    const { length } = search.violated.filter(({ depth }) => depth <= search.depth || search.done);
+    if (length <= this.knownViolations) return false;
+    this.knownViolations = length;
     return options.enough
       ? options.enough(search.violated.map(({ name }) => name))
       : hasDecisiveViolation(search);
@@ -171,7 +180,7 @@ export async function rebuildLevels<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   { depth }: TrackedProperty,
   signal: AbortSignal | undefined,
-  { limits, spill }: CheckContext,
+  { limits, spill, reuse }: CheckContext,
 ): Promise<boolean> {
   search.restart();
   // If an interrupt has already stopped the first search, still build the counterexample.
@@ -179,7 +188,7 @@ export async function rebuildLevels<S, M extends Envelope, E>(
   const nextBatchSize = createAdaptiveBatchSize(MAX_BATCH_STATES);
   const pause = createThrottledYield();
   while (search.depth < depth && !search.done) {
-    search.run(Math.min(nextBatchSize(), limits.nextSliceSize(search.size)));
+    reuse.during(() => search.run(Math.min(nextBatchSize(), limits.nextSliceSize(search.size))));
     if (limits.reasonToStopCheck(search.bytes) ?? spill?.spillIfNeeded(search)) return false;
     await pause();
     if (signal?.aborted && !wasAlreadyAborted) return false;

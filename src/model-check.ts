@@ -2,5 +2,6 @@
 import { assertCurrentBuild } from './support/stale-build.ts';
 
 export * from '../model-check/index.ts';
+export { check } from './check/check-function.ts';
 
 assertCurrentBuild(import.meta.url);

@@ -16,6 +16,7 @@ import { describeAssumptions } from './assumptions.ts';
 import { Fairness } from './fairness.ts';
 import { buildLasso, type Lasso } from './lasso.ts';
 import { RunGraph } from './run-graph.ts';
+import type { MoveLasso, StepGraph, SubstituteGraph } from './step-graph.ts';
 import type { UntakenSteps } from './untaken-steps.ts';
 import { ViolationSearch } from './violations.ts';
 
@@ -113,7 +114,8 @@ export function eventually<S, M extends Envelope, E>(
 export class LivenessSearch<S, M extends Envelope, E> {
   private readonly system: System<S, M, E>;
   private readonly maxStates: number;
-  private readonly graph: Graph<S, M, E>;
+  private readonly graph: StepGraph<S, M, E>;
+  private readonly toLasso: (violation: MoveLasso<S, M, E>) => Lasso<S, M, E> | undefined;
   private readonly fairness: Fairness<S, M, E>;
   private readonly isTerminal: (state: ArrayLike<number>) => boolean;
   /** The graphs that have been started, keyed by their limit on owed deliveries. */
@@ -125,6 +127,7 @@ export class LivenessSearch<S, M extends Envelope, E> {
     system: System<S, M, E>,
     maxStates = DEFAULT_MAX_LIVENESS_STATES,
     known?: KnownOutcomes<S, M, E>,
+    createSubstitute?: (graph: Graph<S, M, E>) => SubstituteGraph<S, M, E> | undefined,
   ) {
     // The negated comparison also rejects NaN.
     if (!(maxStates >= 0))
@@ -137,8 +140,14 @@ export class LivenessSearch<S, M extends Envelope, E> {
       const { type, message } = event as Partial<Receive<M>>;
       return sendsMessages || (type === 'receive' && claim.delivery?.(message as M) === 'fair-loss');
     };
-    this.graph = new Graph(system, shouldKeepStuttering, known);
+    const graph = new Graph(system, shouldKeepStuttering, known);
+    const substitute = createSubstitute?.(graph);
+    this.graph = substitute ?? graph;
     this.fairness = new Fairness(this.graph, claim);
+    this.toLasso = (violation) =>
+      substitute
+        ? buildLasso(graph, new Fairness(graph, claim), substitute.translate(violation))
+        : buildLasso(graph, this.fairness, violation);
     this.isTerminal = isSatisfiedOnce(claim) ? this.graph.createStateTest(claim) : () => false;
   }
 
@@ -167,7 +176,7 @@ export class LivenessSearch<S, M extends Envelope, E> {
 
       const violations = new ViolationSearch(graph, runs, claim);
       const violation = violations.findLasso();
-      const lasso = violation && buildLasso(graph, fairness, violation);
+      const lasso = violation && this.toLasso(violation);
       if (lasso) return { verdict: 'violated', lasso, ...summarize() };
       if (violation) continue;
       if (violations.isCutShort()) return stop({ kind: 'liveness-beyond-constraint' });

@@ -3,12 +3,12 @@
  * step at a time. docs/liveness.md has the definitions.
  */
 
-import type { Graph } from '../graph/graph.ts';
 import { canonical } from '../json/canonical.ts';
 import { isFault } from '../report/describe-step.ts';
 import { linksOf, resolveDelivery } from '../system/links.ts';
 import type { Break, Delivery, Envelope, Link, Liveness, LocalStep, Receive } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
+import type { StepGraph } from './step-graph.ts';
 import { isCrash, stepKey } from './untaken-steps.ts';
 
 /** One message on its way to one recipient. */
@@ -51,7 +51,7 @@ export class Fairness<S, M extends Envelope, E> {
   readonly dueRules = new Set<string>();
   /** Whether `isDue` has exempted a delivery. */
   hasExemptDelivery = false;
-  private readonly graph: Graph<S, M, E>;
+  private readonly graph: StepGraph<S, M, E>;
   private readonly claim: Liveness<S, M, E>;
   private readonly links: ReadonlyMap<string, Link>;
   private readonly routesByKey = new Map<string, Route<M>>();
@@ -63,7 +63,7 @@ export class Fairness<S, M extends Envelope, E> {
   /** The results of `isInsistent`, indexed by route and by the recipient's local state. */
   private readonly insistence: Map<number, boolean>[] = [];
 
-  constructor(graph: Graph<S, M, E>, claim: Liveness<S, M, E>) {
+  constructor(graph: StepGraph<S, M, E>, claim: Liveness<S, M, E>) {
     this.graph = graph;
     this.claim = claim;
     this.links = new Map(linksOf(graph.system).map((link) => [`${link.from}->${link.to}`, link]));

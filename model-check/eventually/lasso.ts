@@ -3,6 +3,7 @@
 import { type GlobalState, Graph, type Move } from '../graph/graph.ts';
 import type { Envelope, LocalStep } from '../system/system.ts';
 import type { Fairness, Route } from './fairness.ts';
+import type { MoveLasso } from './step-graph.ts';
 import { type EnabledStep, findUntakenSteps, type UntakenSteps } from './untaken-steps.ts';
 
 /** A `FairRun` in which local steps that are taken together, as in an action, are still grouped. */
@@ -10,13 +11,6 @@ export interface Lasso<S, M, E> extends UntakenSteps<S, M, E> {
   readonly initial: Readonly<Record<string, S>>;
   readonly steps: readonly (readonly LocalStep<S, M, E>[])[];
   readonly cycle: readonly (readonly LocalStep<S, M, E>[])[];
-}
-
-/** A run from `initial` whose `cycle` ends in the state in which it starts. */
-export interface MoveLasso<S, M, E> {
-  readonly initial: GlobalState;
-  readonly path: readonly Move<S, M, E>[];
-  readonly cycle: readonly Move<S, M, E>[];
 }
 
 /**

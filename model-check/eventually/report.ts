@@ -6,17 +6,19 @@
 import { type Recordings, verifyPurity } from '../gateway/fresh-realm.ts';
 import { areInterchangeableFunctions } from '../gateway/standalone.ts';
 import { wrapWithProperties } from '../gateway/wrap-system.ts';
+import type { Reuse } from '../purity/reuse.ts';
 import { describeStep } from '../report/describe-step.ts';
 import type { DraftReport } from '../report/draft-report.ts';
 import type { Counterexample, Report } from '../report/report.ts';
 import type { StopReason } from '../report/stop-reason.ts';
 import { addWarnings } from '../report/warnings.ts';
-import { createThrottledYield } from '../search/pacing.ts';
+import { createThrottledYield, MIN_TURN_MS } from '../search/pacing.ts';
 import type { Envelope, Liveness, Property, System } from '../system/system.ts';
 import type { KnownOutcomes } from '../tables/outcomes.ts';
 import { isSatisfiedOnce, type LivenessResult, LivenessSearch } from './eventually.ts';
 import type { Lasso } from './lasso.ts';
 import { findImpossibleStep } from './possible-run.ts';
+import type { SubstituteFactory } from './step-graph.ts';
 import { describeLivenessViolation } from './untaken-steps.ts';
 
 /** Splits off the properties about whole runs. Returns them, and the system without them for the main search. */
@@ -36,6 +38,8 @@ interface RunContext<S, M, E> {
   readonly recordings: Recordings | undefined;
   /** The outcomes of the main search, if it has explored all actors. */
   readonly known: KnownOutcomes<S, M, E> | undefined;
+  readonly createSubstitute: SubstituteFactory | undefined;
+  readonly reuse: Reuse;
 }
 
 /** The fields that deciding one property sets, in its row and in the report. */
@@ -106,7 +110,7 @@ function groupByFairness<S, M extends Envelope, E>(
 async function decideGroup<S, M extends Envelope, E>(
   declaredSystem: System<S, M, E>,
   group: readonly Property<S, M, E>[],
-  { checkLimits, recordings, known }: RunContext<S, M, E>,
+  { checkLimits, recordings, known, createSubstitute, reuse }: RunContext<S, M, E>,
 ): Promise<Decision[]> {
   // `notApplicable` says why this configuration is too small for the property, which then holds trivially.
   const { notApplicable, possibleRun } = group[0]!;
@@ -118,20 +122,31 @@ async function decideGroup<S, M extends Envelope, E>(
     return [{ row: { verdict: 'violated', length: counterexample.length }, counterexample }];
   }
 
-  const search = new LivenessSearch(system, /* maxStates */ undefined, known);
+  const search = reuse.during(
+    () =>
+      new LivenessSearch(system, /* maxStates */ undefined, known, (graph) =>
+        createSubstitute?.(graph, group),
+      ),
+  );
   const throttledYield = createThrottledYield();
   const decisions: Decision[] = [];
   for (const [index, property] of group.entries()) {
     const task = search.decide(index);
-    // `value` is the number of states so far while the search runs, and the result once it is done.
-    let progress = task.next();
-    for (let count = 1; !progress.done; progress = task.next(), count++) {
-      const stopped = checkLimits(progress.value);
-      if (stopped !== null) return [{ row: { verdict: 'incomplete' }, stopped }];
-      if (count % STATES_PER_YIELD === 0) await throttledYield();
-    }
-    decisions.push(toDecision(declaredSystem, property, progress.value));
-    if (progress.value.verdict !== 'holds') break;
+    // Returns the result, the reason to stop, or undefined when it is time to let timers and signals run.
+    const takeTurn = () => {
+      for (const turnEnd = performance.now() + MIN_TURN_MS; performance.now() < turnEnd;) {
+        const { done, value } = task.next();
+        if (done) return value;
+        const stopped = checkLimits(value);
+        if (stopped !== null) return stopped;
+      }
+      return undefined;
+    };
+    let result = reuse.during(takeTurn);
+    for (; !result; result = reuse.during(takeTurn)) await throttledYield();
+    if ('kind' in result) return [{ row: { verdict: 'incomplete' }, stopped: result }];
+    decisions.push(toDecision(declaredSystem, property, result));
+    if (result.verdict !== 'holds') break;
   }
 
   // The calls are recorded for the fresh realm even after a violation, because a liveness violation depends on all
@@ -148,9 +163,6 @@ async function decideGroup<S, M extends Envelope, E>(
   const isViolated = decisions.some(({ counterexample }) => counterexample);
   return stopped === null || isViolated ? decisions : [{ row: { verdict: 'incomplete' }, stopped }];
 }
-
-/** The search lets timers and signals run at most once for this many states. */
-const STATES_PER_YIELD = 16;
 
 function toDecision<S, M extends Envelope, E>(
   system: System<S, M, E>,

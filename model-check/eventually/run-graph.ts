@@ -9,11 +9,12 @@
 
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
-import type { GlobalState, Graph, Move } from '../graph/graph.ts';
+import type { GlobalState, Move } from '../graph/graph.ts';
 import type { Envelope } from '../system/system.ts';
 import { Interner, TupleInterner } from '../tables/interner.ts';
 import type { EdgeLabel, FairGraph } from './fair.ts';
 import type { Fairness, Route } from './fairness.ts';
+import type { StepGraph } from './step-graph.ts';
 
 /** Assigns ids to lists of integers. Id 0 is the empty list. */
 class ListInterner {
@@ -44,7 +45,7 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
   readonly initialCount: number;
   /** The steps that lead beyond a state constraint, which are not edges. An initial state there has the node -1. */
   readonly cuts: { readonly node: number; readonly next: GlobalState }[] = [];
-  private readonly graph: Graph<S, M, E>;
+  private readonly graph: StepGraph<S, M, E>;
   private readonly fairness: Fairness<S, M, E>;
   private readonly options: RunGraphOptions;
   /** Each node is the fields of a global state, followed by the id of its list in `owedLists`. */
@@ -67,11 +68,11 @@ export class RunGraph<S, M extends Envelope, E> implements FairGraph {
   /** The id in `conditionLists` of the conditions of owed deliveries that a full link blocks, indexed by node. */
   private readonly blockedLists = new IntArray();
 
-  constructor(graph: Graph<S, M, E>, fairness: Fairness<S, M, E>, options: RunGraphOptions) {
+  constructor(graph: StepGraph<S, M, E>, fairness: Fairness<S, M, E>, options: RunGraphOptions) {
     this.graph = graph;
     this.fairness = fairness;
     this.options = options;
-    this.current = new Int32Array(graph.names.length + 2);
+    this.current = new Int32Array(graph.initials[0]!.length + 1);
     this.next = this.current.slice();
     this.nodes = new TupleInterner(this.current.length);
     for (const initial of graph.initials)

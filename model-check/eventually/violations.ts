@@ -2,11 +2,10 @@
 
 import { upTo } from '../containers/int-array.ts';
 import { ComponentFinder } from '../graph/components.ts';
-import type { Graph } from '../graph/graph.ts';
 import type { Envelope, Liveness } from '../system/system.ts';
 import { type FairComponent, findFairComponents, findFairCycle } from './fair.ts';
-import type { MoveLasso } from './lasso.ts';
 import type { RunGraph } from './run-graph.ts';
+import type { MoveLasso, StepGraph } from './step-graph.ts';
 
 /**
  * A run is *pending* at a node if it still has to reach the goal from there. A violating run ends in a fair cycle
@@ -29,7 +28,7 @@ export class ViolationSearch<S, M extends Envelope, E> {
   private readonly arrivalEdges: Int32Array;
   private readonly parents: Int32Array;
 
-  constructor(graph: Graph<S, M, E>, runs: RunGraph<S, M, E>, claim: Liveness<S, M, E>) {
+  constructor(graph: StepGraph<S, M, E>, runs: RunGraph<S, M, E>, claim: Liveness<S, M, E>) {
     this.runs = runs;
     this.claim = claim;
     this.isGoalState = graph.createStateTest(claim);

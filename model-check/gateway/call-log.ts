@@ -1,9 +1,10 @@
 import { assertJson, frozenCopy, hasOwnKey, partsOf, WritableCopies } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { isLostInCopy } from '../json/plain-data.ts';
+import type { HostWatch } from '../purity/host-functions.ts';
+import { withoutReuse } from '../purity/reuse.ts';
 import { ImpureFunction, SystemError, toSystemError } from '../system/system-error.ts';
 import { noteSystemCall } from './call-count.ts';
-import { withoutReuse } from './reuse.ts';
 
 /**
  * A function of the system, as it is passed to the call log and to `ValidatingGateway`, which makes and
@@ -135,9 +136,10 @@ export class CallLog {
   /**
    * Stops recording, and repeats all recorded calls. Yields regularly, so that the caller can pause or stop.
    *
+   * @param watch is told which call has used the host
    * @throws SystemError if a function responds differently or modifies its arguments
    */
-  *repeat(): Generator<void, void> {
+  *repeat(watch?: HostWatch): Generator<void, void> {
     this.isClosed = true;
     const started = performance.now();
     const count = this.calls.length / 3;
@@ -159,8 +161,10 @@ export class CallLog {
       for (let index = 0; index < count; index++) {
         const callIndex = pass % 2 === 0 ? count - 1 - index : index;
         const isReversed = count <= MIN_REPEATED_CALLS || callIndex % (1 / REVERSED_KEYS_FRACTION) === 0;
-        if (!this.repeatsCorrectly(callIndex, isReversed ? reversedCopies : copies))
-          this.throwImpurityError(callIndex);
+        watch?.forgetUses();
+        const isCorrect = this.repeatsCorrectly(callIndex, isReversed ? reversedCopies : copies);
+        if (watch?.used.size) watch.blame(() => this.describeCallAt(callIndex));
+        if (!isCorrect) this.throwImpurityError(callIndex);
         repeated += 1;
         if (repeated % CALLS_THAT_SHARE_COPIES === 0) verifyAndDropCopies();
         if (repeated % CALLS_PER_YIELD === 0) yield;
@@ -238,6 +242,11 @@ export class CallLog {
     throw new ImpureFunction(
       `${description}: a repeated call returned a different result; the function must be pure and depend only on its arguments`,
     );
+  }
+
+  private describeCallAt(callIndex: number): string {
+    const [callee, args] = this.callAt(callIndex);
+    return callee.describeCall(args);
   }
 
   private callAt(callIndex: number): [callee: Callee, args: readonly unknown[], response: unknown] {

@@ -1,13 +1,15 @@
 /**
- * Tests the purity of a system's functions at the end of a check.
+ * Repeats the calls of a system's functions at the end of a check.
  *
  * `CallLog` repeats calls in the same thread. That does not expose a function with a faulty cache of its own, or one
- * that reads the clock, since both give the same response again. A sample of the calls is therefore also repeated in
- * a *fresh realm*: another process, which loads the system's module anew and may tamper with timers and clocks.
+ * that reads the clock, since both give the same response again. If there is a cause to suspect that, a sample of
+ * the calls is also repeated in a *fresh realm*: another process, which loads the system's module anew and may tamper
+ * with timers and clocks.
  */
 import { spreadIndexes } from '../containers/int-array.ts';
+import type { HostWatch } from '../purity/host-functions.ts';
+import type { Reuse } from '../purity/reuse.ts';
 import type { Envelope, Explored, LocalStep, Property, System } from '../system/system.ts';
-import type { Warning } from '../system/warning.ts';
 import type { CallLog, RecordedCall } from './call-log.ts';
 import type { ValidatingGateway } from './gateway.ts';
 import { toPlainSystem, wrapSystem } from './wrap-system.ts';
@@ -36,30 +38,35 @@ export interface Recordings {
   explored?: ExploredSample;
 }
 
-/**
- * Repeats the calls in a fresh realm, and resolves to the warnings.
- *
- * @throws SystemError if a function is not pure
- */
-export type FreshRealm = (recordings: Recordings) => Promise<readonly Warning[]>;
+/** What the searches of a check need of its `PurityTest`. */
+interface AttachedTest {
+  readonly reuse: Reuse;
+  /** Watches the repeated calls. Undefined if the functions call external programs, and so use the host themselves. */
+  readonly hostWatch: HostWatch | undefined;
+  /** @throws SystemError if a function is not pure */
+  conclude(recordings: Recordings): Promise<void>;
+}
 
 /** The maximum number of calls of one search that are repeated in the fresh realm. */
 const MAX_REALM_CALLS = 4096;
 /** The maximum number of states of each actor, of messages and of steps in an `ExploredSample`. */
 const MAX_SAMPLE_SIZE = 100;
 const LIMIT_TEST_INTERVAL_MS = 1;
-/** The key under which a system holds its fresh realm. An object spread copies it along with the system. */
-const REALM = Symbol('fresh realm');
-type WithRealm = { readonly [REALM]?: FreshRealm };
+/** The stand-ins of the host's functions stay installed for this long at a time. */
+const TURN_MS = 25;
+/** The key under which a system holds its test. An object spread copies it along with the system. */
+const TEST = Symbol('test of purity');
 
-/** Returns a copy of the system that holds `realm`, in which `repeatInFreshRealm` then repeats calls. */
-export function withFreshRealm<T extends object>(system: T, realm: FreshRealm): T {
-  return { ...system, [REALM]: realm };
-}
+export const withPurityTest = <T extends object>(system: T, test: AttachedTest): T => ({
+  ...system,
+  [TEST]: test,
+});
 
-/** Returns empty recordings for a system that has a fresh realm, and otherwise undefined. */
+export const findPurityTest = (system: object) => (system as { readonly [TEST]?: AttachedTest })[TEST];
+
+/** Returns empty recordings for a system that has a test of purity, and otherwise undefined. */
 export const startRecordings = (system: object): Recordings | undefined =>
-  REALM in system ? { searches: [] } : undefined;
+  TEST in system ? { searches: [] } : undefined;
 
 export function sampleExplored<S, M extends Envelope, E>(
   { actors }: System<S, M, E>,
@@ -104,14 +111,28 @@ export async function verifyPurity(
   recordings: Recordings | undefined,
 ): Promise<boolean> {
   const calls = recordings ? callLog.sample(MAX_REALM_CALLS) : [];
+  const watch = recordings && findPurityTest(originalSystem)?.hostWatch;
   // `repeat` is a generator that yields after every few calls.
+  const repetition = callLog.repeat(watch);
   let testedAt = -Infinity;
-  for (const _ of callLog.repeat()) {
-    // Testing the limits takes a system call, which costs more than a few calls of a fast function.
-    if (performance.now() - testedAt < LIMIT_TEST_INTERVAL_MS) continue;
-    testedAt = performance.now();
-    if (shouldStop()) return false;
-    await pause();
+  const takeTurn = (): 'done' | 'stopped' | 'paused' => {
+    for (const turnEnd = performance.now() + TURN_MS; !repetition.next().done;) {
+      // Testing the limits takes a system call, which costs more than a few calls of a fast function.
+      if (performance.now() - testedAt < LIMIT_TEST_INTERVAL_MS) continue;
+      testedAt = performance.now();
+      if (shouldStop()) return 'stopped';
+      if (testedAt > turnEnd) return 'paused';
+    }
+    return 'done';
+  };
+  for (let turn = 'paused'; turn !== 'done'; await pause()) {
+    watch?.start();
+    try {
+      turn = takeTurn();
+    } finally {
+      watch?.stop();
+    }
+    if (turn === 'stopped') return false;
   }
   const { properties, coverageGoals = [] } = originalSystem;
   if (calls.length > 0)
@@ -124,16 +145,12 @@ export async function verifyPurity(
 }
 
 /**
- * Repeats the recorded calls in the fresh realm of a system, and returns the warnings.
+ * Concludes the test of purity, which repeats the recorded calls in a fresh realm if it has found a cause.
  *
  * @throws SystemError naming a function that is not pure
  */
-export async function repeatInFreshRealm(
-  system: object,
-  recordings: Recordings | undefined,
-): Promise<readonly Warning[]> {
-  const realm = (system as WithRealm)[REALM];
-  return realm && recordings?.searches.length ? await realm(recordings) : [];
+export async function repeatInFreshRealm(system: object, recordings: Recordings | undefined): Promise<void> {
+  if (recordings?.searches.length) await findPurityTest(system)?.conclude(recordings);
 }
 
 /** Runs in the fresh realm: returns the call log that can repeat the calls of a recording. */

@@ -55,7 +55,11 @@ export function isSameJson(first: unknown, second: unknown): boolean {
   if (first === second) return true;
   if (typeof first !== 'object' || typeof second !== 'object' || !first || !second) return false;
   if (!Array.isArray(first))
-    return !Array.isArray(second) && haveSameFields(first as JsonObject, second as JsonObject);
+    return (
+      isPlainObject(first) &&
+      isPlainObject(second) &&
+      haveSameFields(first as JsonObject, second as JsonObject)
+    );
   if (!Array.isArray(second) || first.length !== second.length) return false;
   for (let index = 0; index < first.length; index++)
     if (!isSameJson(first[index], second[index])) return false;

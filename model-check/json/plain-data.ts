@@ -17,7 +17,7 @@ const MAX_DEPTH = 200;
 
 /**
  * Refuses getters, subclasses of `Array` and named fields in lists. `assertJson` does not look for these parts,
- * because that would slow down every step of a search.
+ * because that would slow down every step of the general search.
  *
  * @throws TypeError with the path of the first such part
  */
@@ -26,6 +26,7 @@ export function assertSurvivesCopy(state: object, path: string[] = []): void {
     throw new LostInCopy(
       `the state has more than ${MAX_DEPTH} levels of nesting, or contains itself and so is not JSON`,
     );
+  if (isListOfScalars(state)) return;
   const keys = Object.keys(state);
   if (Array.isArray(state)) {
     // `Array.prototype` is itself an array, in any realm. The prototype of a subclass is not.
@@ -54,6 +55,13 @@ export function assertSurvivesCopy(state: object, path: string[] = []): void {
     assertSurvivesCopy(value, path);
     path.pop();
   }
+}
+
+/** Listing the values of a list is much faster than listing its keys. */
+function isListOfScalars(value: object): boolean {
+  if (!Array.isArray(value) || Object.getPrototypeOf(value) !== Array.prototype) return false;
+  const values = Object.values(value);
+  return values.length === value.length && values.every((element) => typeof element !== 'object');
 }
 
 function refuse(path: readonly string[], problem: string): never {

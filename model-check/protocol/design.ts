@@ -4,6 +4,8 @@ import { toPlainSystem } from '../gateway/wrap-system.ts';
 import { assertJson, isPlainObject } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { getOwn } from '../json/get-own.ts';
+import { HiddenState } from '../purity/hidden-state.ts';
+import { markAsOwn } from '../purity/own-code.ts';
 import { captureSite, setOrigin } from '../system/origin.ts';
 import type { Labels, System } from '../system/system.ts';
 import { SystemError, withErrorContext } from '../system/system-error.ts';
@@ -80,22 +82,27 @@ export function design<P extends Parameters>(declaration: {
       mutants: Object.keys(variants).filter(isBuilt),
     };
   };
+  let buildCount = 0;
+  const buildState = HiddenState.record([system]);
   const build = (parameters: Partial<P>) => {
     validateParameters('design', defaults, allowed, parameters);
     const values = new Proxy(
       { ...defaults, ...parameters },
-      {
+      markAsOwn<ProxyHandler<P>>({
         get: (target, name) => {
           if (typeof name === 'symbol' || name in target || name === 'toJSON') return target[name as keyof P];
           throw new SystemError(
             `design: system reads the unknown parameter "${name}": expected one of ${Object.keys(defaults).join(', ')}`,
           );
         },
-      },
+      }),
     );
     const built = system(values);
     expectThat(Array.isArray(built?.actors), 'design: the result of system', built, 'the result of system()');
-    return setOrigin(built, { site, parameters, labels: listLabels(parameters) });
+    // No earlier build can have left anything for the first.
+    const hasStatefulBuild =
+      buildCount++ > 0 && buildState?.compare(/* blamesFunctions */ false) !== undefined;
+    return setOrigin(built, { site, parameters, labels: listLabels(parameters), hasStatefulBuild });
   };
   const firstBuild: Selection | undefined = Reflect.get(globalThis, FIRST_BUILD);
   const variant = getOwn(variants, firstBuild?.mutant ?? '');
@@ -112,6 +119,8 @@ export function design<P extends Parameters>(declaration: {
     { site, labels: listLabels({}) },
   );
 }
+
+markAsOwn(design);
 
 /** Says which of a module's systems to check. */
 export interface Selection {

@@ -2,9 +2,7 @@ import { IntArray, spreadIndexes } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import type { Actor, Crash, Envelope, Local, LocalStep, Receive } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
-import { Interner } from '../tables/interner.ts';
-import { StateTree } from '../tables/state-tree.ts';
-import { DEFAULT_TUNING } from '../tables/tuning.ts';
+import { createStateInterner, Interner } from '../tables/interner.ts';
 
 /** Thrown when an actor that was assumed to be receive-only turns out not to be. */
 export class NotReceiveOnly extends SystemError {
@@ -80,7 +78,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   private readonly actor: Actor<S, M, E>;
   private readonly stepTests: readonly StepTest<S, M, E>[];
   private readonly crashEvents: readonly Crash[];
-  private readonly states = new StateTree<S>(DEFAULT_TUNING);
+  private readonly states = createStateInterner<S>();
   private readonly events = new Interner<E | Receive<M>>();
   /**
    * The id of each message's receive event, keyed by object identity because the same objects recur often.
@@ -302,7 +300,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
     } = this.actor.transition(this.states.values[state] as S, event);
     if (choices) throw new NotReceiveOnly(this.name, 'it has a choice when it receives a message');
     if (send.length > 0) throw new NotReceiveOnly(this.name, 'it sends messages');
-    const next = this.states.id(nextState);
+    const next = this.states.id(nextState, this.states.values[state]);
     if (this.stateCount > MAX_LOCAL_STATES)
       throw new TooLargeToDerive(this.name, `it has more than ${MAX_LOCAL_STATES} local states`);
 

@@ -42,8 +42,32 @@ export function findPathToViolation<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   property: TrackedProperty,
 ): Path {
+  return findShortestPath(search, describeViolation(search, property));
+}
+
+/**
+ * Makes only the forward pass, for a search that marks the states itself. Returns undefined if the marks lead to no
+ * violation.
+ */
+export function walkToViolation<S, M extends Envelope, E>(
+  search: BreadthFirstSearch<S, M, E>,
+  property: TrackedProperty,
+  isMarked: (locals: Int32Array, depth: number) => boolean,
+): Path | undefined {
+  const target = describeViolation(search, property);
+  const path = new PathFinder(search, target, isMarked).walkForwards();
+  if (!path) return undefined;
+  const last = path.steps.at(-1);
+  if (last && target.lastStep?.includes(last.taken, last.from)) return path;
+  return target.isEndState(last ? search.successor(last.from, last.taken) : path.initial) ? path : undefined;
+}
+
+function describeViolation<S, M extends Envelope, E>(
+  search: BreadthFirstSearch<S, M, E>,
+  property: TrackedProperty,
+): PathTarget {
   const { checker, globalChecks } = search;
-  return findShortestPath(search, {
+  return {
     depth: property.depth,
     // Before the last level, visit only the expanded states, since only their steps have been tabulated.
     forEachState: (depth, visit) =>
@@ -51,7 +75,7 @@ export function findPathToViolation<S, M extends Envelope, E>(
     isEndState: (locals) =>
       checker.isViolatedIn(property, locals) || globalChecks.isDeadlock(property, locals),
     lastStep: findViolatingSteps(search, property),
-  });
+  };
 }
 
 /** Returns the steps that violate a property, or undefined if the property is only about states. */
@@ -97,7 +121,9 @@ export function findShortestPath<S, M extends Envelope, E>(
 ): Path {
   const finder = new PathFinder(search, target);
   finder.markBackwards();
-  return finder.walkForwards();
+  const path = finder.walkForwards();
+  if (!path) throw new Error('cannot build the counterexample: no run leads to the violation');
+  return path;
 }
 
 class PathFinder<S, M extends Envelope, E> {
@@ -109,7 +135,17 @@ class PathFinder<S, M extends Envelope, E> {
   private readonly packed: Int32Array;
   private readonly successor: Int32Array;
 
-  constructor(search: BreadthFirstSearch<S, M, E>, target: PathTarget) {
+  private readonly isMarked: (locals: Int32Array, depth: number) => boolean;
+
+  constructor(
+    search: BreadthFirstSearch<S, M, E>,
+    target: PathTarget,
+    isMarked?: PathFinder<S, M, E>['isMarked'],
+  ) {
+    // `pack` returns false for a state that is too large for the packed words, which the search cannot have found.
+    this.isMarked =
+      isMarked ??
+      ((locals, depth) => search.pack(locals, this.packed) && this.marked[depth]!.has(this.packed));
     this.search = search;
     this.target = target;
     this.packed = new Int32Array(search.layout.words);
@@ -129,18 +165,17 @@ class PathFinder<S, M extends Envelope, E> {
     }
   }
 
-  walkForwards(): Path {
+  walkForwards(): Path | undefined {
     const { search, target } = this;
     const initial = search.initials.find((locals) => this.isMarked(locals, /* depth */ 0));
-    if (!initial) throw new Error('cannot build the counterexample: no initial state leads to the violation');
+    if (!initial) return undefined;
 
     const steps: { from: Int32Array; taken: TakenStep }[] = [];
     let from = initial;
     for (let depth = 0; depth < target.depth; depth++) {
       const candidates = search.stepsFrom(from).filter((step) => this.leadsToTarget(from, step, depth));
       const [taken] = candidates.sort((a, b) => compareSteps(search, a, b));
-      if (!taken)
-        throw new Error(`cannot build the counterexample: no step at depth ${depth} leads to the violation`);
+      if (!taken) return undefined;
       steps.push({ from, taken });
       from = search.successor(from, taken);
     }
@@ -169,10 +204,5 @@ class PathFinder<S, M extends Envelope, E> {
 
   private lastStepAt(depth: number): LastStep | undefined {
     return depth + 1 === this.target.depth ? this.target.lastStep : undefined;
-  }
-
-  private isMarked(locals: Int32Array, depth: number): boolean {
-    // `pack` returns false for a state that is too large for the packed words, which the search cannot have found.
-    return this.search.pack(locals, this.packed) && this.marked[depth]!.has(this.packed);
   }
 }

@@ -1,4 +1,4 @@
-import type { PropertyChecker } from '../properties/property-checker.ts';
+import { type PropertyChecker, recordDepth } from '../properties/property-checker.ts';
 import type { TrackedProperty } from '../properties/result-sets.ts';
 import { actionEventOf, isFault } from '../report/describe-step.ts';
 import type { Steps } from '../steps/steps.ts';
@@ -103,9 +103,7 @@ export class GlobalChecks<S, M extends Envelope, E> {
   /** Records the violations and reached goals in an expanded state at `depth`, and in its steps. */
   recordResults(locals: Int32Array, depth: number): void {
     if (this.feature === undefined) return;
-    this.visitResults(locals, (tracked, extraSteps) => {
-      if (tracked.depth === -1 || depth + extraSteps < tracked.depth) tracked.depth = depth + extraSteps;
-    });
+    this.visitResults(locals, (tracked, extraSteps) => recordDepth(tracked, depth + extraSteps));
   }
 
   /**

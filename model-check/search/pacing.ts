@@ -3,6 +3,9 @@
 /** The intended time between two yields. */
 const YIELD_INTERVAL_MS = 40;
 
+/** Setting up the reuse of results takes longer than a small batch does, so batches run together for this long. */
+export const MIN_TURN_MS = 25;
+
 /**
  * Creates a function that returns how much work to do before the next yield. The batch size starts at 1,
  * doubles after a fast batch and halves after a slow one. A fixed size would not do, because calls of the
@@ -26,10 +29,13 @@ export function yieldToEventLoop(): Promise<void> {
     // Jest's environment for jsdom has no channels.
     if (typeof MessageChannel === 'undefined') return void setTimeout(resolve);
     const { port1, port2 } = new MessageChannel();
-    port1.onmessage = () => {
+    const finish = () => {
       port1.close();
       resolve();
     };
+    // In Node, `onmessage` would load the whole of `fetch` for the class of its event.
+    if ('once' in port1) port1.once('message', finish);
+    else Object.assign(port1, { onmessage: finish });
     port2.postMessage(null);
   });
 }

@@ -27,7 +27,7 @@ export function selectViolationToShow<S, M extends Envelope, E>(
  * fired, and `idle` is the reason why it cannot fire, if the system declares one.
  */
 export function summarizeRules<S, M extends Envelope, E>(
-  { system, tabulation: { firingCounts } }: SystemTables<S, M, E>,
+  { system, firingCounts }: SystemTables<S, M, E>,
   moreIdleRules?: System['idleRules'],
 ): Report['rules'] {
   const names = new Set([...declaredRules(system), ...firingCounts.keys()]);

@@ -8,6 +8,8 @@ interface Origin {
   readonly parameters?: Readonly<Record<string, unknown>>;
   /** The parameters and the variants of the design that has built the system. */
   readonly labels?: Labels;
+  /** Whether a build of that design has changed some state, such as a cache that may ignore a parameter. */
+  readonly hasStatefulBuild?: boolean;
 }
 
 /** The field is not enumerable, because a changed copy of a system is not what the module exports. */

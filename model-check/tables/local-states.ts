@@ -5,9 +5,8 @@ import { linksOf } from '../system/links.ts';
 import type { Actor, Crash, Envelope, Local, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
 import { Channel, type ChannelPart } from './channel.ts';
-import { Interner, TupleInterner } from './interner.ts';
+import { createStateInterner, Interner, TupleInterner } from './interner.ts';
 import type { SentHistory } from './sent-history.ts';
-import { StateTree } from './state-tree.ts';
 import type { Tuning } from './tuning.ts';
 import { ViewTable } from './view.ts';
 
@@ -29,7 +28,7 @@ interface ActorTable<S, M extends Envelope, E> {
   readonly actor: Actor<S, M, E>;
   readonly index: number;
   /** The values of the actor's variables. */
-  readonly states: StateTree<S>;
+  readonly states: Interner<S>;
   /** The local states, indexed by id. */
   readonly locals: LocalRecord<S, M>[];
   /** The id of the state, indexed by the id of the local state. */
@@ -91,14 +90,14 @@ export class LocalStates<S, M extends Envelope, E> {
 
   /**
    * @param previous tables of the same actors, whose ids of states, messages and events stay valid
-   * @param trees the states of an earlier search of the same actors, whose ids stay valid
+   * @param knownStates the states of an earlier search of the same actors, whose ids stay valid
    */
   constructor(
     system: System<S, M, E>,
     tuning: Tuning,
     history?: SentHistory<M>,
     previous?: LocalStates<S, M, E>,
-    trees = previous?.actors.map(({ states }) => states),
+    knownStates = previous?.actors.map(({ states }) => states),
   ) {
     this.history = history;
     if (!previous) history?.forgetMessageIds();
@@ -111,7 +110,7 @@ export class LocalStates<S, M extends Envelope, E> {
     this.actors = system.actors.map((actor, sender) => ({
       actor,
       index: sender,
-      states: trees?.[sender] ?? new StateTree<S>(tuning),
+      states: knownStates?.[sender] ?? createStateInterner<S>(),
       locals: [],
       stateIds: new IntArray(),
       sentSets: new IntSetInterner(),
@@ -197,7 +196,7 @@ export class LocalStates<S, M extends Envelope, E> {
   /** Interns an actor's variables after a step from a local state. Most steps return the very same object. */
   internNextState(actor: number, localId: number, next: S): number {
     const { local, state } = this.recordOf(actor, localId);
-    return next === local.state ? state : this.tableOf(actor).states.id(next);
+    return next === local.state ? state : this.tableOf(actor).states.id(next, local.state);
   }
 
   nameOf(actor: number): string {

@@ -4,9 +4,9 @@ import { RowTable } from '../containers/row-table.ts';
 import { bindForInterning } from '../gateway/gateway.ts';
 import { isSameJson } from '../json/equality.ts';
 import type { Actor, Envelope, Outcome, Receive, System } from '../system/system.ts';
+import type { Interner } from './interner.ts';
 import { LocalStates } from './local-states.ts';
 import type { SentHistory } from './sent-history.ts';
-import type { StateTree } from './state-tree.ts';
 import { type Effect, type InternedOutcome, SENDS_NOTHING } from './transition.ts';
 import type { Tuning } from './tuning.ts';
 
@@ -27,7 +27,7 @@ interface OutcomeMemo<M, E> {
 /** The responses that a finished search has got from the actors. A later search need not call them again. */
 export interface KnownOutcomes<S, M, E> {
   /** The states of each actor. The other fields use their ids. */
-  readonly trees: StateTree<S>[];
+  readonly states: Interner<S>[];
   /** Indexed by actor and by state. */
   readonly internalEvents: readonly (readonly (readonly E[] | undefined)[])[];
   find(actor: number, state: number, event: E | Receive<M>): Outcome<S, M> | undefined;
@@ -51,7 +51,7 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     previous?: Outcomes<S, M, E>,
     known?: KnownOutcomes<S, M, E>,
   ) {
-    super(system, tuning, history, previous, known?.trees);
+    super(system, tuning, history, previous, known?.states);
     this.known = known;
     this.transitionFunctions = system.actors.map((actor) => bindForInterning(actor, 'transition'));
     // An outcome depends only on a state and an event, so it stays valid from pass to pass.
@@ -73,7 +73,7 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
    */
   exportOutcomes(): KnownOutcomes<S, M, E> {
     const { outcomeMemos, events, messages } = this;
-    const trees = this.actors.map(({ states }) => states);
+    const states = this.actors.map((table) => table.states);
     const find: KnownOutcomes<S, M, E>['find'] = (actor, state, event) => {
       const found = findOutcome(outcomeMemos[actor]!, state, events.id(event));
       if (!found) return undefined;
@@ -81,11 +81,11 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
       const unlinked = repeatedMessages.map((id) => messages.values[id]!);
       // A message that reaches some recipients over links, and others not, is in both lists.
       const send = [...unlinked.filter((message) => !queued.includes(message)), ...queued];
-      const outcome = { rule, state: trees[actor]!.values[found.state] as S, send };
+      const outcome = { rule, state: states[actor]!.values[found.state] as S, send };
       if (!choiceEvents) return outcome;
       return { ...outcome, choices: choiceEvents.map((id) => (events.values[id] as Receive<M>).choice) };
     };
-    return { trees, internalEvents: outcomeMemos.map((memo) => memo.internalEvents), find };
+    return { states, internalEvents: outcomeMemos.map((memo) => memo.internalEvents), find };
   }
 
   /** Returns the internal events that are enabled in a local state. */
@@ -197,7 +197,8 @@ export class Outcomes<S, M extends Envelope, E> extends LocalStates<S, M, E> {
     const { outcomeIds, nextStates, effects } = this.outcomeMemoOf(actorIndex);
     const { states } = this.tableOf(actorIndex);
     const effect = this.internEffect(actorIndex, event, outcome);
-    const next = outcome.state === states.values[state] ? state : states.id(outcome.state);
+    const before = states.values[state];
+    const next = outcome.state === before ? state : states.id(outcome.state, before);
     effects.push(effect);
     outcomeIds.add(state, event, nextStates.push(next));
     return { state: next, effect };

@@ -282,7 +282,8 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
     if (cached !== -1) return cached;
     const { name, restart } = table.actor;
     if (!restart) throw new SystemError(`${name} is in a crash group but has no restart function`);
-    const state = table.states.id(restart(this.stateOnDisk(actor, localId, event), event.choice));
+    const onDisk = this.stateOnDisk(actor, localId, event);
+    const state = table.states.id(restart(onDisk, event.choice), onDisk);
     const to = this.internComponents(table, state, this.recordOf(actor, localId).sent, /* unsynced */ -1);
     return this.addTransition(actor, localId, to, eventId, CRASH_EFFECT);
   }

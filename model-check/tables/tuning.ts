@@ -7,12 +7,14 @@ export interface Tuning {
   readonly maxBitSetMessages: number;
   /** The maximum number of bit sets in a channel. Each costs one lookup in every state. */
   readonly maxChannelBitSets: number;
-  /** At most one in this many runs of a design's handler is repeated to observe what it reads. See `ReadTrie`. */
-  readonly runsPerObservation: number;
-  /** A handler gets a trie only after this many runs, because observing costs more than a small trie saves. */
+  /** Whether a design without messages is explored by `SlotSearch`. */
+  readonly usesSlotSearch: boolean;
+  /** `SlotSearch` considers handing over to the kernel when it has expanded this many states. */
+  readonly handOverStates: number;
+  /** Whether `SlotSearch` compares some states with the general search. Tests of planted faults switch that off. */
+  readonly auditsSlots: boolean;
+  /** In the general search, a handler gets a trie only after this many runs, because a small trie saves nothing. */
   readonly runsBeforeReuse: number;
-  /** In one of this many calls of a handler, the runs that its trie has are made all the same, and compared. */
-  readonly callsPerVerification: number;
   /** The number of states in a full chunk of the queue. */
   readonly queueChunkStates: number;
   /** The search uses the kernel from this many states on, where the kernel pays for its setup. */
@@ -51,14 +53,13 @@ export interface Tuning {
   readonly maxShortestRunStates: number;
 }
 
-export type ReuseTuning = Pick<Tuning, 'runsPerObservation' | 'runsBeforeReuse' | 'callsPerVerification'>;
-
 export const DEFAULT_TUNING: Tuning = {
   maxBitSetMessages: 30,
   maxChannelBitSets: 4,
-  runsPerObservation: 32,
-  runsBeforeReuse: 1 << 14,
-  callsPerVerification: 16,
+  usesSlotSearch: true,
+  handOverStates: 1 << 17,
+  auditsSlots: true,
+  runsBeforeReuse: 1 << 12,
   queueChunkStates: 1 << 16,
   minKernelStates: 1 << 12,
   // This is 4 GiB less one WebAssembly page.

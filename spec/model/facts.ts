@@ -3,9 +3,11 @@
  * A fact takes a `view` of each actor that is listed in `of`, and `combine` computes its value from those
  * views.
  */
+
 import type { Fact, Local } from '../../model-check/index.ts';
 import type { AcceptorState } from '../acceptor.ts';
 import { type ActorId, type Ballot, compareBallots } from '../ballot.ts';
+import { asCache } from '../cache.ts';
 import type { LearnerState } from '../learner.ts';
 import type { Message } from '../message.ts';
 import { highest, type Proposal } from '../proposal.ts';
@@ -31,7 +33,7 @@ const selectorOfType = (type: string) => {
   selectorsByType.set(type, select);
   return select;
 };
-const selectorsByType = new Map<string, (message: HasType) => HasType | undefined>();
+const selectorsByType = asCache(new Map<string, (message: HasType) => HasType | undefined>());
 
 /**
  * Returns the distinct strings or numbers that `select` returns for an actor's sent messages, in no particular
@@ -148,7 +150,7 @@ export function summarizeAcceptorAtBallot(
 export function memoizeByArguments<K extends readonly unknown[], Result>(
   make: (...key: K) => Result,
 ): (...key: K) => Result {
-  const cache = new Map<string, Result>();
+  const cache = asCache(new Map<string, Result>());
   return (...key) => {
     const text = JSON.stringify(key);
     const result = cache.get(text) ?? make(...key);

@@ -1,5 +1,11 @@
 /** Compares the variants of a design with their expected verdicts, for `--variants` and `assertVariants`. */
-import { type Design, NO_EXCEPTION, type Report, SystemError } from '../../model-check/internal.ts';
+import {
+  type Design,
+  NO_EXCEPTION,
+  PURITY_ASSUMED,
+  type Report,
+  SystemError,
+} from '../../model-check/internal.ts';
 import { formatAssumptions, formatGrowth, formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
 import { formatReductions } from '../report/reductions.ts';
@@ -8,7 +14,6 @@ import { holdsSymbol, incompleteSymbol, violatedSymbol } from '../report/tables.
 import { listNamesWithSuggestion } from '../support/names.ts';
 import { formatCount } from '../support/words.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { REALM_OMITTED } from './realm/realm-test.ts';
 
 export interface Expectation {
   /** The name of the variant, or null for the design with its default parameters. */
@@ -88,7 +93,7 @@ export function formatVariantLines(results: readonly VariantResult[]): string[] 
       ...formatReductions(result.report, result.system).map((line) => `  ${line}`),
       ...formatAssumptions(result.report),
       ...formatGrowth(result.report),
-      ...result.report.covers.filter((line) => line.startsWith(REALM_OMITTED)).map((line) => `  ${line}`),
+      ...result.report.covers.filter((line) => line.startsWith(PURITY_ASSUMED)).map((line) => `  ${line}`),
     ];
     const key = JSON.stringify(lines);
     const names = [...(assumptions.get(key)?.names ?? []), nameVariant(result)];

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
 import {
   type Design,
+  findOrigin,
   refuseUnknownFields,
   type SystemError,
   SystemSchema,
@@ -101,7 +102,8 @@ export async function loadModule(
   }
   const selection = { mutant, parameters: overrides };
   const { system, parameters } = await withModuleErrors(path, () => selectSystem(moduleExports, selection));
-  const source: Source = { kind: 'module', target: { module, selection }, label: path };
+  const { hasStatefulBuild } = findOrigin(Object(system)) ?? {};
+  const source: Source = { kind: 'module', target: { module, selection }, label: path, hasStatefulBuild };
   return { system: validateSystem(system, path), parameters, source };
 }
 

@@ -96,10 +96,10 @@ test("the test's own timers are neither replaced nor fired", async () => {
   expect([seen.size, fire.mock.calls]).toEqual([1, []]);
 });
 
-test('the verdict says that there was no fresh realm', async () => {
+test('a pure design in a test file needs no fresh realm', async () => {
   const { covers } = await checkJob(
     () => {},
     () => {},
   );
-  expect(covers.at(-1)).toMatch(/^not checked: hidden state.* defined in the test/);
+  expect(covers.join()).not.toContain('not checked');
 });

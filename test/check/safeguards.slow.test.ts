@@ -121,9 +121,15 @@ const SAFEGUARDS: Record<string, Row> = {
     except: NEEDS_MODULE,
   },
   'the verdict says that the fresh realm failed': {
-    fault: { setUp: "if (process.env.SYNOD_FRESH_REALM) throw new Error('only once');" },
+    fault: {
+      setUp: "if (process.env.SYNOD_FRESH_REALM) throw new Error('only once');",
+      step: 'first ??= 1;',
+    },
     outcome: [3, /only once \[not-isolated\]/],
-    except: { ...NEEDS_MODULE, 'design with a program': [0, /not checked: hidden state.*only once/] },
+    except: {
+      ...NEEDS_MODULE,
+      'design with a program': [0, /not checked: that the functions are pure.*only once/],
+    },
   },
   'deferred work is refused': {
     fault: { step: 'later(() => (self.x = 9));' },

@@ -85,7 +85,7 @@ describe('a module that imports synod', () => {
     const { status, stdout } = await checkCounter(setUp, 'self.x');
     expect([status, stdout]).toEqual([
       3,
-      expect.stringMatching(/warning: .* not tested for .*EEXIST.*not-isolated/),
+      expect.stringMatching(/warning: .*"known".* could not be tested .*EEXIST.*not-isolated/),
     ]);
   });
 
@@ -154,6 +154,9 @@ describe('a module that imports synod', () => {
     'process.hrtime.bigint() > 10n ** 18n',
     'hrtime(startedPair)[0] > 3600',
     'process.uptime() > 3600',
+    "new Event('tick').timeStamp > 3.6e9",
+    "new File([], 'a').lastModified > 4e12",
+    'performance.nodeTiming.duration > 3.6e9',
     'uptime() > 1e9',
     'performance.now() > 3.6e6',
     'Date.parse(Date()) > 4e12',
@@ -167,9 +170,6 @@ describe('a module that imports synod', () => {
   test.each([
     ["if (randomUUIDv7() > '1') self.x = 2;", true],
     ['if (process.cpuUsage().user > 3.6e9) self.x = 2;', true],
-    ["if (new Event('tick').timeStamp > 3.6e9) self.x = 2;", true],
-    ["if (new File([], 'a').lastModified > 4e12) self.x = 2;", true],
-    ['if (performance.nodeTiming.duration > 3.6e9) self.x = 2;', true],
     ["self.x = new Intl.DateTimeFormat('en', { day: 'numeric', timeZone: 'UTC' }).format(0).length;", false],
   ])('is told whether a handler reads a clock: %s', async (body, readsClock) => {
     const { status, stdout } = await checkStep(body);

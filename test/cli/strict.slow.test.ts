@@ -33,7 +33,10 @@ const lock = (server: string) => `import { design, protocol } from 'synod';
       steps: { ask: (_, send) => send('server', { type: 'acquire' }) }, receive: { grant(self) { self.holds = configuration.limit; } } }));
     return system('lock', { actors: [server, ...clients], properties: [always('one', clients, (...all) => all.filter((c) => c.holds).length < 2)] });
   } });`;
-const CORRECT = lock("if ((self.owner ??= from) === from) send(from, { type: 'grant' });");
+const GRANT = "if ((self.owner ??= from) === from) send(from, { type: 'grant' });";
+const CORRECT = lock(GRANT);
+/** The variable `owner` never shows in a result, but it gets the design a test in another process. */
+const HARMLESS_STATE = lock(`owner = 'used'; ${GRANT}`);
 const HIDDEN_STATE = lock("if ((owner ??= from) === from) send(from, { type: 'grant' });");
 
 const run = (options: string) => spawnSynod(['check', ...options.split(' ')], { cwd: project });
@@ -76,7 +79,7 @@ describe('assertHolds', () => {
     const { stdout } = await runScript(
       'designs.mjs',
       `import { assertHolds } from 'synod';
-      import correct, { configuration } from './${save('correct.mjs', CORRECT)}';
+      import correct, { configuration } from './${save('correct.mjs', HARMLESS_STATE)}';
       import hidden from './${save('hidden.mjs', HIDDEN_STATE)}';
       const outcome = (system) => assertHolds(system).then(() => 'holds', ({ message }) => message.slice(-400));
       const outcomes = [await outcome(correct), await outcome(hidden.with({ names: ['c', 'd'] }))];
@@ -110,7 +113,7 @@ describe('assertHolds', () => {
       'lock.test.mts',
       `import { assertHolds } from 'synod';
       import { expect, test } from 'vitest';
-      import correct from './${typed('correct.mts', CORRECT)}';
+      import correct from './${typed('correct.mts', HARMLESS_STATE)}';
       import hidden from './${typed('hidden (1).mts', HIDDEN_STATE)}';
       test('locks', { timeout: 600_000 }, async () => {
         await assertHolds(correct);

@@ -12,7 +12,6 @@ import { exploreByReferenceUnvalidated } from '../../model-check/reference/searc
 import { isOfKindUnvalidated } from '../../model-check/reference/state.ts';
 import { initialStateUnvalidated, stepsFromUnvalidated } from '../../model-check/reference/steps.ts';
 import { Interner } from '../../model-check/tables/interner.ts';
-import { StateTree } from '../../model-check/tables/state-tree.ts';
 import { asClasses, factsAsClass, kindAsClass, propertiesAsClass } from './as-classes.ts';
 import { eventuallyByDefinition, inductiveByDefinition, refinesByDefinition } from './by-definition.ts';
 import { byOracleWithin } from './compare.ts';
@@ -242,13 +241,11 @@ describe.each(Object.keys(cases))('%s', (name) => {
   });
 
   test('the comparison detects an interner that depends on key order', async () => {
-    for (const interner of [Interner, StateTree]) {
-      const { id } = prototypeOf(interner);
-      vi.spyOn(prototypeOf(interner), 'id').mockImplementation(function (this: unknown, value) {
-        const isObject = value !== null && typeof value === 'object' && !Array.isArray(value);
-        return id!.call(this, isObject ? { ...value, order: Object.keys(value) } : value);
-      });
-    }
+    const { id } = prototypeOf(Interner);
+    vi.spyOn(prototypeOf(Interner), 'id').mockImplementation(function (this: unknown, value) {
+      const isObject = value !== null && typeof value === 'object' && !Array.isArray(value);
+      return id!.call(this, isObject ? { ...value, order: Object.keys(value) } : value);
+    });
     expect(await isNoticed(name)).toBe(true);
   });
 });

@@ -6,9 +6,10 @@ import type { Drafts } from './drafts.ts';
 import type { HandlerEvent } from './events.ts';
 import { createGatherStep } from './gather.ts';
 import { HandlerRunner, listHandlerNames } from './handler-runner.ts';
+import { HandlerRuns } from './handler-runs.ts';
 import { withGuardedThis } from './handlers.ts';
 import { validateBehaviour } from './misuse.ts';
-import type { Any, Behaviour, ProtocolActor, Typed } from './types.ts';
+import type { Any, AnyActor, Behaviour, ProtocolActor, Typed } from './types.ts';
 
 export function createActor<S, M extends Typed>(
   name: string,
@@ -43,7 +44,33 @@ export function createActor<S, M extends Typed>(
     ...(crash && createRestart(crash, runner.drafts)),
   };
   draftsByActor.set(actor, runner.drafts);
+  const crashRuns =
+    crash &&
+    new HandlerRuns(`the handler "crash" of ${name}`, [runner.drafts], /* needsChoice */ true, ([self]) =>
+      crash(self),
+    );
+  if ([receive, gather].flatMap(listHandlerNames).length === 0)
+    silentActors.set(actor.transition, {
+      original: { ...actor },
+      steps: runner.listSteps(),
+      crash: crashRuns,
+    });
   return actor;
+}
+
+/** The handlers of an actor that handles no messages. */
+export interface OwnHandlers {
+  readonly steps: ReadonlyMap<string, HandlerRuns>;
+  readonly crash: HandlerRuns | undefined;
+}
+
+const silentActors = new WeakMap<object, OwnHandlers & { readonly original: AnyActor }>();
+
+/** Returns undefined if the actor handles messages, or if any of its functions is not that of `createActor`. */
+export function findOwnHandlers(actor: AnyActor): OwnHandlers | undefined {
+  const found = silentActors.get(actor.transition);
+  const fields = ['name', 'internal', 'restart', 'restartChoices', 'writeBehind', 'stub'] as const;
+  return found && fields.every((field) => actor[field] === found.original[field]) ? found : undefined;
 }
 
 /** All actions on an actor share its drafts, so that a state is copied once for many failing guards. */

@@ -4,6 +4,7 @@
  */
 import { canonical } from '../../json/canonical.ts';
 import { isSameJson } from '../../json/equality.ts';
+import { markAsOwn } from '../../purity/own-code.ts';
 import type {
   Action,
   CoverageGoal,
@@ -80,7 +81,7 @@ function createFact(views: readonly View[]): Fact<Any, Any, unknown[]> {
 }
 
 /** Facts that have the same function as their view share the table of that view. */
-const viewWholeState: Fact<Any, Any>['view'] = ({ state }) => [state];
+const viewWholeState: Fact<Any, Any>['view'] = markAsOwn(({ state }) => [state]);
 
 function readView({ pick }: View, state: unknown): unknown {
   const value = pick ? pick(state) : state;
@@ -192,24 +193,27 @@ export function everyStep<const Actors extends readonly View[]>(
     readers: [{ views: actors, read: holds, takesLists: true }],
   });
   const [actor, ...others] = fact.of;
-  if (actor === undefined || others.length > 0)
-    return {
-      ...requirement,
-      globalStep: { facts: [fact], check: ([before], [after]) => check(before, after) },
-    };
+  const globalStep: GlobalStep = { facts: [fact], check: ([before], [after]) => check(before, after) };
+  if (actor === undefined || others.length > 0) return { ...requirement, globalStep };
 
   // A property of one actor needs only local steps, which the checker tests much faster.
-  return {
-    ...requirement,
-    step: (step) => {
-      if (step.actor !== actor) return undefined;
-      const [before, after] = [step.before, step.after].map((local) =>
-        fact.combine([fact.view(local, actor)]),
-      );
-      return isSameJson(before, after) ? undefined : check(before, after);
-    },
+  const step: ProtocolProperty['step'] = (taken) => {
+    if (taken.actor !== actor) return undefined;
+    const [before, after] = [taken.before, taken.after].map((local) =>
+      fact.combine([fact.view(local, actor)]),
+    );
+    return isSameJson(before, after) ? undefined : check(before, after);
   };
+  globalForms.set(step, globalStep);
+  return { ...requirement, step };
 }
+
+type GlobalStep = NonNullable<ProtocolProperty['globalStep']>;
+const globalForms = new WeakMap<object, GlobalStep>();
+
+/** Returns a property of steps as a claim about facts. That is impossible for a hand-written function `step`. */
+export const findGlobalStep = ({ step, globalStep }: ProtocolProperty): GlobalStep | undefined =>
+  step ? globalForms.get(step) : globalStep;
 
 /**
  * Claims that the system has no deadlock: in every reachable state, some step other than a fault changes the

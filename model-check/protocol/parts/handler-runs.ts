@@ -1,23 +1,27 @@
-/**
- * Lists the runs of one handler or action. A run that the handler's `ReadTrie` lacks is made on drafts of the states.
- *
- * Observing a run costs several times as much as the run itself, and is wasted if the handler reads most of its state.
- * Only a sample of the missing runs is therefore repeated under observation. A run that is needed often is soon in that
- * sample. It enters the trie only if the observed runs have had the same result as the run on drafts.
- */
+/** Lists the runs of one handler or action, either on drafts of the states or from its trie. */
 import { isHandlerException } from '../../gateway/exceptions.ts';
-import { mayReuse } from '../../gateway/reuse.ts';
-import { canonical, frozenCopy, isDeepFrozen } from '../../json/canonical.ts';
-import { isSameJson } from '../../json/equality.ts';
-import { ImpureFunction } from '../../system/system-error.ts';
-import { partOf, type StateTree, treeOf } from '../../tables/state-tree.ts';
+import { frozenCopy, isDeepFrozen } from '../../json/canonical.ts';
+import { copyJson, type Draft } from '../../json/draft.ts';
+import { findCurrentReuse, type Reuse } from '../../purity/reuse.ts';
+import { StateTries } from '../../slots/state-tries.ts';
+import type { RunContext, Trie } from '../../slots/tries.ts';
+import { Interner } from '../../tables/interner.ts';
 import { type Choice, forEachAlternative, runAlternative, runWithIndexes } from './choices.ts';
-import { copyJson, type Draft, type Drafts, MessageDrafts } from './drafts.ts';
-import { callHandler, refuseLostResult } from './handlers.ts';
-import { areAlike, isKept, Observation, type Template } from './observation.ts';
-import { type Leaf, ReadTrie, type Run } from './read-trie.ts';
-import { ReusePolicy } from './reuse-policy.ts';
+import { type Drafts, MessageDrafts } from './drafts.ts';
+import { callHandler, refuseLostResult, refusePromise } from './handlers.ts';
 import type { Any, AnyMessage } from './types.ts';
+
+/** The result of one alternative of a handler. */
+export interface Run {
+  readonly choice: Choice;
+  /** The states after the run, or undefined if none of them has changed. */
+  readonly after: readonly unknown[] | undefined;
+  readonly sent: readonly AnyMessage[];
+  /** The exception of the handler. */
+  readonly error: Error | undefined;
+  /** Whether a call of `choose` has had no option. Such a run has no effect. */
+  readonly hadNoOption: boolean;
+}
 
 /** The received message, the gathered messages, or nothing. */
 type Input = AnyMessage | readonly AnyMessage[] | undefined;
@@ -26,49 +30,35 @@ type Input = AnyMessage | readonly AnyMessage[] | undefined;
 type Call = (states: readonly Any[], input: Input, sent: AnyMessage[]) => unknown;
 
 type Effect = Pick<Run, 'after' | 'sent' | 'error'>;
-
 const NO_EFFECT: Effect = { after: undefined, sent: frozenCopy([]), error: undefined };
 
-function toRun(effect: Effect | undefined, choice: Choice, isFromTrie = false): Run {
+function toRun(effect: Effect | undefined, choice: Choice): Run {
   const { after, sent, error } = effect ?? NO_EFFECT;
-  return { choice, after, sent, error, hadNoOption: !effect, isFromTrie };
+  return { choice, after, sent, error, hadNoOption: !effect };
 }
 
-const isSameRun = (first: Run, second: Run): boolean =>
-  first.hadNoOption === second.hadNoOption &&
-  first.error === second.error &&
-  isSameJson(first.after, second.after) &&
-  isSameJson(first.choice, second.choice) &&
-  isSameJson(first.sent, second.sent);
-
-/** The tries of one handler in one search. */
-interface Tries {
-  readonly policy: ReusePolicy;
+/** What one check reuses of one handler. */
+interface Reused {
+  /** The number of alternatives that have been listed, and how many of them a trie has lacked. */
+  listedCount: number;
+  missCount: number;
   /** The trie for each received message. */
-  readonly byInput: Map<Input, ReadTrie>;
-}
-
-interface ObservedRun {
-  readonly observation: Observation;
-  readonly leaf: Leaf;
-  /** Describes each state after the run. The list is empty if a call of `choose` has had no option. */
-  readonly templates: readonly Template[];
+  readonly tries: Map<Input, Trie>;
+  /** The choice and the messages of each leaf. */
+  readonly results: Interner<{ readonly choice: Choice; readonly sent: readonly AnyMessage[] }>;
 }
 
 export class HandlerRuns {
-  private readonly description: string;
+  readonly description: string;
   private readonly sources: readonly Drafts<Any>[];
   private readonly needsChoice: boolean;
   private readonly call: Call;
   private readonly messageDrafts = new MessageDrafts();
-  /**
-   * Keyed by the tree of the first state. A tree belongs to one search, so a check
-   * never uses what an earlier check has observed.
-   */
-  private readonly tries = new WeakMap<StateTree<unknown>, Tries>();
+  /** A check never uses what an earlier check has observed. */
+  private readonly reused = new WeakMap<Reuse, Reused>();
 
   /**
-   * @param description names the handler in an error
+   * @param description names the handler in a warning
    * @param sources the drafts of each actor whose state the handler gets
    * @param needsChoice whether the runs must name their choices
    */
@@ -81,33 +71,72 @@ export class HandlerRuns {
 
   /** Returns the run of each alternative. There is at least one. */
   list(states: readonly unknown[], input?: Input): Run[] {
-    const trie = this.findTrie(states, input);
-    if (trie)
-      return trie.list(states, {
-        appendRuns: (prefix, runs) => this.runAlternatives(states, input, prefix, runs, trie),
-        verifyRun: (indexes, expected) => this.verifyRun(states, input, indexes, expected),
-      });
-    const runs: Run[] = [];
-    this.runAlternatives(states, input, /* prefix */ [], runs, trie);
+    const reuse = findCurrentReuse();
+    // The same list of gathered messages hardly ever comes again.
+    const reused =
+      reuse && !Array.isArray(input) ? this.reused.getOrInsertComputed(reuse, createReused) : undefined;
+    const runs =
+      (reused && this.listFromTrie(reuse!, reused, states, input)) ?? this.listOnDrafts(states, input);
+    if (reused) reused.listedCount += runs.length;
     return runs;
   }
 
-  private verifyRun(
+  private listOnDrafts(states: readonly unknown[], input: Input): Run[] {
+    const runs: Run[] = [];
+    const addRun = (effect: Effect | undefined, choice: Choice) => runs.push(toRun(effect, choice));
+    forEachAlternative(() => this.runOnDrafts(states, input), addRun, this.needsChoice);
+    return runs;
+  }
+
+  /** Returns undefined if a trie would not pay, or if the handler throws. */
+  private listFromTrie(
+    reuse: Reuse,
+    reused: Reused,
     states: readonly unknown[],
     input: Input,
-    indexes: readonly number[],
-    expected: Run,
-  ): void {
-    const { result, choice } = runWithIndexes(
-      () => this.runOnDrafts(states, input),
-      indexes,
-      () => {},
-      this.needsChoice,
+  ): Run[] | undefined {
+    const { listedCount, missCount, results } = reused;
+    const { runsBeforeReuse } = reuse;
+    if (listedCount < runsBeforeReuse || missCount > GRACE_MISSES + MAX_MISS_SHARE * listedCount)
+      return undefined;
+    if (!states.every(isDeepFrozen) || (input && !isDeepFrozen(input)) || !reuse.begin()) return undefined;
+
+    const stateTries = StateTries.of(reuse);
+    const trie = reused.tries.getOrInsertComputed(input, () =>
+      stateTries.add(this.description, this.sources, states, (values, context) => {
+        reused.missCount += 1;
+        const { choice, sent, hadNoOption } = this.observe(values, input, context, this.needsChoice);
+        const id = results.id({ choice, sent });
+        return hadNoOption ? ~id : id;
+      }),
     );
-    if (isSameRun(toRun(result, choice), expected)) return;
-    throw new ImpureFunction(
-      `${this.description} in ${states.map(canonical).join(', ')}: a repeated call returned a different result; the function must be pure and depend only on its arguments`,
-    );
+    return stateTries.list(trie, states, (result, after) => {
+      const { choice, sent } = results.values[result < 0 ? ~result : result]!;
+      return { choice, after, sent, error: undefined, hadNoOption: result < 0 };
+    });
+  }
+
+  /** Runs the handler once on the arguments that a trie provides. The result leaves out the changes of the states. */
+  observe(states: readonly unknown[], input: Input, context: RunContext, needsChoice: boolean): Run {
+    const { indexes } = context;
+    const sent: AnyMessage[] = [];
+    let returned: unknown;
+    const run = (): Effect => {
+      returned = callHandler(() => this.call(states, copyJson(input), sent));
+      return sent.length === 0 ? NO_EFFECT : { ...NO_EFFECT, sent };
+    };
+    const { result, choice } = runWithIndexes(run, indexes, context.noteChoice, needsChoice);
+    if (Object(returned) === returned) {
+      refusePromise(returned);
+      // Only drafts can tell whether a returned object is a part of the arguments.
+      runWithIndexes(
+        () => this.runOnDrafts(context.decodeStates(), input),
+        indexes,
+        () => {},
+        /* needsChoice */ false,
+      );
+    }
+    return toRun(result, choice);
   }
 
   /** Returns the run that a choice names, or undefined if the handler does not offer it. Throws its exception. */
@@ -118,41 +147,6 @@ export class HandlerRuns {
       return result;
     });
     return effect && toRun(effect, choice);
-  }
-
-  /** Only the states of a search have trees. The same list of gathered messages hardly ever comes again. */
-  private findTrie(states: readonly unknown[], input: Input): ReadTrie | undefined {
-    const tree = treeOf(states[0]);
-    if (!tree || !mayReuse() || (input && (Array.isArray(input) || !isDeepFrozen(input)))) return undefined;
-    const trie = this.tries.get(tree)?.byInput.get(input) ?? this.addTrie(tree, states, input);
-    for (let index = 1; index < states.length; index++)
-      if (treeOf(states[index]) !== trie?.trees[index]) return undefined;
-    return trie;
-  }
-
-  private addTrie(first: StateTree<unknown>, states: readonly unknown[], input: Input): ReadTrie | undefined {
-    const trees = states.flatMap((state) => treeOf(state) ?? []);
-    if (new Set(trees).size < states.length) return undefined;
-    const tries = this.tries.get(first) ?? { policy: new ReusePolicy(first.tuning), byInput: new Map() };
-    const trie = new ReadTrie(trees, tries.policy);
-    tries.byInput.set(input, trie);
-    this.tries.set(first, tries);
-    return trie;
-  }
-
-  private runAlternatives(
-    states: readonly unknown[],
-    input: Input,
-    prefix: readonly number[],
-    runs: Run[],
-    trie: ReadTrie | undefined,
-  ): void {
-    const addRun = (effect: Effect | undefined, choice: Choice, indexes: readonly number[]) => {
-      const run = toRun(effect, choice);
-      runs.push(run);
-      if (!run.error && trie?.policy.shouldObserve()) this.learn(trie, states, input, indexes, run);
-    };
-    forEachAlternative(() => this.runOnDrafts(states, input), addRun, this.needsChoice, prefix);
   }
 
   /** Runs the handler once. The caller determines the results of `choose`. */
@@ -188,58 +182,15 @@ export class HandlerRuns {
       ? { after: isChanged ? values : undefined, sent, error: undefined }
       : NO_EFFECT;
   }
-
-  private learn(
-    trie: ReadTrie,
-    states: readonly unknown[],
-    input: Input,
-    indexes: readonly number[],
-    expected: Run,
-  ): void {
-    const observeFaithfully = (usesProxies: boolean) => {
-      try {
-        const run = this.observe(new Observation(usesProxies), trie, states, input, indexes);
-        const { observation, leaf } = run;
-        return observation.isFaithful() && isSameRun(trie.applyLeaf(leaf, observation.parts), expected)
-          ? run
-          : undefined;
-      } catch {
-        // The run on drafts has not thrown, so the handler has noticed the observation or is not pure.
-        return undefined;
-      }
-    };
-    const proxied = observeFaithfully(/* usesProxies */ true);
-    const direct = proxied && observeFaithfully(/* usesProxies */ false);
-    if (!proxied || !direct || !proxied.observation.includesReadsOf(direct.observation)) return;
-    if (proxied.templates.every((template, index) => areAlike(template, direct.templates[index]!)))
-      trie.add(proxied.observation.log, proxied.leaf);
-  }
-
-  private observe(
-    observation: Observation,
-    { trees }: ReadTrie,
-    states: readonly unknown[],
-    input: Input,
-    indexes: readonly number[],
-  ): ObservedRun {
-    const values = trees.map((tree, index) =>
-      observation.read(tree, partOf(states[index]), /* parent */ -1, index),
-    );
-    const sent: AnyMessage[] = [];
-    const run = () => {
-      callHandler(() => this.call(values, copyJson(input), sent));
-      return trees.map((tree, index) =>
-        observation.describe(tree, values[index], tree.placeOf(observation.parts[index]!)),
-      );
-    };
-    const noteCall = (call: number, optionCount: number) =>
-      observation.log.push({ optionCount, index: indexes[call] ?? 0 });
-    const { result: templates, choice } = runWithIndexes(run, indexes, noteCall, this.needsChoice);
-    const effect = templates && { ...NO_EFFECT, sent: frozenCopy(sent) };
-    const leaf = {
-      run: toRun(effect, frozenCopy(choice), /* isFromTrie */ true),
-      templates: templates?.every(isKept) ? undefined : templates,
-    };
-    return { observation, leaf, templates: templates ?? [] };
-  }
 }
+
+/** Observing costs more than a plain run, so a handler whose tries lack most runs goes back to drafts for a while. */
+const MAX_MISS_SHARE = 1 / 8;
+const GRACE_MISSES = 1 << 10;
+
+const createReused = (): Reused => ({
+  listedCount: 0,
+  missCount: 0,
+  tries: new Map(),
+  results: new Interner(),
+});

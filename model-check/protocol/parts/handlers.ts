@@ -2,9 +2,9 @@
 
 import { markAsHandlerException } from '../../gateway/exceptions.ts';
 import { assertJson, canonical, isPlainObject, sortTexts } from '../../json/canonical.ts';
+import { copyJson, type Draft } from '../../json/draft.ts';
 import type { Envelope } from '../../system/system.ts';
 import { NO_OPTION } from './choices.ts';
-import { copyJson, type Draft } from './drafts.ts';
 import { isNameList, isRecord, ProtocolMisuse, preview } from './misuse.ts';
 import type { Any, AnyMessage, Behaviour, Send, Typed } from './types.ts';
 
@@ -38,11 +38,7 @@ export function callHandler(handler: () => unknown): unknown {
  */
 export function refuseLostResult(result: unknown, drafts: readonly Draft<unknown>[], input?: unknown): void {
   if (result === undefined) return;
-  if (typeof (result as Partial<Promise<unknown>> | null)?.then === 'function') {
-    // The handler may still fail, and an unhandled rejection would end the process before the error is shown.
-    Promise.resolve(result).catch(() => {});
-    throw new ProtocolMisuse('the handler returns a promise; handlers must not be async');
-  }
+  refusePromise(result);
   const isOwn = (value: unknown): boolean => {
     if (typeof value === 'function') return false;
     if (typeof value !== 'object' || value === null) return true;
@@ -62,6 +58,13 @@ export function refuseLostResult(result: unknown, drafts: readonly Draft<unknown
     throw new ProtocolMisuse(
       `the handler returns ${preview(result)}, but results are ignored; change the state in place, and send messages with send()`,
     );
+}
+
+export function refusePromise(result: unknown): void {
+  if (typeof (result as Partial<Promise<unknown>> | null)?.then !== 'function') return;
+  // The handler may still fail, and an unhandled rejection would end the process before the error is shown.
+  Promise.resolve(result).catch(() => {});
+  throw new ProtocolMisuse('the handler returns a promise; handlers must not be async');
 }
 
 function contains(whole: unknown, part: object): boolean {

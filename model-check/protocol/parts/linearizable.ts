@@ -7,6 +7,7 @@
  */
 
 import { assertJson, canonical } from '../../json/canonical.ts';
+import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import { getOwn } from '../../json/get-own.ts';
 import { actionEventOf } from '../../report/describe-step.ts';
@@ -14,7 +15,6 @@ import { statesOfWay } from '../../system/action-way.ts';
 import { sortDistinct } from '../../system/select-sent.ts';
 import type { Action, Observer } from '../../system/system.ts';
 import { createRequirement, type ProtocolProperty } from './claims.ts';
-import { copyJson } from './drafts.ts';
 import {
   expectFields,
   expectFunction,

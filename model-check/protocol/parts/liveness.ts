@@ -4,6 +4,7 @@ import { DELIVERIES } from '../../gateway/results.ts';
 import { markAsStandalone } from '../../gateway/standalone.ts';
 import { frozenCopy, isDeepFrozen } from '../../json/canonical.ts';
 import { getOwn } from '../../json/get-own.ts';
+import { markAsOwn } from '../../purity/own-code.ts';
 import { actionEventOf, isFault } from '../../report/describe-step.ts';
 import type { Delivery, FairnessCondition, Liveness, LocalStep } from '../../system/system.ts';
 import { SystemError } from '../../system/system-error.ts';
@@ -188,9 +189,9 @@ function createTranslation(options: FairnessOptions) {
     return names.length === 0 ? [] : [`${strength} fairness for ${[...new Set(names)].join(', ')}`];
   });
   return {
-    fairness: markAsStandalone(fairness),
+    fairness: markAsOwn(markAsStandalone(fairness)),
     assumptions,
-    delivery: markAsStandalone(({ type }: AnyMessage) => deliveryOfType(options, type)),
+    delivery: markAsOwn(markAsStandalone(({ type }: AnyMessage) => deliveryOfType(options, type))),
   };
 }
 

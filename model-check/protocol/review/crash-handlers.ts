@@ -1,9 +1,10 @@
 /** Finds the crash handlers that do nothing, and those that an empty `choose` keeps from running to their end. */
+
+import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { forEachAlternative } from '../parts/choices.ts';
 import { isDown } from '../parts/crashes.ts';
-import { copyJson } from '../parts/drafts.ts';
 import { preview } from '../parts/misuse.ts';
 import type { Any } from '../parts/types.ts';
 import { attempt, type Subject } from './samples.ts';

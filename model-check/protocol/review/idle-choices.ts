@@ -1,8 +1,9 @@
 /** Warns of the alternatives of `choose` that are no step, where a designer is likely to take them for one. */
+
+import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { forEachAlternative } from '../parts/choices.ts';
-import { copyJson } from '../parts/drafts.ts';
 import type { Subject, Trial } from './samples.ts';
 
 /**

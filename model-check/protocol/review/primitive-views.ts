@@ -2,8 +2,9 @@
  * Finds the claims that read a field of a view whose value is a string, a number or a boolean, which JavaScript
  * reads as undefined. The claims are run again with a proxy in place of each such value.
  */
+
+import { copyJson } from '../../json/draft.ts';
 import type { Warning } from '../../system/warning.ts';
-import { copyJson } from '../parts/drafts.ts';
 import type { Any, View } from '../parts/types.ts';
 import { BUILT_IN_NAMES } from './field-use.ts';
 import { attempt, type Subject } from './samples.ts';

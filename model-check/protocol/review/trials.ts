@@ -3,8 +3,8 @@
  * `message.to` with a name. After the search, the handlers are tried again on a sample of the explored states.
  */
 import { canonical } from '../../json/canonical.ts';
+import { copyJson } from '../../json/draft.ts';
 import { SystemError } from '../../system/system-error.ts';
-import { copyJson } from '../parts/drafts.ts';
 import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, type Subject, type Trial } from './samples.ts';
 import { getTrialRunner, type TrialRunner } from './trial-runner.ts';

@@ -4,8 +4,8 @@
  * arguments in which one of these two things is restored. A different result shows that the function depends on it.
  */
 import { addField, canonical, deepFreeze } from '../../json/canonical.ts';
+import { copyJson } from '../../json/draft.ts';
 import type { Warning } from '../../system/warning.ts';
-import { copyJson } from '../parts/drafts.ts';
 import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, type Subject, type Trial } from './samples.ts';
 

@@ -1,6 +1,6 @@
 /** Starts the process that serves as the fresh realm of a user's module (see model-check/gateway/fresh-realm.ts). */
 import { fork } from 'node:child_process';
-import { type Recordings, SystemError, type Warning } from '../../../model-check/internal.ts';
+import { type RealmOutcome, type Recordings, SystemError } from '../../../model-check/internal.ts';
 import { describeThrownValue } from '../../support/input-error.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
 import type { Selection } from '../select-system.ts';
@@ -21,10 +21,6 @@ export interface RealmRequest extends RealmTarget {
   readonly recordings: Recordings;
   readonly programs: readonly PlayedActor[];
 }
-
-export type RealmOutcome =
-  | { readonly kind: 'passed'; readonly warnings: readonly Warning[] }
-  | { readonly kind: 'omitted'; readonly reason: string };
 
 export type RealmResult =
   | RealmOutcome
@@ -50,16 +46,13 @@ export function rememberSurroundings(module: string): void {
  * @throws SystemError if a function is not pure
  */
 export async function repeatInNewProcess(request: RealmRequest, label: string): Promise<RealmOutcome> {
-  const warn = (cause: string): RealmOutcome => {
-    const failure = `could not be loaded a second time: ${cause}`;
-    // A correct module may build or set up its programs while it is loaded, which need not work while they run.
-    if (request.programs.length > 0) return { kind: 'omitted', reason: `${label} ${failure}` };
-    const text = `${label} was not tested for hidden state, clocks and timers, because it ${failure}`;
-    return { kind: 'passed', warnings: [{ name: 'not-isolated', text }] };
-  };
+  const omit = (cause: string): RealmOutcome => ({
+    kind: 'omitted',
+    reason: `${label} could not be loaded a second time: ${cause}`,
+  });
   const result = await runInNewProcess(request);
   if (result.kind === 'passed' || result.kind === 'omitted') return result;
-  if (result.kind === 'failed') return warn(result.reason);
+  if (result.kind === 'failed') return omit(result.reason);
   if (result.kind === 'refused') throw new SystemError(result.message);
 
   // A test may have configured the module after loading it. Then the order of the calls makes no difference.
@@ -70,7 +63,7 @@ export async function repeatInNewProcess(request: RealmRequest, label: string): 
     }));
     const inFirstOrder = await runInNewProcess({ ...request, recordings: { searches } });
     if (inFirstOrder.kind === 'mismatch')
-      return warn(`by itself, it gives another result for ${result.call}`);
+      return omit(`by itself, it gives another result for ${result.call}`);
   }
   throw new SystemError(
     `${result.call}: the result differs after the module is loaded again; the function must be pure and must not depend on earlier calls, or on a value that differs from load to load, such as the time`,

@@ -18,6 +18,7 @@ export const noKernel: Partial<Tuning> = { minKernelStates: Infinity };
 
 /** The kernel starts at the first state, in a memory that suffices for small systems, and with a tiny cache. */
 export const little: Partial<Tuning> = {
+  usesSlotSearch: false,
   minKernelStates: 1,
   maxKernelBytes: 256 * MEBI,
   minKernelBytes: MEBI,

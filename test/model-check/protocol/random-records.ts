@@ -1,7 +1,21 @@
 /** Seeded random designs whose handlers use nested records and lists in all the ways that JavaScript offers. */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Any } from '../untyped.ts';
-import { action, actor, always, choose, createPicker, hashOf, range, system } from './helpers.ts';
+import {
+  action,
+  actor,
+  always,
+  choose,
+  constraint,
+  createPicker,
+  deadlockFree,
+  everyStep,
+  hashOf,
+  range,
+  sometimes,
+  system,
+  view,
+} from './helpers.ts';
 
 type Pick = ReturnType<typeof createPicker>;
 /** A statement changes a state. `other` is a second actor's state or a message, and may be the same state. */
@@ -17,6 +31,7 @@ function createState(pick: Pick) {
     table: Object.fromEntries(KEYS.slice(0, pick([2, 3, 3])).map((key) => [key, createRow()])),
     rows: range(pick([1, 2, 2])).map(createRow),
     bits: range(2).map(() => pick(BITS)),
+    queue: [],
   };
 }
 
@@ -31,13 +46,14 @@ function pickRow(pick: Pick): (state: Any) => Any {
     ({ rows }) => rows.at(-1),
     ({ rows }) => rows.find(({ bit }: Any) => bit === 1),
     ({ rows }) => choose(rows),
+    ({ queue }) => queue[0],
+    ({ queue }) => queue.at(-1),
   ]);
   return (state) => find(state) ?? { bit: 0, tag: null };
 }
 
 function pickBit(pick: Pick): (state: Any) => number {
   const [row, otherRow, key, fixed] = [pickRow(pick), pickRow(pick), pick(KEYS), pick(BITS)];
-  const cache = new WeakMap<object, number>();
   const read = pick<(state: Any) => unknown>([
     () => fixed,
     () => choose(BITS),
@@ -45,6 +61,8 @@ function pickBit(pick: Pick): (state: Any) => number {
     ({ bits }) => bits[fixed],
     ({ bits }) => bits.includes(1),
     ({ rows }) => rows.length % 2,
+    ({ queue }) => queue.length % 2,
+    ({ queue }) => queue.some(({ bit }: Any) => bit),
     ({ table }) => key in table,
     ({ table }) => Object.keys(table).length % 2,
     ({ table }) => Object.values<Any>(table).some(({ tag }) => tag),
@@ -68,7 +86,7 @@ function pickBit(pick: Pick): (state: Any) => number {
     (state) => Object.create(row(state)).bit,
     (state) => {
       const copy = { ...row(state) };
-      return cache.set(copy, copy.bit).get(copy);
+      return new WeakMap([[copy, copy.bit]]).get(copy);
     },
   ]);
   return (state) => (read(state) ? 1 : 0);
@@ -94,6 +112,10 @@ function pickStatement(pick: Pick): Statement {
     },
     (self, other) => self.rows.length < 3 && self.rows.push(source(other)),
     (self) => self.rows.shift(),
+    (self, other) => self.queue.push({ ...source(other) }),
+    (self) => self.queue.push({ bit: bit(self), tag: null }),
+    (self) => (self.bit = self.queue.shift()?.bit ?? 0),
+    (self) => self.queue.length > 0 && self.queue.push(self.queue.shift()),
     (self) => self.rows.reverse(),
     (self) => self.rows.splice(bit(self), 1),
     (self) => (self.rows.length = Math.min(self.rows.length, 1)),
@@ -150,6 +172,39 @@ export function randomRecords(seed: number) {
     actions: [action('joint', [world, peer], (self, other) => joint!(self, other))],
     properties: [
       always('rare', [world], ({ bit, bits, rows }) => hashOf(seed, bit, bits, rows.length) % 16 !== 0),
+    ],
+  });
+}
+
+/** Returns a design without messages, which has crashes and every kind of claim that a search by slots decides. */
+export function randomRecordsAlone(seed: number) {
+  const pick = createPicker(seed);
+  const [first, second, own, joint] = range(4).map(() => pickHandler(pick)) as Statement[];
+  const initials = range(pick([1, 8, 8])).map(() => ({ ...createState(pick), fuel: 3 }));
+  const world = actor('world', {
+    state: initials[0],
+    initials,
+    steps: { first: (self) => first!(self, self), second: (self) => second!(self, self) },
+    crash: pick<(self: Any) => unknown>([(self) => (self.queue = []), (self) => (self.bit = choose(BITS))]),
+  });
+  const peer = actor('peer', {
+    state: { ...createState(pick), fuel: 1 },
+    steps: { own: (self) => own!(self, self) },
+  });
+  const isRare = (...values: unknown[]) => hashOf(seed, ...values) % 16 === 0;
+  const bitsOf = (owner: typeof world) => view(owner, ({ bits }) => bits);
+  return system(`records alone ${seed}`, {
+    actors: [world, peer],
+    actions: [action('joint', [world, peer], (self, other) => void joint!(self, other))],
+    crashes: pick([0, 0, 1]),
+    constraints: pick([[], [], [constraint('short', [world], ({ queue }) => queue.length < 2)]]),
+    properties: [
+      always('rare', [world], ({ bit, bits, rows, queue }) => !isRare(bit, bits, rows.length, queue[0]?.bit)),
+      always('rare together', [world, bitsOf(peer)], ({ fuel }, bits) => !isRare(fuel, bits)),
+      everyStep('rare step', [world], ([before], [after]) => !isRare(before.bit, after.bit, after.fuel)),
+      everyStep('rare change', [bitsOf(world), bitsOf(peer)], (before, after) => !isRare(before, after)),
+      deadlockFree('rare end', [world], ({ bit, fuel }) => !isRare(bit, fuel)),
+      sometimes('empty', [world], ({ fuel }) => fuel === 0),
     ],
   });
 }

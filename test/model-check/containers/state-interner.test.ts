@@ -1,27 +1,26 @@
 import { expect, test } from 'vitest';
-import { StateTree } from '../../../model-check/tables/state-tree.ts';
-import { DEFAULT_TUNING } from '../../../model-check/tables/tuning.ts';
+import { createStateInterner } from '../../../model-check/tables/interner.ts';
 import type { Any } from '../untyped.ts';
 
-const createTree = () => new StateTree<Any>(DEFAULT_TUNING);
-
-test('states share an equal part, but one state never has the same object twice', () => {
-  const states = createTree();
+test('a state shares the equal parts of its predecessor, but one state never has the same object twice', () => {
+  const states = createStateInterner<Any>();
   const originals = [
     { left: [{ n: 1 }, { n: 1 }], right: [{ n: 1 }] },
     { left: [{ n: 1 }, { n: 1 }], right: [{ n: 2 }] },
   ];
-  expect([...originals, ...originals].map((state) => states.id(state))).toEqual([0, 1, 0, 1]);
+  expect([...originals, ...originals].map((state) => states.id(state, states.values[0]))).toEqual([
+    0, 1, 0, 1,
+  ]);
   expect(states.values).toEqual(originals);
   const [first, second] = states.values;
   expect(second.left).toBe(first.left);
   expect(new Set([...first.left, ...first.right]).size).toBe(3);
-  const moved = states.values[states.id({ left: first.left, right: first.left })];
+  const moved = states.values[states.id({ left: first.left, right: first.left }, first)];
   expect(moved.right).not.toBe(moved.left);
 });
 
 test('two states have the same id exactly if their canonical JSON is the same', () => {
-  const states = createTree();
+  const states = createStateInterner<Any>();
   const equals = [
     { a: 0, b: 1 },
     { b: 1, a: -0 },
@@ -48,5 +47,5 @@ test('two states have the same id exactly if their canonical JSON is the same', 
 
 test.each([[new Map()], [Number.NaN], [[undefined]], [() => {}], [Object.assign([], { key: 1 })]])(
   'a state with %o is refused',
-  (value) => expect(() => createTree().id({ value })).toThrow('not a JSON value'),
+  (value) => expect(() => createStateInterner<Any>().id({ value })).toThrow('not a JSON value'),
 );

@@ -1,0 +1,217 @@
+import { IntArray } from '../containers/int-array.ts';
+import { wrapSystem } from '../gateway/wrap-system.ts';
+import { type Reuse, ReuseRefuted } from '../purity/reuse.ts';
+import { BreadthFirstSearch, type SearchOptions } from '../search/breadth-first-search.ts';
+import { ShapeChange } from '../slots/slots.ts';
+import { swapChanges } from '../slots/tries.ts';
+import { Layout } from '../states/layout.ts';
+import { initialActorStates } from '../system/initial-states.ts';
+import type { Envelope, System } from '../system/system.ts';
+import { agreesWithTables, createAuditSchedule, explainFailure } from './audit.ts';
+import { wouldTablesPay } from './hand-over.ts';
+import { SlotClaims } from './slot-claims.ts';
+import { SlotSpace, UnsuitedToSlots } from './slot-space.ts';
+import type { AnySystem, Handler } from './translation.ts';
+
+/** The hidden state is compared whenever the number of expanded states has grown by this factor. */
+const COMPARISON_SPACING = 64;
+
+/** Returns the number of states from one test of the order of keys to the next. */
+const spacingOfKeyTests = (expanded: number): number => (expanded < 512 ? 1 : expanded < 4096 ? 7 : 127);
+
+/**
+ * Explores a design without messages whose states are vectors of slots. The tables of the general search would have an
+ * entry for each state of a large record, whereas a trie has one for each combination of values that a handler reads.
+ *
+ * The inherited tables get only a few states: those that are audited (audit.ts), those in which a slot first has some
+ * value, for the review, and those of a counterexample.
+ */
+export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, M, E> {
+  readonly space: SlotSpace;
+  readonly claims: SlotClaims;
+  readonly reuse: Reuse;
+  private readonly declared: AnySystem;
+  /** The state that is being expanded or checked. */
+  private readonly vector: Int32Array;
+  private successorRecord = new Int32Array(0);
+  /** The number of transitions of each handler. */
+  private readonly firings: number[];
+  /** For each field, 1 for each value that a state in the inherited tables has. */
+  private shownValues: IntArray[] = [];
+  private readonly isAuditDue = createAuditSchedule();
+  /** The numbers of expanded states at which each kind of test is next due. */
+  private readonly due = { keyTest: 0, comparison: COMPARISON_SPACING, handOver: this.tuning.handOverStates };
+
+  constructor(
+    declared: System<S, M, E>,
+    handlers: readonly Handler[],
+    reuse: Reuse,
+    options: Pick<SearchOptions<S, M, E>, 'alwaysKeptStates' | 'tuning'>,
+  ) {
+    const { system } = wrapSystem(declared);
+    const space = new SlotSpace(declared, handlers, initialActorStates(system), reuse);
+    const { alwaysKeptStates, tuning } = options;
+    super(system, { keepLevels: false, alwaysKeptStates, tuning, layout: new Layout(space.width) });
+    this.declared = declared;
+    this.space = space;
+    this.reuse = reuse;
+    this.claims = new SlotClaims(declared, space, this.checker);
+    this.vector = new Int32Array(space.width);
+    this.firings = handlers.map(() => 0);
+    // The gateway explains the common mistakes in a property, such as a promise, so it gets the first call.
+    this.checker.evaluate(this.checker.checkSets.fullSetId, this.initials[0]!, /* depth */ 0);
+    this.addInitialStates();
+  }
+
+  override get bytes(): number {
+    return super.bytes + this.space.tries.bytes;
+  }
+
+  override get firingCounts(): ReadonlyMap<string, number> {
+    const counts = new Map<string, number>();
+    for (const [index, { rule }] of this.space.handlers.entries())
+      counts.set(rule, (counts.get(rule) ?? 0) + this.firings[index]!);
+    return new Map([...counts].filter(([, count]) => count > 0));
+  }
+
+  protected override addInitialStates(): void {
+    const { space, layout, vector } = this;
+    this.depth = -1;
+    this.firings.fill(0);
+    this.shownValues = Array.from(vector, () => new IntArray());
+    this.currentRecord = new Int32Array(this.queue.recordWords);
+    this.successorRecord = this.currentRecord.slice();
+    this.explainingFailures(() => {
+      for (const states of space.initials) {
+        vector.set(space.encode(states, /* crashCount */ 0));
+        if (!layout.widenToFit(vector)) this.widenRecords();
+        layout.pack(vector, this.successorRecord, 0);
+        if (this.states.add(this.successorRecord)) this.addNewState();
+      }
+    });
+    this.closeInitialLevel();
+  }
+
+  override run(count: number): boolean {
+    const end = Math.min(this.levelEnd, this.cursor + count);
+    const start = this.cursor;
+    try {
+      this.explainingFailures(() => {
+        for (; this.cursor < end; this.cursor++) this.expandNext();
+      });
+    } catch (error) {
+      if (!(error instanceof ShapeChange)) throw error;
+      this.space.tries.merge(error.branch);
+      this.restart(/* keepLevels */ false);
+      this.deadEnds = { states: 0 };
+      return false;
+    }
+    this.paths.addStates(end - start, /* threads */ 1, 'the states are vectors of slots');
+    return this.finishBatch();
+  }
+
+  /** Lets the general search repeat the state in which a task has failed, because only that search can say why. */
+  private explainingFailures(task: () => void): void {
+    try {
+      task();
+    } catch (error) {
+      if (error instanceof ShapeChange || error instanceof UnsuitedToSlots || error instanceof ReuseRefuted)
+        throw error;
+      this.reuse.confirm();
+      explainFailure(this.declared, this.space, this.vector);
+      this.reuse.refute();
+    }
+  }
+
+  private expandNext(): void {
+    const { space, claims, vector, layout } = this;
+    const { steps } = space;
+    layout.unpack(this.queue.read(this.cursor, this.currentRecord), 0, vector);
+    if (claims.constraints.length > 0 && claims.isBeyondConstraints(vector)) return;
+    this.runDueTests();
+    space.expand(vector);
+    claims.checkSteps(vector, this.depth);
+    if (steps.length === 0) this.addDeadEnds(1);
+
+    const { data } = steps;
+    for (let step = 0; step < steps.length; step = data[step + 1]!) {
+      const end = data[step + 1]!;
+      this.transitions += 1;
+      if (this.firings[data[step]!]!++ === 0) this.show(vector);
+      if (!this.states.add(this.packSuccessor(step))) continue;
+      swapChanges(data, step + 2, end, vector);
+      this.addNewState();
+      swapChanges(data, step + 2, end, vector);
+    }
+  }
+
+  private packSuccessor(step: number): Int32Array {
+    const { layout, vector } = this;
+    const { data } = this.space.steps;
+    const end = data[step + 1]!;
+    for (let word = step + 2; word < end; word += 2) layout.widen(data[word]!, data[word + 1]!);
+    if (layout.overflows) this.widenRecords();
+    const { currentRecord, successorRecord } = this;
+    for (let word = 0; word < layout.words; word++) successorRecord[word] = currentRecord[word]!;
+    for (let word = step + 2; word < end; word += 2)
+      layout.flip(data[word]!, vector[data[word]!]! ^ data[word + 1]!, successorRecord, 0);
+    return successorRecord;
+  }
+
+  private widenRecords(): void {
+    this.widenStates();
+    this.successorRecord = this.currentRecord.slice();
+    this.layout.pack(this.vector, this.currentRecord, 0);
+  }
+
+  /** Adds the state that is in `vector` and in `successorRecord`. */
+  private addNewState(): void {
+    const { vector, shownValues } = this;
+    this.addCandidates(this.successorRecord);
+    this.claims.checkState(vector, this.depth + 1);
+    for (let field = 0; field < vector.length; field++)
+      if (shownValues[field]!.get(vector[field]!) === 0) this.show(vector);
+  }
+
+  /** Adds the actors' states to those that the review gets. */
+  private show(vector: Int32Array): void {
+    for (const [actor, state] of this.space.decode(vector).entries())
+      this.tabulation.actors[actor]!.states.id(state as S, state as S);
+    for (let field = 0; field < vector.length; field++) this.shownValues[field]!.put(vector[field]!, 1);
+  }
+
+  /** Shows the review all states, and returns false if the search no longer has them. */
+  showAllStates(): boolean {
+    if (!this.queue.hasAllStates) return false;
+    for (const depth of this.levels.keys())
+      this.forEachState(depth, /* onlyExpanded */ false, (vector) => this.show(vector));
+    return true;
+  }
+
+  private runDueTests(): void {
+    const { cursor, due, vector, claims } = this;
+    if (cursor >= due.comparison) {
+      due.comparison = COMPARISON_SPACING * cursor;
+      this.reuse.confirm();
+    }
+    if (this.tuning.auditsSlots && this.isAuditDue(cursor)) {
+      if (!agreesWithTables(this, this.space, claims, vector)) throw new Error('the audit has failed');
+    }
+    if (cursor >= due.keyTest) {
+      due.keyTest = cursor + spacingOfKeyTests(cursor);
+      if (!this.space.ignoresOrderOfKeys(vector, claims.stateTests))
+        throw new Error('the order of keys matters');
+    }
+    if (cursor >= due.handOver) {
+      due.handOver = Infinity;
+      if (wouldTablesPay(this, this.space)) throw new UnsuitedToSlots();
+    }
+  }
+
+  protected override isBeyondConstraints(records: Int32Array, offset: number): boolean {
+    if (this.claims.constraints.length === 0) return false;
+    const vector = new Int32Array(this.space.width);
+    this.layout.unpack(records, offset, vector);
+    return this.claims.isBeyondConstraints(vector);
+  }
+}

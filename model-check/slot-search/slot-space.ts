@@ -1,0 +1,233 @@
+/** The states and steps of a design without messages, as vectors of slots. The last field counts the crashes. */
+import { IntArray } from '../containers/int-array.ts';
+import { validateBoolean, validateViolation } from '../gateway/results.ts';
+import { isSameJson } from '../json/equality.ts';
+import { freezeLike } from '../json/sharing.ts';
+import type { Any } from '../protocol/parts/types.ts';
+import type { Reuse } from '../purity/reuse.ts';
+import { Slots } from '../slots/slots.ts';
+import { swapChanges, type Trie, Tries } from '../slots/tries.ts';
+import type { Clause, Fact, Predicate, Property } from '../system/system.ts';
+import { type AnySystem, findActors, type Handler } from './translation.ts';
+
+/** Ends a search by slots, so that the general search takes over. */
+export class UnsuitedToSlots extends Error {}
+
+/** The results of a handler's run. */
+const Result = { hadNoOption: -1, returned: 0, sent: 1 } as const;
+
+/** Up to this many results of an action are compared with each other, which is faster than a set of texts. */
+const MAX_SCANNED_WAYS = 32;
+
+const NOTHING_SENT = Object.freeze([]);
+
+export class SlotSpace {
+  readonly slots = new Slots();
+  readonly tries: Tries;
+  readonly handlers: readonly Handler[];
+  readonly width: number;
+  /** The actors' states in each initial state. */
+  readonly initials: readonly (readonly unknown[])[];
+  /**
+   * The steps that `expand` has found. Each is the index of its handler, the offset of the next step, and pairs of a
+   * field and its new value.
+   */
+  readonly steps = new IntArray();
+
+  private readonly system: AnySystem;
+  private readonly crashBudget: number;
+  private readonly handlerTries: readonly Trie[];
+  /** The *twin* of a trie has the runs with the keys in reverse order, so that comparing the two seldom needs a run. */
+  private readonly twins = new Map<Trie, Trie>();
+
+  constructor(
+    system: AnySystem,
+    handlers: readonly Handler[],
+    initials: readonly (readonly unknown[])[],
+    reuse: Reuse,
+  ) {
+    this.system = system;
+    this.handlers = handlers;
+    this.crashBudget = system.crashes?.budget ?? 0;
+    this.initials = initials.map((states) => states.map((state) => freezeLike(state)));
+    for (const actor of system.actors.keys())
+      this.slots.addActor(this.initials.map((states) => states[actor]));
+    this.width = this.slots.width + 1;
+    this.tries = new Tries(this.slots, reuse);
+    this.handlerTries = handlers.map(({ actors, runs }) =>
+      this.tries.add({
+        place: runs.description,
+        actors,
+        isReadOnly: false,
+        run(states, context) {
+          const { hadNoOption, sent } = runs.observe(states, undefined, context, /* needsChoice */ false);
+          if (hadNoOption) return Result.hadNoOption;
+          return sent.length > 0 ? Result.sent : Result.returned;
+        },
+      }),
+    );
+  }
+
+  /** @throws ShapeChange */
+  encode(states: readonly unknown[], crashCount: number): Int32Array {
+    const vector = new Int32Array(this.width);
+    for (const [actor, state] of states.entries()) this.slots.encode(actor, state, vector);
+    vector[this.width - 1] = crashCount;
+    return vector;
+  }
+
+  decode(vector: ArrayLike<number>): unknown[] {
+    return this.slots.roots.map((_, actor) => this.slots.decode(actor, vector));
+  }
+
+  /**
+   * Finds the `steps` that change a state. As in the general search, each alternative of a step or of a crash counts,
+   * but the alternatives of an action count once for each result.
+   *
+   * @throws ShapeChange, UnsuitedToSlots, or a handler's exception
+   */
+  expand(vector: Int32Array, usesTwins = false): void {
+    const { handlers, tries, steps } = this;
+    const { leaves } = tries;
+    const crashField = this.width - 1;
+    steps.length = 0;
+    for (let handler = 0; handler < handlers.length; handler++) {
+      const { kind } = handlers[handler]!;
+      const isCrash = kind === 'crash';
+      if (isCrash && vector[crashField]! >= this.crashBudget) continue;
+      const trie = this.handlerTries[handler]!;
+      tries.follow(usesTwins && trie.hasSeenOrder ? this.twinOf(trie) : trie, vector);
+      const first = steps.length;
+      const seen = kind === 'action' && leaves.length > MAX_SCANNED_WAYS ? new Set<string>() : undefined;
+      for (let index = 0; index < leaves.length; index++) {
+        const leaf = leaves.data[index]!;
+        const result = tries.resultOf(leaf);
+        // The verdict names the crashes that an empty `choose` rules out, which only the general search records.
+        if (result === Result.sent || (isCrash && result === Result.hadNoOption)) throw new UnsuitedToSlots();
+        if (!isCrash && !tries.hasWrites(leaf)) continue;
+        const start = steps.push(handler);
+        steps.push(0);
+        tries.appendChanges(leaf, vector, steps);
+        if (isCrash) {
+          steps.push(crashField);
+          steps.push(vector[crashField]! + 1);
+        }
+        steps.data[start + 1] = steps.length;
+        const isIdle = steps.length === start + 2;
+        if (isIdle || (kind === 'action' && isRepeated(steps, first, start, seen))) steps.length = start;
+      }
+    }
+  }
+
+  /** Returns whether one of the `steps` leads to a state that passes a test. The test gets the changed `vector`. */
+  hasSuccessor(vector: Int32Array, test: (next: Int32Array, handler: number) => boolean): boolean {
+    const { data, length } = this.steps;
+    for (let step = 0; step < length; step = data[step + 1]!) {
+      swapChanges(data, step + 2, data[step + 1]!, vector);
+      const passes = test(vector, data[step]!);
+      swapChanges(data, step + 2, data[step + 1]!, vector);
+      if (passes) return true;
+    }
+    return false;
+  }
+
+  /** Returns whether the handlers and some tests of states give the same results with the keys in reverse order. */
+  ignoresOrderOfKeys(vector: Int32Array, tests: readonly Trie[]): boolean {
+    const { tries, steps } = this;
+    const hashSteps = (usesTwins: boolean) => {
+      this.expand(vector, usesTwins);
+      let sum = 0;
+      for (let step = 0; step < steps.length; step = steps.data[step + 1]!) {
+        let hash = steps.data[step]! + 1;
+        for (let word = step + 2; word < steps.data[step + 1]!; word++)
+          hash = Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + steps.data[word]!;
+        sum = (sum + Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)) | 0;
+      }
+      return sum;
+    };
+    const agreesWithTwin = (test: Trie) => {
+      const result = tries.evaluate(test, vector);
+      if (result !== tries.evaluate(this.twinOf(test), vector)) return false;
+      // A write to a frozen value fails silently in sloppy mode, but the twin gets writable values.
+      steps.length = 0;
+      tries.appendChanges(tries.leaves.data[0]!, vector, steps);
+      return steps.length === 0;
+    };
+    const expected = hashSteps(/* usesTwins */ false);
+    const needsTwins = this.handlerTries.some(({ hasSeenOrder }) => hasSeenOrder);
+    return (!needsTwins || expected === hashSteps(/* usesTwins */ true)) && tests.every(agreesWithTwin);
+  }
+
+  private twinOf(trie: Trie): Trie {
+    return this.twins.getOrInsertComputed(trie, () => this.tries.add(trie.routine, /* isReversed */ true));
+  }
+
+  /** Returns a trie whose result is 1 in the states that violate a clause, and otherwise 0. */
+  addClause(name: string, clause: Clause<Any, Any>): Trie {
+    return this.addTest(
+      name,
+      clause.facts,
+      (values) => validateViolation(clause.check(...values)) !== undefined,
+    );
+  }
+
+  /** Returns a trie whose result is 1 in the states that satisfy a predicate, and otherwise 0. */
+  addPredicate(name: string, predicate: Predicate<Any, Any>): Trie {
+    return this.addTest(name, predicate.facts, (values) => validateBoolean(predicate.holds(...values)));
+  }
+
+  /** Returns a trie for two vectors in a row, whose result is 1 if the step between them violates the claim. */
+  addStepClaim(name: string, claim: NonNullable<Property<Any, Any, Any>['globalStep']>): Trie {
+    const { facts } = claim;
+    const test = (values: unknown[]) => {
+      const [before, after] = [values.slice(0, facts.length), values.slice(facts.length)];
+      // The claim says nothing about a step that changes no fact. Asking that first would read the whole facts.
+      try {
+        return validateViolation(claim.check(before, after)) !== undefined && !isSameJson(before, after);
+      } catch (error) {
+        if (isSameJson(before, after)) return false;
+        throw error;
+      }
+    };
+    return this.addTest(name, facts, test, /* comparesStates */ true);
+  }
+
+  private addTest(
+    name: string,
+    facts: readonly Fact<Any, Any>[],
+    test: (values: unknown[]) => boolean,
+    comparesStates = false,
+  ): Trie {
+    const actors = findActors(
+      this.system,
+      facts.flatMap(({ of }) => of),
+    );
+    const readFacts = comparesStates ? [...facts, ...facts] : facts;
+    const run = (states: unknown[]) => {
+      const values = new Array<unknown>(readFacts.length);
+      for (let index = 0, argument = 0; index < values.length; index++) {
+        const fact = readFacts[index]!;
+        const views = new Array<unknown>(fact.of.length);
+        for (let position = 0; position < views.length; position++)
+          views[position] = fact.view({ state: states[argument++], sent: NOTHING_SENT }, fact.of[position]!);
+        values[index] = fact.combine(views);
+      }
+      return Number(test(values));
+    };
+    const allActors = comparesStates ? [...actors, ...actors.map((actor) => ~actor)] : actors;
+    return this.tries.add({ place: `"${name}"`, actors: allActors, isReadOnly: true, run });
+  }
+}
+
+/** Returns whether the step at `last` has the same changes as one of the steps from `first` on. */
+function isRepeated({ data }: IntArray, first: number, last: number, seen: Set<string> | undefined): boolean {
+  const end = data[last + 1]!;
+  if (seen) return seen.size === seen.add(data.subarray(last + 2, end).join()).size;
+  for (let step = first; step < last; step = data[step + 1]!) {
+    if (data[step + 1]! - step !== end - last) continue;
+    let word = 2;
+    while (last + word < end && data[step + word] === data[last + word]) word++;
+    if (last + word === end) return true;
+  }
+  return false;
+}

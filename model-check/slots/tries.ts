@@ -1,0 +1,393 @@
+/**
+ * Remembers the runs of functions by the slots that they have read.
+ *
+ * A function is pure, so the values that it has read so far decide what it does next: read another value, call `choose`,
+ * or return. Its runs therefore form a *trie*. An inner node is a read, which branches on the id of the value, or a
+ * call of `choose`, which branches into all options. A *leaf* has the result of the run, and its writes.
+ */
+import { IntArray } from '../containers/int-array.ts';
+import { PairTable } from '../containers/pair-table.ts';
+import { noteSystemCall } from '../gateway/call-count.ts';
+import { copyJson } from '../json/draft.ts';
+import type { Reuse } from '../purity/reuse.ts';
+import { ListFunctions } from './list-functions.ts';
+import { type Access, createHandle, FIRST_QUESTION, type Handle, Observation } from './observation.ts';
+import { type Branch, listFields, ShapeChange, type Slots } from './slots.ts';
+
+/** What a run needs from the trie besides its arguments. */
+export interface RunContext {
+  /** The indexes of the options that the first calls of `choose` must return. Later calls return the first option. */
+  readonly indexes: readonly number[];
+  /** Must be called for each call of `choose` that has options. */
+  noteChoice(call: number, optionCount: number): void;
+  /** Returns the arguments as they were before the run, frozen. */
+  decodeStates(): unknown[];
+}
+
+/** A function of the states of some actors. */
+export interface Routine {
+  /** Names the function in a warning. */
+  readonly place: string;
+  /** The actor of each argument. In a vector of twice the width, `~actor` stands for the state in the second half. */
+  readonly actors: readonly number[];
+  readonly isReadOnly: boolean;
+  /** Returns any integer. If it is negative, the writes of the run are dropped. */
+  run(states: unknown[], context: RunContext): number;
+}
+
+/** The trie of one routine. */
+export interface Trie extends Access {
+  readonly routine: Routine;
+  /** The node whose only branch leads to the root, and the `generation` to which it belongs. */
+  start: number;
+  generation: number;
+}
+
+/**
+ * A node is its kind, which is an entry of the run's log, and the length and the offset of its table of branches. A
+ * missing branch is 0. A leaf is `LEAF`, the end of its words, the result, and the writes, sorted by field.
+ */
+const LEAF = -1;
+const CHOICE = -2;
+const HEADER_WORDS = 3;
+/** The branches for larger ids are in a hash table. */
+const MAX_TABLE_BRANCHES = 32;
+/** Tries that grow with the states are never used again. They are dropped at this size, and the useful ones regrow. */
+const MAX_WORDS = 1 << 23;
+const MAX_LEAVES_PER_CALL = 1_000_000;
+
+export class Tries {
+  /** The leaves that the latest call of `follow` has reached, in the order of their options. */
+  readonly leaves = new IntArray();
+  readonly slots: Slots;
+  private readonly reuse: Reuse;
+  private code = new IntArray();
+  /** The branches that are in no table, keyed by node and by the id of the value. */
+  private farBranches = new PairTable();
+  /** The leaves without writes, keyed by their result. */
+  private readonly plainLeaves = new Map<number, number>();
+  private generation = 1;
+  private observation = new Observation(new ListFunctions());
+  private handles = new Map<number, Handle>();
+  /** While a trie is followed: the vector, and the indexes of the options so far. */
+  private vector: Int32Array = new Int32Array(0);
+  private readonly indexes: number[] = [];
+  /** The number of options of each call of `choose` in the latest run that `indexes` does not cover. */
+  private optionCounts: number[] = [];
+  private runningTrie: Trie | undefined;
+  /** The kinds of the nodes that lead to the run that is being added. */
+  private readonly path = new IntArray();
+
+  constructor(slots: Slots, reuse: Reuse) {
+    this.slots = slots;
+    this.reuse = reuse;
+  }
+
+  get bytes(): number {
+    return this.code.data.byteLength + this.farBranches.bytes;
+  }
+
+  /** @param isReversed whether the routine gets its keys in reverse order, which must make no difference */
+  add(routine: Routine, isReversed = false): Trie {
+    const { isReadOnly } = routine;
+    const access = {
+      isReadOnly,
+      isReversed,
+      wholeLists: new Set(),
+      proxies: 'all',
+      hasSeenOrder: false,
+    } satisfies Access;
+    return { ...access, routine, start: 0, generation: 0 };
+  }
+
+  /** Merges a branch of the slots, and forgets all that depends on the old shape. */
+  merge(branch: Branch): void {
+    this.slots.merge(branch);
+    this.observation = new Observation(new ListFunctions());
+    this.handles = new Map();
+    this.clear();
+  }
+
+  private clear(): void {
+    this.code = new IntArray();
+    this.farBranches = new PairTable();
+    this.plainLeaves.clear();
+    this.generation += 1;
+  }
+
+  /**
+   * Finds the `leaves` of a vector, which are valid until the next call, and makes the runs that the trie lacks.
+   *
+   * @throws ShapeChange, or the routine's exception
+   */
+  follow(trie: Trie, vector: Int32Array): void {
+    if (this.code.length > MAX_WORDS) this.clear();
+    if (trie.generation !== this.generation) {
+      trie.generation = this.generation;
+      trie.start = this.addNode(CHOICE, /* branchCount */ 1);
+      trie.proxies = 'all';
+    }
+    this.vector = vector;
+    this.leaves.length = 0;
+    // An exception may have ended the previous call halfway.
+    if (this.indexes.length > 0) this.indexes.length = 0;
+    this.descend(trie, trie.start);
+  }
+
+  /** Follows the trie of a routine that neither chooses nor writes, and returns its result. */
+  evaluate(trie: Trie, vector: Int32Array): number {
+    this.follow(trie, vector);
+    return this.resultOf(this.leaves.data[0]!);
+  }
+
+  resultOf(leaf: number): number {
+    return this.code.data[leaf + 2]!;
+  }
+
+  hasWrites(leaf: number): boolean {
+    return this.code.data[leaf + 1]! > leaf + HEADER_WORDS;
+  }
+
+  /** Appends each field that a leaf changes in a vector, and the id of its new value. The fields ascend. */
+  appendChanges(leaf: number, vector: Int32Array, changes: IntArray): void {
+    const { data } = this.code;
+    for (let word = leaf + HEADER_WORDS; word < data[leaf + 1]!; word += 2) {
+      const field = data[word]!;
+      const write = data[word + 1]!;
+      const id = write >= 0 ? write : this.observation.lists.apply(~write, vector[field]!);
+      if (id === vector[field]) continue;
+      changes.push(field);
+      changes.push(id);
+    }
+  }
+
+  /** Follows every branch of a node of the kind `CHOICE`. This is the innermost loop of a search by slots. */
+  private descend(trie: Trie, choice: number): void {
+    const { vector, leaves, indexes } = this;
+    let code = this.code.data;
+    const optionCount = code[choice + 1]!;
+    for (let option = 0; option < optionCount; option++) {
+      let node = choice;
+      let key = option;
+      let kind: number;
+      for (;;) {
+        const child = key < code[node + 1]! ? code[code[node + 2]! + key]! : this.farBranches.get(node, key);
+        if (child > 0) node = child;
+        else {
+          if (choice !== trie.start) indexes.push(option);
+          node = this.learn(trie, node, key);
+          if (choice !== trie.start) indexes.pop();
+          code = this.code.data;
+        }
+        kind = code[node]!;
+        if (kind >= 0) key = vector[kind]!;
+        else if (kind > FIRST_QUESTION) break;
+        else key = this.keyOf(kind);
+      }
+      if (kind === LEAF) {
+        leaves.push(node);
+        continue;
+      }
+      if (choice !== trie.start) indexes.push(option);
+      this.descend(trie, node);
+      if (choice !== trie.start) indexes.pop();
+      code = this.code.data;
+      if (leaves.length > MAX_LEAVES_PER_CALL) throw new RangeError('the step has too many alternatives');
+    }
+  }
+
+  private keyOf(kind: number): number {
+    return kind >= 0 ? this.vector[kind]! : this.observation.lists.answer(FIRST_QUESTION - kind, this.vector);
+  }
+
+  /** Makes a run, and adds the reads that are not yet on its path. Runs need not read in the same order. */
+  private learn(trie: Trie, parent: number, parentKey: number): number {
+    const result = this.observe(trie);
+    const { log, writes } = this.observation;
+    // No other state has the same values in all slots, so such a run would never be looked up again.
+    if (trie.isReadOnly && writes.length === 0 && this.hasReadAllSlots(log))
+      return this.addLeaf(result, writes);
+    const path = this.findPath(trie);
+    let node = parent;
+    let key = parentKey;
+    let first = 0;
+    for (let index = 0, call = 0; index < log.length; index++) {
+      const kind = log.data[index]!;
+      if (kind !== CHOICE && includes(path, kind)) continue;
+      node = this.link(node, key, this.addNode(kind, kind === CHOICE ? this.optionCounts[call++]! : 0));
+      first ||= node;
+      path.push(kind);
+      key = kind === CHOICE ? 0 : this.keyOf(kind);
+    }
+    const leaf = this.link(node, key, this.addLeaf(result, writes));
+    return first || leaf;
+  }
+
+  private hasReadAllSlots(log: IntArray): boolean {
+    const { fields } = this.slots;
+    if (log.length < fields.length || this.vector.length > this.slots.width + 1) return false;
+    for (const field of fields) if (!includes(log, field)) return false;
+    return true;
+  }
+
+  /** Follows the trie again up to the missing branch, which keeps the loop in `descend` short. */
+  private findPath({ start }: Trie): IntArray {
+    const { path, indexes } = this;
+    const code = this.code.data;
+    path.length = 0;
+    for (let node = code[code[start + 2]!]!, call = 0; node > 0;) {
+      const kind = code[node]!;
+      const key = kind === CHOICE ? indexes[call++]! : this.keyOf(kind);
+      path.push(kind);
+      node = key < code[node + 1]! ? code[code[node + 2]! + key]! : this.farBranches.get(node, key);
+    }
+    return path;
+  }
+
+  private addNode(kind: number, branchCount: number): number {
+    const { code } = this;
+    const node = code.push(kind);
+    code.push(branchCount);
+    code.push(node + HEADER_WORDS);
+    if (branchCount > 0) code.put(node + HEADER_WORDS + branchCount - 1, 0);
+    return node;
+  }
+
+  private addLeaf(result: number, { data, length }: IntArray): number {
+    const { code, plainLeaves } = this;
+    const known = length === 0 ? plainLeaves.get(result) : undefined;
+    if (known) return known;
+    const leaf = code.push(LEAF);
+    if (length === 0) plainLeaves.set(result, leaf);
+    code.push(leaf + HEADER_WORDS + length);
+    const start = code.push(result) + 1;
+    for (let index = 0; index < length; index += 2) {
+      let word = start + index;
+      code.put(word + 1, 0);
+      for (; word > start && code.data[word - 2]! > data[index]!; word -= 2)
+        code.data.copyWithin(word, word - 2, word);
+      code.data[word] = data[index]!;
+      code.data[word + 1] = data[index + 1]!;
+    }
+    return leaf;
+  }
+
+  private link(node: number, key: number, child: number): number {
+    const { code } = this;
+    const length = code.data[node + 1]!;
+    if (key >= length && key < MAX_TABLE_BRANCHES) {
+      const [oldTable, table] = [code.data[node + 2]!, code.length];
+      const newLength = Math.min(Math.max(key + 1, 2 * length), MAX_TABLE_BRANCHES);
+      code.put(table + newLength - 1, 0);
+      code.data.copyWithin(table, oldTable, oldTable + length);
+      code.data[node + 1] = newLength;
+      code.data[node + 2] = table;
+    }
+    const { data } = code;
+    if (key < data[node + 1]!) data[data[node + 2]! + key] = child;
+    else this.farBranches.set(node, key, child);
+    return child;
+  }
+
+  /** Runs the routine with ever fewer proxies, until they make no difference. Returns its result. */
+  private observe(trie: Trie): number {
+    const { observation, reuse } = this;
+    const { used } = reuse.hostWatch;
+    reuse.hostWatch.start();
+    for (;;) {
+      reuse.hostWatch.forgetUses();
+      const { proxies } = trie;
+      try {
+        const result = this.runOnce(trie);
+        if (!observation.isAborted && (used.size === 0 || (proxies === 'none' && isOnlyCloning(used))))
+          return result;
+      } catch (error) {
+        if (
+          !observation.isAborted &&
+          (error instanceof ShapeChange || proxies === 'none') &&
+          isOnlyCloning(used)
+        )
+          throw error;
+      } finally {
+        observation.access = undefined;
+      }
+      if (!isOnlyCloning(used)) reuse.refuteForHostCall(trie.routine.place);
+      // A proxy may have caused the exception, as it does in `structuredClone`.
+      if (!observation.isAborted) trie.proxies = proxies === 'all' ? 'branches' : 'none';
+    }
+  }
+
+  private runOnce(trie: Trie): number {
+    const { observation } = this;
+    const { routine, isReadOnly, isReversed } = trie;
+    const { actors } = routine;
+    noteSystemCall();
+    this.runningTrie = trie;
+    this.optionCounts = [];
+    observation.start(this.vector, trie);
+    const states = new Array<unknown>(actors.length);
+    for (let index = 0; index < actors.length; index++)
+      states[index] =
+        trie.proxies === 'none' ? this.readAll(actors[index]!, trie) : this.handleOf(actors[index]!).read();
+    const result = routine.run(states, this.context);
+    if (observation.isAborted || result < 0 || (isReadOnly && !isReversed)) return result;
+    for (let index = 0; index < actors.length; index++) this.handleOf(actors[index]!).collect(states[index]);
+    return result;
+  }
+
+  private readonly context: RunContext = {
+    indexes: this.indexes,
+    noteChoice: (call, optionCount) => {
+      if (call < this.indexes.length) return;
+      this.observation.log.push(CHOICE);
+      this.optionCounts.push(optionCount);
+    },
+    decodeStates: () => this.runningTrie!.routine.actors.map((actor) => this.decode(actor)),
+  };
+
+  private handleOf(actor: number): Handle {
+    let handle = this.handles.get(actor);
+    if (!handle) {
+      handle = createHandle(
+        this.slots.roots[actor < 0 ? ~actor : actor]!,
+        this.observation,
+        this.offsetOf(actor),
+      );
+      this.handles.set(actor, handle);
+    }
+    return handle;
+  }
+
+  /** Returns an actor's state without any proxy, and counts all its slots as read. */
+  private readAll(actor: number, trie: Trie): unknown {
+    const { isReadOnly, isReversed } = trie;
+    trie.hasSeenOrder = true;
+    for (const field of listFields(this.slots.roots[actor < 0 ? ~actor : actor]!))
+      this.observation.log.push(this.offsetOf(actor) + field);
+    return isReadOnly && !isReversed ? this.decode(actor) : copyJson(this.decode(actor), isReversed);
+  }
+
+  private decode(actor: number): unknown {
+    return this.slots.decode(actor < 0 ? ~actor : actor, this.vector.subarray(this.offsetOf(actor)));
+  }
+
+  private offsetOf(actor: number): number {
+    return actor < 0 ? this.vector.length / 2 : 0;
+  }
+}
+
+/** Applies a range of changes to a vector, and leaves in their place the changes that undo them. */
+export function swapChanges(changes: Int32Array, start: number, end: number, vector: Int32Array): void {
+  for (let word = start; word < end; word += 2) {
+    const old = vector[changes[word]!]!;
+    vector[changes[word]!] = changes[word + 1]!;
+    changes[word + 1] = old;
+  }
+}
+
+const isOnlyCloning = (used: ReadonlySet<string>): boolean => used.size === Number(used.has('cloning'));
+
+function includes({ data, length }: IntArray, value: number): boolean {
+  for (let index = 0; index < length; index++) if (data[index] === value) return true;
+  return false;
+}
