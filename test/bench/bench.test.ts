@@ -225,6 +225,16 @@ describe('the time to a verdict', () => {
     expect(() => expectTlcCount('M', counted, 15)).toThrow('and no error');
   });
 
+  test('is compared with everystate', () => {
+    const queue = { ...(timings[3] as Timing), everystateCosts: row('synod', [3]).costs };
+    expect(squeeze(document({ ...run, timings: [queue] }))).toContain(
+      '| 1.5 | 100 | | | | 3.0 | 100 | 2.0 |',
+    );
+    expect(filled('<!-- summary -->\n<!-- end -->', { ...run, timings: [queue] })).toMatch(
+      /everystate.* 2.0 \|/,
+    );
+  });
+
   test('of Paxos is compared with TLC separately, and both tools check only agreement', () => {
     const paxos: Timing = {
       ...timing('2', false, 9, [1]),

@@ -3,6 +3,7 @@
  * with Spin, a search in C++ and a bare hash table, `same-question` measures `--reduce`, `paxos-in-tlc`, `large-records`
  * and `gather` compare it with TLC if the variable TLC holds its class path, and `walks` compares walks with a bare loop
  * of calls. For `gather`, TLC also needs the variable TLA_EXAMPLES, which holds the path of a clone of tlaplus/Examples.
+ * `large-records` also measures everystate, a native checker of TLA+, if the variable EVERYSTATE holds its path.
  * Exits with 1 if a count or a verdict is wrong.
  *
  *   --full        also the largest searches, which take minutes
@@ -101,7 +102,7 @@ function writeDocs(run: Run) {
       'benchmark-records.json',
       jsonOf({
         ...run,
-        skipped: run.skipped.filter((what) => what.startsWith('TLC:')),
+        skipped: run.skipped.filter((what) => /^(TLC|everystate):/.test(what)),
         rows: [],
         timings,
         walks: [],

@@ -127,6 +127,7 @@ test('the benchmark measures every available tool on the smallest spaces', needs
   expect(run.skipped.map((line) => line.split(':')[0])).toEqual([
     ...(missing.spin ? ['Spin'] : []),
     ...(tlcPath ? [] : ['TLC']),
+    ...(process.env['EVERYSTATE'] ? [] : ['everystate']),
   ]);
   expect(run.timings?.filter(({ tlcCosts }) => tlcCosts)).toHaveLength(
     tlcPath ? questions.filter((question) => 'tlc' in question).length : 0,

@@ -5,9 +5,18 @@ import { join } from 'node:path';
 import { Report } from '../../model-check/report/report.ts';
 import { buildSystem } from '../../src/systems/registry.ts';
 import { timed } from './native.ts';
-import type { Timing } from './results.ts';
+import type { Cost, Timing } from './results.ts';
 import type { Setup } from './setup.ts';
-import { createDesignModel, measureTlc, readFastPaxosModel, readPaxosModel, type TlcModel } from './tlc.ts';
+import {
+  type Checker,
+  createDesignModel,
+  createEverystate,
+  createTlc,
+  measureModel,
+  readFastPaxosModel,
+  readPaxosModel,
+  type TlcModel,
+} from './tlc.ts';
 
 const MODULES = new URL('../../examples/protocols/public/', import.meta.url);
 /** A full search of more states takes minutes, and is not repeated. */
@@ -232,14 +241,21 @@ export async function measureQuestions(
       timing.costs.push(cost);
       const label = labelSearch(timing.name, timing.reduce);
       say(`${round + 1}/${times}  ${label}: ${cost.cpuSeconds.toFixed(2)} s of processor`);
-      const { classPath } = setup;
-      if (classPath === undefined || question.part === 'same-question' || !question.tlc) continue;
-      const tlcCost = await measureTlc(question.tlc, question.tlc.states ?? timing.states, {
-        ...setup,
-        classPath,
-      });
-      timing.tlcCosts = [...(timing.tlcCosts ?? []), tlcCost];
-      say(`${round + 1}/${times}  ${label}, TLC: ${tlcCost.cpuSeconds.toFixed(2)} s of processor`);
+      if (question.part === 'same-question' || !question.tlc) continue;
+      const model = question.tlc;
+      const measure = async (name: string, checker: Checker, earlier: readonly Cost[] = []) => {
+        const peerCost = await measureModel(checker, model, model.states ?? timing.states, setup);
+        say(`${round + 1}/${times}  ${label}, ${name}: ${peerCost.cpuSeconds.toFixed(2)} s of processor`);
+        return [...earlier, peerCost];
+      };
+      const { classPath, everystate } = setup;
+      if (classPath) timing.tlcCosts = await measure('TLC', createTlc(classPath), timing.tlcCosts);
+      if (everystate && question.part === 'large-records')
+        timing.everystateCosts = await measure(
+          'everystate',
+          createEverystate(everystate),
+          timing.everystateCosts,
+        );
     }
   }
   return tasks.map(({ timing }) => timing);

@@ -51,8 +51,9 @@ export const Timing = z.strictObject({
   states: z.int().min(1),
   /** One cost for each process. */
   costs: z.array(Cost).min(1),
-  /** The same for TLC, if it has searched the same system. */
+  /** The same for TLC and for everystate, if they have searched the same system. */
   tlcCosts: z.array(Cost).min(1).optional(),
+  everystateCosts: z.array(Cost).min(1).optional(),
 });
 export type Timing = z.infer<typeof Timing>;
 

@@ -60,10 +60,12 @@ export async function runBenchmark(
     const id = randomUUID();
     const noSpin = await findMissingSpinTool();
     const lacksTlcModel = questions.some((question) => 'tlc' in question && !question.tlc);
+    const everystate = process.env['EVERYSTATE'] || undefined;
     const skipped = [
       ...(noSpin ? [`Spin: ${noSpin}`] : []),
       ...(tlcPath ? [] : ['TLC: the variable TLC is not set']),
       ...(tlcPath && lacksTlcModel ? ['TLC on Fast Paxos: the variable TLA_EXAMPLES is not set'] : []),
+      ...(everystate ? [] : ['everystate: the variable EVERYSTATE is not set']),
     ];
     for (const what of skipped) say(`SKIPPED: ${what}`);
     const setup: Setup = {
@@ -72,6 +74,7 @@ export async function runBenchmark(
       hasSpin: !noSpin,
       folder,
       classPath: tlcPath || undefined,
+      everystate,
       timer: await compileCost(folder),
       main: await bundleAsPackage(folder),
     };

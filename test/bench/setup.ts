@@ -9,4 +9,6 @@ export interface Setup {
   readonly main: string;
   /** The Java class path of TLC, or undefined if TLC is not measured. */
   readonly classPath: string | undefined;
+  /** The path of everystate's native program, or undefined if everystate is not measured. */
+  readonly everystate: string | undefined;
 }

@@ -181,6 +181,9 @@ function formatSummary({ rows, timings = [] }: Run): string {
     'Synod against TLC, on a model of Paxos that is not tuned for TLC': overTlc('paxos-in-tlc'),
     'Synod against TLC, on Fast Paxos with symmetry': overTlc('gather'),
     'Synod against TLC, on designs with large records': overTlc('large-records'),
+    'Synod against everystate, on designs with large records': timings.flatMap((timing) =>
+      ifMeasured(timing, withCosts(timing, timing.everystateCosts)),
+    ),
     '`--reduce` against a search without reductions': listReducedSearches(timings).flatMap(
       ({ reduced, full }) => ifMeasured(reduced, full),
     ),
@@ -260,23 +263,32 @@ function formatWalks({ walks = [] }: Run): string | undefined {
   return lines.length === 0 ? undefined : table([head, ...lines]);
 }
 
+/** Returns the search of another checker, if that has been measured. */
+const withCosts = (timing: Timing, costs: Timing['costs'] | undefined): Timing | undefined =>
+  costs && { ...timing, costs };
+
 function formatAgainstTlc({ timings = [] }: Run, part: Timing['part']): string | undefined {
-  const lines = timings
-    .filter((timing) => timing.part === part)
-    .map((timing) => {
-      const tlc = timing.tlcCosts && { ...timing, costs: timing.tlcCosts };
-      const ofTlc = tlc
-        ? [cpuSeconds(tlc), mebibytes(tlc), formatFigure(speedUp({ synod: timing, other: tlc }))]
-        : ['', '', ''];
-      return [
-        `\`${timing.arguments}\``,
-        whole(timing.states),
-        cpuSeconds(timing),
-        mebibytes(timing),
-        ...ofTlc,
-      ];
-    });
-  const head = ['system', 'states', 'Synod, s', 'Synod, MiB', 'TLC, s', 'TLC, MiB', 'speed-up'];
+  const selected = timings.filter((timing) => timing.part === part);
+  const hasEverystate = selected.some(({ everystateCosts }) => everystateCosts);
+  const formatPeer = (synod: Timing, costs: Timing['tlcCosts']) => {
+    const other = withCosts(synod, costs);
+    return other
+      ? [cpuSeconds(other), mebibytes(other), formatFigure(speedUp({ synod, other }))]
+      : ['', '', ''];
+  };
+  const lines = selected.map((timing) => [
+    `\`${timing.arguments}\``,
+    whole(timing.states),
+    cpuSeconds(timing),
+    mebibytes(timing),
+    ...formatPeer(timing, timing.tlcCosts),
+    ...(hasEverystate ? formatPeer(timing, timing.everystateCosts) : []),
+  ]);
+  const peers = hasEverystate ? ['TLC', 'everystate'] : ['TLC'];
+  const head = [
+    ...['system', 'states', 'Synod, s', 'Synod, MiB'],
+    ...peers.flatMap((peer) => [`${peer}, s`, `${peer}, MiB`, 'speed-up']),
+  ];
   return lines.length === 0 ? undefined : table([head, ...lines]);
 }
 

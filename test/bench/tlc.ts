@@ -1,4 +1,4 @@
-/** Measures TLC on TLA+ modules that describe the same states as one of Synod's systems. */
+/** Measures TLC and everystate on TLA+ modules that describe the same states as one of Synod's systems. */
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -38,36 +38,44 @@ export function readFastPaxosModel(): TlcModel | undefined {
   return { sources, module: 'FastPaxos', configuration, states: 25_617 };
 }
 
+/** The command of a checker, without the arguments that both checkers share. */
+export type Checker = (path: string) => readonly [string, ...string[]];
+
+export const createTlc =
+  (classPath: string): Checker =>
+  (path) => ['java', ...buildTlcArguments(classPath, `${path}-states`)];
+
+export const createEverystate =
+  (program: string): Checker =>
+  () => [program, '-workers', '1'];
+
 /**
- * Runs TLC with one worker, and checks neither deadlock freedom nor liveness.
+ * Runs a checker with one worker, and checks neither deadlock freedom nor liveness.
  *
  * @throws Error unless the invariant holds in exactly this many states
  */
-export async function measureTlc(
+export async function measureModel(
+  checker: Checker,
   { sources, module, configuration }: TlcModel,
   states: number,
-  {
-    timer,
-    folder,
-    classPath,
-  }: { readonly timer: string; readonly folder: string; readonly classPath: string },
+  { timer, folder }: { readonly timer: string; readonly folder: string },
 ): Promise<Cost> {
   const copy = mkdtempSync(join(folder, 'tlc-'));
   for (const file of readdirSync(sources))
     if (file.endsWith('.tla')) copyFileSync(new URL(file, sources), join(copy, file));
   const path = join(copy, module);
   writeFileSync(`${path}.cfg`, configuration);
-  const args = [...buildTlcArguments(classPath, `${path}-states`), '-deadlock', path];
-  const { output, cost } = await timed(timer, ['java', ...args]);
+  const { output, cost } = await timed(timer, [...checker(path), '-deadlock', `${path}.tla`]);
   expectTlcCount(module, output, states);
   return cost;
 }
 
+/** Everystate prints its result as TLC does. */
 export function expectTlcCount(module: string, output: string, states: number): void {
   if (
     output.includes('No error has been found') &&
     output.includes(` ${states} distinct states found, 0 states left`)
   )
     return;
-  throw new Error(`TLC on ${module}: expected ${states} states and no error:\n${output}`);
+  throw new Error(`the model ${module}: expected ${states} states and no error:\n${output}`);
 }
