@@ -1,5 +1,7 @@
 /** The messages of the default network as bit sets, and what receiving each message does in each local state. */
+
 import { IntArray } from '../containers/int-array.ts';
+import { canonical } from '../json/canonical.ts';
 import type { Envelope } from '../system/system.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
 
@@ -173,7 +175,7 @@ export class Deliveries<S, M extends Envelope, E> {
   private bitsOf(message: number): readonly number[] {
     const value = this.tabulation.messages.values[message]!;
     const { from, to } = value;
-    if (!this.bitsByMessage[message]) this.messageChars += JSON.stringify(value).length;
+    if (!this.bitsByMessage[message]) this.messageChars += canonical(value).length;
     this.bitsByMessage[message] ??= to.map((name) => {
       const { messages, words } = this.inboxes[this.tabulation.actorIndex(name, `a message of ${from}`)]!;
       const position = messages.push(message) - 1;

@@ -1,7 +1,7 @@
 import { refuseUnknownFields, wrapWithProperties } from '../gateway/wrap-system.ts';
 import { Exploration } from '../graph/exploration.ts';
 import { type GlobalState, Graph, memoize } from '../graph/graph.ts';
-import { assertJson, canonical } from '../json/canonical.ts';
+import { assertValue, canonical } from '../json/canonical.ts';
 import { messagesAddedBy } from '../report/describe-step.ts';
 import type { Envelope, Local, LocalStep, Predicate, Receive, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
@@ -67,7 +67,7 @@ export function endless<S, M extends Envelope, E>(
     describeCall: ([value, by]) => `${canonical(value)}, raised by ${by}`,
     call: ([value, by]) => {
       const response = raise(value, by as number);
-      assertJson(response);
+      assertValue(response);
       return response;
     },
     isSampled: true,

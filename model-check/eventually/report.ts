@@ -7,7 +7,7 @@ import { type Recordings, verifyPurity } from '../gateway/fresh-realm.ts';
 import { areInterchangeableFunctions } from '../gateway/standalone.ts';
 import { wrapWithProperties } from '../gateway/wrap-system.ts';
 import type { Reuse } from '../purity/reuse.ts';
-import { describeStep } from '../report/describe-step.ts';
+import { describeStep, toReported } from '../report/describe-step.ts';
 import type { DraftReport } from '../report/draft-report.ts';
 import type { Counterexample, Report } from '../report/report.ts';
 import type { StopReason } from '../report/stop-reason.ts';
@@ -194,7 +194,7 @@ function describeLasso<S, M extends Envelope, E>(
     length: run.length,
     repeated,
     // The initial state is reported only if the system declares several.
-    ...(system.initials && { initial: initial as Counterexample['initial'] }),
+    ...(system.initials && { initial: toReported(initial) as Counterexample['initial'] }),
     steps: run.map((localSteps, index) => describeStep(system, { steps: localSteps }, index + 1)),
     // `facts` is the published name for the description of the violation.
     facts: describeLivenessViolation(eventually ?? {}, repeated, untakenSteps, system.describe),

@@ -1,4 +1,5 @@
-import { assertJson, frozenCopy, hasOwnKey, partsOf, WritableCopies } from '../json/canonical.ts';
+import { assertValue, frozenCopy, hasOwnKey, partsOf, WritableCopies } from '../json/canonical.ts';
+import { areSameCollections, isUnordered } from '../json/collections.ts';
 import { isSameJson } from '../json/equality.ts';
 import { isLostInCopy } from '../json/plain-data.ts';
 import type { HostWatch } from '../purity/host-functions.ts';
@@ -32,6 +33,8 @@ export interface Callee {
   readonly skipsDigest?: boolean;
   /** Whether the function is a design's, which gives the user's code only copies of its arguments. */
   readonly makesOwnCopies?: boolean;
+  /** Whether the order of a Set or a Map in the response may matter. */
+  readonly keepsOrder?: boolean;
   /** Whether the calls count in `ValidatingGateway.transitionCalls`. */
   readonly isTransition?: boolean;
 }
@@ -237,7 +240,7 @@ export class CallLog {
       !tries.some(() => this.repeatsCorrectly(suspect, new WritableCopies(/* isReversed */ true)))
     )
       throw new SystemError(
-        `${description}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns`,
+        `${description}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns, and what a Set or a Map lists`,
       );
     throw new ImpureFunction(
       `${description}: a repeated call returned a different result; the function must be pure and depend only on its arguments`,
@@ -257,7 +260,7 @@ export class CallLog {
 
 function isJson(value: unknown): boolean {
   try {
-    assertJson(value);
+    assertValue(value);
     return true;
   } catch {
     return false;
@@ -306,6 +309,7 @@ function isDeepEqual(first: unknown, second: unknown, compareParts: Comparison =
       if (!compareParts(first[index], second[index])) return false;
     return first.length === second.length;
   }
+  if (isUnordered(first)) return areSameCollections(first, second, compareParts);
   // `partsOf` presents the contents of a map, a set or a date as the fields of an object.
   const firstParts = partsOf(first);
   const secondParts = partsOf(second);

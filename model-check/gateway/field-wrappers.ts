@@ -25,6 +25,8 @@ interface CallContract<Part, F extends AnyFunction> {
   readonly isInterned?: boolean;
   /** Whether the response is the message of a violation, or undefined. */
   readonly isViolation?: boolean;
+  /** Whether the order of a Set or a Map in the response may matter. */
+  readonly keepsOrder?: boolean;
   /** Whether to leave the responses out of the digest that checkpoints store. */
   readonly skipsDigest?: boolean;
 }

@@ -1,4 +1,4 @@
-import { frozenCopy, isDeepFrozen } from '../json/canonical.ts';
+import { frozenCopy, frozenOrderedCopy, isDeepFrozen } from '../json/canonical.ts';
 import type { System } from '../system/system.ts';
 import { toSystemError } from '../system/system-error.ts';
 import { noteSystemCall } from './call-count.ts';
@@ -109,7 +109,7 @@ export class ValidatingGateway {
   wrapFunction(callee: Callee): WrappedFunction {
     const record = this.callLog.createRecorder(callee);
     const replayLog = callee.skipsDigest ? null : this.replayLog;
-    const { call: callAndValidate, isTransition } = callee;
+    const { call: callAndValidate, isTransition, keepsOrder } = callee;
     const counts = { calls: 0, nextRecorded: 1 };
     const createCaller = (makesCopy: boolean): WrappedFunction => {
       const call = (...args: readonly unknown[]) => {
@@ -118,7 +118,7 @@ export class ValidatingGateway {
         let response: unknown;
         try {
           response = callAndValidate(args);
-          if (makesCopy) response = frozenCopy(response);
+          if (makesCopy) response = keepsOrder ? frozenOrderedCopy(response, args) : frozenCopy(response);
         } catch (error) {
           throw describeFailure(callee, args, error);
         }

@@ -1,4 +1,5 @@
 import { addField } from '../json/canonical.ts';
+import { isCollection, isMap } from '../json/collections.ts';
 import { getOwn } from '../json/get-own.ts';
 import type { Permutation, Symmetries } from '../system/system.ts';
 
@@ -14,6 +15,10 @@ export function createSymmetries(names: readonly string[]): Symmetries {
   function rename(value: unknown, permutation: Permutation): unknown {
     if (typeof value === 'string') return getOwn(permutation, value) ?? value;
     if (value === null || typeof value !== 'object') return value;
+    if (isCollection(value)) {
+      if (!isMap(value)) return new Set([...value].map((member) => rename(member, permutation)));
+      return new Map([...value].map(([key, part]) => [rename(key, permutation), rename(part, permutation)]));
+    }
     if (!Array.isArray(value)) {
       const fields: Record<string, unknown> = {};
       for (const key of Object.keys(value))

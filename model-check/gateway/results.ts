@@ -3,7 +3,8 @@
  * validator returns the response, possibly in a normalized form, or throws. The caller, `ValidatingGateway`,
  * adds a description of the call to the error message, unless the error is a `SystemError`.
  */
-import { assertJson, canonical, canonicalSet } from '../json/canonical.ts';
+import { assertValue, canonical, canonicalSet } from '../json/canonical.ts';
+import { isCollection } from '../json/collections.ts';
 import { isSameJson } from '../json/equality.ts';
 import { getOwn } from '../json/get-own.ts';
 import type {
@@ -18,7 +19,7 @@ import type {
 import { SystemError } from '../system/system-error.ts';
 
 export function validateJson(response: unknown): unknown {
-  assertJson(response);
+  assertValue(response);
   return response;
 }
 
@@ -37,6 +38,7 @@ export function validateOptionalList(response: unknown): unknown {
 export function validateBoolean(response: unknown): boolean {
   if (typeof response === 'function' || (Array.isArray(response) && response.length === 0))
     throw new TypeError(`${Array.isArray(response) ? '[]' : 'a function'}: expected true or false`);
+  if (isCollection(response)) throw new TypeError('a Set or a Map: expected true or false');
   return Boolean(typeof response === 'object' ? validateJson(response) : response);
 }
 
@@ -89,7 +91,7 @@ const RESERVED_EVENT_TYPES: Readonly<Record<string, (system: System) => unknown>
 export function validateEvents(response: unknown, actor: string, system: System): unknown {
   if (!Array.isArray(response)) throw new TypeError('expected an array of events');
   for (const event of response) {
-    assertJson(event);
+    assertValue(event);
     const { type } = Object(event) as { type?: unknown };
     if (typeof type === 'string' && getOwn(RESERVED_EVENT_TYPES, type)?.(system))
       throw new SystemError(
@@ -114,7 +116,7 @@ export function validateOutcome(response: unknown, state: unknown, event: unknow
     throw new TypeError(
       'expected { rule, state, send }, where rule is a string or null and send is an array',
     );
-  assertJson(after);
+  assertValue(after);
   if (rule !== null) return { rule, state: after, send: validateJson(send) };
   if (send.length > 0 || !isSameJson(after, state))
     throw new TypeError('rule must not be null if the step changes the state or sends a message');

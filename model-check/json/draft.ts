@@ -6,6 +6,7 @@
  * handler that depends on the order.
  */
 import { addField, hasOwnKey, sortedKeys } from './canonical.ts';
+import { type Collection, copyCollection, isCollection, isMap } from './collections.ts';
 import { assertSurvivesCopy } from './plain-data.ts';
 
 type Fields = Record<string, unknown>;
@@ -25,6 +26,11 @@ export function copyJson<T>(value: T, isReversed = false, snapshot?: Snapshot): 
     return copy as T;
   }
 
+  if (isCollection(value)) {
+    const collection = copyCollection(value, (part) => copyJson(part, isReversed, snapshot), isReversed);
+    snapshot?.addList(listContents(collection), collection);
+    return collection as T;
+  }
   const copy: Fields = {};
   // The states of a search come from drafts, so their keys are mostly sorted already.
   if (!isReversed && hasSortedKeys(value)) {
@@ -42,6 +48,9 @@ function copyField(part: unknown, key: string, copy: Fields, isReversed: boolean
   if (part !== undefined)
     addField(copy, key, typeof part === 'object' ? copyJson(part, isReversed, snapshot) : part);
 }
+
+const listContents = (collection: Collection): unknown[] =>
+  isMap(collection) ? [...collection.keys(), ...collection.values()] : [...collection];
 
 function hasSortedKeys(value: object): boolean {
   let previous = '';
@@ -61,10 +70,10 @@ class Snapshot {
   private readonly words = new Array<unknown>(Snapshot.expectedLength);
   private length = 0;
 
-  addList(list: readonly unknown[]): void {
+  addList(list: readonly unknown[], owner: object = list): void {
     const { words } = this;
     let { length } = this;
-    words[length++] = list;
+    words[length++] = owner;
     words[length++] = list.length;
     for (let index = 0; index < list.length; index++) words[length++] = list[index];
     this.setLength(length);
@@ -95,7 +104,8 @@ class Snapshot {
     const written: object[] = [];
     for (let start = 0; start < this.length; start = this.endOf(start)) {
       const part = this.words[start] as object;
-      const hasNamedField = Array.isArray(part) && Object.values(part).length !== part.length;
+      const fieldCount = Array.isArray(part) ? part.length : isCollection(part) ? 0 : undefined;
+      const hasNamedField = fieldCount !== undefined && Object.values(part).length !== fieldCount;
       if (hasNamedField || !Object.isExtensible(part) || !this.isCurrentAt(start)) written.push(part);
     }
     return written;
@@ -107,7 +117,8 @@ class Snapshot {
 
   private isCurrentAt(start: number): boolean {
     const { words } = this;
-    const part = words[start] as Fields | unknown[];
+    const object = words[start] as Fields | unknown[];
+    const part = isCollection(object) ? listContents(object) : object;
     const end = this.endOf(start);
     let index = start + 2;
     if (Array.isArray(part)) {

@@ -3,6 +3,7 @@
  * functions are much faster than building the texts.
  */
 import { cachedHashOf, canonical, hasOwnKey, isPlainObject } from './canonical.ts';
+import { areSameCollections, isCollection, isMap, isUnordered } from './collections.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -27,7 +28,12 @@ function hashOfObject(value: object): number {
     for (let index = 0; index < value.length; index++) hash = mixHash(hash, hashOfJson(value[index]));
     return hash;
   }
-  if (!isPlainObject(value)) return hashOfText(canonical(value));
+  if (!isPlainObject(value)) {
+    if (!isUnordered(value)) return hashOfText(canonical(value));
+    for (const [key, part] of value.entries())
+      hash = (hash + mixHash(hashOfJson(key), isMap(value) ? hashOfJson(part) : 0)) | 0;
+    return hash;
+  }
   for (const key in value) {
     const part = (value as JsonObject)[key];
     if (part === undefined || !hasOwnKey.call(value, key)) continue;
@@ -54,12 +60,10 @@ function mixHash(hash: number, part: number): number {
 export function isSameJson(first: unknown, second: unknown): boolean {
   if (first === second) return true;
   if (typeof first !== 'object' || typeof second !== 'object' || !first || !second) return false;
-  if (!Array.isArray(first))
-    return (
-      isPlainObject(first) &&
-      isPlainObject(second) &&
-      haveSameFields(first as JsonObject, second as JsonObject)
-    );
+  if (!Array.isArray(first)) {
+    if (!isPlainObject(first)) return isCollection(first) && areSameCollections(first, second, isSameJson);
+    return isPlainObject(second) && haveSameFields(first as JsonObject, second as JsonObject);
+  }
   if (!Array.isArray(second) || first.length !== second.length) return false;
   for (let index = 0; index < first.length; index++)
     if (!isSameJson(first[index], second[index])) return false;

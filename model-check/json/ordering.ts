@@ -1,4 +1,4 @@
-import { canonical, sortedKeys } from './canonical.ts';
+import { canonical, isPlainObject, sortedKeys } from './canonical.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -31,7 +31,7 @@ export function compareCanonical(first: unknown, second: unknown, end = ''): num
 }
 
 const isObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+  typeof value === 'object' && value !== null && isPlainObject(value);
 
 /** Returns the sorted keys of two objects, or undefined if the keys differ or a value is undefined. */
 function findCommonKeys(first: JsonObject, second: JsonObject): string[] | undefined {

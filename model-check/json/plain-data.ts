@@ -1,5 +1,7 @@
 /** Finds the parts of a value that look like JSON, but that a copy of the value would lose without an error. */
 
+import { isCollection, isMap } from './collections.ts';
+
 /** A value has a part that a copy would lose. */
 class LostInCopy extends TypeError {
   override name = 'LostInCopy';
@@ -16,7 +18,7 @@ export const isLostInCopy = (error: unknown): boolean =>
 const MAX_DEPTH = 200;
 
 /**
- * Refuses getters, subclasses of `Array` and named fields in lists. `assertJson` does not look for these parts,
+ * Refuses getters, subclasses of `Array` and named fields in lists. `assertValue` does not look for these parts,
  * because that would slow down every step of the general search.
  *
  * @throws TypeError with the path of the first such part
@@ -42,6 +44,17 @@ export function assertSurvivesCopy(state: object, path: string[] = []): void {
         [...path, lastKey],
         'is a named field in a list, and would be lost; use an object, {}, for a map',
       );
+  }
+  if (isCollection(state)) {
+    const [field] = keys;
+    if (field !== undefined)
+      refuse(
+        [...path, field],
+        `is a named field in a ${isMap(state) ? 'Map; use set()' : 'Set; use add()'}, or it would be lost`,
+      );
+    for (const [key, part] of state.entries())
+      if (isMap(state) && typeof part === 'object' && part !== null)
+        assertSurvivesCopy(part, [...path, String(key)]);
   }
   for (const key of keys) {
     const { get, value } = Object.getOwnPropertyDescriptor(state, key) as PropertyDescriptor;

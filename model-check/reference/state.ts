@@ -1,4 +1,5 @@
 /** The global states of the reference checker, and the evaluation of facts in them. */
+import { copyCollection, isCollection, isMap, sortKeys } from '../json/collections.ts';
 import { getOwn } from '../json/get-own.ts';
 import {
   type Clause,
@@ -34,7 +35,13 @@ export interface ReferenceState<S, M> {
 /** Returns the canonical JSON text of a value. This is an independent implementation of `canonical`. */
 export function canonicalText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalText).join()}]`;
+  if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  if (isCollection(value)) {
+    const keys = sortKeys(value);
+    if (!isMap(value)) return `Set{${keys.map(canonicalText).join()}}`;
+    return `Map{${keys.map((key) => `${canonicalText(key)}:${canonicalText(value.get(key))}`).join()}}`;
+  }
   const fields = Object.entries(value).filter(([, item]) => item !== undefined);
   fields.sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${fields.map(([name, item]) => `${JSON.stringify(name)}:${canonicalText(item)}`).join()}}`;
@@ -44,6 +51,7 @@ export function canonicalText(value: unknown): string {
 export function deepCopy<T>(value: T): T {
   if (Array.isArray(value)) return value.map(deepCopy) as T;
   if (typeof value !== 'object' || value === null) return value;
+  if (isCollection(value)) return copyCollection(value, deepCopy) as T;
   const result = { ...value } as Record<string, unknown>;
   for (const name in result) {
     const item = result[name];

@@ -1,12 +1,16 @@
 /** Converts steps to the form in which reports show them. */
-import { canonical } from '../json/canonical.ts';
+import { canonical, isPlainObject } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { getOwn } from '../json/get-own.ts';
+import { toTaggedJson } from '../json/tags.ts';
 import type { ActionEvent, Break, Envelope, LocalStep, System } from '../system/system.ts';
 import type { CounterexampleStep } from './report.ts';
 
 /** The description of the violation in a counterexample to an `alwaysReachable` property. */
 export const OUT_OF_REACH = 'from here, no run reaches the goal any more';
+
+/** Returns a state, a message or an event as the JSON that a report has. */
+export const toReported = (value: unknown) => toTaggedJson(value) as CounterexampleStep['event'];
 
 /**
  * Describes the step at position `stepNumber` of a run. `steps` has several local steps if several actors
@@ -27,10 +31,10 @@ export function describeStep<S, M extends Envelope, E>(
     actor,
     role,
     rule,
-    event: event as CounterexampleStep['event'],
+    event: toReported(event),
     message: receivedMessage(event),
-    sent: added as unknown as CounterexampleStep['sent'],
-    ...(resent.length > 0 && { resent: resent as unknown as CounterexampleStep['sent'] }),
+    sent: added.map(toReported),
+    ...(resent.length > 0 && { resent: resent.map(toReported) }),
     changed: steps.flatMap((step) => changedFields(step)),
     // The actors of one action often have the same description.
     text: [...new Set(steps.map((step) => describe(step)))].join('; '),
@@ -119,7 +123,7 @@ export function appendQueuedMessages<M>(added: readonly M[], queued: readonly M[
 function receivedMessage(event: unknown): CounterexampleStep['message'] {
   const isReceipt =
     typeof event === 'object' && event !== null && 'type' in event && event.type === 'receive';
-  return isReceipt && 'message' in event ? (event.message as CounterexampleStep['message']) : null;
+  return isReceipt && 'message' in event ? toReported(event.message) : null;
 }
 
 /**
@@ -128,7 +132,7 @@ function receivedMessage(event: unknown): CounterexampleStep['message'] {
  */
 function changedFields<S, M, E>({ actor, before, after }: LocalStep<S, M, E>): CounterexampleStep['changed'] {
   const fieldsOf = (state: unknown): Record<string, unknown> =>
-    typeof state === 'object' && state !== null && !Array.isArray(state) ? { ...state } : { '': state };
+    typeof state === 'object' && state !== null && isPlainObject(state) ? { ...state } : { '': state };
   const oldFields = fieldsOf(before.state);
   const newFields = fieldsOf(after.state);
   const text = (value: unknown) => (value === undefined ? '' : canonical(value));
@@ -138,8 +142,8 @@ function changedFields<S, M, E>({ actor, before, after }: LocalStep<S, M, E>): C
     .map(({ field, from, to }) => ({
       actor,
       field,
-      ...(from === undefined ? {} : { from: from as CounterexampleStep['event'] }),
-      ...(to === undefined ? {} : { to: to as CounterexampleStep['event'] }),
+      ...(from === undefined ? {} : { from: toReported(from) }),
+      ...(to === undefined ? {} : { to: toReported(to) }),
     }));
 }
 

@@ -356,7 +356,7 @@ export const Report = z.strictObject({
   rules: z.array(
     z.strictObject({
       name: z.string(),
-      /** The number of distinct pairs of local state and event for which the rule fired. */
+      /** The number of distinct pairs of local state and event for which the rule fired. A search by slots counts the rule's transitions. */
       tabulated: count,
       /** The reason why the rule cannot fire in this configuration. Absent if the rule must fire. */
       idle: z.string().optional(),

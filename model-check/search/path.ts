@@ -6,6 +6,7 @@ import {
   describeDeadlock,
   describeStep,
   OUT_OF_REACH,
+  toReported,
 } from '../report/describe-step.ts';
 import type { Counterexample, CounterexampleStep } from '../report/report.ts';
 import type { Envelope } from '../system/system.ts';
@@ -68,7 +69,7 @@ export function describePath<S, M extends Envelope, E>(
   return {
     property: property.name,
     statement: definition.statement,
-    ...(system.initials && { initial: statesIn(path.initial) as Counterexample['initial'] }),
+    ...(system.initials && { initial: toReported(statesIn(path.initial)) as Counterexample['initial'] }),
     length: steps.length,
     steps,
     // `facts` describes the violation. If there is no other description, the property is of the kind
@@ -90,5 +91,5 @@ export function describeTakenStep<S, M extends Envelope, E>(
   const sent = taken.flatMap((id, index) =>
     appendQueuedMessages(tabulation.newMessagesOf(id), steps[index]?.queued),
   );
-  return { ...description, sent: sent as unknown as CounterexampleStep['sent'] };
+  return { ...description, sent: sent.map(toReported) };
 }

@@ -1,5 +1,15 @@
 /** Describes what a step of a counterexample changes in the actors' states. */
-import { type CounterexampleStep, EXCEPTION_FIELD, isSameJson } from '../../model-check/internal.ts';
+import {
+  type CounterexampleStep,
+  canonical,
+  EXCEPTION_FIELD,
+  fromTaggedJson,
+  isCollection,
+  isMap,
+  isSameJson,
+  sortKeys,
+  toTaggedJson,
+} from '../../model-check/internal.ts';
 import { toTruncatedJson } from '../support/brief.ts';
 
 /** A system's own formatter for values, if it has one. */
@@ -10,10 +20,17 @@ const MAX_VALUE_CHARS = 2000;
 /** A list whose length changes is shown whole if its old and its new text together are at most this long. */
 const MAX_WHOLE_LIST_CHARS = 60;
 
-const toJson = (value: unknown) => toTruncatedJson(value, MAX_VALUE_CHARS) ?? 'nothing';
+function toJson(value: unknown): string {
+  if (toTaggedJson(value) === value) return toTruncatedJson(value, MAX_VALUE_CHARS) ?? 'nothing';
+  const text = canonical(value);
+  return text.length > MAX_VALUE_CHARS ? `${text.slice(0, MAX_VALUE_CHARS).toWellFormed()}...` : text;
+}
 
-export const formatValue = (value: unknown, show: Show): string =>
-  value === undefined ? 'nothing' : (show?.(value) ?? toJson(value));
+/** @param json a value as a report has it */
+export function formatValue(json: unknown, show: Show): string {
+  const value = fromTaggedJson(json);
+  return value === undefined ? 'nothing' : (show?.(value) ?? toJson(value));
+}
 
 /**
  * Returns a line for each change. A system with `show` formats whole fields. For any other system, a line
@@ -28,7 +45,7 @@ export function formatChanges(changed: CounterexampleStep['changed'], show: Show
     const [fromFields, toFields] = [from, to].map(parseRecord);
     if (fromFields && toFields && !isSameJson(fromFields, toFields))
       return formatDifferences(path, fromFields, toFields);
-    if (!show) return formatDifferences(path, from, to);
+    if (!show) return formatDifferences(path, fromTaggedJson(from), fromTaggedJson(to));
     if (from === undefined || to === undefined) return formatPresence(path, to, show);
     const before = formatValue(from, show);
     const after = formatValue(to, show);
@@ -42,7 +59,7 @@ const formatPresence = (path: string, to: unknown, show?: Show): string =>
   to === undefined ? `${path}: removed` : `${path}: added, with the value ${formatValue(to, show)}`;
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !isCollection(value);
 
 function parseRecord(value: unknown): Record<string, unknown> | undefined {
   if (typeof value !== 'string' || !value.startsWith('{')) return undefined;
@@ -55,7 +72,7 @@ function parseRecord(value: unknown): Record<string, unknown> | undefined {
 
 function formatDifferences(path: string, from: unknown, to: unknown): string[] {
   if (isSameJson(from, to)) return [];
-  if (from === undefined || to === undefined) return [formatPresence(path, to)];
+  if (from === undefined || to === undefined) return [formatPresence(path, toTaggedJson(to))];
   if (isRecord(from) && isRecord(to)) {
     const before = new Map(Object.entries(from));
     const after = new Map(Object.entries(to));
@@ -64,6 +81,10 @@ function formatDifferences(path: string, from: unknown, to: unknown): string[] {
       return formatDifferences(path + member, before.get(key), after.get(key));
     });
   }
+  if (isCollection(from) && isCollection(to) && isMap(from) && isMap(to))
+    return sortKeys(new Map([...from, ...to])).flatMap((key) =>
+      formatDifferences(`${path}.get(${canonical(key)})`, from.get(key), to.get(key)),
+    );
   const whole = `${toJson(from)} -> ${toJson(to)}`;
   if (!Array.isArray(from) || !Array.isArray(to)) return [`${path}: ${whole}`];
   if (from.length !== to.length && whole.length <= MAX_WHOLE_LIST_CHARS) return [`${path}: ${whole}`];

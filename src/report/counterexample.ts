@@ -4,6 +4,7 @@ import {
   type CounterexampleStep,
   canonical,
   describeRemarks,
+  fromTaggedJson,
   isDuplicateDelivery,
 } from '../../model-check/internal.ts';
 import { splitQuotedStderr } from '../conformance/index.ts';
@@ -69,7 +70,7 @@ export function explainSteps(steps: readonly CounterexampleStep[], system: Print
 
     const describeSends = (verb: string, messages: readonly unknown[]) =>
       system.describeMessage
-        ? messages.map((each) => `${verb} ${system.describeMessage?.(each as Message)}`)
+        ? messages.map((each) => `${verb} ${system.describeMessage?.(fromTaggedJson(each) as Message)}`)
         : [];
     return {
       ...step,

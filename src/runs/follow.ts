@@ -13,6 +13,7 @@ import {
   type ReferenceStep,
   type System,
   stepsFromUnvalidated,
+  toTaggedJson,
   violationUnvalidated,
 } from '../../model-check/internal.ts';
 import { replaceLoneSurrogates } from '../support/escape.ts';
@@ -69,7 +70,8 @@ export function findRecordedInitialState<S, M extends Envelope, E>(
  * Returns a string by which a value can be compared with its copy in a report. This is the value's JSON with
  * sorted keys, in which lone UTF-16 surrogates are replaced, as they are in a report.
  */
-export const toComparisonKey = (value: unknown): string => replaceLoneSurrogates(canonical(value));
+export const toComparisonKey = (value: unknown): string =>
+  replaceLoneSurrogates(canonical(toTaggedJson(value)));
 
 /**
  * Checks a property's `clauses` in a state, and its condition `step` on each local step that led to the

@@ -12,13 +12,16 @@
 import {
   type Envelope,
   initialStateUnvalidated,
+  isCollection,
+  isMap,
   type ReferenceState,
   type System,
+  sortKeys,
 } from '../../model-check/internal.ts';
 import { followRecordedSteps, type RecordedStep } from './follow.ts';
 
 /**
- * A value in ITF. Integers are written as `#bigint`, sets as `#set`, objects with reserved keys as `#map`.
+ * A value in ITF. Integers are written as `#bigint`, sets as `#set`, and maps and objects with reserved keys as `#map`.
  */
 type ItfValue = string | boolean | readonly ItfValue[] | { readonly [key: string]: ItfValue };
 
@@ -119,11 +122,17 @@ function listVariables<S, M extends Envelope, E>(
 }
 
 /**
- * Returns the children of an array or object, each with its path. All elements of an array share one path,
+ * Returns the children of a value, each with its path. Those of a map are its keys and values in turn.
+ * All elements of an array share one path,
  * and so do all keys that look like actor names, such as `a1`. Objects that differ in their `type` field, as
  * the kinds of messages do, give their children different paths.
  */
 function listChildren(value: object, path: string): (readonly [key: string, child: unknown, path: string])[] {
+  if (isCollection(value))
+    return sortKeys(value).flatMap((key) => [
+      ['key', key, `${path}{}`] as const,
+      ...(isMap(value) ? [['value', value.get(key), `${path}[]`] as const] : []),
+    ]);
   if (Array.isArray(value)) return value.map((child, index) => [String(index), child, `${path}[]`]);
   const typeTag = 'type' in value ? `(${value.type})` : '';
   const toSegment = (key: string) => (/^[a-z]+\d+$/.test(key) ? '*' : key);
@@ -159,12 +168,17 @@ function encodeNonNull(value: unknown, path: string, optionalPaths: Set<string>)
     return Number.isInteger(value)
       ? { '#bigint': BigInt(value).toString() }
       : { '#unserializable': `${value}` };
+  if (typeof value === 'bigint') return { '#bigint': `${value}` };
   if (typeof value === 'string' || typeof value === 'boolean') return value;
 
   const entries = listChildren(value as object, path).map(
     ([key, child, childPath]) => [key, toItfValue(child, childPath, optionalPaths)] as const,
   );
-  if (Array.isArray(value)) return entries.map(([, child]) => child);
+  const children = entries.map(([, child]) => child);
+  if (Array.isArray(value)) return children;
+  if (isCollection(value) && !isMap(value)) return { '#set': children };
+  if (isCollection(value))
+    return { '#map': sortKeys(value).map((_, index) => children.slice(2 * index, 2 * index + 2)) };
   // ITF reserves the keys that start with #.
   if (entries.some(([key]) => key.startsWith('#'))) return { '#map': entries };
   return Object.fromEntries(entries);

@@ -182,7 +182,7 @@ function tellApart(system: AnySystem, choices: readonly Choice[]): Choice[] {
  * *lookalikes* are the choices that have the same description as this choice.
  */
 function describeDifference(
-  { show = JSON.stringify }: AnySystem,
+  { show = canonical }: AnySystem,
   choice: Choice,
   lookalikes: readonly Choice[],
 ): string {

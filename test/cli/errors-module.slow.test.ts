@@ -79,8 +79,8 @@ describe('validation of a user-defined module', () => {
     ],
     [
       'an initial state that is no JSON',
-      module({ actor: 'initial: new Map()' }),
-      ['initial state of a', 'not a JSON value', 'Map'],
+      module({ actor: 'initial: new Date(0)' }),
+      ['initial state of a', 'not a JSON value', 'Date'],
     ],
     [
       'a property of no kind',

@@ -1,7 +1,8 @@
 /** Calls a user's handler, and guards against the mistakes that show only when it runs. */
 
 import { markAsHandlerException } from '../../gateway/exceptions.ts';
-import { assertJson, canonical, isPlainObject, sortTexts } from '../../json/canonical.ts';
+import { assertValue, canonical, isPlainObject, sortTexts } from '../../json/canonical.ts';
+import { isCollection } from '../../json/collections.ts';
 import { copyJson, type Draft } from '../../json/draft.ts';
 import type { Envelope } from '../../system/system.ts';
 import { NO_OPTION } from './choices.ts';
@@ -69,6 +70,7 @@ export function refusePromise(result: unknown): void {
 
 function contains(whole: unknown, part: object): boolean {
   if (whole === part) return true;
+  if (isCollection(whole)) return contains([...whole.values()], part);
   if (typeof whole !== 'object' || whole === null || (!Array.isArray(whole) && !isPlainObject(whole)))
     return false;
   return Object.values(whole).some((inner) => contains(inner, part));
@@ -133,7 +135,7 @@ export function createSend(from: string, sent: AnyMessage[]): Send<unknown> {
       );
     if (surplus.length > 0) throw new ProtocolMisuse('send takes one message; call it again for the next');
     try {
-      assertJson(message);
+      assertValue(message);
     } catch (error) {
       throw new ProtocolMisuse(`send: ${(error as Error).message}`);
     }

@@ -6,7 +6,7 @@
  * that some valid order of the operations leads to. The property is violated when no candidate is left.
  */
 
-import { assertJson, canonical } from '../../json/canonical.ts';
+import { assertValue, canonical } from '../../json/canonical.ts';
 import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import { getOwn } from '../../json/get-own.ts';
@@ -221,7 +221,7 @@ function extendCandidates(model: SequentialModel<Any, Any>, { open, candidates }
       if (id in outputs) continue;
       const self = copyJson(state);
       const output = model.apply(self, copyJson(input)) ?? null;
-      assertJson(output);
+      assertValue(output);
       const next = { state: self, outputs: { ...outputs, [id]: copyJson(output) } };
       if (!all.has(canonical(next))) all.set(canonical(next), next);
     }

@@ -1,4 +1,5 @@
 /** Finds the claims that compare a state with a string that it never has, as in `phase === 'holdng'`. */
+import { isCollection } from '../../json/collections.ts';
 import type { Warning } from '../../system/warning.ts';
 import { SOURCE } from '../parts/claims.ts';
 import { isMisspelling } from './field-use.ts';
@@ -28,6 +29,7 @@ export function findMisspeltValues(subject: Subject): Warning[] {
   const collect = (value: unknown): void => {
     if (typeof value === 'string') values.add(value);
     else if (Array.isArray(value)) value.forEach(collectPart);
+    else if (isCollection(value)) [...value].forEach(collectPart);
     else if (typeof value === 'object' && value !== null)
       for (const [key, part] of Object.entries(value)) {
         keys.add(key);

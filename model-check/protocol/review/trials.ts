@@ -3,6 +3,7 @@
  * `message.to` with a name. After the search, the handlers are tried again on a sample of the explored states.
  */
 import { canonical } from '../../json/canonical.ts';
+import { type Collection, isCollection, overrideMutators } from '../../json/collections.ts';
 import { copyJson } from '../../json/draft.ts';
 import { SystemError } from '../../system/system-error.ts';
 import type { Any, AnyMessage } from '../parts/types.ts';
@@ -49,6 +50,7 @@ async function refuseDeferredWork(trials: readonly Trial[], runner: TrialRunner)
 
 export function watchWrites(value: Any, onWrite: () => void): Any {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  if (isCollection(value)) return watchCollection(value, onWrite);
   return new Proxy(value, {
     get: (target, field) => watchWrites(target[field], onWrite),
     set: (target, field, newValue) => {
@@ -60,6 +62,18 @@ export function watchWrites(value: Any, onWrite: () => void): Any {
       return Reflect.deleteProperty(target, field);
     },
   });
+}
+
+/** The methods of a collection refuse a proxy, so the collection itself is changed. */
+function watchCollection(collection: Collection, onWrite: () => void): Collection {
+  if (Object.hasOwn(collection, 'clear')) return collection;
+  if (collection instanceof Map)
+    for (const [key, part] of collection) collection.set(key, watchWrites(part, onWrite));
+  overrideMutators(collection, (name) => (...args) => {
+    onWrite();
+    return Object.getPrototypeOf(collection)[name].apply(collection, args);
+  });
+  return collection;
 }
 
 /**

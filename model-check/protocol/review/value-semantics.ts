@@ -102,8 +102,7 @@ function shareEqualObjects({ states, messages }: Arguments, sharesSiblings: bool
   const shareParts = (whole: Any) => {
     for (const [key, part] of Object.entries(whole)) {
       if (typeof part !== 'object' || part === null) continue;
-      // The copies have sorted keys, so equal values have the same text.
-      const text = JSON.stringify(part);
+      const text = canonical(part);
       const first = firstByText.get(text);
       if (first && (sharesSiblings || !Array.isArray(whole) || !whole.includes(first))) {
         addField(whole, key, deepFreeze(first));

@@ -45,7 +45,7 @@ test('two states have the same id exactly if their canonical JSON is the same', 
   expect(states.values.slice(1)).toEqual(others);
 });
 
-test.each([[new Map()], [Number.NaN], [[undefined]], [() => {}], [Object.assign([], { key: 1 })]])(
+test.each([[new Date(0)], [Number.NaN], [[undefined]], [() => {}], [Object.assign([], { key: 1 })]])(
   'a state with %o is refused',
   (value) => expect(() => createStateInterner<Any>().id({ value })).toThrow('not a JSON value'),
 );

@@ -29,7 +29,7 @@ const broken: [string, AnySystem, RegExp][] = [
   ],
   [
     'an action with a state that is no JSON',
-    moves([[new Map(), 0]]),
+    moves([[new Date(0), 0]]),
     /^the action "move" .*: not a JSON value/,
   ],
   [
@@ -159,8 +159,8 @@ const broken: [string, AnySystem, RegExp][] = [
     /^ann\.transition returned an invalid result .* not a JSON value: NaN/,
   ],
   [
-    'a state with a Map',
-    becomes({ n: new Map() }),
+    'a state with a WeakMap',
+    becomes({ n: new WeakMap() }),
     /^ann\.transition returned an invalid result .* not a JSON value/,
   ],
   [
@@ -169,8 +169,8 @@ const broken: [string, AnySystem, RegExp][] = [
     /^ann\.transition returned an invalid result .* not a JSON value/,
   ],
   [
-    'a state with a big integer',
-    becomes({ n: 1n }),
+    'a state with a set of objects',
+    becomes({ n: new Set([{}]) }),
     /^ann\.transition returned an invalid result .* not a JSON value/,
   ],
   ['a state that holds itself', becomes(cyclic), /^ann\.transition returned an invalid result /],
@@ -214,7 +214,7 @@ const broken: [string, AnySystem, RegExp][] = [
     }),
     /ann.*boom/,
   ],
-  ['internal steps that are no JSON', systemOf({ internal: () => [new Map()] }), /ann.*not a JSON value/],
+  ['internal steps that are no JSON', systemOf({ internal: () => [new Date(0)] }), /ann.*not a JSON value/],
   [
     'a restart that throws',
     systemOf(
@@ -265,7 +265,7 @@ const broken: [string, AnySystem, RegExp][] = [
   [
     'a coverage goal that returns a promise',
     systemOf({}, { coverageGoals: [{ name: 's', statement: 's', step: (async () => false) as never }] }),
-    /^the coverage goal s: not a JSON value: \[object Promise\]$/,
+    /^the coverage goal s: not a JSON value: \[object Promise\]; use no async function$/,
   ],
   [
     'internal steps that are no list',

@@ -1,7 +1,7 @@
 /** Canonical text for JSON values, and frozen copies. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { assertJson, canonical, frozenCopy } from '../../../model-check/json/canonical.ts';
+import { assertValue, canonical, frozenCopy } from '../../../model-check/json/canonical.ts';
 import { hashOfJson, isSameJson } from '../../../model-check/json/equality.ts';
 
 const anything = fc.anything({
@@ -20,10 +20,10 @@ function isRefused(run: () => unknown): boolean {
   }
 }
 
-test('canonical, refuseWithoutJson and hashOfJson reject the same values', async () => {
+test('canonical, assertValue and hashOfJson reject the same values', async () => {
   await fc.assert(
     fc.property(anything, (value) => {
-      expect(isRefused(() => assertJson(value))).toBe(isRefused(() => canonical(value)));
+      expect(isRefused(() => assertValue(value))).toBe(isRefused(() => canonical(value)));
       expect(isRefused(() => hashOfJson(value))).toBe(isRefused(() => canonical(value)));
     }),
   );
@@ -95,8 +95,8 @@ test('a frozen copy keeps the fields whose keys are symbols or __proto__', () =>
 });
 
 test('an empty list with a named field is not JSON', () => {
-  expect(() => assertJson({ log: Object.assign([], { 1: 'x' }) })).toThrow('undefined at index 0 of a list');
-  expect(() => assertJson({ votes: Object.assign([], { a: true }) })).toThrow('a list with the field "a"');
+  expect(() => assertValue({ log: Object.assign([], { 1: 'x' }) })).toThrow('undefined at index 0 of a list');
+  expect(() => assertValue({ votes: Object.assign([], { a: true }) })).toThrow('a list with the field "a"');
 });
 
 test('a result of JSON.rawJSON is refused, unlike another object without a prototype', () => {
