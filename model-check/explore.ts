@@ -25,6 +25,7 @@ import type { Forgetting } from './tables/live-channel.ts';
 
 /** The number of calls that the test for purity repeats if a violation has stopped the search. */
 const MAX_CALLS_AFTER_VIOLATION = 2048;
+const MAX_HEAD_START_SECONDS = 10;
 
 interface Exploration<S, M extends Envelope, E> {
   /** The report, which has no counterexample yet. Its `stopped` says why the search ended early. */
@@ -50,17 +51,22 @@ export async function explore<S, M extends Envelope, E>(
 /** Returns undefined if the system needs the tables of the general search, or is faster with them. */
 async function exploreBySlots<S, M extends Envelope, E>(
   system: System<S, M, E>,
-  { onLevel: _, ...options }: InternalCheckOptions,
+  { onLevel: _, checkpoints, ...options }: InternalCheckOptions,
   context: CheckContext,
 ): Promise<Exploration<S, M, E> | undefined> {
-  const { symmetry, checkpoints, resume, forgetsDeadMessages } = options;
+  const { symmetry, resume, forgetsDeadMessages } = options;
   const { reuse } = context;
-  const handlers = symmetry || checkpoints || resume ? undefined : listHandlers(system);
+  const end = performance.now() + 1000 * (checkpoints ? findHeadStart(checkpoints.every, options) : Infinity);
+  const handlers = symmetry || resume ? undefined : listHandlers(system);
   if (!handlers || options.tuning?.usesSlotSearch === false || !reuse.begin(/* isFirstCall */ true))
     return undefined;
   try {
     const search = reuse.during(() => new SlotSearch(system, handlers, reuse, options));
-    const { report, decided } = await runSearch(search, options, context);
+    const { decided, stopped } = await new SearchRunner(search, options, context).run(
+      () => performance.now() >= end,
+    );
+    if (checkpoints && !search.done && stopped?.kind !== 'violation') return undefined;
+    const report = await concludeSearch(search, decided, stopped, options, context);
     // Such a design sends no messages, so none is kept.
     const deadMessages = forgetsDeadMessages && { deadMessages: { passes: 1, keptInFull: [] } };
     return { search, decided, report: { ...report, ...deadMessages } };
@@ -68,6 +74,14 @@ async function exploreBySlots<S, M extends Envelope, E>(
     if (error instanceof UnsuitedToSlots) return undefined;
     throw error;
   }
+}
+
+/**
+ * A search by slots cannot be saved. It is so much faster that it still gets some seconds, in which it may finish.
+ * Its garbage would count towards a limit on the memory, so it gets none under such a limit.
+ */
+function findHeadStart(interval: number, { timeLimit = Infinity, maxMemory }: InternalCheckOptions): number {
+  return maxMemory === undefined ? Math.min(MAX_HEAD_START_SECONDS, interval, timeLimit / 10) : 0;
 }
 
 async function runSearch<S, M extends Envelope, E>(

@@ -9,6 +9,7 @@ import { Tries } from '../../../model-check/slots/tries.ts';
 import { budget } from '../../budget.ts';
 import { checkTuned } from '../compare.ts';
 import { MemoryDisk } from '../memory-disk.ts';
+import { copyOf, savedRun } from '../saved.ts';
 import { type Any, type AnySystem, prototypeOf } from '../untyped.ts';
 import {
   actor,
@@ -227,6 +228,17 @@ test('the search continues on disk', async () => {
     { spill, paths: true },
   );
   expect([report.distinctStates, usesSlots(report), onStart.mock.calls.length]).toEqual([3 ** 8, true, 1]);
+});
+
+test('with checkpoints, the slots finish a short search, and a search that stops is saved', async () => {
+  const design = counters(countToTwo, /* rowCount */ 5);
+  const save = vi.fn(copyOf);
+  const options = { checkpoints: { every: 300, save }, paths: true };
+  expect(usesSlots(await checkTuned(design, undefined, options))).toBe(true);
+  expect(save).not.toHaveBeenCalled();
+  await checkTuned(design, undefined, { ...options, maxStates: 20 });
+  const resumed = await checkTuned(design, undefined, { resume: savedRun(save.mock.results[0]!.value) });
+  expect(resumed).toMatchObject({ verdict: 'holds', distinctStates: 3 ** 5 });
 });
 
 test('many small actors are handed over to the kernel, but one large record is not', async () => {
