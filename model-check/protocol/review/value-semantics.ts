@@ -77,9 +77,9 @@ function restoreUndefined(trial: Trial, args: Arguments, undefinedFields: Undefi
 }
 
 function findUseOfIdentity(trial: Trial, sharesSiblings: boolean): Warning[] {
-  const share = (args: Arguments) => shareEqualObjects(args, sharesSiblings);
-  if (!share(copyArguments(trial))) return [];
-  const sharedResults = describeResults(trial, share);
+  const shared = copyArguments(trial);
+  if (!shareEqualObjects(shared, sharesSiblings)) return [];
+  const sharedResults = describeResults(trial, (args) => takeFrozenParts(args, shared));
   // A write to a shared object throws. That call says nothing, since the write would show in all places at once.
   if (sharedResults === null || sharedResults === describeResults(trial)) return [];
   return [
@@ -116,6 +116,16 @@ function shareEqualObjects({ states, messages }: Arguments, sharesSiblings: bool
   // An actor that the search has not explored has no sampled state.
   for (const whole of [...states, messages]) if (whole) shareParts(whole);
   return hasShared;
+}
+
+/** Replaces parts of a copy by the frozen parts of the original. That is faster than comparing the parts again. */
+function takeFrozenParts(copy: Any, original: Any): void {
+  for (const key of Object.keys(original)) {
+    const part = original[key];
+    if (typeof part !== 'object' || part === null) continue;
+    if (Object.isFrozen(part)) addField(copy, key, part);
+    else takeFrozenParts(copy[key], part);
+  }
 }
 
 /**
