@@ -1,4 +1,5 @@
 /** The editable acceptor rules on the front page, and the verdicts for a reader's edits. */
+import assert from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
 import { acceptorRules, checkRules, configuration } from '../../docs/.vitepress/site/edited-rules.ts';
 import { rules, suggestions } from '../../docs/.vitepress/site/rules.ts';
@@ -18,7 +19,8 @@ describe('the unedited rules', () => {
       name,
       (...asked) => {
         const answer = acceptor.rules[name]?.(...asked);
-        expect(shown[name](...asked)).toEqual(answer);
+        // `expect` counts its calls, which would make the rule impure.
+        assert.deepEqual(shown[name](...asked), answer);
         return answer;
       },
     ]);
