@@ -62,6 +62,8 @@ async function exploreBySlots<S, M extends Envelope, E>(
     return undefined;
   try {
     const search = reuse.during(() => new SlotSearch(system, handlers, reuse, options));
+    // The general search refuses checkpoints for such a system, which must not depend on how long the search takes.
+    if (checkpoints && search.globalChecks.feature !== undefined) return undefined;
     const { decided, stopped } = await new SearchRunner(search, options, context).run(
       () => performance.now() >= end,
     );
