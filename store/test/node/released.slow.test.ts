@@ -35,7 +35,7 @@ async function start(options: NodeOptions<unknown>) {
   return node;
 }
 
-test.each(releasesSince('03144a9'))(
+test.each([...releasesSince('03144a9'), 'e20fe9d'])(
   'the cluster of %s opens whole when all nodes are upgraded together',
   async (commit) => {
     const { folder, machine, stateAfter } = unpack(commit);
@@ -62,7 +62,7 @@ test.each(releasesSince('03144a9'))(
   },
 );
 
-test.each(releasesSince('1b0eff8'))(
+test.each([...releasesSince('1b0eff8'), 'e20fe9d'])(
   'the backup, the restored node and a stopped node of %s open whole',
   async (commit) => {
     const { folder, machine, stateAfter } = unpack(commit);

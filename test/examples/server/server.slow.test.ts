@@ -1,10 +1,12 @@
 /** The server in examples/server. Its demo runs as a transcript of spec/README.md. */
 import { constants } from 'node:buffer';
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { LogMessage } from '../../../spec/index.ts';
 import { root } from '../../cli/run.ts';
+import { fixturePath } from '../../fixtures.ts';
 import { type Cluster, createCluster, type Mistake } from './cluster.ts';
 
 const SERVERS = [1, 2, 3];
@@ -223,6 +225,15 @@ test('a server refuses the file of a cluster of another size, and leaves it inta
     stderr: expect.stringContaining('1.jsonl is from a cluster of 1, not 3'),
   });
   expect(readFileSync(triple.fileOf(1), 'utf8')).toBe(saved);
+});
+
+test.each(['new', 'upgraded'])('the %s logs of 0.12.0 open whole', async (name) => {
+  const cluster = await createCluster(3);
+  const archive = fixturePath('released', 'example-server-e20fe9d.tar.gz');
+  for (const id of SERVERS)
+    writeFileSync(cluster.fileOf(id), execFileSync('tar', ['-xzOf', archive, `s/${name}/${id}.jsonl`]));
+  await Promise.all(SERVERS.map(cluster.startServer));
+  expect(await cluster.submit('+0')).toBe('+0: balance 75');
 });
 
 test('a server starts under the rules that Windows has for files', async () => {

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { root } from '../../../../test/cli/run.ts';
 
 export const RELEASES = {
-  /** 0.11.0, next to whose nodes today's nodes must work. */
-  previous: '3b949a89',
+  /** 0.12.0, next to whose nodes today's nodes must work. */
+  previous: 'e20fe9d7',
   /** 0.4.0, the last release whose nodes are refused. */
   outdated: '1b0eff8',
 } as const;

@@ -163,7 +163,7 @@ const ROWS: readonly Row[] = [
     action: 'replace',
     trouble: 'the action is repeated',
     outcome: 'each call waits for a slow copy for ten minutes, and the new node votes only with the state',
-    ci: ['0.11.0'],
+    ci: ['previous'],
     async run(release) {
       const skipSeconds = controlClock();
       const cluster = await startEmbedded(release);

@@ -1,11 +1,11 @@
-/** Runs a table of membership changes and kinds of trouble, with today's nodes and with nodes of 0.11.0. */
+/** Runs a table of membership changes and kinds of trouble, with today's nodes and with those of the previous release. */
 import { dirname } from 'node:path';
 import { test } from 'vitest';
 import { budget } from '../../../../test/budget.ts';
 import { skipUnless } from '../../../../test/needs.ts';
 import { buildRelease, hasHistory, RELEASES } from '../../key-value/node/releases.ts';
 
-type Version = 'today' | '0.11.0';
+type Version = 'today' | 'previous';
 
 export interface Row {
   readonly action: 'add' | 'remove' | 'replace';
@@ -21,16 +21,16 @@ export interface Row {
   readonly run: (release?: string) => Promise<void>;
 }
 
-/** Returns the `dist` folder of 0.11.0. */
+/** Returns the `dist` folder of the previous release. */
 export const getRelease = (): string => dirname(dirname(buildRelease(RELEASES.previous)));
 
 export function testRows(rows: readonly Row[]): void {
   for (const { action, trouble, outcome, ci, run } of rows) {
     const name = `${action}, if ${trouble}: ${outcome}`;
-    const versions = budget<readonly Version[]>({ ci, night: ['today', '0.11.0'] });
+    const versions = budget<readonly Version[]>({ ci, night: ['today', 'previous'] });
     if (versions.includes('today')) test(name, () => run());
-    if (versions.includes('0.11.0')) {
-      test(`with nodes of 0.11.0, ${name}`, skipUnless(hasHistory, 'the git history is missing'), () =>
+    if (versions.includes('previous')) {
+      test(`with the previous release, ${name}`, skipUnless(hasHistory, 'the git history is missing'), () =>
         run(getRelease()),
       );
     }

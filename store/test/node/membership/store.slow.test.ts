@@ -93,7 +93,7 @@ const ROWS: readonly Row[] = [
     action: 'remove',
     trouble: 'another node is down',
     outcome: 'the change is refused, and is not made when that node returns',
-    ci: ['0.11.0'],
+    ci: ['previous'],
     async run(release) {
       const store = await startStore(release);
       await store.stop(3);
@@ -152,7 +152,7 @@ const ROWS: readonly Row[] = [
       const store = await startStore(release);
       await store.stop(3);
       const gate = await store.startBehind(3);
-      // The command of 0.11.0 sends this request without waiting for n3.
+      // Unlike the command, this request does not wait for n3.
       await vi.waitUntil(async () => {
         await requestRemovalOfN2(store);
         return (await store.status(1))?.members.since;
