@@ -3,6 +3,9 @@
  * transfers it in pieces: the sender announces the snapshot with an *offer*, and the receiver fetches one
  * piece after another (../../contracts/snapshot-messages.ts). Other messages pass through, except that a request
  * for missing decisions (`ask`) may be redirected or dropped.
+ *
+ * Turning to another peer means receiving the whole state again. A receiver therefore waits for a silent source for as
+ * long as the transfer from that source has taken. With a fixed limit, the pauses of busy nodes could undo every transfer.
  */
 
 import type { ReplicaState } from '../../../../../spec/multi-paxos/full/states.ts';
@@ -13,7 +16,7 @@ import type { SnapshotFetch, SnapshotMachine } from '../../contracts/snapshot-me
 import { SnapshotReceiver } from './receiver.ts';
 import { SnapshotSender } from './sender.ts';
 
-/** A transfer is aborted after this many requests for one piece, so that another node can be asked. */
+/** Even a transfer that has just begun gets this many requests for one piece, before another node is asked. */
 const MAX_FETCH_ATTEMPTS = 5;
 
 /** A snapshot counts as large once this many of its pieces have arrived. */
@@ -36,8 +39,8 @@ interface SnapshotTransportOptions {
   readonly clock: Clock;
   /** The time in milliseconds after which a request for a piece is repeated. */
   readonly resend: number;
-  /** Returns whether the state of a peer, or else of this node, must not spread. */
-  readonly isOutvoted: (peer?: NodeId) => boolean;
+  /** Returns whether the state of this node must not spread. */
+  readonly isOutvoted: () => boolean;
 }
 
 export class SnapshotTransport {
@@ -45,11 +48,12 @@ export class SnapshotTransport {
   private readonly sender: SnapshotSender;
   private readonly receiver: SnapshotReceiver;
   private progress: Progress = { applied: 0, truncated: 0 };
-  /**
-   * The peer that sent the last snapshot. `after` is the slot after which the last catch-up request to that
-   * peer asked for decisions, or -1 if there has been no request since the snapshot.
-   */
-  private preferredSource: { readonly peer: NodeId; readonly after: number } | null = null;
+  /** The times at which the latest transfer began, and at which its last piece arrived. */
+  private transferTimes = { startedAt: 0, lastPieceAt: 0 };
+  /** The peer that sent the last snapshot, and how long this node waits for that peer's help. */
+  private preferredSource: { readonly peer: NodeId; readonly patienceMs: number } | null = null;
+  /** The slot after which the replica has last asked for decisions, and the time of its first such request. */
+  private lastAsk = { after: -1, at: 0 };
   /** The time at which each peer was sent its latest offer or piece. */
   private readonly sentAt = new Map<NodeId, number>();
   private cancelRetry = () => {};
@@ -67,6 +71,10 @@ export class SnapshotTransport {
   /** Whether this node is in the middle of receiving a large snapshot, so that catching up will take long. */
   get isReceivingLargeSnapshot(): boolean {
     return (this.receiver.pendingFetch?.fetch.piece ?? 0) >= LARGE_SNAPSHOT_PIECES;
+  }
+
+  private get transferMs(): number {
+    return this.transferTimes.lastPieceAt - this.transferTimes.startedAt;
   }
 
   /** Starts the underlying transport. `receive` gets complete snapshots, and never their pieces. */
@@ -135,10 +143,10 @@ export class SnapshotTransport {
    */
   private forwardCatchUp(to: NodeId, message: Extract<LogMessage, { type: 'ask' }>): void {
     if (this.receiver.pendingFetch) return;
-    const { after } = message;
-    // A repeated request for the same slot means that the preferred peer did not help, so stop preferring it.
-    if (this.preferredSource)
-      this.preferredSource = this.preferredSource.after === after ? null : { ...this.preferredSource, after };
+    const now = this.options.clock.now();
+    // A repeated request for the same slot means that the preferred peer has not helped.
+    if (message.after !== this.lastAsk.after) this.lastAsk = { after: message.after, at: now };
+    else if (now - this.lastAsk.at >= (this.preferredSource?.patienceMs ?? 0)) this.preferredSource = null;
     this.options.transport.send(this.preferredSource?.peer ?? to, [message]);
   }
 
@@ -151,10 +159,10 @@ export class SnapshotTransport {
   ): readonly (LogMessage | Probe | ServiceMessage)[] {
     switch (message.type) {
       case 'snapshot-offer':
-        // A node of 0.11.0 offers its state even if it is outvoted.
-        if (this.options.isOutvoted(from)) return [];
         if (!this.receiver.pendingFetch && message.last > this.progress.applied) {
           this.receiver.start(from, message);
+          const now = this.options.clock.now();
+          this.transferTimes = { startedAt: now, lastPieceAt: now };
           this.fetchNextPiece();
         }
         return [];
@@ -164,9 +172,12 @@ export class SnapshotTransport {
       case 'snapshot-piece': {
         const previousFetch = this.receiver.pendingFetch?.fetch;
         const snapshot = this.receiver.addPiece(from, message);
-        if (this.receiver.pendingFetch?.fetch !== previousFetch) this.fetchNextPiece();
+        if (this.receiver.pendingFetch?.fetch === previousFetch) return [];
+        this.transferTimes.lastPieceAt = this.options.clock.now();
+        this.fetchNextPiece();
         if (!snapshot) return [];
-        this.preferredSource = { peer: from, after: -1 };
+        this.preferredSource = { peer: from, patienceMs: this.transferMs };
+        this.lastAsk = { after: -1, at: 0 };
         return [snapshot];
       }
       case 'pulse':
@@ -184,8 +195,9 @@ export class SnapshotTransport {
     const { pendingFetch } = this.receiver;
     if (!pendingFetch) return;
     const { transport, clock, resend } = this.options;
-    if (attempt > MAX_FETCH_ATTEMPTS || pendingFetch.fetch.last <= this.progress.applied)
-      this.receiver.abort();
+    const hasStalled =
+      attempt > MAX_FETCH_ATTEMPTS && clock.now() - this.transferTimes.lastPieceAt >= this.transferMs;
+    if (hasStalled || pendingFetch.fetch.last <= this.progress.applied) this.receiver.abort();
     else {
       transport.send(pendingFetch.from, [pendingFetch.fetch]);
       const { from } = pendingFetch;
