@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { InputError, parseInput } from '../../../../src/support/input-error.ts';
-import { HostAndPort, NodeId } from '../contracts/interfaces.ts';
+import { type Addresses, HostAndPort, NodeId, parseHostAndPort } from '../contracts/interfaces.ts';
 import type { TcpTransport } from '../net/transport.ts';
 import { describeChangeRefusal } from '../runtime/change-refusal.ts';
 import { findChangeRefusal, type MembershipChange } from '../runtime/members.ts';
@@ -67,13 +67,25 @@ export async function replaceNode(node: RunningNode, lostId: NodeId, given: NewN
   }
 }
 
+/**
+ * The change that removes a voter also names that voter as the *predecessor* of the new node, so no other call can remove
+ * a second voter for the same new node. The name stands in the address for clients, which an embedded node does not use,
+ * because the previous release ignores all addresses of a change that has a further field.
+ */
+const toAddresses = (peer: string, predecessor: NodeId | undefined): Addresses => ({
+  peer,
+  client: predecessor ? `${predecessor}:1` : peer,
+});
+
+const parsePredecessor = (addresses: Addresses | null | undefined): NodeId | undefined =>
+  addresses && addresses.client !== addresses.peer ? parseHostAndPort(addresses.client).host : undefined;
+
 /** One call of `replace`. */
 class Replacement {
   private readonly node: RunningNode;
   private readonly lostId: NodeId;
   private readonly newNode: NewNode;
   private readonly startedAt = performance.now();
-  private readonly voterCountAtStart: number;
   private readonly appliedAtStart: number;
   /** The slot of the last change that this call has seen, and the time since which the call has waited after it. */
   private lastChange = { slot: 0, seenAt: performance.now() };
@@ -87,7 +99,6 @@ class Replacement {
     this.node = node;
     this.lostId = lostId;
     this.newNode = newNode;
-    this.voterCountAtStart = node.runtime.members.voters.length;
     this.appliedAtStart = node.runtime.status().applied;
   }
 
@@ -114,7 +125,7 @@ class Replacement {
       canRemainingVotersDecide && runtime.members.inForce && unreachable.size + behind.size === 0;
     if (isReady && !change) return 'done';
     this.checkTimeLimits(now, [...unreachable], [...behind]);
-    if (isReady && change && !this.mustWaitForOtherReplacement()) runtime.reconfigure(change);
+    if (isReady && change) runtime.reconfigure(change);
     return 'waiting';
   }
 
@@ -141,7 +152,7 @@ class Replacement {
   /** Throws if the membership shows that this call would leave the cluster with a voter too many or too few. */
   private checkVoterCount(): void {
     const { id } = this.newNode;
-    const { nodes, voters, known, maxVoterCount } = this.node.runtime.members;
+    const { nodes, voters, maxVoterCount } = this.node.runtime.members;
     if (!voters.includes(this.lostId) && !voters.includes(id) && voters.length === maxVoterCount)
       throw new InputError(
         `replace: ${this.lostId} has no vote and the cluster lacks no voter, so no place is free for ${id}`,
@@ -150,11 +161,9 @@ class Replacement {
     if (!nodes.has(this.lostId)) return;
     if (voters.includes(id))
       throw new Error(`replace: ${this.lostId} stays, because another call has already given ${id} a vote`);
-    // A call removes a node only after its new node has joined, so the only non-voter is the new node of that call.
-    const removedByLastChange = [...known.keys()].find((other) => !nodes.has(other));
-    const isOnlyNonVoter = nodes.has(id) && nodes.size === voters.length + 1;
-    if (removedByLastChange && isOnlyNonVoter)
-      throw new Error(`replace: not finished, because another call replaces ${removedByLastChange} by ${id}`);
+    const predecessor = parsePredecessor(nodes.get(id));
+    if (predecessor && voters.length < maxVoterCount)
+      throw new Error(`replace: not finished, because another call replaces ${predecessor} by ${id}`);
   }
 
   /** Throws if another call on this node has taken the new node. Otherwise records this call, if it is accepted. */
@@ -163,25 +172,12 @@ class Replacement {
     const { id } = this.newNode;
     const { latestCalls, runtime } = this.node;
     const latest = latestCalls.get(id);
-    const { nodes, voters, maxVoterCount } = runtime.members;
-    // A correction comes too late once the earlier call has removed its lost node.
-    const isTooLate =
-      latest && !nodes.has(latest.lostId) && voters.includes(lostId) && voters.length < maxVoterCount;
-    if (!latest || (latest.startedAt <= startedAt && !isTooLate)) {
+    const { nodes } = runtime.members;
+    if (!latest || latest.startedAt <= startedAt) {
       if (isAccepted) latestCalls.set(id, { lostId, startedAt });
     } else if (latest.lostId !== lostId && nodes.has(lostId)) {
       throw new Error(`replace: not finished, because another call replaces ${latest.lostId} by ${id}`);
     }
-  }
-
-  /**
-   * If another call has removed a voter since this call began, a running node stays until that place is filled. The log
-   * shows only then whether the other call has taken the new node of this call.
-   */
-  private mustWaitForOtherReplacement(): boolean {
-    const { voters } = this.node.runtime.members;
-    const isRunningVoter = voters.includes(this.lostId) && this.isReachable(this.lostId);
-    return isRunningVoter && voters.length < this.voterCountAtStart;
   }
 
   /** Returns whether a majority runs without the lost node. Throws if the removal would stop a serving cluster. */
@@ -212,11 +208,8 @@ class Replacement {
     const { since } = this.node.runtime.members;
     if (since !== this.lastChange.slot) this.lastChange = { slot: since, seenAt: now };
     if (now - this.lastChange.seenAt <= MAX_STEP_MS) return;
-    const cause = this.mustWaitForOtherReplacement()
-      ? 'another replacement is unfinished'
-      : `the nodes that have not caught up are: ${behind.join(', ') || 'none'}`;
     throw new Error(
-      `replace: not finished after ${MAX_STEP_MS / 1000} s, so repeat the call to continue; ${cause}`,
+      `replace: not finished after ${MAX_STEP_MS / 1000} s, so repeat the call to continue; the nodes that have not caught up are: ${behind.join(', ') || 'none'}`,
     );
   }
 
@@ -248,8 +241,8 @@ class Replacement {
           ? address
           : (this.node.peers?.[member] ?? nodes.get(member)?.peer ?? (member === this.lostId && address));
       if (!peer) throw new InputError(`replace: the option peers has no address for ${member}`);
-      // The log's format has an address for clients too, which an embedded node does not use.
-      return [member, { peer, client: peer }];
+      const takesPlace = member === id && !voters.includes(this.lostId);
+      return [member, toAddresses(peer, takesPlace ? this.lostId : parsePredecessor(nodes.get(member)))];
     });
     return { voters: [...voters], nodes: Object.fromEntries(entries), after: since };
   }

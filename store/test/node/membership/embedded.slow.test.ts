@@ -96,9 +96,9 @@ const ROWS: readonly Row[] = [
       await cluster.start(2);
       gate.open();
       await expect.poll(() => cluster.node(6).status().voters).not.toContain('n5');
-      for (const _ of [1, 2, 3]) await expectPending(mistaken, unrelated);
+      expect(await mistaken).toContain('another call replaces n5 by n6');
+      await expectPending(unrelated);
       expect(await cluster.replace(5, 6, /* caller */ 2)).toBe('done');
-      expect(await mistaken).not.toBe('done');
       unrelatedGate.open();
       expect(await unrelated).toBe('done');
       expect(cluster.voters()).toBe('n1,n2,n3,n6,n7');
@@ -240,6 +240,28 @@ const ROWS: readonly Row[] = [
       await cluster.reaches(6);
       expect(await cluster.replace(4, 6)).toContain('another call replaces n5 by n6');
       expect(cluster.voters()).toBe('n1,n2,n3,n4');
+    },
+  },
+  {
+    action: 'replace',
+    trouble: 'the wrong node is named',
+    outcome: 'a late correction on another node removes no second voter, next to a second non-voter',
+    ci: ['previous'],
+    async run(release) {
+      const cluster = await startEmbedded(release, 5);
+      for (const number of [4, 5]) await cluster.stop(number);
+      const gate = await cluster.startBehind(6);
+      const mistaken = cluster.replace(4, 6);
+      await expect.poll(cluster.voters).not.toContain('n4');
+      // This call makes n7 a member that never runs.
+      void cluster.replace(4, 7);
+      await expect.poll(() => cluster.node(2).status().voters).not.toContain('n4');
+      await cluster.write();
+      await cluster.write();
+      expect(await cluster.replace(5, 6, /* caller */ 2)).toContain('another call replaces n4 by n6');
+      gate.open();
+      expect(await mistaken).toBe('done');
+      expect(cluster.voters()).toBe('n1,n2,n3,n5,n6');
     },
   },
 ];
