@@ -18,7 +18,7 @@ process.on('exit', () => {
   rmSync(folder, { recursive: true, maxRetries: 10 });
 });
 
-await Promise.all(['1', '2', '3'].map((id) => once(run('server', id, folder), 'line')));
+await Promise.all(['1', '2', '3'].map((id) => once(run('server', id, folder, '--first-start'), 'line')));
 await once(run('client', '+100', '-30'), 'close');
 if (leader?.kill('SIGKILL')) console.log('The leader is killed.');
 await once(run('client', '-90', '+5'), 'close');

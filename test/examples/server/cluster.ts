@@ -1,5 +1,5 @@
 /** Runs examples/server as processes, with or without a planted mistake. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -59,12 +59,15 @@ export async function createCluster(size: number, mistake?: Mistake) {
   await bundleExample(folder, mistake);
   const ports = await freePorts(size);
   const spy = join(root, 'test/examples/server/spy.mjs');
-  const spawnServer = (id: number) =>
-    runNode('--import', spy, join(folder, 'server.mjs'), ports.join(), `${id}`, folder);
+  const fileOf = (id: number) => join(folder, `${id}.jsonl`);
+  const spawnServer = (
+    id: number,
+    flags = statSync(fileOf(id), { throwIfNoEntry: false })?.size ? [] : ['--first-start'],
+  ) => runNode('--import', spy, join(folder, 'server.mjs'), ports.join(), `${id}`, folder, ...flags);
   const spawnClient = (operations: readonly string[]) =>
     runNode(join(folder, 'client.mjs'), ports.join(), ...operations);
   return {
-    fileOf: (id: number) => join(folder, `${id}.jsonl`),
+    fileOf,
     spawnServer,
     spawnClient,
     async startServer(id: number) {

@@ -93,7 +93,7 @@ describe('after a power failure at the moment of sending', () => {
   }
 
   const noSync: Mistake = ['disk.ts', /(appendFileSync\(.*)\s+fsyncSync\(file\);/, '$1'];
-  const lateSync: Mistake = ['server.ts', 'disk.sync();', 'queueMicrotask(disk.sync);'];
+  const lateSync: Mistake = ['server.ts', 'disk.sync();\n', 'queueMicrotask(disk.sync);\n'];
   const noPromiseInVote: Mistake = ['disk.ts', 'acceptor.promised = vote.ballot;', ''];
 
   test.each<[string, string, string, object, Mistake[]]>([
@@ -225,6 +225,20 @@ test('a server refuses the file of a cluster of another size, and leaves it inta
     stderr: expect.stringContaining('1.jsonl is from a cluster of 1, not 3'),
   });
   expect(readFileSync(triple.fileOf(1), 'utf8')).toBe(saved);
+});
+
+test('a server of a cluster needs --first-start for a missing or empty file, and only then', async () => {
+  const cluster = await createCluster(3);
+  const expectRefusal = async (flags: string[], text: string) =>
+    expect(await cluster.spawnServer(1, flags).ended).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining(text),
+    });
+  for (const _ of [1, 2]) await expectRefusal([], 'has no data: use --first-start');
+  await (await cluster.startServer(1)).kill();
+  await expectRefusal(['--first-start'], 'already has data');
+  writeFileSync(cluster.fileOf(1), '');
+  await expectRefusal([], 'has no data');
 });
 
 test.each(['new', 'upgraded'])('the %s logs of 0.12.0 open whole', async (name) => {
